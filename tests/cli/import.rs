@@ -384,12 +384,14 @@ fn every_story_can_be_played() {
 
 #[test]
 fn a_second_balancer_is_simulated_whatever_the_first_is_called() {
-    let files = "=== haproxy/etc/haproxy/haproxy.cfg
+    let files = "=== compose.yaml\nservices:\n  web1: {image: nginx}\n  web2: {image: nginx}
+  haproxy: {image: haproxy, volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg']}\n=== haproxy.cfg
 listen shop\n  bind :80\n  server web1 web1:80 check\n  server web2 web2:80 check\n";
     let case = fixtures::case_of("named-balancer", files);
     let json = succeeds(&[
         "audit",
         &case.path,
+        "--containers=machines",
         "--replications",
         "20",
         "--format",

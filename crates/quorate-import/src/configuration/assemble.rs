@@ -17,7 +17,7 @@ pub(crate) fn site(
     with_charts: &Tree<'_>,
     hints: &Hints,
 ) -> (Site, Vec<Assumption>, ansible::Runs, Declared) {
-    let tree = &super::systems::without_charts(with_charts, &mut files);
+    let tree = &super::systems::without_private(with_charts, &mut files);
     let vagrant = vagrant::Vagrant::read(tree);
     let mut intake = Intake {
         guests: vagrant.names(),

@@ -85,6 +85,10 @@ impl Setting {
     }
 }
 
+pub(crate) fn all_settings() -> impl Iterator<Item = &'static Setting> {
+    all().flat_map(|data| data.settings.values().flatten())
+}
+
 /// One table of `[settings]`; empty if there is none of this name.
 pub(crate) fn settings(table: &str) -> &'static [Setting] {
     let found = all().find_map(|data| data.settings.get(table));

@@ -226,7 +226,13 @@ fn a_list_that_is_cut_at_a_limit_is_a_guess() {
             "=== compose.yaml\nservices:\n  db:\n    image: redis\n    environment:\n      A: 1\n{lines}"
         )
     };
+    let bases: File = |count| {
+        let lines =
+            String::from_iter((0..count).map(|n| format!("  s{n}: {{extends: s{}}}\n", n + 1)));
+        format!("=== compose.yaml\nservices:\n{lines}  s{count}: {{image: redis}}\n")
+    };
     for (name, file, limit, key) in [
+        ("bases", bases, 8, "input-limit"),
         ("addresses", addresses, 16, "services-left-out"),
         ("mounts", mounts, 16, "input-limit"),
         ("variables", variables, 2000, "input-limit"),
@@ -239,5 +245,48 @@ fn a_list_that_is_cut_at_a_limit_is_a_guess() {
                 "{count} {name}"
             );
         }
+    }
+}
+
+#[test]
+fn a_setting_that_depends_on_a_branch_or_an_export_is_a_guess() {
+    for (index, (script, is_guess)) in [
+        ("if [ $SITE = wan ]; then T=8000; else T=2000; fi\nexec etcd --election-timeout $T", true),
+        ("if [ -e /wan ]; then\n  etcd --election-timeout=8000\nelse\n  etcd --election-timeout=2000\nfi", true),
+        ("export ETCD_ELECTION_TIMEOUT=8000\nexec etcd", true),
+        ("T=8000\nif [ ! -d /data ]; then mkdir /data; fi\nexec etcd --election-timeout $T", false),
+    ].into_iter().enumerate() {
+        let files = format!(
+            "=== start.sh\n#!/bin/sh\n{script}\n=== compose.yaml\nservices:\n  e1:\n    image: bitnami/etcd
+    entrypoint: [sh, /start.sh]\n    volumes: ['./start.sh:/start.sh']
+    environment: {{SITE: wan, ETCD_NAME: e1, ETCD_INITIAL_CLUSTER: 'e1=http://e1:2380'}}\n"
+        );
+        let case = case_of(&format!("entrypoint-{index}"), &files);
+        assert_eq!(case.guesses().contains(&"compose-script-setting"), is_guess, "{script}");
+    }
+}
+
+#[test]
+fn the_resources_of_operators_keep_their_timeouts() {
+    for (kind, spec, expected) in [
+        (
+            "k8s.mariadb.com/v1alpha1\nkind: MariaDB",
+            "replicas: 3, galera: {enabled: true, providerOptions: {evs.suspect_timeout: PT12S}}",
+            "evs.suspect_timeout = \"12s\"",
+        ),
+        (
+            "etcd.database.coreos.com/v1beta2\nkind: EtcdCluster",
+            "size: 3, pod: {etcdEnv: [{name: ETCD_ELECTION_TIMEOUT, value: '4000'}]}",
+            "election_timeout = \"4s\"",
+        ),
+        (
+            "redis.redis.opstreelabs.in/v1beta2\nkind: RedisReplication",
+            "clusterSize: 3, sentinel: {size: 3, downAfterMilliseconds: '12000'}",
+            "down_after_milliseconds = \"12s\"",
+        ),
+    ] {
+        let text = format!("apiVersion: {kind}\nmetadata: {{name: db}}\nspec: {{{spec}}}\n");
+        let case = Case::of(&format!("operator-{}", &kind[..3]), &[("db.yaml", text)]);
+        assert!(case.text().contains(expected), "{}", case.text());
     }
 }

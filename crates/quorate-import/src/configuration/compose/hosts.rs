@@ -158,7 +158,7 @@ pub(super) fn peers(intake: &Intake<'_>, members: &[Member]) -> Vec<Peer> {
     let own = || members.iter().flat_map(|one| &one.files);
     let paths = BTreeSet::from_iter(own().map(File::path));
     let mut lists = Vec::new();
-    for Member { item, files } in members.iter().filter(|one| !one.is_auxiliary()) {
+    for Member { item, files, .. } in members.iter().filter(|one| !one.is_auxiliary()) {
         let is_outside =
             item.text("network_mode") == Some("host") || item.get("extra_hosts").is_some();
         let Some(file) = files.iter().find(|file| system(file).is_some()) else {

@@ -1,6 +1,7 @@
 //! Compose projects: which of them run, on which hosts, and whose each mounted file is.
 
 mod dotenv;
+mod entrypoints;
 mod hosts;
 mod image;
 mod leftovers;
@@ -484,7 +485,10 @@ fn place(intake: &mut Intake<'_>, stacks: Vec<Stack>) {
             (_, false) => format!("{name}-{}", number + 1),
         };
         let mut services = Vec::new();
-        for Member { mut item, files } in stack.members {
+        for Member {
+            mut item, files, ..
+        } in stack.members
+        {
             let partner = item
                 .text("network_mode")
                 .and_then(|mode| mode.strip_prefix("service:"));

@@ -6,6 +6,7 @@ use super::usage::Start;
 use crate::configuration::formats::compose::{self, MAX_SERVICES};
 use crate::configuration::intake::{Intake, folder, joined, label};
 use crate::configuration::item::Item;
+use crate::configuration::limits;
 use crate::configuration::source::{Problem, Source, file_name};
 use crate::configuration::syntax::variables::Substitution;
 use std::collections::{BTreeMap, BTreeSet};
@@ -299,9 +300,11 @@ impl Loader<'_> {
     }
 
     fn base(&mut self, service: &Item, depth: usize) -> Option<Item> {
-        let extends = service
-            .get("extends")
-            .filter(|_| depth < MAX_DEPTH && self.room > 0)?;
+        let extends = service.get("extends").filter(|_| self.room > 0)?;
+        if depth == MAX_DEPTH {
+            limits::exceeded(MAX_DEPTH, "levels of `extends`");
+            return None;
+        }
         let file = extends.text("file").unwrap_or(extends.place.source.name());
         let name = extends.text("service").unwrap_or(&extends.value);
         let document = self.document(&path_in(extends, file))?;

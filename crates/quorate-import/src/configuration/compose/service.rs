@@ -25,6 +25,8 @@ const MAX_OWNERS: usize = 64;
 pub struct Member {
     pub item: Item,
     pub files: Vec<File>,
+    /// A start script whose settings may be misread.
+    pub unevaluated: Option<String>,
 }
 
 impl Member {
@@ -110,7 +112,14 @@ pub fn members(
         item.items.extend(storage);
         // Each file gets its own copy of the text that it points into.
         files.retain(|file| mounts.fits(size(&file.root) + project.source.text.len()));
-        found.push(Member { item, files });
+        let script = (!files.is_empty())
+            .then(|| super::entrypoints::unevaluated(&container))
+            .flatten();
+        found.push(Member {
+            item,
+            files,
+            unevaluated: script,
+        });
     }
     found
 }

@@ -261,6 +261,9 @@ impl Stack {
             open.extend(references(image).take(usize::from(
                 image.starts_with('$') && member.files.is_empty(),
             )));
+            if let Some(script) = &member.unevaluated {
+                intake.assume_about("compose-script-setting", script);
+            }
             let service = member.item.text(SERVICE).unwrap_or(&member.item.name);
             if let Some(name) = project.missing.get(service) {
                 intake.assume_about("compose-missing-file", name);

@@ -2,7 +2,7 @@
 
 use crate::configuration::container::Container;
 use crate::configuration::draft::Draft;
-use crate::configuration::intake::Intake;
+use crate::configuration::intake::{Intake, Tree};
 use crate::configuration::item::Item;
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::Source;
@@ -35,6 +35,8 @@ pub struct System {
     pub from_container: fn(&Container) -> Vec<File>,
     /// What the commands in a script say about a cluster that is set up at run time.
     pub from_script: fn(&Arc<Source>) -> Vec<File>,
+    /// Hides files from all other readers, in the input and among those that are recognised.
+    pub hide: fn(&mut Tree<'_>, &mut Vec<File>),
     /// Takes its files that belong to no machine out of the intake, and resolves them together.
     pub site_wide: fn(&mut Intake<'_>) -> Vec<File>,
     /// Corrects its files that have no host yet, by what the rest of a repository says.
@@ -68,6 +70,7 @@ impl System {
             instance: |_| None,
             from_container: |_| Vec::new(),
             from_script: |_| Vec::new(),
+            hide: |_, _| {},
             site_wide: |_| Vec::new(),
             refine: |_| {},
             evidence: |_| Vec::new(),

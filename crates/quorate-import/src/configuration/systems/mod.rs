@@ -48,12 +48,11 @@ mod zookeeper;
 
 use super::container::Container;
 use super::draft::Draft;
-use super::intake::Intake;
+use super::intake::{Intake, Tree};
 use super::item::Item;
 use super::site::{File, Host, Site};
 use super::source::Source;
 use descriptor::{Program, Role, Script, System};
-pub(super) use kubernetes::without_charts;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -142,6 +141,15 @@ pub fn instance(file: &File) -> Option<String> {
 pub fn from_container(container: &Container) -> Vec<File> {
     let files = |system: &&System| (system.from_container)(container);
     SYSTEMS.iter().flat_map(files).collect()
+}
+
+/// The input without the files that only their own system may read.
+pub fn without_private<'a>(tree: &Tree<'a>, files: &mut Vec<File>) -> Tree<'a> {
+    let mut rest = tree.clone();
+    SYSTEMS
+        .iter()
+        .for_each(|system| (system.hide)(&mut rest, files));
+    rest
 }
 
 /// Takes the files that belong to no machine out of the intake, and returns what they say together.

@@ -22,6 +22,21 @@ impl Daemon {
     }
 }
 
+/// Where the Spilo image differs from Patroni's defaults.
+pub(super) const SPILO_DEFAULTS: &str = "use_pg_rewind true maximum_lag_on_failover 33554432";
+
+/// The settings in which an image differs from its daemon's defaults.
+pub(super) fn image_defaults(container: &Item) -> &'static str {
+    let name = image_name(container);
+    if has_word(name, "spilo") {
+        SPILO_DEFAULTS
+    } else if container.word("image").contains("bitnami") && has_word(name, "galera") {
+        "wsrep_sst_method mariabackup"
+    } else {
+        ""
+    }
+}
+
 /// Settings of a Vault that keeps its data itself.
 pub(super) const RAFT: &[&str] = &[" raft ", "vault_raft_"];
 

@@ -31,10 +31,10 @@ mod volumes;
 mod workloads;
 
 use super::descriptor::{Program, System};
-pub(crate) use helm::without_charts;
 
 pub const SYSTEM: System = System {
     write: scenario::write,
+    hide: helm::hide_charts,
     site_wide: summary::take,
     refine: balancers::read_init,
     evidence: summary::without_manifests,

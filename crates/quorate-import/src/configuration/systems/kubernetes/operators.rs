@@ -1,5 +1,6 @@
 //! The resources of database operators, as the workloads that the operators create.
 
+use super::daemons::SPILO_DEFAULTS;
 use super::objects::{Doubts, Fields, Objects, label, short};
 use super::risks;
 use super::scheduling::{self, keep_apart};
@@ -90,7 +91,14 @@ pub(super) fn read<'a>(
             .members("", spec, "replicas", 3)
             .join("zookeeper", "data"),
         ("etcd.database.coreos.com", "EtcdCluster") => {
-            resource.members("", spec, "size", 3).join("etcd", "data")
+            let members = resource.members("", spec, "size", 3);
+            members.join("etcd", "data");
+            for variable in spec.each("pod.etcdEnv") {
+                let value = variable.text("value").unwrap_or("?");
+                members
+                    .settings
+                    .add(variable.word("name"), value, &variable.place);
+            }
         }
         ("mysql.presslabs.org", "MysqlCluster") => resource
             .members("mysql", spec, "replicas", 1)
@@ -148,6 +156,14 @@ pub(super) fn read<'a>(
         (_, "MariaDB") if spec.word("galera.enabled") == "true" => {
             let members = resource.members("", spec, "replicas", 1);
             members.join("galera", "data");
+            members
+                .settings
+                .add_all(spec.field("galera.providerOptions"));
+            if let Some(method) = spec.field("galera.sst") {
+                members
+                    .settings
+                    .add("wsrep_sst_method", &method.value, &method.place);
+            }
             if spec.word("affinity.antiAffinityEnabled") == "true" {
                 keep_apart(&mut members.facts, true, "");
             }
@@ -228,7 +244,9 @@ impl<'a> Resource<'a, '_> {
         let pod = pod.or(inherited);
         scheduling::read(facts, pod.unwrap_or(section), None, self.objects);
         risks::of_strimzi_affinity(facts, pod.unwrap_or(section));
-        workload.settings.add_all(section.get("configuration"));
+        for key in ["configuration", "config", "myCnf", "mycnf", "mysqlConf"] {
+            workload.settings.add_all(section.get(key));
+        }
         self.found.push(workload);
         let last = self.found.len() - 1;
         &mut self.found[last]
@@ -304,12 +322,20 @@ impl<'a> Resource<'a, '_> {
                 .members("", spec, "clusterSize", 1)
                 .join("redis", "data");
         };
-        self.members("", spec, "clusterSize", 1)
-            .join("redis_sentinel", "data");
+        let name = spec.word("redisConfig.additionalRedisConfig");
+        let additional = self.objects.named("ConfigMap", name, object);
+        let servers = self.members("", spec, "clusterSize", 1);
+        servers.join("redis_sentinel", "data");
+        servers
+            .settings
+            .add_all(additional.and_then(|map| map.get("data")));
+        servers.settings.is_partial |= !name.is_empty() && additional.is_none();
         let pods = self.members("sentinel", section, count, 3);
         pods.join("redis_sentinel", "sentinel");
-        pods.settings
-            .add_all(section.field("redisSentinelConfig.quorum"));
+        for key in ["quorum", "downAfterMilliseconds", "failoverTimeout"] {
+            let config = section.get("redisSentinelConfig").unwrap_or(section);
+            pods.settings.add_all(config.get(key));
+        }
     }
 
     fn cloudnativepg(&mut self) {
@@ -392,12 +418,7 @@ impl<'a> Resource<'a, '_> {
             ),
             _ => facts.note("operator_affinity", true),
         }
-        // The defaults of the Spilo image.
-        settings.add(
-            "",
-            "use_pg_rewind true maximum_lag_on_failover 33554432",
-            &spec.place,
-        );
+        settings.add("", SPILO_DEFAULTS, &spec.place);
         settings.add_all(option("enable_patroni_failsafe_mode"));
         settings.add_all(spec.get("patroni"));
         settings.add_all(spec.field("postgresql.parameters"));

@@ -246,6 +246,8 @@ pub(super) fn classify(workload: &mut Workload<'_>, objects: &Objects<'_>) -> Op
             workload.settings.add_pod(setup, job, objects);
         }
     }
+    let defaults = daemons::image_defaults(container);
+    workload.settings.add("", defaults, &container.place);
     workload.settings.add_pod(pod, object, objects);
     if let Some((rest, place)) = workload.settings.after("force_new_cluster").first()
         && rest

@@ -119,8 +119,9 @@ fn has_workload(file: &File) -> bool {
 
 /// Hides the files of charts from all other readers, because tests, examples and raw templates are not the cluster.
 /// Manifests beside a Chart.yaml stay if they are Helm's output or have no workload, as a list of nodes has none.
-pub(crate) fn without_charts<'a>(tree: &Tree<'a>, files: &mut Vec<File>) -> Tree<'a> {
-    let roots = roots(tree);
+pub(super) fn hide_charts(tree: &mut Tree<'_>, files: &mut Vec<File>) {
+    let whole = tree.clone();
+    let roots = roots(&whole);
     files.retain(|file| {
         root_of(&roots, file.path()).is_none_or(|root| {
             let is_beside = !file.path()[root.len()..].contains('/');
@@ -128,9 +129,7 @@ pub(crate) fn without_charts<'a>(tree: &Tree<'a>, files: &mut Vec<File>) -> Tree
         })
     });
     let kept = BTreeSet::from_iter(files.iter().map(File::path));
-    let mut rest = tree.clone();
-    (rest.hosts).retain(|path, _| root_of(&roots, path).is_none() || kept.contains(path.as_str()));
-    rest
+    (tree.hosts).retain(|path, _| root_of(&roots, path).is_none() || kept.contains(path.as_str()));
 }
 
 /// Whether only `helm test` creates an object.
