@@ -165,7 +165,8 @@ def main() -> int:
             install(name, daemons[name])
     by_code, failed = examples(), 0
     for code, case in cases.items():
-        why = failure(daemons[case["daemon"]] | case, by_code[code.partition("-")[0]], options.verbose)
+        example = by_code[code.partition("-")[0]]
+        why = failure(daemons[case["daemon"]] | case, example, options.verbose)
         print(code, f"FAILED {why}" if why else "confirmed", flush=True)
         failed += why is not None
     print(f"{len(cases) - failed} of {len(cases)} confirmed")
