@@ -1,4 +1,4 @@
-//! Audit rules that predict an outage are held against the model.
+//! Validates the audit rules that predict an outage against the model.
 //!
 //! A file of `tests/data/rule-replays` has sound clusters, fault scripts, and a `[case.CODE]` for each
 //! rule (`CODE-NAME` for a further one). `mistake` and `fix` replace texts in the cluster; an empty
