@@ -30,7 +30,7 @@ pub fn history<'a>(
             return Err(too_many_rows(name));
         }
     }
-    if let Some((name, text)) = archives.joined() {
+    for (name, text) in archives.joined() {
         records.extend(records_of(name, text.as_bytes(), options)?);
     }
     clean::history(records, options)

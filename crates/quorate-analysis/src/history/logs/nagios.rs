@@ -22,12 +22,15 @@ fn entry(line: &str) -> Option<(&str, &str, &str)> {
     Some((time, kind, fields))
 }
 
+fn is_state(kind: &str) -> bool {
+    OF_HOSTS.contains(&kind) || OF_SERVICES.contains(&kind)
+}
+
 pub(super) fn is_log(text: &str) -> bool {
-    let is_state = |kind| OF_HOSTS.contains(&kind) || OF_SERVICES.contains(&kind);
     text.trim_start().starts_with('[') && text.lines().filter_map(entry).any(|one| is_state(one.1))
 }
 
-/// Rotated logs. They are read as one, because an outage goes on from one into the next.
+/// Rotated logs. Those of one server are read as one, because an outage goes on from one into the next.
 #[derive(Default)]
 pub(in crate::history) struct Archives<'a>(Vec<(&'a str, String)>);
 
@@ -40,13 +43,39 @@ impl<'a> Archives<'a> {
         is_kept
     }
 
-    /// The name of the oldest log, and the text of all.
-    pub fn joined(mut self) -> Option<(&'a str, String)> {
+    /// For each server, the name of its oldest log and the text of all. Logs that share a host are of one server.
+    pub fn joined(mut self) -> Vec<(&'a str, String)> {
         let start = |text: &str| text.lines().find_map(entry)?.0.parse::<u64>().ok();
         self.0.sort_by_cached_key(|(_, text)| start(text));
-        let first = self.0.first()?.0;
-        Some((first, self.0.into_iter().map(|(_, text)| text).collect()))
+        let mut servers: Vec<(&str, String)> = Vec::new();
+        let mut server_of = BTreeMap::new();
+        for (file, text) in &self.0 {
+            let hosts = hosts(text);
+            let known = hosts.iter().find_map(|host| server_of.get(host).copied());
+            let server = known.unwrap_or_else(|| {
+                servers.push((file, String::new()));
+                servers.len() - 1
+            });
+            servers[server].1 += text;
+            server_of.extend(hosts.into_iter().map(|host| (host, server)));
+        }
+        servers
     }
+}
+
+/// The hosts that tell the server of a log. Without a listing of them, a log also has the empty name.
+fn hosts(text: &str) -> BTreeSet<&str> {
+    let (mut hosts, mut has_listing) = (BTreeSet::new(), false);
+    for (_, kind, fields) in text.lines().filter_map(entry) {
+        let host = fields.split(';').next().unwrap_or_default();
+        // Every server monitors itself under this name.
+        if is_state(kind) && host != "localhost" {
+            hosts.insert(host);
+            has_listing |= !kind.ends_with("ALERT");
+        }
+    }
+    hosts.extend((!has_listing).then_some(""));
+    hosts
 }
 
 pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Record, Diagnostic> {
@@ -84,8 +113,10 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
         }
     }
     // What a later listing lacks was removed from monitoring, so no line ends its outage.
+    let mut removed = BTreeSet::new();
     for ((host, service), last_s) in down {
         if let Some(end_s) = listings.range(last_s.saturating_add(LISTING_S)..).next() {
+            removed.insert(host);
             add_row(
                 &mut csv,
                 [&end_s.to_string(), host, service, "UP", "no"].iter(),
@@ -96,5 +127,9 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     let note = Diagnostic::note("nagios-read").value("file", file);
     record.diagnostics.retain(|one| !one.is("record-columns"));
     (record.diagnostics).insert(0, note.value("services", reads_services));
+    if let Some(first) = removed.first() {
+        let warning = Diagnostic::warning("nagios-removed").value("file", file);
+        (record.diagnostics).push(warning.value("name", *first).value("count", removed.len()));
+    }
     Ok(record)
 }

@@ -302,8 +302,28 @@ fn rotated_logs_of_nagios_are_one_record() {
     let third = "[1718872200] CURRENT HOST STATE: db1;UP;HARD;1;PING OK\n";
     let logs =
         [("c", third), ("a", first), ("b", second)].map(|(name, text)| (name, text.as_bytes()));
-    assert_eq!(
-        times(&files::history(logs, &options()).expect("read")),
-        OF_NODES
+    let history = files::history(logs, &options()).expect("read");
+    assert_eq!(times(&history), OF_NODES);
+    assert!(
+        history
+            .diagnostics
+            .iter()
+            .any(|one| one.is("nagios-removed"))
     );
+}
+
+#[test]
+fn a_listing_of_another_nagios_server_ends_no_outage() {
+    let first = "[1710511200] CURRENT HOST STATE: localhost;UP;HARD;1;PING OK
+[1710511200] CURRENT HOST STATE: db1;DOWN;HARD;3;no reply
+[1710518400] HOST ALERT: db2;UP;HARD;1;PING OK";
+    let other = "[1710514800] CURRENT HOST STATE: localhost;UP;HARD;1;PING OK
+[1710514800] CURRENT HOST STATE: web1;UP;HARD;1;PING OK";
+    let read = |logs: &[(&'static str, &'static str)]| {
+        let logs = logs.iter().map(|(name, text)| (*name, text.as_bytes()));
+        times(&files::history(logs, &options()).expect("read"))
+    };
+    let alone = read(&[("a", first)]);
+    assert!(alone[0].starts_with("db1 03-15 14:00"), "{alone:?}");
+    assert_eq!(read(&[("a", first), ("b", other)]), alone);
 }
