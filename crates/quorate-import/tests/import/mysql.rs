@@ -54,10 +54,11 @@ fn two_galera_clusters_stay_apart() {
 #[test]
 fn a_galera_member_without_peers_is_a_guess() {
     let case = Case::of("galera-alone", &[("a/etc/my.cnf", galera(""))]);
-    assert_eq!(case.guesses(), ["mysql-members"]);
+    // An empty gcomm:// also bootstraps at every start, which the model lacks.
+    assert_eq!(case.guesses(), ["risk-not-modelled", "mysql-members"]);
     let case = case.with(&["--members=galera=a,b,c"]);
     assert_eq!(case.running("mariadb"), ["a", "b", "c"]);
-    assert_certain(&case);
+    assert_eq!(case.guesses(), ["risk-not-modelled"]);
 }
 
 #[test]
@@ -86,7 +87,8 @@ fn all_shards_are_needed() {
 fn a_script_shows_the_primary_and_the_servers_of_proxysql() {
     let script = "#!/bin/sh\nSOURCE=b\ndocker exec a mysql -phunter22 <<EOF\n\
         CHANGE REPLICATION SOURCE TO\nSOURCE_HOST='$SOURCE',\nSOURCE_PASSWORD='hunter22';\nEOF\n";
-    let sql = "INSERT INTO mysql_servers (hostname, hostgroup_id) VALUES ('a', 1),\n('b', 1);\n";
+    let sql = "INSERT INTO mysql_servers (hostname, hostgroup_id) VALUES ('a', 1),\n('b', 1);\n\
+        INSERT INTO mysql_replication_hostgroups (writer_hostgroup, reader_hostgroup) VALUES (1, 2);\n";
     let services = [
         "a: image: mysql",
         "b: image: mysql",

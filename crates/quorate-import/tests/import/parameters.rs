@@ -436,3 +436,39 @@ fn a_setting_of_single_members_is_imported_or_a_guess() {
     let [pods, _] = galera("default-weight", "pc.weight=1");
     assert!(!pods.guesses().contains(&"kubernetes-member-settings"));
 }
+
+#[test]
+fn percona_pods_do_not_block_the_donor() {
+    let resource = "apiVersion: pxc.percona.com/v1\nkind: PerconaXtraDBCluster\nmetadata: {name: db}\nspec: {pxc: {size: 3}}\n";
+    let galera = Cluster {
+        image: "percona/percona-xtradb-cluster:8.0",
+        port: 3306,
+        files: &[(
+            "/etc/mysql/conf.d/galera.cnf",
+            "[mysqld]\nwsrep_cluster_address=gcomm://db1,db2,db3",
+        )],
+        ..PLAIN
+    };
+    let operator = vec![("cr.yaml".to_owned(), resource.to_owned())];
+    for (form, files) in [("pods", galera.in_pods()), ("operator", operator)] {
+        let case = Case::of(&format!("parameters-percona-{form}"), &files);
+        assert!(case.text().contains("blocks_donor = false"), "{form}");
+    }
+}
+
+#[test]
+fn servers_that_are_all_read_only_restart_so() {
+    for (option, is_read_only) in [("read_only=ON", true), ("", false)] {
+        let server = |id| format!("[mysqld]\nserver_id={id}\nlog_bin\n");
+        let manager = r#"{"MySQLTopologyUser": "o", "RecoverMasterClusterFilters": ["*"]}"#;
+        let files = [
+            ("db1/etc/mysql/my.cnf", server(1) + option),
+            ("db2/etc/mysql/my.cnf", server(2) + "read_only=ON"),
+            ("orc/etc/orchestrator.conf.json", manager.to_owned()),
+        ];
+        let files = files.map(|(path, text)| (path.to_owned(), text));
+        let case = Case::of(&format!("parameters-read-only-{is_read_only}"), &files);
+        let is_imported = case.text().contains("restarts_as = \"read_only\"");
+        assert_eq!(is_imported, is_read_only);
+    }
+}

@@ -37,6 +37,13 @@ fn is_template(text: &str) -> bool {
 
 /// Turns the errors that are not certain into warnings.
 pub(super) fn demote_uncertain(findings: &mut [Finding]) {
+    // No daemon reads a file such as `config.yml.in`, so its syntax may differ.
+    for one in findings.iter_mut().filter(|one| one.code == BROKEN) {
+        let source = &one.place.source;
+        if source.path.ends_with(".in") && is_template(&source.text) {
+            one.severity = Severity::Note;
+        }
+    }
     let broken = findings.iter().filter(|one| one.code == BROKEN);
     let broken = BTreeSet::from_iter(broken.map(|one| one.place.source.path.clone()));
     let mut templates = BTreeMap::new();

@@ -7,9 +7,16 @@ use crate::configuration::syntax::statements::{Word, statements};
 use crate::configuration::syntax::{shell, tokens};
 use crate::data::import;
 use std::collections::{BTreeSet, HashMap};
+use std::sync::LazyLock;
 
 /// Shorter names of settings are also ordinary words.
 const SHORTEST_NAME: usize = 9;
+
+static SETTINGS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
+    let names = import::all_settings().flat_map(|setting| setting.names());
+    let names = names.filter_map(|name| name.rsplit('/').next()).map(plain);
+    names.filter(|name| name.len() >= SHORTEST_NAME).collect()
+});
 
 /// The first such script of a container, with the setting.
 pub(super) fn unevaluated(container: &Container) -> Option<String> {
@@ -24,11 +31,7 @@ pub(super) fn unevaluated(container: &Container) -> Option<String> {
         .filter(is_started)
         .find_map(|script| {
             let text = plain(&script.text);
-            let names = import::all_settings().flat_map(|setting| setting.names());
-            let names = names.filter_map(|name| name.rsplit('/').next()).map(plain);
-            let names = BTreeSet::from_iter(
-                names.filter(|name| name.len() >= SHORTEST_NAME && text.contains(name)),
-            );
+            let names = Vec::from_iter(SETTINGS.iter().filter(|name| text.contains(*name)));
             let name = (!names.is_empty()).then(|| affected(container, script, &names))??;
             Some(format!("{} ({name})", label(&script.path)))
         })
@@ -38,7 +41,7 @@ pub(super) fn unevaluated(container: &Container) -> Option<String> {
 fn affected<'a>(
     container: &Container,
     script: &Source,
-    names: &'a BTreeSet<String>,
+    names: &[&'a String],
 ) -> Option<&'a String> {
     let expanded = Source::new("", "", container.expand(&script.text));
     let lines = statements(&expanded, &shell::DIALECT).0;
@@ -48,7 +51,7 @@ fn affected<'a>(
             .into_iter()
             .map(|(line, _)| line),
     );
-    names.iter().find(|name| {
+    names.iter().copied().find(|name| {
         let is_exported = |line: &str| {
             line.split("export ").skip(1).any(|rest| {
                 let variable = rest.split('=').next().unwrap_or_default();

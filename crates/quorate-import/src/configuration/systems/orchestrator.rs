@@ -124,6 +124,8 @@ fn write(draft: &mut Draft<'_>) {
         }
         topology.primaries = 1;
         topology.start(draft, "mysql");
+        let starts_read_only = (topology.machines.iter())
+            .all(|machine| topology::has(draft, *machine, topology::is_read_only));
         let name = draft.name("replication");
         let mut protocol = draft.protocol(&name, NAME, &topology.machines);
         match filter {
@@ -150,6 +152,10 @@ fn write(draft: &mut Draft<'_>) {
             option(host, "replica_net_timeout").or(option(host, "slave_net_timeout"))
         });
         protocol.time("replica_net_timeout", timeout);
+        if starts_read_only {
+            let why = "read_only is on for all servers";
+            protocol.put("restarts_as", quoted("read_only"), why);
+        }
         managed::offer(
             draft,
             &name,

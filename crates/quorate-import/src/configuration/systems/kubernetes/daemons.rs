@@ -25,6 +25,9 @@ impl Daemon {
 /// Where the Spilo image differs from Patroni's defaults.
 pub(super) const SPILO_DEFAULTS: &str = "use_pg_rewind true maximum_lag_on_failover 33554432";
 
+/// Where Percona XtraDB Cluster differs from Galera's defaults.
+pub(super) const XTRADB_DEFAULTS: &str = "wsrep_sst_method xtrabackup-v2";
+
 /// The settings in which an image differs from its daemon's defaults.
 pub(super) fn image_defaults(container: &Item) -> &'static str {
     let name = image_name(container);
@@ -32,6 +35,8 @@ pub(super) fn image_defaults(container: &Item) -> &'static str {
         SPILO_DEFAULTS
     } else if container.word("image").contains("bitnami") && has_word(name, "galera") {
         "wsrep_sst_method mariabackup"
+    } else if has_word(name, "xtradb") {
+        XTRADB_DEFAULTS
     } else {
         ""
     }

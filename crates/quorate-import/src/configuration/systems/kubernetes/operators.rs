@@ -1,6 +1,6 @@
 //! The resources of database operators, as the workloads that the operators create.
 
-use super::daemons::SPILO_DEFAULTS;
+use super::daemons::{SPILO_DEFAULTS, XTRADB_DEFAULTS};
 use super::objects::{Doubts, Fields, Objects, label, short};
 use super::risks;
 use super::scheduling::{self, keep_apart};
@@ -454,7 +454,11 @@ impl<'a> Resource<'a, '_> {
         let Some(section) = self.spec.get(key) else {
             return;
         };
-        self.members(key, section, "size", 3).join(system, "data");
+        let members = self.members(key, section, "size", 3);
+        members.join(system, "data");
+        if system == "galera" {
+            members.settings.add("", XTRADB_DEFAULTS, &section.place);
+        }
         self.check_size(section);
         for path in ["haproxy", "proxysql", "proxy.haproxy", "proxy.router"] {
             self.proxy(path, "size", 2);

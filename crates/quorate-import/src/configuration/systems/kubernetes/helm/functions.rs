@@ -88,23 +88,6 @@ fn replace(text: &str, old: &str, new: &str) -> Option<String> {
         .then(|| text.replace(old, new))
 }
 
-fn base64(text: &str) -> String {
-    const DIGITS: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let groups = text.as_bytes().chunks(3).flat_map(|bytes| {
-        let bits = (0..3).fold(0, |bits, at| {
-            bits << 8 | usize::from(*bytes.get(at).unwrap_or(&0))
-        });
-        (0..4).map(move |at| {
-            if at > bytes.len() {
-                b'='
-            } else {
-                DIGITS[bits >> (18 - 6 * at) & 63]
-            }
-        })
-    });
-    groups.map(char::from).collect()
-}
-
 pub(super) fn call(name: &str, arguments: &[&Value]) -> Option<Value> {
     let is_unknown = |value: &Value| {
         is_opaque(value) || value.as_str().is_some_and(|text| text.contains(UNKNOWN))
@@ -265,7 +248,7 @@ fn on_texts(name: &str, arguments: &[&str]) -> Option<Value> {
         ("b64enc", [text]) if text.contains(UNKNOWN) => {
             UNKNOWN.repeat(text.len().div_ceil(3) * 4).into()
         }
-        ("b64enc", [text]) => base64(text).into(),
+        ("b64enc", [text]) => data_encoding::BASE64.encode(text.as_bytes()).into(),
         ("sha256sum", [_]) => UNKNOWN.repeat(64).into(),
         // `helm template` asks no cluster.
         ("lookup", [_, _, _, _]) => json!({}),
