@@ -43,6 +43,8 @@ pub(crate) struct Failovers<const W: usize> {
     intervention: Timer,
     /// Never expires: it tells whether random events are enabled.
     luck: Timer,
+    /// Not empty once a script has asked for the next failover to fail.
+    must_fail: SetId,
 }
 
 impl<const W: usize> Failovers<W> {
@@ -62,6 +64,7 @@ impl<const W: usize> Failovers<W> {
             intervenes: blueprint.delay(&spec.intervenes),
             intervention: blueprint.timer(NAME, "intervention", TimerClass::Chance),
             luck: blueprint.timer(NAME, "luck", TimerClass::Chance),
+            must_fail: blueprint.private_set(&format!("{NAME}.must_fail")),
         }
     }
 
@@ -97,12 +100,14 @@ impl<const W: usize> Failovers<W> {
         let mut levels: Vec<f64> = risks.iter().copied().filter(|risk| *risk > 0.0).collect();
         levels.sort_by(|a, b| b.total_cmp(a));
         levels.dedup();
-        if levels.is_empty() || !step.chance_has_a_say(self.luck) {
+        let must_fail = !step.get(self.must_fail).is_empty();
+        if levels.is_empty() || !(must_fail || step.chance_has_a_say(self.luck)) {
             return;
         }
+        step.put_private(self.must_fail, NodeSet::EMPTY);
         let mut above = 1.0;
         for level in levels {
-            if !step.chance(level / above) {
+            if !must_fail && !step.chance(level / above) {
                 return;
             }
             above = level;
@@ -180,7 +185,17 @@ impl<const W: usize> Automaton<W> for Failovers<W> {
         self.publish(step);
     }
 
-    fn hears(&self, _: &Command<W>) -> bool {
-        false
+    fn hears(&self, command: &Command<W>) -> bool {
+        matches!(command.action_for(NAME), Some(("fail_next", _)))
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        if self.hears(command) {
+            step.put_private(self.must_fail, NodeSet::of_indices(&[0]));
+        }
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        &["fail_next"]
     }
 }
