@@ -113,7 +113,8 @@ impl<'a> Conditions<'a> {
         let from = match (routed(leg), &leg.entrance) {
             (Some(pool), _) => pool,
             (None, Entrance::Address { receiver, .. }) => reached(&receiver.expression),
-            (None, _) => signal("net.clients"),
+            (None, Entrance::Dns | Entrance::Hosts) => self.own("target"),
+            (None, Entrance::Any) => signal("net.clients"),
         };
         LocatedSet {
             expression: both(from, leg.servers.expression.clone()),
