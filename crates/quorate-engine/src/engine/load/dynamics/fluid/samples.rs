@@ -146,7 +146,10 @@ impl Fluid<'_> {
             return sample;
         }
         sample.goodput_per_s = requests_per_s * success;
-        sample.queue = backlog.max(sample.goodput_per_s * solved.flow.wait_s);
+        // In an overload the steady queue is where the backlog ends, not where it is now.
+        if sample.utilisation <= 1.0 {
+            sample.queue = backlog.max(sample.goodput_per_s * solved.flow.wait_s);
+        }
         let stream = demand.stream;
         let deadline_s = stream.patience_s().filter(|_| stream.clients.wastes_work);
         let delayed = |steady_s: f64| match steady_s.is_finite() {
