@@ -38,16 +38,21 @@ const sheetTitle = () => {
   const real = all.filter((one) => !one.claim);
   return real.length === 1 ? word("title_of_one", real[0].name) : word("title_of_several", real.length);
 };
+const longDate = (date, timeZone) => date.toLocaleDateString(state.language === "en" ? "en-GB" : state.language, { dateStyle: "long", timeZone });
 // A page that must be the same on every day has no date of its own.
-const dateText = () => {
-  const fixed = root.dataset.date;
-  const format = { dateStyle: "long", timeZone: fixed ? "UTC" : undefined };
-  const text = (fixed ? new Date(fixed) : new Date()).toLocaleDateString(state.language === "en" ? "en-GB" : state.language, format);
-  return fixed ? text : word("opened", text);
+const dateText = () => (root.dataset.date ? longDate(new Date(root.dataset.date), "UTC") : word("opened", longDate(new Date())));
+// A capacity plan counts days. Where their start is known, the answer also gives the dates.
+const withDates = (text) => {
+  const plan = data.more?.some((one) => one.kind === "capacity") ? null : data.capacity;
+  const start = plan && (plan.series_end ?? root.dataset.date);
+  if (!start) return text;
+  const date = (days) => new Date(Date.parse(start) + (Number(days.replaceAll(",", "")) + (plan.after_days ?? 0)) * 86400e3);
+  return text.replace(/(?:by|on) day ([1-9](?:,?\d)*)|([1-9](?:,?\d)*)일차/g, (all, en, ko) => `${all} (${longDate(date(en ?? ko), "UTC")})`);
 };
 
 const sheet = () => {
-  const { answers: [headline, ...answers], tables, chart, diagrams: drawn, lists, assumptions, cautions } = summary();
+  const { tables, chart, diagrams: drawn, lists, assumptions, cautions } = summary();
+  const [headline, ...answers] = summary().answers.map((answer) => ({ ...answer, text: withDates(answer.text) }));
   // Plain sentences form a paragraph; one with a verdict stands alone.
   const paragraphs = answers.reduce((all, answer) => {
     if (answer.tone === "plain" && all.at(-1)?.tone === "plain") all.at(-1).text += ` ${answer.text}`; else all.push({ ...answer });
