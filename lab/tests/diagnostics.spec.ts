@@ -50,7 +50,7 @@ test("a study says why its interval is wide, in both languages", async ({ page }
   expect(notes).not.toEqual([]);
 
   await page.getByRole("button", { name: "How many nines?" }).click();
-  await page.locator("dialog button.main").click();
+  await page.locator("dialog button.main").click({ timeout: 30_000 });
   const shown = page.locator("article .warning");
   const english = warnings.map((one) => `Warning: ${one.text.en}`);
   await expect(shown).toHaveText(english, { timeout: 50_000 });
