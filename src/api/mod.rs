@@ -291,7 +291,9 @@ pub use {
 pub(crate) mod new;
 mod protocols;
 
-pub use new::{NewOptions, NewScenario, TemplateSummary, Templates, new, templates};
+pub use new::{
+    NewOptions, NewScenario, PartSummary, StackLayout, TemplateSummary, Templates, new, templates,
+};
 pub use protocols::{Protocols, ProtocolsOptions, protocols};
 pub use quorate_analysis::report::text::protocols::{
     Basis as ProtocolBasis, Default as ProtocolParameter, Entry as ProtocolEntry,

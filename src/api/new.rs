@@ -1,14 +1,16 @@
-//! `new`: the text of a first scenario, from a template or a shipped design.
+//! `new`: the text of a first scenario, from a template, a stack of parts or a shipped design.
 
 use super::options::{check_range, conflict};
 use super::{Diagnostic, Error};
+use quorate_core::data::parts::{self, Part};
 use quorate_core::scenario::nearest::suggestion;
+use quorate_core::scenario::stack::{self, Stack};
 use quorate_core::scenario::template::{Answers, FAILS_EVERY, REPAIR, TEMPLATES, Template};
 use quorate_core::scenario::{library, units};
 use serde::{Deserialize, Serialize};
 
 /// The value of [`NewOptions::profile`] for a scenario without one.
-const NO_PROFILE: &str = "none";
+pub(crate) const NO_PROFILE: &str = "none";
 
 /// Options of [`new()`]. A shipped design takes none but `template`.
 ///
@@ -17,7 +19,7 @@ const NO_PROFILE: &str = "none";
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct NewOptions {
-    /// A template such as `galera`, or a shipped design such as `full-copy/4-node`.
+    /// A template such as `galera`, parts such as `haproxy+app+galera`, or a shipped design such as `full-copy/4-node`.
     pub template: String,
     /// The number of nodes, in the first group if there are several (default: that of the template).
     pub nodes: Option<u16>,
@@ -35,6 +37,20 @@ pub struct NewOptions {
     /// The failure profile, as the scenario names it (default `data-centre`). With `none` only the
     /// nodes fail, by default once a year for four hours.
     pub profile: Option<String>,
+    /// Where the parts of a stack run (default: shared).
+    pub layout: Option<StackLayout>,
+}
+
+/// Where the parts of a stack run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "terminal", derive(clap::ValueEnum))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum StackLayout {
+    /// Every server runs all parts
+    Shared,
+    /// Each tier has its own group of servers
+    Tiered,
 }
 
 /// The result of [`new()`].
@@ -55,6 +71,20 @@ pub struct Templates {
     pub templates: Vec<TemplateSummary>,
     /// The names of the shipped designs.
     pub designs: Vec<&'static str>,
+    /// The parts of a stack, in request order.
+    pub parts: Vec<PartSummary>,
+}
+
+/// One part of a stack.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct PartSummary {
+    /// Its name in [`NewOptions::template`].
+    pub name: &'static str,
+    /// `entry`, `balancer`, `application`, `cache` or `database`.
+    pub tier: String,
+    /// What it is.
+    pub about: &'static str,
 }
 
 /// One template.
@@ -73,7 +103,13 @@ pub fn templates() -> Templates {
         name: one.name,
         about: one.about,
     };
+    let part = |one: &'static Part| PartSummary {
+        name: &one.name,
+        tier: format!("{:?}", one.tier).to_lowercase(),
+        about: &one.label.en,
+    };
     Templates {
+        parts: parts::all().iter().map(part).collect(),
         templates: TEMPLATES.iter().map(summary).collect(),
         designs: library::shipped_names(),
     }
@@ -83,6 +119,7 @@ pub fn templates() -> Templates {
 pub fn new(options: &NewOptions) -> Result<NewScenario, Error> {
     let text = match options.origin()? {
         Origin::Template(template, answers) => template.render_with(&answers, options.profile()),
+        Origin::Stack(stack, answers) => stack.render(&answers, options.profile()),
         Origin::Shipped(text) => relocate(options.template_name(), text),
     };
     Ok(NewScenario {
@@ -93,7 +130,16 @@ pub fn new(options: &NewOptions) -> Result<NewScenario, Error> {
 
 enum Origin {
     Template(&'static Template, Answers),
+    Stack(Stack, Answers),
     Shipped(&'static str),
+}
+
+/// The sizes that a template or a stack allows for its first group.
+struct Sizes {
+    usual: u16,
+    range: (u16, u16),
+    /// Of a design with several groups, whose sites do not depend on the size of the first.
+    max_sites: Option<u16>,
 }
 
 impl NewOptions {
@@ -117,7 +163,20 @@ impl NewOptions {
     fn origin(&self) -> Result<Origin, Error> {
         let name = self.template_name();
         if let Some(template) = Template::named(name) {
-            return Ok(Origin::Template(template, self.answers(template)?));
+            if self.layout.is_some() {
+                let example = parts::all().last().map(|part| &part.name);
+                let error = Diagnostic::error("layout-needs-stack").value("template", name);
+                return Err(Error::invalid(error.value("example", example)));
+            }
+            let sizes = Sizes {
+                usual: template.nodes,
+                range: template.range,
+                max_sites: template.max_zones,
+            };
+            return Ok(Origin::Template(template, self.answers(sizes)?));
+        }
+        if name.contains('+') || parts::named(name).is_some() {
+            return self.stack();
         }
         let text = library::shipped(name).ok_or_else(|| unknown(name))?;
         let bare = NewOptions {
@@ -132,22 +191,36 @@ impl NewOptions {
         }
     }
 
-    fn answers(&self, template: &Template) -> Result<Answers, Error> {
+    fn stack(&self) -> Result<Origin, Error> {
+        let parts = stack::parse(self.template_name()).map_err(|error| Error::invalid(*error))?;
+        let mut stack = Stack::new(&parts, self.layout != Some(StackLayout::Tiered));
+        let (first, usual) = &stack.groups[0];
+        let others = stack.groups[1..].iter().map(|(_, count)| *count).max();
+        let answers = self.answers(Sizes {
+            usual: *usual,
+            range: stack.range(first),
+            max_sites: others.map(|count| count.max(self.nodes.unwrap_or(*usual))),
+        })?;
+        stack.groups[0].1 = answers.nodes;
+        Ok(Origin::Stack(stack, answers))
+    }
+
+    fn answers(&self, sizes: Sizes) -> Result<Answers, Error> {
         if self.fails_every.is_some() && self.availability.is_some() {
             return Err(conflict("availability", "fails_every"));
         }
-        let nodes = self.nodes.unwrap_or(template.nodes);
-        let (min, max) = template.range;
+        let nodes = self.nodes.unwrap_or(sizes.usual);
+        let (min, max) = sizes.range;
         if !(min..=max).contains(&nodes) {
             let diagnostic = Diagnostic::error("template-size-out-of-range")
-                .value("template", template.name)
+                .value("template", self.template_name())
                 .value("min", min)
                 .value("max", max);
             return Err(Error::invalid(diagnostic.value("nodes", nodes)));
         }
         check_range("sites", self.sites, 1..=u16::MAX)?;
         let sites = self.sites.unwrap_or(1);
-        if let Some(max) = template.max_zones {
+        if let Some(max) = sizes.max_sites {
             check_range("sites", self.sites, 1..=max)?;
         } else if sites > nodes {
             let diagnostic = Diagnostic::error("more-sites-than-nodes").value("nodes", nodes);
@@ -168,7 +241,7 @@ impl NewOptions {
             name: self
                 .name
                 .clone()
-                .unwrap_or_else(|| template.name.to_owned()),
+                .unwrap_or_else(|| self.template_name().to_owned()),
             nodes,
             fails_every: read("fails_every", &self.fails_every, mean_time)?
                 .unwrap_or_else(|| usual(FAILS_EVERY)),
@@ -258,6 +331,25 @@ mod tests {
                 "cannot be spread over 4 sites",
             ),
             (r#"{ "template": "galera", "sites": 0 }"#, "sites"),
+            (
+                r#"{ "template": "galera", "layout": "tiered" }"#,
+                "only to a stack",
+            ),
+            (r#"{ "template": "app+galerra" }"#, "did you mean `galera`"),
+            (r#"{ "template": "app+galera+patroni" }"#, "same tier"),
+            (
+                r#"{ "template": "haproxy+mongodb" }"#,
+                "put an application between",
+            ),
+            (r#"{ "template": "redis+galera" }"#, "nothing calls both"),
+            (
+                r#"{ "template": "keepalived+haproxy" }"#,
+                "answers requests",
+            ),
+            (
+                r#"{ "template": "app+patroni", "nodes": 12 }"#,
+                "needs 2 to 9 nodes",
+            ),
             (r#"{ "template": "galera", "repair": "4h\"" }"#, "repair"),
             (
                 r#"{ "template": "galera", "fails_every": "1y", "availability": "99%" }"#,

@@ -6,7 +6,7 @@ use super::output;
 use super::{Ending, Failure, Outcome, say};
 use crate::api::import::profile_in_scenario;
 use crate::api::new::{availability, mean_time as time};
-use crate::api::{self, Diagnostic, NewOptions};
+use crate::api::{self, Diagnostic, NewOptions, StackLayout};
 use clap::Args;
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::markdown::code_block;
@@ -24,17 +24,20 @@ const FROM_PROFILE: &str = "from the profile";
 /// Arguments of `quorate new`.
 #[derive(Clone, Debug, Args)]
 pub struct NewArguments {
-    /// A template or a shipped design (see --list); omit it in a terminal to be prompted
+    /// A template, parts joined by + or a shipped design (see --list); omit it in a terminal to be prompted
     template: Option<String>,
-    /// List the templates and the families of shipped designs, or the designs of the family named
+    /// List the templates, the parts and the families of shipped designs, or the designs of the family named
     #[arg(long)]
     list: bool,
     /// Output format of --list; csv is the same as human, md is human in a code block
     #[arg(long, value_enum, default_value = "human", requires = "list")]
     format: Format,
-    /// Number of nodes [default: depends on the template]
+    /// Number of nodes, in the first group if there are several [default: depends on the template]
     #[arg(long, value_name = "N")]
     nodes: Option<u16>,
+    /// Where the parts of a stack run [default: shared]
+    #[arg(long, value_enum)]
+    layout: Option<StackLayout>,
     /// Mean time between failures (MTBF) of each node, e.g. 2y [default: from the profile]
     #[arg(long, visible_alias = "mtbf", value_name = "TIME", value_parser = time)]
     fails_every: Option<String>,
@@ -116,11 +119,12 @@ impl NewArguments {
             sites: self.sites,
             name: self.name,
             profile: self.profile,
+            layout: self.layout,
         };
         let template = options.template_name();
         let file =
             (self.output).unwrap_or_else(|| format!("{}.toml", template.replace('/', "-")).into());
-        let is_template = Template::named(template).is_some();
+        let is_template = library::shipped(template).is_none();
         options.profile = profile_in_scenario(options.profile.as_deref(), Some(&file));
         if options.name.is_none() && is_template && file != Path::new("-") {
             options.name = file
@@ -136,6 +140,12 @@ fn list() -> String {
     let mut text = "Templates, e.g. quorate new galera --nodes 3 --mtbf 2y --mttr 4h\n".to_owned();
     for template in &all.templates {
         let _ = writeln!(text, "  {:18} {}", template.name, template.about);
+    }
+    text +=
+        "\nParts of a stack, at most one of each tier: quorate new keepalived+haproxy+app+galera\n";
+    for tier in all.parts.chunk_by(|a, b| a.tier == b.tier) {
+        let names = Vec::from_iter(tier.iter().map(|part| part.name));
+        let _ = writeln!(text, "  {:18} {}", tier[0].tier, names.join(", "));
     }
     text += "\nShipped designs. Run: quorate run @full-copy/4-node. Copy: quorate new full-copy/4-node\n";
     for (family, title) in library::families() {
@@ -252,6 +262,7 @@ mod tests {
             sites: None,
             name: None,
             profile: None,
+            layout: None,
             output: None,
         };
         let mut typed: &[u8] = b"99\n3\n\nsoon\n2y\n";

@@ -4,6 +4,7 @@ mod environment;
 mod equal_causes;
 mod gray;
 mod properties;
+mod stacks;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The files that a data folder may have. Any other would be ignored without notice.
-const DATA_FILES: [&str; 13] = [
+const DATA_FILES: [&str; 14] = [
     "advice.toml",
     "audit.toml",
     "circumstances.toml",
@@ -19,15 +19,17 @@ const DATA_FILES: [&str; 13] = [
     "omissions.toml",
     "operations.toml",
     "parameters.toml",
+    "parts.toml",
     "schema.toml",
     "template.jinja",
     "words.toml",
 ];
-const COMMON_FILES: [&str; 5] = [
+const COMMON_FILES: [&str; 6] = [
     "cost.toml",
     "hyperconverged.template.jinja",
     "load.toml",
     "machines.jinja",
+    "stack.jinja",
     "three-tier.template.jinja",
 ];
 

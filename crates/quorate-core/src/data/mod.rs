@@ -7,6 +7,7 @@ pub mod design;
 pub mod omissions;
 pub mod operations;
 pub mod parameters;
+pub mod parts;
 pub mod words;
 
 use serde::de::DeserializeOwned;

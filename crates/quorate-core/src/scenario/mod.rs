@@ -58,6 +58,8 @@ pub mod service_time;
 pub mod shorthand;
 pub mod snapshot;
 mod software;
+#[doc(hidden)]
+pub mod stack;
 pub mod standby_names;
 pub mod study;
 mod synonyms;

@@ -3,8 +3,9 @@
 //! A template begins with a comment that `build.rs` reads: one `key = value` a line for `name`, `en`,
 //! `ko`, `nodes`, `min_nodes`, `max_nodes` and, optionally, `order` and `max_zones`.
 
+use crate::data::parts;
 use minijinja::syntax::SyntaxConfig;
-use minijinja::{Environment, context};
+use minijinja::{Environment, Value, context};
 
 /// A kind of cluster that a scenario can begin with.
 pub struct Template {
@@ -71,27 +72,63 @@ impl Template {
     /// The scenario with a failure profile, which supplies the times that are empty in `answers`.
     #[doc(hidden)]
     pub fn render_with(&self, answers: &Answers, profile: Option<&str>) -> String {
-        let mut environment = Environment::new();
-        let syntax = SyntaxConfig::builder()
-            .trim_blocks(true)
-            .lstrip_blocks(true)
-            .keep_trailing_newline(true)
-            .build();
-        environment.set_syntax(syntax.expect("the usual delimiters"));
-        environment.add_function("replications", replications);
-        let values = context! {
-            name => toml::Value::String(answers.name.clone()).to_string(),
-            nodes => answers.nodes,
-            fails_every => answers.fails_every.as_str(),
-            availability => answers.availability.as_deref(),
-            repair => answers.repair.as_str(),
-            sites => answers.sites,
-            profile => profile.map(|name| toml::Value::from(name).to_string()),
-        };
-        environment
-            .render_str(&format!("{MACHINES}{}", self.text), values)
-            .expect("templates are part of the program and tested with all answers")
+        render(self.text, answers, profile, context! {})
     }
+}
+
+fn environment() -> Environment<'static> {
+    let mut environment = Environment::new();
+    let syntax = SyntaxConfig::builder()
+        .trim_blocks(true)
+        .lstrip_blocks(true)
+        .keep_trailing_newline(true)
+        .build();
+    environment.set_syntax(syntax.expect("the usual delimiters"));
+    environment
+}
+
+/// Fills in a template, which may use the macros of `machines.jinja` and `software(PART, VALUES)`.
+pub(super) fn render(text: &str, answers: &Answers, profile: Option<&str>, more: Value) -> String {
+    let values = context! {
+        name => toml::Value::String(answers.name.clone()).to_string(),
+        nodes => answers.nodes,
+        fails_every => answers.fails_every.as_str(),
+        availability => answers.availability.as_deref(),
+        repair => answers.repair.as_str(),
+        sites => answers.sites,
+        profile => profile.map(|name| toml::Value::from(name).to_string()),
+        ..more
+    };
+    let (mut environment, shared) = (environment(), values.clone());
+    environment.add_function("replications", replications);
+    environment.add_function("software", move |part: &str, own: Option<Value>| {
+        let own = own.unwrap_or_else(|| context! {});
+        software(part, context! { ..own, ..shared.clone() })
+    });
+    environment
+        .render_str(&format!("{MACHINES}{text}"), values)
+        .expect("templates are part of the program and tested with all answers")
+}
+
+/// The tables of a part. Processes and protocols that name no nodes get the group `on`, if there is one.
+fn software(part: &str, values: Value) -> Result<String, minijinja::Error> {
+    let part = parts::named(part).expect("templates name only built-in parts");
+    let text = environment().render_str(&part.software, values.clone())?;
+    let on = values.get_attr("on")?;
+    let Some(group) = on.as_str() else {
+        return Ok(text);
+    };
+    let placed = text.split_inclusive("\n\n").map(|table| {
+        let mut lines = Vec::from_iter(table.split_inclusive('\n').map(str::to_owned));
+        let is_start = |line: &String| line.starts_with("[process.") || line.starts_with("kind =");
+        if let Some(start) = lines.iter().position(is_start)
+            && !table.contains("\non =")
+        {
+            lines.insert(start + 1, format!("on = \"{group}\"\n"));
+        }
+        lines.concat()
+    });
+    Ok(placed.collect())
 }
 
 #[cfg(test)]

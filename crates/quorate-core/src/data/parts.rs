@@ -1,0 +1,85 @@
+//! The parts of a stack: `models/*/parts.toml`. `models/common/parts.toml` explains the keys.
+
+use super::words::Text;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+static PARTS: LazyLock<Vec<Part>> = LazyLock::new(|| {
+    let files = super::files("parts.toml").flat_map(|file| file.parse::<BTreeMap<String, Part>>());
+    let mut parts = Vec::from_iter(files.map(|(name, part)| Part { name, ..part }));
+    parts.sort_by_key(|part| part.tier);
+    parts
+});
+
+/// In the order in which a request passes them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Tier {
+    Entry,
+    Balancer,
+    Application,
+    Cache,
+    Database,
+}
+
+impl Tier {
+    pub const ALL: [Tier; 5] = [
+        Tier::Entry,
+        Tier::Balancer,
+        Tier::Application,
+        Tier::Cache,
+        Tier::Database,
+    ];
+
+    /// Whether it only passes requests on.
+    pub fn forwards(self) -> bool {
+        self < Tier::Application
+    }
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Part {
+    #[serde(skip)]
+    pub name: String,
+    pub tier: Tier,
+    pub label: Text,
+    pub nodes: (u16, u16),
+    pub group: Option<(String, u16)>,
+    pub step: String,
+    pub check: Option<String>,
+    pub checked_step: Option<String>,
+    pub via: Option<String>,
+    pub pool: Option<String>,
+    pub read_only: Option<String>,
+    pub work: Option<Work>,
+    #[serde(default)]
+    pub software: String,
+}
+
+#[derive(Debug, Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub struct Work {
+    per_server: String,
+    time: String,
+    calls: Option<f64>,
+    writes: Option<String>,
+}
+
+/// All parts, by tier.
+pub fn all() -> &'static [Part] {
+    &PARTS
+}
+
+pub fn named(name: &str) -> Option<&'static Part> {
+    all().iter().find(|part| part.name == name)
+}
+
+impl Part {
+    /// The name of its first process.
+    pub fn process(&self) -> Option<&str> {
+        let (_, rest) = self.software.split_once("[process.")?;
+        rest.split(']').next()
+    }
+}

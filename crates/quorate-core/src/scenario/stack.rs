@@ -1,0 +1,172 @@
+//! Stacks: scenarios that are composed of [parts](crate::data::parts), at most one for each tier.
+
+use super::nearest::suggestion;
+use super::template::{self, Answers};
+use crate::data::parts::{self, Part, Tier};
+use crate::diagnostic::Diagnostic;
+use minijinja::value::Serde;
+use serde_json::json;
+
+const TEMPLATE: &str = crate::data::text("common", "stack.jinja");
+/// The name and the usual size of the one group of a stack on shared servers.
+pub const SHARED: (&str, u16) = ("server", 3);
+
+type Result<T> = std::result::Result<T, Box<Diagnostic>>;
+
+/// A part on a group of nodes.
+#[derive(Clone, Debug)]
+pub struct Placed {
+    pub part: &'static Part,
+    pub group: String,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Stack {
+    /// In request order.
+    pub parts: Vec<Placed>,
+    /// The name and size of each group. `nodes=N` resizes the first.
+    pub groups: Vec<(String, u16)>,
+    pub service: String,
+    /// The peak request rate, if it has a demand.
+    pub peak: Option<String>,
+}
+
+/// The parts that `A+B+C` names, in request order.
+pub fn parse(names: &str) -> Result<Vec<&'static Part>> {
+    let named = |name: &str| {
+        parts::named(name).ok_or_else(|| {
+            let hint = suggestion(name, parts::all().iter().map(|part| &part.name));
+            let error = Diagnostic::error("stack-unknown-part").value("name", name);
+            Box::new(error.value("hint", hint.unwrap_or_default()))
+        })
+    };
+    let parts = names.split('+').map(str::trim).map(named);
+    fitted(parts.collect::<Result<_>>()?)
+}
+
+/// The parts in request order, or why they do not fit together.
+pub fn fitted(mut parts: Vec<&'static Part>) -> Result<Vec<&'static Part>> {
+    parts.sort_by_key(|part| part.tier);
+    for pair in parts.windows(2) {
+        let (first, second) = (pair[0], pair[1]);
+        let error = match () {
+            () if first.tier == second.tier => Diagnostic::error("stack-same-tier"),
+            () if first.tier.forwards() && second.check.is_none() => {
+                Diagnostic::error("stack-no-check")
+            }
+            () if first.tier == Tier::Cache
+                && parts.iter().all(|one| one.tier != Tier::Application) =>
+            {
+                Diagnostic::error("stack-no-caller")
+            }
+            () => continue,
+        };
+        return Err(error
+            .value("first", &first.name)
+            .value("second", &second.name)
+            .into());
+    }
+    match parts.iter().all(|part| part.tier.forwards()) {
+        true => Err(Diagnostic::error("stack-no-servers").into()),
+        false => Ok(parts),
+    }
+}
+
+impl Stack {
+    /// Places parts that [fit together](fitted): all on one group, or each tier on its own.
+    pub fn new(parts: &[&'static Part], is_shared: bool) -> Stack {
+        let mut stack = Stack {
+            service: "site".to_owned(),
+            ..Stack::default()
+        };
+        let group_of = |index: usize| {
+            let own = parts[index..].iter().find_map(|part| part.group.clone());
+            own.filter(|_| !is_shared)
+                .unwrap_or((SHARED.0.to_owned(), SHARED.1))
+        };
+        let mut order = Vec::from_iter(0..parts.len());
+        for (index, part) in parts.iter().enumerate() {
+            let (group, _) = group_of(index);
+            stack.parts.push(Placed { part, group });
+        }
+        // The servers that do the work come first, so that `nodes=N` resizes them.
+        order.sort_by_key(|index| parts[*index].tier.forwards());
+        for group in order.into_iter().map(group_of) {
+            if !stack.groups.contains(&group) {
+                stack.groups.push(group);
+            }
+        }
+        stack
+    }
+
+    /// The least and the most nodes of a group.
+    pub fn range(&self, group: &str) -> (u16, u16) {
+        let own = self.parts.iter().filter(|one| one.group == group);
+        own.fold((1, u16::MAX), |(min, max), one| {
+            (min.max(one.part.nodes.0), max.min(one.part.nodes.1))
+        })
+    }
+
+    /// Whether a health check of the part before decides which nodes of this one get requests.
+    fn is_checked(&self, index: usize) -> bool {
+        index > 0 && self.parts[index - 1].part.tier.forwards()
+    }
+
+    /// The steps of the `path` that each part contributes.
+    pub fn steps(&self) -> Vec<Vec<&'static str>> {
+        let steps = |(index, Placed { part, .. }): (usize, &Placed)| {
+            let part: &'static Part = part;
+            match (self.is_checked(index), &part.via) {
+                (true, _) => vec![part.checked_step.as_deref().unwrap_or(&part.step)],
+                (false, Some(via)) => vec![via.as_str(), &part.step],
+                (false, None) if index == 0 && part.tier > Tier::Application => {
+                    vec!["hosts", &part.step]
+                }
+                (false, None) => vec![part.step.as_str()],
+            }
+        };
+        self.parts.iter().enumerate().map(steps).collect()
+    }
+
+    /// The scenario. The sizes are those of `groups`, not of `answers`.
+    pub fn render(&self, answers: &Answers, profile: Option<&str>) -> String {
+        let parts = Vec::from_iter(self.parts.iter().map(|one| one.part));
+        let application = self
+            .parts
+            .iter()
+            .find(|one| one.part.tier == Tier::Application);
+        let software = self.parts.iter().enumerate().map(|(index, one)| {
+            let (next, group) = (self.parts.get(index + 1), &one.group);
+            let size = self.groups.iter().find(|(name, _)| name == group);
+            let values = json!({
+                "on": group,
+                "nodes": size.map_or(1, |(_, count)| *count),
+                "check": next.and_then(|next| next.part.check.as_ref()),
+                "servers": next.map(|next| &next.group),
+                "callers": application.map(|one| &one.group),
+                "is_direct": !self.is_checked(index),
+            });
+            (!one.part.software.is_empty()).then_some((&one.part.name, values))
+        });
+        let works = parts
+            .iter()
+            .filter_map(|part| Some((&part.group.as_ref()?.0, &part.step, part.work.as_ref()?)));
+        let first = parts.first();
+        let values = json!({
+            "labels": Vec::from_iter(parts.iter().map(|part| &part.label.en)),
+            "groups": self.groups,
+            "total": self.groups.iter().map(|(_, count)| count).sum::<u16>(),
+            "parts": Vec::from_iter(software.flatten()),
+            "has_entry": first.is_some_and(|part| part.tier == Tier::Entry),
+            "is_direct": first.is_some_and(|part| part.tier > Tier::Application),
+            "is_pooled": application.is_none() && first.is_some_and(|part| part.via.is_none()),
+            "service": self.service,
+            "path": self.steps().concat(),
+            "read_only": parts.last().and_then(|part| part.read_only.as_ref()),
+            "peak": self.peak.as_deref().map(|peak| toml::Value::from(peak).to_string()),
+            "pool": parts.iter().find_map(|part| part.pool.as_ref()),
+            "works": Vec::from_iter(works),
+        });
+        template::render(TEMPLATE, answers, profile, Serde(&values).into())
+    }
+}
