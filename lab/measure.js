@@ -25,12 +25,12 @@ console.log(
   `first paint ${Math.round(await painted.jsonValue())} ms, board ${Math.round(await ready.jsonValue())} ms`,
 );
 
-/** Moves the first slider by one stop, and returns the milliseconds until its estimate is shown. */
-function timeEdit() {
+/** Moves the first slider by some stops, and returns the milliseconds until its estimate is shown. */
+function timeEdit(stops) {
   const began = performance.now();
   const estimate = document.querySelector(".estimate");
-  const slider = document.querySelector(".sliders input");
-  slider.stepDown();
+  const slider = document.querySelector(".sliders input[type=range]");
+  slider.stepUp(stops);
   slider.dispatchEvent(new Event("input"));
   return new Promise((resolve) => {
     const arrived = () =>
@@ -39,17 +39,33 @@ function timeEdit() {
   });
 }
 
+let direction = 1;
+
+async function timeEdits(name) {
+  direction = -direction;
+  await page.waitForTimeout(1500);
+  const times = [];
+  // Estimates are cached, so no stop is visited twice.
+  for (const stops of [1, -2, 3].map((stops) => stops * direction)) {
+    await page.locator(".estimate[data-stage]:not([data-stage=stale])").waitFor();
+    times.push(await page.evaluate(timeEdit, stops));
+  }
+  console.log(`${name}: ${times.join(", ")} ms`);
+}
+
 await page.getByRole("button", { name: "Design", exact: true }).click();
+for (const label of [
+  "Application: Application server",
+  "Load balancer: HAProxy",
+  "Entry point: Keepalived virtual IP",
+]) {
+  await page.getByLabel("Add a tier…").selectOption({ label });
+  await timeEdits(`+ ${label}`);
+}
 await page.locator("h1 button").click();
 for (const template of await page.locator(".menu-group[open] b").allInnerTexts()) {
   await page.locator(".menu-group[open]").getByText(template, { exact: true }).click();
-  await page.waitForTimeout(1500);
-  const times = [];
-  for (let edit = 0; edit < 3; edit++) {
-    await page.locator(".estimate[data-stage]:not([data-stage=stale])").waitFor();
-    times.push(await page.evaluate(timeEdit));
-  }
-  console.log(`${template}: ${times.join(", ")} ms`);
+  await timeEdits(template);
   await page.locator("h1 button").click();
 }
 await browser.close();

@@ -10,7 +10,6 @@ const browser = await chromium.launch({
   executablePath: execSync("command -v chromium", { encoding: "utf8" }).trim(),
 });
 const page = await browser.newPage({ locale: "en-US", reducedMotion: "reduce" });
-const press = (name) => page.getByRole("button", { name }).first().click();
 const capture = (name) =>
   page.screenshot({ path: fileURLToPath(new URL(`../docs/images/${name}`, import.meta.url)) });
 
@@ -22,13 +21,18 @@ await page.locator(".log").waitFor();
 await capture("lab-board.png");
 
 await page.goto(`${lab}#design`);
-await press("Clusters");
-await press(/^Redis with Sentinel/);
-await page.getByText("MTBF of redis").waitFor();
-for (const part of ["site", "site", "site", "machine", "witness"]) {
-  await press(`Add a ${part}`);
+await page.setViewportSize({ width: 1366, height: 900 });
+for (const [tier, part] of [
+  ["Application", "Application server"],
+  ["Load balancer", "HAProxy"],
+  ["Entry point", "Keepalived virtual IP"],
+]) {
+  await page.getByLabel("Add a tier…").selectOption({ label: `${tier}: ${part}` });
+  await page.locator(".tier", { hasText: tier }).waitFor();
 }
-await page.locator(".witness").waitFor();
+await page.getByLabel("Peak demand").fill("2000");
+await page.keyboard.press("Enter");
+await page.locator(".tier", { hasText: "busy" }).first().waitFor();
 await page.locator("[data-stage=refined]").waitFor({ timeout: 120_000 });
 await capture("lab-design.png");
 await browser.close();

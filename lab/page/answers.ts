@@ -1,7 +1,7 @@
 // What the engine answers (src/lab/request.rs). Machines are numbers: their places in `nodes`.
 
 import type { CourseQuestion } from "./course/answers";
-import type { DesignQuestion } from "./design/types";
+import type { DesignQuestion, Summary } from "./design/types";
 
 /** Where a cluster comes from. */
 export type Subject =
@@ -11,12 +11,13 @@ export type Subject =
   | { text: string; name: string };
 
 /** What can be asked. */
-export type Question = { language: string } & (
+export type Question = { language: string; profile?: string } & (
   | CourseQuestion
   | DesignQuestion
   | { ask: "menu" }
   | { ask: "open"; subject: Subject }
-  | { ask: "play"; subject: Subject; faults: string; until_s: number }
+  | { ask: "play"; subject: Subject; faults: string; until_s: number; busiest_hour: boolean }
+  | { ask: "year"; subject: Subject }
   | { ask: "study"; subject: Subject; set?: Record<string, string> }
   | { ask: "exercise"; name: string; text?: string; variation?: number; student?: string }
   | {
@@ -32,6 +33,8 @@ export type Question = { language: string } & (
 export interface Menu {
   templates: { template: string; about: string; nodes: number; range: [number, number] }[];
   designs: { design: string; about: string }[];
+  profiles: string[];
+  default_profile: string;
   exercises: { name: string; title: string }[];
   /** With the names of their core exercises, and of the others. */
   chapters: { title: string; exercises: string[]; further: string[] }[];
@@ -126,6 +129,10 @@ export interface Bench {
   quorums: { name: string; protocol: string | null }[];
   /** Racks and other groups of machines that fail together, apart from `components`. */
   domains: { name: string; kind: string; nodes: number[] }[];
+  /** Virtual IPs, each with the signal of the nodes that hold it. */
+  addresses: { protocol: string; signal: string }[];
+  /** Nodes with a fence device, and the signals of those being fenced and fenced. */
+  fences: { nodes: number[]; during: string; after: string }[];
   /** `label` is the display name. */
   services: { name: string; label: string; needs: string }[];
   text: string;
@@ -197,7 +204,21 @@ export interface Frame {
   votes?: Record<number, Side[]>;
   messages?: Record<string, Messages>;
   serving?: Record<string, number[]>;
+  /** By service with a path: who passes its requests to whom. */
+  calls?: Record<string, [number, number][]>;
   harm?: Harm;
+  /** By machine. */
+  utilisation?: number[];
+}
+
+/** A demand at one instant. */
+export interface Sample {
+  t_s: number;
+  requests_per_s: number;
+  goodput_per_s: number;
+  /** Of its busiest node; above 1 in an overload. */
+  utilisation: number;
+  queue: number;
 }
 
 export interface Played {
@@ -206,13 +227,25 @@ export interface Played {
   frames: Frame[];
   waits: Wait[];
   gray?: GrayFault[];
+  /** By service. */
+  load?: Record<string, Sample[]>;
+  /** The override that makes the day begin at its busiest hour. */
+  set?: string;
   diagnostics?: Diagnostic[];
 }
 
 /** An estimate and its interval; null where there is no bound. */
 export type Interval = [number | null, number | null, number | null];
 
+/** By service, the start and end of each outage. */
+export interface Year {
+  year_s: number;
+  outages: Record<string, [number, number][]>;
+}
+
 export interface Studied {
+  profile: string | null;
+  summary: Summary;
   engine: string;
   years: number;
   confidence: number;
@@ -222,6 +255,8 @@ export interface Studied {
     label: string;
     nines: Interval;
     downtime_s_per_year: Interval;
+    /** The mean and the central 90% over uncertain inputs, which the terminal leads with. */
+    forecast: { nines: Interval; downtime_s_per_year: Interval } | null;
     outages_per_year: Interval;
     failover_s: [number, number, number] | null;
     failover_steps: [number, number][];

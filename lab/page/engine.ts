@@ -1,7 +1,8 @@
-// The way to the engine: inside this page (WebAssembly in a worker) if it is there, else the program
-// that serves the page.
+// The way to the engine: inside this page (WebAssembly in a worker) if it is there, else the results
+// that were packed into the page, else the program that serves it.
 
 import type { Problem, Question } from "./answers";
+import { IS_RECORDED, recorded } from "./exercises/recorded";
 
 /** The engine has answered that something is wrong. */
 class Refused extends Error {
@@ -53,17 +54,22 @@ function inWorker({ workerUrl, module }: Embedded, signal?: AbortSignal): Transp
     });
 }
 
-async function served(request: string): Promise<string> {
+/** The program stops its work when the connection closes. */
+function served(signal: AbortSignal | null): Transport {
   const headers = { "Content-Type": "application/json" };
-  const answer = await fetch("ask", { method: "POST", headers, body: request });
-  return answer.text();
+  return async (body) => (await fetch("ask", { method: "POST", headers, body, signal })).text();
 }
 
 const embedded = unpack();
 
 async function connect(signal?: AbortSignal): Promise<Transport> {
   const engine = await embedded;
-  return engine ? inWorker(engine, signal) : served;
+  if (engine) {
+    return inWorker(engine, signal);
+  }
+  return IS_RECORDED
+    ? async (request) => JSON.stringify(recorded(JSON.parse(request)))
+    : served(signal ?? null);
 }
 
 const [foreground, background] = [connect(), connect()];
@@ -85,7 +91,7 @@ export function ask<T>(
   return send(question, inBackground ? background : foreground);
 }
 
-/** Runs a request in a worker that lives until `signal` aborts. A server finishes it regardless. */
+/** Runs a request until `signal` aborts. */
 export function askCancellable<T>(question: Question, signal: AbortSignal): Promise<T> {
   return send(question, connect(signal));
 }

@@ -3,6 +3,7 @@
 import { type ComponentChildren, createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Menu } from "./answers";
+import { IS_RECORDED } from "./exercises/recorded";
 import type { Results } from "./exercises/results";
 import { Icon } from "./icons";
 import { kept } from "./save";
@@ -52,7 +53,7 @@ export function Header({
   return (
     <header class="top">
       <div class="buttons views">
-        {VIEWS.map((view) => (
+        {(IS_RECORDED ? [] : VIEWS).map((view) => (
           <button
             key={view}
             type="button"

@@ -30,6 +30,8 @@ export function script({ script = "", acts }: Situation): string {
 /** A situation, and the second at which somebody looks at it. */
 export interface Place extends Situation {
   now?: number;
+  /** The clock starts at once. */
+  runs?: boolean;
 }
 
 /** An exercise. A teacher's has the name of its file, and the text unless it is packed into the page. */

@@ -7,6 +7,7 @@ import type {
   Messages,
   Played,
   Role,
+  Sample,
   Seen,
   Side,
   Wait,
@@ -41,7 +42,11 @@ export interface Moment {
   messages: Readonly<Record<string, Messages>>;
   /** By service: the machines that answer its clients; none while it is down. */
   serving: Readonly<Record<string, number[]>>;
+  /** By service with a path: who passes its requests to whom. */
+  calls: Readonly<Record<string, [number, number][]>>;
   harm: Harm;
+  /** By machine; empty without a demand. */
+  utilisation: readonly number[];
 }
 
 export interface Story {
@@ -52,6 +57,10 @@ export interface Story {
   goesOn: boolean;
   /** The warnings about the script. */
   diagnostics: Diagnostic[];
+  /** By service. */
+  load: Readonly<Record<string, Sample[]>>;
+  /** The override with which `quorate replay` shows the same. */
+  set: string | undefined;
 }
 
 /** The most changes that are shown after the last fault. */
@@ -76,7 +85,9 @@ export function story(played: Played, atLeast: number): Story {
     votes: {},
     messages: {},
     serving: {},
+    calls: {},
     harm: { losses: null, lost_s: null, losing: 0, split_brain: null },
+    utilisation: [],
   };
   const affected: Record<string, number[]> = {};
   const lastFault = played.frames.findLastIndex((frame) => frame.faults.length > 0);
@@ -110,7 +121,9 @@ export function story(played: Played, atLeast: number): Story {
       votes: { ...before.votes, ...frame.votes },
       messages: { ...before.messages, ...frame.messages },
       serving: { ...before.serving, ...frame.serving },
+      calls: { ...before.calls, ...frame.calls },
       harm: frame.harm ?? harmAt(before, frame.t_s),
+      utilisation: frame.utilisation ?? before.utilisation,
     };
     moments.push(before);
   }
@@ -125,6 +138,8 @@ export function story(played: Played, atLeast: number): Story {
     waits: played.waits,
     goesOn: repeats || played.frames.length > end,
     diagnostics: played.diagnostics ?? [],
+    load: played.load ?? {},
+    set: played.set,
   };
 }
 

@@ -32,13 +32,15 @@ async function judged(page: Page, says: string): Promise<void> {
 }
 
 const SOLUTIONS: ((page: Page) => Promise<void>)[] = [
-  (page) => act(page, /switch1/),
+  async (page) => {
+    await expect(page.locator(".cable.of-users[data-permitted=false]")).toHaveCount(2);
+    await expect(page.locator(".address-tag")).toHaveCount(1);
+    await act(page, /switch1/);
+  },
   async (page) => {
     await act(page, /site2/);
     await judged(page, "3 of 5 votes, 3 needed");
-    await act(page, /site3/);
-    await judged(page, "Outside the rules");
-    await act(page, "Undo");
+    await expect(page.getByRole("button", { name: /site3/ })).toBeDisabled();
     await act(page, "Power off server1");
   },
   async (page) => {
@@ -94,7 +96,7 @@ SOLUTIONS.forEach((solve, index) => {
       await expect(page.locator(".lesson [colspan], .lesson-notice, .problem")).toHaveCount(0);
       if (step.expect.up !== undefined) {
         await expect(page.locator(".verdict .state")).toContainText(
-          step.expect.up ? /\bup\b/i : /\bdown\b/i,
+          step.expect.up ? /\b(up|answering)\b/i : /\bdown\b/i,
         );
       }
     }
@@ -182,4 +184,17 @@ test("an open question locks only the actions, and a solved one says so", async 
   await expect(page.locator(".judged")).toHaveCount(0);
   await press(page, "Next");
   await expect(page.locator(".earlier")).toContainText("You have solved this exercise.");
+});
+
+test("the course draws a split brain, fencing and a year", async ({ page }) => {
+  await page.goto("#course=3.5");
+  await page.locator(".lesson-options button").first().click();
+  await expect(page.locator(".histories .branches li", { hasText: "seat 12" })).toHaveCount(2);
+  await expect(page.locator(".verdict .state")).toContainText("⚠");
+  await expect(page.locator(".time-axis .alarm")).toHaveCount(1);
+  await page.goto("#course=3.8");
+  await act(page, "Show what happens");
+  await expect(page.locator(".fence[data-state=during]")).toHaveCount(1);
+  await page.goto("#course=6.3");
+  await expect(page.locator(".years")).toContainText(/Repair in 6 minutes \d+ outages/);
 });

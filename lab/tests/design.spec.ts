@@ -1,23 +1,33 @@
 // The drawing board, as an architect uses it.
 
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { expect, type Page, test } from "@playwright/test";
+import { consoleErrors } from "./console";
 import { PROGRAM } from "./program";
 
 const press = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 const estimate = (page: Page) => page.locator(".outcome .estimate");
 const text = (page: Page) => page.getByLabel("Scenario text");
 
+async function saved(page: Page, button: string): Promise<string> {
+  const [download] = await Promise.all([page.waitForEvent("download"), press(page, button)]);
+  const file = test.info().outputPath(download.suggestedFilename());
+  await download.saveAs(file);
+  return file;
+}
+
 test.beforeEach(async ({ page }) => {
   await page.goto("#design");
   await expect(page.locator(".server")).toHaveCount(3, { timeout: 20_000 });
 });
 
-test("a design is drawn, compared and saved, and `quorate run` agrees", async ({ page }, info) => {
+test("a design is drawn, compared and saved, and `quorate run` agrees", async ({ page }) => {
   test.setTimeout(180_000);
   await page.locator("h1 button").click();
   await page.getByRole("button", { name: /^Redis with Sentinel/ }).click();
   await expect(page.locator("h1")).toContainText("redis");
+  await page.getByLabel("Failure profile").selectOption("none");
   const sites = page.locator("[data-site]");
   await press(page, "Add a site");
   await expect(sites).toHaveCount(1);
@@ -49,10 +59,7 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   await expect(estimate(page)).toContainText("Cost: 14,300 EUR");
   await expect(estimate(page)).toContainText("Main cause: ");
 
-  const download = page.waitForEvent("download");
-  await press(page, "Save");
-  const file = info.outputPath((await download).suggestedFilename());
-  await (await download).saveAs(file);
+  const file = await saved(page, "Save");
   const run = JSON.parse(
     execFileSync(PROGRAM, ["-q", "run", file, "--format", "json"], { encoding: "utf8" }),
   );
@@ -70,6 +77,42 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   await expect(page.locator(".comparison article")).toHaveCount(2, { timeout: 20_000 });
   await press(page, "Inject faults");
   await expect(page.locator(".machine")).toHaveCount(5);
+});
+
+test("three tiers are built, sized and reported, and `quorate compare` agrees @served", async ({
+  page,
+}) => {
+  test.setTimeout(300_000);
+  const errors = consoleErrors(page);
+  for (const label of ["Application: nginx web server", "Load balancer: HAProxy"]) {
+    await page.getByLabel("Add a tier…").selectOption({ label });
+    await expect(page.locator(".tier", { hasText: label.split(":")[0] ?? "" })).toBeVisible();
+  }
+  await expect(page.locator(".tier b")).toHaveText(["Load balancer", "Application", "Database"]);
+  const demand = page.getByLabel("Peak demand");
+  await demand.fill("45000");
+  await demand.press("Enter");
+  await expect(estimate(page)).toContainText("Overloaded");
+  await demand.fill("6000");
+  await demand.press("Enter");
+  await expect(page.locator(".tier").nth(1)).toContainText("20% busy");
+
+  await press(page, "Compare 2, 3 and 4 nodes");
+  const verdict = page.locator(".sizes .sentence");
+  await expect(verdict).toContainText("Choose", { timeout: 200_000 });
+  const [report, file] = [await saved(page, "Save the report"), await saved(page, "Save")];
+  expect(file).toMatch(/haproxy-nginx-galera\.toml$/);
+  const printed = execFileSync(PROGRAM, ["-q", "compare", file, "--set", "nodes=2,3,4"], {
+    encoding: "utf8",
+  });
+  const said = await verdict.innerText();
+  expect(printed.replaceAll(/\s+/g, " ")).toContain(said);
+  expect(readFileSync(report, "utf8")).toContain(said.split(".")[0]);
+
+  await page.locator(".risks button").first().click({ timeout: 60_000 });
+  await expect(page.locator(".verdict.down")).toBeVisible({ timeout: 60_000 });
+  await expect(page.locator(".load")).toContainText("6,000/s fail");
+  expect(errors).toEqual([]);
 });
 
 test("the drawing follows the text, and an error is marked at its line", async ({ page }) => {

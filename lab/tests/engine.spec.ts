@@ -69,10 +69,12 @@ test("@file the same states and the same nines as on the command line", async ()
     const play = { ask: "play", language: "ko", subject, faults, until_s: 900 };
     expect(inPage(play), name).toBe(answer(play));
     if (!LARGE.some((large) => large === subject)) {
-      const study = { ask: "study", subject, set: { "run.replications": "40" } };
+      const study = { ask: "study", profile: "none", subject, set: { "run.replications": "40" } };
       expect(inPage(study), name).toBe(answer(study));
     }
   }
+  const first = { ask: "estimate", subject: { template: "haproxy+app+galera" }, stage: "first" };
+  expect(inPage(first)).toBe(answer(first));
 });
 
 test("@file the single file is under 3.4 MB compressed and loads nothing", async ({

@@ -1,10 +1,16 @@
 // A user's files on their way into the page: packed into the single file, or served by the program.
 
-import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from "node:child_process";
+import {
+  type ChildProcessWithoutNullStreams,
+  execFileSync,
+  spawn,
+  spawnSync,
+} from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { expect, type Page, test } from "@playwright/test";
+import { consoleErrors } from "./console";
 import { PROGRAM } from "./program";
 
 const LAB = fileURLToPath(new URL("../dist/quorate-lab.html", import.meta.url));
@@ -56,6 +62,53 @@ test("a packed exercise is answered from disk @file", async ({ page }) => {
   const { hash } = new URL(await page.locator(".address").inputValue());
   await page.goto(`${pathToFileURL(LAB)}${hash}`);
   await expect(page.locator(".exercise h2")).toContainText(TITLE, SLOW);
+});
+
+test("the program alone packs exercises, and grades their answers alike @file", async ({
+  page,
+}) => {
+  const errors = consoleErrors(page);
+  const shipped = (name: string) =>
+    readFileSync(new URL(`../../exercises/${name}.toml`, import.meta.url), "utf8");
+  const files = [
+    write("mine.toml", EXERCISE),
+    write("nines.toml", shipped("all-must-work")),
+    write("who.toml", shipped("two-masters")),
+  ];
+  const packed = test.info().outputPath("class.html");
+  execFileSync(PROGRAM, ["exercise", "pack", ...files, "-o", packed]);
+  await page.goto(pathToFileURL(packed).href);
+  const press = (name: string | RegExp) => page.getByRole("button", { name }).last().click();
+  await page.getByLabel("Your name").fill("김민지");
+  await press(/두 방/);
+  await page.locator(".choices button").first().click();
+  await expect(page.locator(".log")).toContainText("power off", SLOW);
+  await expect(page.locator(".machine .power:enabled")).toHaveCount(0);
+  await press("Next exercise");
+  await page.getByLabel("Your answer").fill("2");
+  await press("Submit");
+  await expect(page.locator(".judged")).toContainText("Incorrect.");
+  await press("Next exercise");
+  for (const box of (await page.locator(".exercise form label").all()).slice(0, 2)) {
+    await box.click();
+  }
+  await press("Submit");
+  await expect(page.locator(".judged")).toBeVisible();
+
+  await press(/^Exercises/);
+  const [download] = await Promise.all([page.waitForEvent("download"), press(/^Save my/)]);
+  const answers = test.info().outputPath("answers.json");
+  await download.saveAs(answers);
+  const options = files.flatMap((file) => ["--exercise", file]);
+  const collected = spawnSync(
+    PROGRAM,
+    ["exercise", "collect", answers, ...options, "--format", "csv"],
+    { encoding: "utf8" },
+  );
+  // It would warn of another grade, or of a variation that the name does not select.
+  expect(collected.stderr).toBe("");
+  expect(collected.stdout).toContain("김민지");
+  expect(errors).toEqual([]);
 });
 
 test("the program opens an exercise that needs another file @file", async ({ page }) => {

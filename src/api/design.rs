@@ -108,8 +108,7 @@ impl Design {
     }
 
     /// Marks overrides of a design that has just been read as those that are being compared.
-    #[cfg(feature = "studies")]
-    pub(super) fn varying(mut self, varied: Vec<(String, String)>) -> Design {
+    pub(crate) fn varying(mut self, varied: Vec<(String, String)>) -> Design {
         if let Some(loaded) = Arc::get_mut(&mut self.0) {
             loaded.varied = varied;
         }

@@ -5,6 +5,7 @@ mod start;
 
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, progress, say};
+use crate::api::Progress;
 use crate::lab::request;
 use clap::Args;
 use http::{Request, Response};
@@ -81,9 +82,9 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
             let (server, hosts, start) = &*shared;
             for stream in server.incoming().flatten() {
                 // Whoever has asked may be gone.
-                let _ = http::exchange(&stream, &HEADERS, |request| {
+                let _ = http::exchange(&stream, &HEADERS, |request, progress| {
                     busy.fetch_add(1, Ordering::Relaxed);
-                    let response = answer(request, hosts, start);
+                    let response = answer(request, hosts, start, progress);
                     busy.fetch_sub(1, Ordering::Relaxed);
                     response
                 });
@@ -102,7 +103,7 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
 
 /// Answers a request. Pages of other origins, and names that lead here by way of somebody's DNS, get
 /// nothing.
-fn answer(request: Request, hosts: &[String], start: &Start) -> Response {
+fn answer(request: Request, hosts: &[String], start: &Start, progress: &dyn Progress) -> Response {
     let is_host = |host: &str| hosts.iter().any(|known| known == host);
     let is_ours = request.header("Host").is_some_and(is_host)
         && (request.header("Origin"))
@@ -113,7 +114,7 @@ fn answer(request: Request, hosts: &[String], start: &Start) -> Response {
         ("POST", "/ask") => match std::str::from_utf8(&request.body) {
             Ok(question) => (
                 "application/json",
-                request::answer_with(question, start.opened.as_ref()),
+                request::answer_with(question, start.opened.as_ref(), progress),
             ),
             Err(error) => return Response::refusal("400 Bad Request", &error.to_string()),
         },

@@ -13,6 +13,7 @@ use quorate_core::diagnostic::{Diagnostic, Language, Severity, message};
 use quorate_core::scenario::faults::{self, Action, Fault, FaultScript, Verb, When};
 use quorate_core::scenario::{Files, Scenario};
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 /// The name of the scenario in errors.
 pub(crate) const SCENARIO: &str = "the scenario of the exercise";
@@ -420,11 +421,17 @@ fn longest(run: &Timeline, wanted: &str, states: &[&str]) -> (f64, f64) {
     period::longest(changes, end_s).map_or((0.0, end_s), |(from, to)| (to - from, to))
 }
 
-/// Whether a guess is close enough to a range of nines, exact or as printed.
-pub(super) fn is_near_nines(guess: f64, low: f64, high: f64) -> bool {
+/// The guesses that are close enough to a range of nines, exact or as printed.
+pub(super) fn near_nines(low: f64, high: f64) -> RangeInclusive<f64> {
     let printed = |nines: f64| (nines * 10.0).round() / 10.0;
     let tolerance = NEAR_NINES + 1e-9;
-    (low.min(printed(low)) - tolerance..=high.max(printed(high)) + tolerance).contains(&guess)
+    low.min(printed(low)) - tolerance..=high.max(printed(high)) + tolerance
+}
+
+/// The guesses that are close enough to the length of an outage.
+pub(super) fn near_seconds(low: f64, high: f64) -> RangeInclusive<f64> {
+    let room = |right: f64| (NEAR * right).max(1.0);
+    low - room(low)..=high + room(high)
 }
 
 impl Answer {
@@ -447,11 +454,10 @@ impl Answer {
             }
             Answer::Number(right) => reply::count(said)? == *right,
             Answer::Seconds { low, high } => {
-                let room = |right: f64| (NEAR * right).max(1.0);
-                let near = low - room(*low)..=high + room(*high);
+                let near = near_seconds(*low, *high);
                 reply::seconds(said)?.iter().any(|one| near.contains(one))
             }
-            Answer::Nines(right) => is_near_nines(reply::nines(said)?, *right, *right),
+            Answer::Nines(right) => near_nines(*right, *right).contains(&reply::nines(said)?),
         })
     }
 }

@@ -9,10 +9,12 @@ use super::gray;
 use super::language::Language;
 use super::opened::{Opened, Readable, shipped_beside};
 use super::scene::{self, Scene, numbers};
-use crate::api::{Design, DesignOptions, Source};
+use super::{load, scene::devices};
+use crate::api::new::NO_PROFILE;
+use crate::api::{self, Design, DesignOptions, NewOptions, Source};
 use quorate_core::automaton::Nanos;
 use quorate_core::scenario::library::{self, ShippedFiles};
-use quorate_core::scenario::template::{Answers, FAILS_EVERY, REPAIR, Template};
+use quorate_core::scenario::template::Template;
 use quorate_core::scenario::{ComponentKind, Scenario, faults};
 use quorate_engine::engine::replay::Plan;
 use quorate_model::model::{Model, build, with_width};
@@ -24,7 +26,7 @@ use serde_json::{Map, Value, json};
 #[derive(Clone, Debug, Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
 pub enum Subject {
-    /// One of the templates of `quorate new`, with so many machines.
+    /// A template or a stack of `quorate new`, with so many machines.
     Template {
         template: String,
         nodes: Option<u16>,
@@ -57,7 +59,7 @@ impl Bench {
     ) -> Result<Bench, Failed> {
         let (name, text) = match subject {
             Subject::Template { template, nodes } => {
-                (template.clone(), rendered(template, *nodes)?)
+                (template.clone(), rendered(template, *nodes, NO_PROFILE)?)
             }
             Subject::Design { design } => {
                 let own = opened.filter(|opened| opened.name == *design);
@@ -85,8 +87,27 @@ impl Bench {
         })
     }
 
+    /// The same cluster with a day that begins at its busiest hour, and the override that does that.
+    pub(super) fn at_busiest_hour(mut self) -> (Bench, Option<String>) {
+        let shifted = load::busiest_hour_first(self.scenario()).and_then(|(path, weights)| {
+            Some((
+                self.design.with(path, &weights).ok()?,
+                format!("{path}={weights}"),
+            ))
+        });
+        let set = shifted.map(|(design, set)| {
+            self.design = design;
+            set
+        });
+        (self, set)
+    }
+
     pub(super) fn design(&self) -> &Design {
         &self.design
+    }
+
+    pub(super) fn into_design(self) -> Design {
+        self.design
     }
 
     /// The scenario.
@@ -127,11 +148,13 @@ impl Bench {
         if let Some(until_s) = until_s {
             script.until = script.until.max(Nanos::from_seconds(until_s));
         }
-        let scenario = &self.scenario().for_script(&script)?;
+        let mut scenario = self.scenario().for_script(&script)?;
+        // As in `quorate replay`.
+        scenario.traffic.is_always_followed = true;
+        let scenario = &scenario;
         let model: Model<W> = build::model(scenario, self.design.files())?;
         let plan = Plan::new(&script, &model, scenario)?;
-        let (frames, waits) = frames::play(&model, scenario, &plan, language)
-            .map_err(|error| Failed::says(error.to_string()))?;
+        let (frames, waits) = frames::play(&model, scenario, &plan, language)?;
         let faults = (0..plan.faults()).map(|index| language.fault(plan.fault_words(index)));
         let mut played = json!({
             "until_s": plan.until().seconds(),
@@ -139,6 +162,9 @@ impl Bench {
             "frames": frames,
             "waits": waits,
         });
+        if model.load().is_some() {
+            played["load"] = load::over_time(&model, scenario, &plan)?;
+        }
         if !scenario.gray.faults.is_empty() {
             played["gray"] = scenario.gray.faults.iter().map(gray::describe).collect();
             played["diagnostics"] = diagnostics::with_texts(&scenario.script_warnings());
@@ -211,6 +237,8 @@ impl Bench {
             "daemons": scene.daemons(),
             "quorums": scene.quorums(),
             "domains": scene::domains(scenario),
+            "addresses": devices::addresses(scenario),
+            "fences": devices::fences(scenario),
             "services": services.collect::<Vec<_>>(),
             "text": self.design.text(),
             "diagnostics": diagnostics::with_texts(&notes),
@@ -218,17 +246,30 @@ impl Bench {
     }
 }
 
-fn rendered(name: &str, nodes: Option<u16>) -> Result<String, Failed> {
-    let template = Template::named(name);
-    let template = template.ok_or_else(|| Failed::says(format!("there is no template {name}")))?;
-    let (least, most) = template.range;
-    let nodes = nodes.unwrap_or(template.nodes).clamp(least, most);
-    Ok(template.render(&Answers {
-        name: name.to_owned(),
-        nodes,
-        fails_every: FAILS_EVERY.to_owned(),
-        availability: None,
-        repair: REPAIR.to_owned(),
-        sites: 1,
-    }))
+impl Subject {
+    /// A template under a failure profile, as `quorate new` writes it. Other subjects name their own.
+    pub(super) fn under(&self, profile: &str) -> Result<Subject, Failed> {
+        Ok(match self {
+            Subject::Template { template, nodes } => Subject::Text {
+                text: rendered(template, *nodes, profile)?,
+                name: template.clone(),
+            },
+            other => other.clone(),
+        })
+    }
+}
+
+fn rendered(name: &str, nodes: Option<u16>, profile: &str) -> Result<String, Failed> {
+    let (least, most) = Template::named(name).map_or((1, u16::MAX), |one| one.range);
+    // A page must not make the program look for a file.
+    if profile != NO_PROFILE && library::profile(profile).is_none() {
+        return Err(Failed::says(format!("there is no profile {profile}")));
+    }
+    let options = NewOptions {
+        template: name.to_owned(),
+        nodes: nodes.map(|nodes| nodes.clamp(least, most)),
+        profile: Some(profile.to_owned()),
+        ..NewOptions::default()
+    };
+    Ok(api::new(&options)?.text)
 }

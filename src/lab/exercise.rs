@@ -67,6 +67,9 @@ pub struct Exercise {
     /// The question about a state is worded so that "yes" means up.
     #[serde(default)]
     pub(super) yes_no: bool,
+    /// The numbers that common misconceptions lead to, as templates. An empty one does not apply.
+    #[serde(default)]
+    pub(super) mistakes: Vec<String>,
     /// Numbers by name, one for each variation: `{{ name }}` stands for them in all texts.
     #[serde(default)]
     numbers: BTreeMap<String, Vec<toml::Value>>,
@@ -107,7 +110,36 @@ impl Exercise {
                 "{file}: `yes_no` applies only to a question with what = \"state\"; remove it"
             ));
         }
+        let is_estimate = matches!(exercise.ask, Ask::Seconds { .. } | Ask::Nines { .. });
+        if !exercise.mistakes.is_empty() && !is_estimate {
+            return Err(format!(
+                "{file}: `mistakes` applies only to a question about seconds or nines; remove it"
+            ));
+        }
         Ok(exercise)
+    }
+
+    /// The wrong answers of a variation that no tolerance may accept.
+    pub(super) fn mistakes(&self, variation: usize) -> Result<Vec<f64>, String> {
+        let mut all = Vec::new();
+        for template in &self.mistakes {
+            let text = self
+                .fill(template, variation)
+                .map_err(|error| format!("mistakes: {error:#}"))?;
+            if !text.trim().is_empty() {
+                let number = text
+                    .trim()
+                    .parse::<f64>()
+                    .ok()
+                    .filter(|number| number.is_finite());
+                all.push(number.ok_or_else(|| {
+                    format!(
+                        "mistakes: `{text}` is not a number; write seconds or nines without a unit"
+                    )
+                })?);
+            }
+        }
+        Ok(all)
     }
 
     /// How many variations there are.

@@ -4,6 +4,7 @@ use super::answer::TaskError;
 use crate::api;
 use quorate_analysis::runner::RunError;
 use quorate_core::scenario::error::ScenarioError;
+use quorate_engine::engine::SimulationError;
 use serde_json::{Value, json};
 
 /// Why there is no answer.
@@ -44,6 +45,12 @@ impl From<api::Error> for Failed {
             api::Error::Scenario(error) => error.into(),
             error => Failed::says(error.to_string()),
         }
+    }
+}
+
+impl From<SimulationError> for Failed {
+    fn from(error: SimulationError) -> Failed {
+        Failed::says(error.to_string())
     }
 }
 

@@ -7,7 +7,7 @@ use super::scene::{Scene, numbers};
 use quorate_analysis::runner::analysis::explain::waits::Rule;
 use quorate_analysis::runner::conditions;
 use quorate_core::automaton::{Nanos, NodeSet, SetId, State, Timer, TimerClass};
-use quorate_core::diagnostic::Wording;
+use quorate_core::diagnostic::{Wording, message};
 use quorate_core::scenario::Scenario;
 use quorate_engine::engine::chronicle::Chronicle;
 use quorate_engine::engine::replay::{self, Plan, Witness};
@@ -233,9 +233,15 @@ impl<'a, const W: usize> Camera<'a, W> {
             };
         };
         let part = by.and_then(|by| model.automata().nth(by));
+        let says = match !is_rule && self.scenario.nodes.len() == 1 {
+            true => {
+                message("board-only-server-off").text(Wording::neutral(self.language.of_texts()))
+            }
+            false => self.language.reason(&reason),
+        };
         Why {
             part: part.map_or_else(String::new, |part| part.name().to_owned()),
-            says: self.language.reason(&reason),
+            says,
             nodes: reason.nodes,
             is_rule,
         }

@@ -11,12 +11,13 @@ use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::{Files, Scenario};
 use serde::Serialize;
+use std::ops::RangeInclusive;
 
 /// An answer that is offered.
 #[derive(Serialize)]
 pub(crate) struct Choice {
     /// What is graded and saved, in every language.
-    said: String,
+    pub(super) said: String,
     label: String,
 }
 
@@ -33,7 +34,13 @@ pub(crate) struct Form {
 }
 
 impl Form {
-    pub(super) fn of(ask: &Ask, yes_no: bool, scenario: &Scenario, language: Language) -> Form {
+    pub(super) fn of(
+        exercise: &Exercise,
+        ask: &Ask,
+        scenario: &Scenario,
+        language: Language,
+    ) -> Form {
+        let yes_no = exercise.yes_no;
         let name = answer::service(ask);
         let service = scenario
             .services
@@ -80,7 +87,13 @@ impl Form {
             Ask::Nines { .. } => message("exercise-give-nines").value("near", NEAR_NINES),
         };
         let labels: Vec<String> = choices.iter().map(|one| one.label.clone()).collect();
-        let help = said(&help.value("answers", labels), language);
+        let mut help = said(&help.value("answers", labels), language);
+        if !exercise.mistakes.is_empty() {
+            help = format!(
+                "{help} {}",
+                said(&message("exercise-give-closely"), language)
+            );
+        }
         Form {
             choices,
             help,
@@ -104,6 +117,7 @@ pub(crate) struct Key {
     pub form: Form,
     pub warnings: Vec<Diagnostic>,
     pub(super) found: Findings,
+    mistakes: Vec<f64>,
     language: Language,
 }
 
@@ -129,7 +143,8 @@ impl Key {
             found.warnings.push(warning.value("variation", variation));
         }
         Ok(Key {
-            form: Form::of(&task.ask, exercise.yes_no, design.scenario(), language),
+            form: Form::of(exercise, &task.ask, design.scenario(), language),
+            mistakes: exercise.mistakes(variation).map_err(TaskError::Play)?,
             task,
             warnings: std::mem::take(&mut found.warnings),
             found,
@@ -143,15 +158,72 @@ impl Key {
     }
 
     /// The answers of all runs, that of the shown one first.
-    fn answers(&self) -> impl Iterator<Item = &Answer> {
+    pub(super) fn answers(&self) -> impl Iterator<Item = &Answer> {
         std::iter::once(&self.solution().answer).chain(&self.found.by_chance)
+    }
+
+    /// The numbers that are accepted; none if the answer is no time and no number of nines.
+    pub(super) fn ranges(&self) -> Option<Vec<RangeInclusive<f64>>> {
+        if let Some((down, _)) = &self.found.unavailability {
+            let (low, high) = bounds(down);
+            return Some(vec![self.without_mistakes(
+                answer::near_nines(low, high),
+                low,
+                high,
+            )]);
+        }
+        let mut times = Vec::new();
+        for one in self.answers().chain(&self.found.with_read_only) {
+            let Answer::Seconds { low, high } = *one else {
+                return None;
+            };
+            times.push((low, high));
+        }
+        if let Some(Flaw::Unfinished { least_s }) = self.found.flaw {
+            times.push((least_s, f64::INFINITY));
+        }
+        let range = |(low, high): (f64, f64)| {
+            let near = match answer::losing_protocol(&self.task.ask) {
+                // An outage may be off by a second, but a small loss is not the same as none.
+                Some(_) => low * (1.0 - NEAR)..=high * (1.0 + NEAR),
+                None => answer::near_seconds(low, high),
+            };
+            self.without_mistakes(near, low, high)
+        };
+        Some(times.into_iter().map(range).collect())
+    }
+
+    /// Ends a tolerance half-way between the true values and a mistake.
+    fn without_mistakes(
+        &self,
+        near: RangeInclusive<f64>,
+        low: f64,
+        high: f64,
+    ) -> RangeInclusive<f64> {
+        let below = self.mistakes.iter().filter(|one| **one < low);
+        let above = self.mistakes.iter().filter(|one| **one > high);
+        let start = below
+            .map(|one| one.midpoint(low))
+            .fold(*near.start(), f64::max);
+        start
+            ..=above
+                .map(|one| one.midpoint(high))
+                .fold(*near.end(), f64::min)
     }
 
     /// Is this a true answer? `None` if it is no answer to the question, which costs no attempt.
     pub fn accepts(&self, text: &str) -> Option<bool> {
-        if let Some((down, _)) = &self.found.unavailability {
-            let (low, high) = bounds(down);
-            return Some(answer::is_near_nines(reply::nines(text)?, low, high));
+        if let Some(ranges) = self.ranges() {
+            let readings = match self.found.flaw {
+                _ if self.found.unavailability.is_some() => [reply::nines(text)?; 2],
+                Some(Flaw::Unfinished { .. }) if reply::is_endless(text) => return Some(true),
+                _ => reply::seconds(text)?,
+            };
+            return Some(
+                ranges
+                    .iter()
+                    .any(|range| readings.iter().any(|one| range.contains(one))),
+            );
         }
         let nodes = &self.form.nodes;
         let meant = match &self.solution().answer {
@@ -162,23 +234,11 @@ impl Key {
             },
             Answer::Number(_) if reply::is_every_node(text) => nodes.len().to_string(),
             Answer::Nodes(_) | Answer::Next(_) if reply::is_every_node(text) => nodes.join(","),
-            // An outage may be off by a second, but a small loss is not the same as none.
-            Answer::Seconds { low, high } if answer::losing_protocol(&self.task.ask).is_some() => {
-                let near = low * (1.0 - NEAR)..=high * (1.0 + NEAR);
-                return Some(reply::seconds(text)?.iter().any(|one| near.contains(one)));
-            }
             _ => text.to_owned(),
         };
         let all = self.answers().chain(&self.found.with_read_only);
-        let open = match self.found.flaw {
-            Some(Flaw::Unfinished { .. }) if reply::is_endless(text) => return Some(true),
-            Some(Flaw::Unfinished { least_s }) => Some(Answer::Seconds {
-                low: least_s,
-                high: f64::INFINITY,
-            }),
-            Some(Flaw::AlreadyDown) => Some(Answer::Next(nodes.iter().cloned().collect())),
-            None => None,
-        };
+        let is_down = matches!(self.found.flaw, Some(Flaw::AlreadyDown));
+        let open = is_down.then(|| Answer::Next(nodes.iter().cloned().collect()));
         all.chain(&open).map(|answer| answer.is(&meant)).max()?
     }
 
@@ -240,6 +300,10 @@ impl Key {
             let down = self.in_words(&Answer::State("down".to_owned()));
             notes.push(message("exercise-reads-not-asked").value("answer", down));
         }
+        if !self.mistakes.is_empty() {
+            let mistakes = Vec::from_iter(self.mistakes.iter().map(f64::to_string));
+            notes.push(message("exercise-misconception").value("mistake", mistakes));
+        }
         let sentence = |note: &Diagnostic| said(note, self.language);
         let mut notes: Vec<String> = notes.iter().map(sentence).collect();
         if let Some((down, cause)) = &self.found.unavailability {
@@ -285,4 +349,47 @@ fn interval(down: &Estimate) -> Diagnostic {
         false => message("exercise-open-interval"),
     };
     note.value("low", low).value("confidence", down.confidence)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::NoProgress;
+    use crate::lab::{exercise, opened::Readable};
+
+    #[test]
+    fn no_tolerance_accepts_the_misconception_of_its_exercise() {
+        for (name, exercise) in exercise::shipped().expect("valid") {
+            let task = exercise.task(1, "en").expect("valid");
+            // This one only practises a definition.
+            if !matches!(task.ask, Ask::Seconds { .. } | Ask::Nines { .. })
+                || name == "one-server-nines"
+            {
+                continue;
+            }
+            assert!(!exercise.mistakes.is_empty(), "{name}");
+            for variation in 1..=exercise.variations() {
+                let (files, progress) = (Readable::by(name, None), NoProgress::default());
+                let key = Key::find(&exercise, variation, &files, &progress, Language::English)
+                    .expect("valid");
+                for mistake in &key.mistakes {
+                    assert_eq!(
+                        key.accepts(&mistake.to_string()),
+                        Some(false),
+                        "{name} {variation}: {mistake}"
+                    );
+                }
+                let right = match key.solution().answer {
+                    Answer::Seconds { low, high } => format!("{:.0}", low.midpoint(high)),
+                    Answer::Nines(nines) => format!("{nines:.1}"),
+                    _ => unreachable!(),
+                };
+                assert_eq!(
+                    key.accepts(&right),
+                    Some(true),
+                    "{name} {variation}: {right}"
+                );
+            }
+        }
+    }
 }

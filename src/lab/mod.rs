@@ -6,6 +6,7 @@
 
 pub mod answer;
 pub mod bench;
+mod context;
 pub(crate) mod course;
 mod design;
 mod diagnostics;
@@ -15,7 +16,10 @@ mod frames;
 mod gray;
 pub(crate) mod key;
 pub mod language;
+mod load;
 pub(crate) mod opened;
+#[cfg(feature = "terminal")]
+pub(crate) mod packed;
 mod period;
 mod quiz;
 mod reply;
@@ -25,3 +29,4 @@ mod rounding;
 mod scene;
 mod study;
 pub mod tell;
+mod year;

@@ -28,6 +28,17 @@ pub(super) struct Request {
 }
 
 impl Request {
+    #[cfg(feature = "terminal")]
+    pub fn of_file(name: &str, text: &str, variation: usize) -> Request {
+        Request {
+            name: name.to_owned(),
+            text: Some(text.to_owned()),
+            variation: Some(variation),
+            student: String::new(),
+            said: None,
+        }
+    }
+
     fn read(&self) -> Result<(Exercise, usize), Failed> {
         let exercise = match &self.text {
             Some(text) => Exercise::read(&self.name, text)?,
@@ -47,12 +58,7 @@ pub(super) fn ask(
     let (exercise, variation) = request.read()?;
     let task = exercise.task(variation, language.code())?;
     let design = answer::design(&task, &Readable::by(&request.name, opened))?;
-    let form = Form::of(
-        &task.ask,
-        exercise.yes_no,
-        design.scenario(),
-        language.of_texts(),
-    );
+    let form = Form::of(&exercise, &task.ask, design.scenario(), language.of_texts());
     let subject = match request.text {
         Some(_) => json!({ "text": task.scenario, "name": request.name }),
         None => json!({ "exercise": request.name, "variation": variation }),
@@ -76,11 +82,15 @@ pub(super) fn judge(
     let (exercise, variation) = request.read()?;
     let (files, progress) = (Readable::by(&request.name, opened), NoProgress::default());
     let key = Key::find(&exercise, variation, &files, &progress, language.of_texts())?;
-    let Some(correct) = key.accepts(said) else {
-        return Ok(json!({ "correct": null, "says": tell::not_understood(language.code()) }));
-    };
+    Ok(match key.accepts(said) {
+        Some(correct) => graded(&key, said, correct, language),
+        None => json!({ "correct": null, "says": tell::not_understood(language.code()) }),
+    })
+}
+
+pub(super) fn graded(key: &Key, said: &str, correct: bool, language: &Language) -> Value {
     let (mut faults, mut at_s) = (open_ended(&key.task.faults), key.found.at_s);
-    let lost = lost_node(&key, said, correct);
+    let lost = lost_node(key, said, correct);
     if let Some(node) = lost {
         let nodes = json!([node]);
         let _ = writeln!(
@@ -89,13 +99,13 @@ pub(super) fn judge(
         );
         at_s += STABILISATION.seconds();
     }
-    Ok(json!({
+    json!({
         "correct": correct,
         "answer": tell::right(&key.solution().answer, language.code()),
         "says": key.says(), "notes": key.notes(said),
         "explanation": key.task.explanation, "rule": key.task.rule,
         "show": { "faults": faults, "at_s": at_s, "lost": lost },
-    }))
+    })
 }
 
 /// The node whose loss illustrates the answer to a `next` question: the student's, unless it is

@@ -2,6 +2,7 @@
 //! browser, or by way of `quorate lab`. Nothing is remembered from one question to the next.
 
 use super::bench::{Bench, Subject};
+use super::context::Context;
 use super::course;
 use super::design;
 use super::exercise::{self, Exercise};
@@ -9,7 +10,8 @@ use super::failed::Failed;
 use super::language::Language;
 use super::opened::Opened;
 use super::results::variation_of;
-use super::{quiz, study};
+use super::{quiz, study, year};
+use crate::api::{NoProgress, Progress};
 use quorate_analysis::report::page::LANGUAGES;
 use quorate_core::scenario::library;
 use quorate_core::scenario::template::TEMPLATES;
@@ -42,7 +44,12 @@ enum Question {
         #[serde(default)]
         faults: String,
         until_s: Option<f64>,
+        /// Begin at the busiest hour instead of midnight.
+        #[serde(default)]
+        busiest_hour: bool,
     },
+    /// The outages of a typical simulated year.
+    Year { subject: Subject },
     /// How many nines it has.
     Study(study::Request),
     /// A design for the drawing board.
@@ -58,7 +65,12 @@ enum Question {
         stage: design::Stage,
     },
     /// Which of several designs to choose.
-    Compare { designs: Vec<design::Side> },
+    Compare(design::Comparison),
+    /// A fault script that causes an incident of the risk table.
+    Incident {
+        subject: Subject,
+        risk: design::Risk,
+    },
     /// What an exercise asks.
     Exercise(quiz::Request),
     /// Is this the answer, and if not, what is?
@@ -70,31 +82,45 @@ enum Question {
 struct Envelope {
     #[serde(default)]
     language: String,
+    /// The failure profile of a template whose availability is estimated.
+    profile: Option<String>,
     #[serde(flatten)]
     question: Question,
 }
 
 /// Answers a question. Whatever goes wrong is in the answer too, as `error`.
 pub fn answer(question: &str) -> String {
-    answer_with(question, None)
+    answer_with(question, None, &NoProgress::default())
 }
 
-/// The same in a lab that was started with a file.
-pub(crate) fn answer_with(question: &str, opened: Option<&Opened>) -> String {
+/// The same in a lab that was started with a file. `progress` can cancel a simulation.
+pub(crate) fn answer_with(
+    question: &str,
+    opened: Option<&Opened>,
+    progress: &dyn Progress,
+) -> String {
     let answer = serde_json::from_str::<Envelope>(question)
         .map_err(|error| Failed::invalid_question(&error))
-        .and_then(|asked| find(&asked.question, &Language::named(&asked.language)?, opened));
+        .and_then(|asked| {
+            let context = Context {
+                language: &Language::named(&asked.language)?,
+                profile: asked.profile.as_deref().unwrap_or(library::DEFAULT_PROFILE),
+                opened,
+                progress,
+            };
+            find(&asked.question, &context)
+        });
     let mut answer = answer.unwrap_or_else(|failed| json!({ "error": failed.told() }));
     answer["schema"] = SCHEMA.into();
     answer.to_string()
 }
 
-fn find(
-    question: &Question,
-    language: &Language,
-    opened: Option<&Opened>,
-) -> Result<Value, Failed> {
+fn find(question: &Question, context: &Context<'_>) -> Result<Value, Failed> {
+    let Context {
+        language, opened, ..
+    } = *context;
     let open = |subject| Bench::load(subject, Vec::new(), opened);
+    let design = |subject| context.design(subject, Vec::new());
     match question {
         Question::Menu { student } => menu(student, language),
         Question::Course {} => course::chapters(language),
@@ -104,16 +130,29 @@ fn find(
             subject,
             faults,
             until_s,
-        } => open(subject)?.play(faults, *until_s, language),
-        Question::Design { subject } => design::describe(&open(subject)?, language),
+            busiest_hour,
+        } => {
+            let (bench, set) = match open(subject)? {
+                bench if *busiest_hour => bench.at_busiest_hour(),
+                bench => (bench, None),
+            };
+            let mut played = bench.play(faults, *until_s, language)?;
+            if let Some(set) = set {
+                played["set"] = set.into();
+            }
+            Ok(played)
+        }
+        Question::Year { subject } => year::year(&design(subject)?),
+        Question::Design { subject } => design::describe(&design(subject)?, language),
         Question::Edit { subject, edit } => {
-            design::describe_edited(&open(subject)?, edit, language)
+            design::describe_edited(&design(subject)?, edit, language)
         }
         Question::Estimate { subject, stage } => {
-            design::estimate(&open(subject)?, *stage, language)
+            design::estimate(&design(subject)?, *stage, context)
         }
-        Question::Compare { designs } => design::compare(designs, language, opened),
-        Question::Study(request) => study::study(request, language, opened),
+        Question::Compare(request) => design::compare(request, context),
+        Question::Incident { subject, risk } => design::incident(&design(subject)?, risk, language),
+        Question::Study(request) => study::study(request, context),
         Question::Exercise(request) => quiz::ask(request, language, opened),
         Question::Answer(request) => quiz::judge(request, language, opened),
     }
@@ -150,6 +189,8 @@ fn menu(student: &str, language: &Language) -> Result<Value, Failed> {
         "languages": LANGUAGES,
         "templates": templates.collect::<Vec<_>>(),
         "designs": designs,
+        "profiles": design::profiles(),
+        "default_profile": library::DEFAULT_PROFILE,
         "chapters": chapters.collect::<Vec<_>>(),
         "exercises": exercises.iter().map(exercise).collect::<Vec<_>>(),
     }))
@@ -158,7 +199,7 @@ fn menu(student: &str, language: &Language) -> Result<Value, Failed> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::{self, NoProgress};
+    use crate::api;
 
     fn asked(question: &Value) -> Value {
         serde_json::from_str(&answer(&question.to_string())).expect("JSON")

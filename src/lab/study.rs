@@ -1,16 +1,19 @@
 //! The page's "How many nines?": [`api::run`], reduced to what the page shows.
 
-use super::bench::{Bench, Subject};
+use super::bench::Subject;
+use super::context::Context;
 use super::diagnostics;
 use super::failed::Failed;
 use super::language::Language;
-use super::opened::Opened;
 use super::rounding::rounded;
-use crate::api::{self, Estimate, NoProgress, RunOptions};
+use crate::api::{self, Estimate, RunOptions};
 use quorate_analysis::report::causes;
 use quorate_analysis::report::failovers::Failovers;
 use quorate_analysis::report::text::numbers::percent;
+use quorate_analysis::report::text::summary;
 use quorate_analysis::runner::causes::RootCause;
+use quorate_core::automaton::Nanos;
+use quorate_core::diagnostic::Wording;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -34,11 +37,8 @@ pub(super) struct Request {
 }
 
 /// Answers the question `study`.
-pub(super) fn study(
-    request: &Request,
-    language: &Language,
-    opened: Option<&Opened>,
-) -> Result<Value, Failed> {
+pub(super) fn study(request: &Request, context: &Context<'_>) -> Result<Value, Failed> {
+    let language = context.language;
     let simulation = serde_json::from_value(Value::Object(request.simulation.clone()));
     let simulation = simulation.map_err(|error| Failed::invalid_question(&error))?;
     let overrides = request.set.iter().map(|(path, value)| {
@@ -47,9 +47,9 @@ pub(super) fn study(
             .map_or_else(|| value.to_string(), str::to_owned);
         (path.clone(), text)
     });
-    let bench = Bench::load(&request.subject, overrides.collect(), opened)?;
+    let bench = context.design(&request.subject, overrides.collect())?;
     let options = RunOptions { simulation };
-    let run = api::run(bench.design(), &options, &NoProgress::default())?;
+    let run = api::run(bench.design(), &options, context.progress)?;
     let outcome = &run.outcome;
     let services = outcome.services.iter().map(|(name, found)| {
         let down = found.unavailability;
@@ -61,8 +61,15 @@ pub(super) fn study(
             let median = seen.p50.and_then(rounded);
             json!({ "faults": seen.faults, "count": seen.count, "p50_s": median })
         });
+        let forecast = found.forecast.as_ref().map(|found| {
+            let nines = [found.mean, found.high, found.low].map(|share| rounded(-share.log10()));
+            let downtime = [found.mean, found.low, found.high]
+                .map(|share| rounded(share * Nanos::SECONDS_PER_YEAR));
+            json!({ "nines": nines, "downtime_s_per_year": downtime })
+        });
         json!({
             "name": name,
+            "forecast": forecast,
             "label": outcome.label(name, language.of_texts()),
             "nines": nines,
             "unavailability": interval(down),
@@ -78,6 +85,8 @@ pub(super) fn study(
     });
     let mut answer = json!({
         "scenario": outcome.scenario,
+        "profile": bench.scenario().profile,
+        "summary": summary::run::of(outcome, Wording::neutral(language.of_texts())).parts(),
         "engine": outcome.engine,
         "years": rounded(outcome.simulated_years),
         "confidence": outcome.confidence,

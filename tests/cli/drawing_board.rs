@@ -1,5 +1,7 @@
 //! The lab's drawing board: edits, estimates and comparisons.
 
+mod stacks;
+
 use quorate::api::{self, Design, NoProgress, RunOptions};
 use quorate::lab::request::answer;
 use quorate::scenario::template::TEMPLATES;
@@ -27,9 +29,10 @@ fn contains(text: &Value, part: &str) {
     );
 }
 
+/// A template in which only machines fail.
 fn template(name: &str, nodes: u16) -> Value {
     ok(ask(
-        json!({ "ask": "design", "subject": { "template": name, "nodes": nodes } }),
+        json!({ "ask": "design", "profile": "none", "subject": { "template": name, "nodes": nodes } }),
     ))
 }
 

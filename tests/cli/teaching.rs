@@ -122,6 +122,30 @@ fn packing_again_replaces_the_exercises() {
 }
 
 #[test]
+fn without_the_single_file_lab_a_page_has_the_results_of_every_variation() {
+    let folder = folder("teaching-recorded");
+    let ran = with(&folder, EXERCISE, "exercise pack mine.toml -o class.html");
+    assert!(
+        ran.stderr.contains("simulated in advance"),
+        "{}",
+        ran.stderr
+    );
+    let page = fs::read_to_string(folder.join("class.html")).unwrap();
+    let recorded = page.split("id=\"quorate-recorded\">").nth(1).unwrap();
+    let recorded: Value = serde_json::from_str(recorded.split('<').next().unwrap()).unwrap();
+    for (variation, right, wrong) in [(0, "up", "down"), (1, "down", "up")] {
+        let one = &recorded["ko"]["mine.toml"][variation];
+        assert_eq!(one["graded"][right]["correct"], true);
+        assert_eq!(one["graded"][wrong]["correct"], false);
+        let script = one["graded"][right]["show"]["faults"].as_str().unwrap();
+        assert_eq!(
+            one["plays"][script]["faults"].as_array().unwrap().len(),
+            variation + 1
+        );
+    }
+}
+
+#[test]
 fn nothing_is_packed_that_would_fail_in_class() {
     let folder = folder("teaching-refused");
     fs::write(folder.join("lab.html"), LAB).unwrap();
@@ -130,7 +154,11 @@ fn nothing_is_packed_that_would_fail_in_class() {
     let extending = EXERCISE.replace("profile = \"textbook-99\"", "extends = 'base.toml'");
     let broken = EXERCISE.replace("[1, 2]", "[1, 4]");
     for (text, rest, why) in [
-        (EXERCISE, "-o class.html", "beside the program"),
+        (
+            extending.as_str(),
+            "-o class.html",
+            "a packed page cannot read",
+        ),
         (EXERCISE, "-o class.html --lab cut.html", "not a complete"),
         (EXERCISE, "-o mine.toml --lab lab.html", "names a TOML file"),
         (

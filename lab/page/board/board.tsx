@@ -9,6 +9,7 @@ import { ActiveFaults } from "./inject";
 import { hasLinks } from "./layout";
 import { Meters } from "./meters";
 import { type Part, parts, sideOf } from "./parts";
+import { ANYTHING, usePermit } from "./permit";
 import { requestsOf, useMotion } from "./traffic";
 import { TEXTS } from "./words";
 
@@ -19,19 +20,25 @@ interface Props extends View {
   moments: readonly Moment[];
   /** The service whose requests are drawn. */
   service: string;
+  /** Some of them fail although it is up. */
+  isDropping: boolean;
 }
 
-export function Board({ moments, service, ...view }: Props) {
+export function Board({ moments, service, isDropping, ...view }: Props) {
   const { bench, moment } = view;
   const words = useWords();
   const texts = useTexts(TEXTS);
   const [moves, setMoves] = useMotion();
   // The running clock renders the board in every frame; a stable `act` lets most of it be reused.
   const latest = useRef(view.act);
-  latest.current = view.isLocked ? () => {} : view.act;
+  const permit = usePermit();
+  latest.current = (...steps) => !view.isLocked && permit(...steps) && view.act(...steps);
   const act = useCallback<Do>((...steps) => latest.current(...steps), []);
   const network = useMemo(() => parts(bench, moment), [bench, moment]);
-  const requests = useMemo(() => requestsOf(moments, moment, service), [moments, moment, service]);
+  const requests = useMemo(
+    () => requestsOf(moments, moment, service, isDropping),
+    [moments, moment, service, isDropping],
+  );
   const meters = useMemo(
     () => <Meters bench={bench} moment={moment} network={network} />,
     [bench, moment, network],
@@ -73,12 +80,17 @@ export function Board({ moments, service, ...view }: Props) {
         {partition ? (
           <p class="split">
             <span>{partition}</span>
-            <button type="button" onClick={() => act({ do: "heal" })}>
+            <button
+              type="button"
+              disabled={!permit({ do: "heal" })}
+              onClick={() => act({ do: "heal" })}
+            >
               {words.heal}
             </button>
           </p>
         ) : (
           !view.isLocked &&
+          permit === ANYTHING &&
           bench.nodes.length > 1 &&
           moment.gray.length === 0 && (
             <p class="soft">{hasLinks(bench) ? words.draw : texts.no_links}</p>

@@ -5,17 +5,20 @@ import { type Active, has, type Moment } from "../story";
 import { useWords } from "../words";
 import type { Do } from "./board";
 import { isCut, label, nameOfEnd, onLink, onPath, restore, USERS } from "./gray";
+import { usePermit } from "./permit";
 import { along, type Route } from "./routes";
 
 interface Props {
   bench: Bench;
   moment: Moment;
   route: Route;
+  /** It carries no message. */
+  isIdle: boolean;
   chosen: number | undefined;
   act: Do;
 }
 
-export function Cable({ bench, moment, route, chosen, act }: Props) {
+export function Cable({ bench, moment, route, isIdle, chosen, act }: Props) {
   const words = useWords();
   const { a, b, curve } = route;
   const isDown = isCut(moment, a, b);
@@ -29,14 +32,19 @@ export function Cable({ bench, moment, route, chosen, act }: Props) {
   const link = [a, b].map((end) => nameOfEnd(bench, end));
   const [start, ...rest] = curve.map(({ x, y }) => `${x} ${y}`);
   const d = `M${start}C${rest.join(" ")}`;
-  const state = `${isDown ? "cut" : works ? "" : "impaired"} ${isDead ? "dead" : ""}`;
+  const steps = works ? [{ do: "cut", link }] : restore(bench, moment, a, b);
+  const isPermitted = usePermit()(...steps);
+  const state = `${isDown ? "cut" : works ? (isIdle ? "idle" : "") : "impaired"} ${isDead ? "dead" : ""}`;
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the buttons of each machine do the same by keyboard.
     <g
       class={`cable ${state} ${a === USERS ? "of-users" : ""} ${a === chosen || b === chosen ? "near" : ""}`}
-      onClick={() => (works ? act({ do: "cut", link }) : act(...restore(bench, moment, a, b)))}
+      data-permitted={isPermitted}
+      onClick={() => act(...steps)}
     >
-      <title>{(works ? words.cut : words.reconnect)(named(a), named(b))}</title>
+      <title>
+        {isPermitted ? (works ? words.cut : words.reconnect)(named(a), named(b)) : words.forbidden}
+      </title>
       <path class="wire" d={d} />
       <path class="reach" d={d} />
       {isDown ? (

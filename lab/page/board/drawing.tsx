@@ -16,7 +16,7 @@ import { Machine } from "./machine";
 import { useBoxes, useRoom } from "./measure";
 import { cut, type Part, sideOf } from "./parts";
 import { type Line, type Point, routes, separates } from "./routes";
-import { type Requests, Traffic } from "./traffic";
+import { messagesOf, type Requests, Traffic } from "./traffic";
 import { TEXTS } from "./words";
 
 /** A line that is shorter was a click. */
@@ -53,13 +53,18 @@ export function Drawing(props: Props) {
   const plan = useMemo(() => layout(bench, room), [bench, room.width, innerHeight]);
   const boxes = useBoxes(scene, plan);
   const links = useMemo(() => routes(plan, boxes), [plan, boxes]);
-  const cables = useMemo(
-    () =>
-      links.map((route) => (
-        <Cable key={`${route.a} ${route.b}`} {...{ bench, moment, route, chosen, act }} />
-      )),
-    [bench, moment, links, chosen, act],
-  );
+  const cables = useMemo(() => {
+    const used = [...messagesOf(moment, requests).values()].map(({ from, to }) =>
+      [from, to].sort().join(),
+    );
+    return links.map((route) => (
+      <Cable
+        key={`${route.a} ${route.b}`}
+        isIdle={!used.includes([route.a, route.b].sort().join())}
+        {...{ bench, moment, route, chosen, act }}
+      />
+    ));
+  }, [bench, moment, requests, links, chosen, act]);
   const traffic = useMemo(
     () => <Traffic moment={moment} routes={links} requests={requests} moves={moves} />,
     [moment, links, requests, moves],

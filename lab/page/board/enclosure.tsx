@@ -7,6 +7,7 @@ import { has, type Moment } from "../story";
 import { useTexts, useWords } from "../words";
 import type { Do } from "./board";
 import { type Group, isWorking } from "./groups";
+import { usePermit } from "./permit";
 import { TEXTS } from "./words";
 
 interface Props {
@@ -20,10 +21,19 @@ interface Props {
   children: ComponentChildren;
 }
 
+interface Control {
+  works: boolean;
+  icon: ComponentChildren;
+  text: string;
+  title: string;
+  step: Parameters<Do>[number];
+}
+
 export function Enclosure({ bench, moment, groups, count, act, isLocked, children }: Props) {
   const words = useWords();
   const texts = useTexts(TEXTS);
-  const controls = groups.map((group) => {
+  const permit = usePermit();
+  const controls = groups.map((group): Control => {
     const { name } = group;
     // A name such as site1 already tells the kind.
     const caption = (full: string) => (name.toLowerCase().includes(group.kind) ? name : full);
@@ -35,7 +45,7 @@ export function Enclosure({ bench, moment, groups, count, act, isLocked, childre
         icon: <Icon name={kind === "power" ? "bolt" : kind} />,
         text: caption(words.component[kind](name)),
         title: works ? words.fails(name) : words.works(name),
-        toggle: () => act({ do: "happen", event: `${name}.failure` }),
+        step: { do: "happen", event: `${name}.failure` },
       };
     }
     const works = group.nodes.some((node) => has(moment, "node.up", node));
@@ -45,7 +55,7 @@ export function Enclosure({ bench, moment, groups, count, act, isLocked, childre
       icon: <Icon name="power" />,
       text: caption(`${texts.domains[group.kind] ?? group.kind} ${name}`),
       title: works ? texts.all_off(name) : texts.all_on(name),
-      toggle: () => act({ do: works ? "power_off" : "start", nodes }),
+      step: { do: works ? "power_off" : "start", nodes },
     };
   });
   if (controls.length === 0) {
@@ -57,14 +67,14 @@ export function Enclosure({ bench, moment, groups, count, act, isLocked, childre
       style={{ "--count": count }}
     >
       <div class="components">
-        {controls.map(({ works, icon, text, title, toggle }) => (
+        {controls.map(({ works, icon, text, title, step }) => (
           <button
             key={text}
             type="button"
-            disabled={isLocked}
+            disabled={isLocked || !permit(step)}
             aria-pressed={!works}
             title={title}
-            onClick={toggle}
+            onClick={() => act(step)}
           >
             {icon} {text}: {works ? words.on : words.off}
           </button>

@@ -7,6 +7,7 @@ import type { Active, Moment } from "../story";
 import { duration, useWords, type Words } from "../words";
 import type { Do } from "./board";
 import { label, nameOfEnd, remedy, USERS } from "./gray";
+import { usePermit } from "./permit";
 
 /** The engine's limit for gray network faults. */
 const MAX_NETWORK_NODES = 64;
@@ -68,15 +69,21 @@ export function Inject({ bench, moment, node, act }: Props & { node: number }) {
   const words = useWords();
   const { gray } = words;
   const name = nameOfEnd(bench, node);
+  const permit = usePermit();
   // The resources of a cluster manager have no such signal, and no gray failures.
   const processes = bench.processes
     .filter((one) => one.nodes.includes(node) && `proc.${one.name}` in moment.signals)
     .map((one) => [one.name, one.name]);
   const kinds = (Object.keys(SETTINGS) as GrayKind[])
     .filter((kind) => !("peer" in SETTINGS[kind]) || bench.nodes.length <= MAX_NETWORK_NODES)
-    .filter((kind) => SETTINGS[kind] !== OF_PROCESS || processes.length > 0);
-  const [kind, setKind] = useState(kinds[0] ?? "pause");
+    .filter((kind) => SETTINGS[kind] !== OF_PROCESS || processes.length > 0)
+    .filter((kind) => permit(step(bench, name, kind, {})));
+  const [wanted, setKind] = useState<GrayKind>();
   const [chosen, setChosen] = useState<Values>({});
+  const kind = kinds.find((one) => one === wanted) ?? kinds[0];
+  if (!kind) {
+    return null;
+  }
 
   const times = (...all: number[]) => all.map((time) => [`${time}s`, duration(time, words)]);
   const peers = bench.nodes.filter((other) => other !== name).map((other) => [other, other]);
@@ -96,8 +103,9 @@ export function Inject({ bench, moment, node, act }: Props & { node: number }) {
   const keys = Object.keys(SETTINGS[kind]) as Key[];
   const values: Values = {};
   for (const key of keys) {
-    const wanted = chosen[key] ?? SETTINGS[kind][key];
-    values[key] = (options[key].find(([value]) => value === wanted) ?? options[key][0])?.[0] ?? "";
+    const preferred = chosen[key] ?? SETTINGS[kind][key];
+    values[key] =
+      (options[key].find(([value]) => value === preferred) ?? options[key][0])?.[0] ?? "";
   }
   const select = (title: string, all: string[][], value = "", set: (value: string) => void) => (
     <label key={title}>
@@ -128,7 +136,11 @@ export function Inject({ bench, moment, node, act }: Props & { node: number }) {
           setChosen({ ...chosen, [key]: value }),
         ),
       )}
-      <button type="button" onClick={() => act(step(bench, name, kind, values))}>
+      <button
+        type="button"
+        disabled={!permit(step(bench, name, kind, values))}
+        onClick={() => act(step(bench, name, kind, values))}
+      >
         {gray.inject}
       </button>
     </div>
@@ -138,6 +150,7 @@ export function Inject({ bench, moment, node, act }: Props & { node: number }) {
 /** The gray failures in effect, each with a button that ends it. */
 export function ActiveFaults({ bench, moment, act }: Props) {
   const words = useWords();
+  const permit = usePermit();
   if (moment.gray.length === 0) {
     return null;
   }
@@ -152,7 +165,11 @@ export function ActiveFaults({ bench, moment, act }: Props) {
       {moment.gray.map((fault) => (
         <li key={JSON.stringify(fault)}>
           <b>{place(fault)}</b> {label(fault, words)}{" "}
-          <button type="button" onClick={() => act(remedy(bench, fault))}>
+          <button
+            type="button"
+            disabled={!permit(remedy(bench, fault))}
+            onClick={() => act(remedy(bench, fault))}
+          >
             {words.gray.end}
           </button>
         </li>

@@ -47,13 +47,15 @@ export function cardWidth(bench: Bench, node: number): number {
   const rows = daemonsOn(bench, node).map(([, { name }]) =>
     Math.max(12, name.length * EM.letter + 5.5),
   );
-  return Math.min(18, Math.max(9.5, (bench.nodes[node]?.length ?? 0) * EM.letter + 4, ...rows));
+  const least = bench.fences.length > 0 ? 14 : 9.5;
+  return Math.min(18, Math.max(least, (bench.nodes[node]?.length ?? 0) * EM.letter + 4, ...rows));
 }
 
 function sizeOf(bench: Bench, items: Item[]): Size {
   const sizes = items.map((item) => {
     if (typeof item === "number") {
-      const height = EM.head + daemonsOn(bench, item).length * EM.daemon;
+      const fences = bench.fences.filter(({ nodes }) => nodes.includes(item));
+      const height = EM.head + (daemonsOn(bench, item).length + fences.length) * EM.daemon;
       return { width: cardWidth(bench, item), height };
     }
     const { width, height } = sizeOf(bench, item.items);

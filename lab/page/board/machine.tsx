@@ -5,9 +5,11 @@ import { Icon } from "../icons";
 import { has, type Moment } from "../story";
 import { duration, useWords } from "../words";
 import type { Do } from "./board";
+import { Addresses, FenceDevice, Utilisation } from "./devices";
 import { isCut, label, pauseOf, remedy, restore } from "./gray";
 import { Inject } from "./inject";
 import { cardWidth, daemonsOn } from "./layout";
+import { usePermit } from "./permit";
 
 interface Props {
   bench: Bench;
@@ -63,6 +65,8 @@ export function Machine(props: Props) {
       : isHeldUp
         ? words.held_up
         : words.on;
+  const power = { do: isOn ? "power_off" : "start", nodes: [name] };
+  const mayPower = usePermit()(power);
   const look = !isOn ? "off" : isFrozen ? "frozen" : isHeldUp ? "blocked" : "";
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the name in it is a button that does the same.
@@ -87,16 +91,17 @@ export function Machine(props: Props) {
         <button
           type="button"
           class="power"
-          disabled={isLocked}
+          disabled={isLocked || !mayPower}
           aria-pressed={isOn}
           aria-label={isOn ? words.switch_off(name) : words.switch_on(name)}
           title={isOn ? words.switch_off(name) : words.switch_on(name)}
-          onClick={() => act({ do: isOn ? "power_off" : "start", nodes: [name] })}
+          onClick={() => act(power)}
         >
           <Icon name="power" />
         </button>
         <p class="condition">
           {isOn && part && <span class="part">{part}</span>} <span>{state}</span>{" "}
+          <Utilisation moment={moment} node={node} />{" "}
           {wait && (
             <span class="wait" title={wait.says}>
               <Icon name="wait" />
@@ -106,6 +111,8 @@ export function Machine(props: Props) {
         </p>
       </div>
       <Daemons bench={bench} moment={moment} node={node} />
+      <Addresses bench={bench} moment={moment} node={node} />
+      <FenceDevice bench={bench} moment={moment} node={node} />
       {faults.map((fault) => (
         <p key={JSON.stringify(fault)} class="gray">
           {label(fault, words)}
@@ -132,8 +139,9 @@ export function Details({
   const people = bench.protocols.filter(
     (protocol) => protocol.nodes.includes(node) && protocol.actions.length > 0,
   );
+  const permit = usePermit();
   const button = (text: string, ...steps: Parameters<Do>) => (
-    <button key={text} type="button" onClick={() => act(...steps)}>
+    <button key={text} type="button" disabled={!permit(...steps)} onClick={() => act(...steps)}>
       {text}
     </button>
   );

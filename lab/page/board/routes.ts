@@ -78,7 +78,8 @@ export function routes(layout: Layout, boxes: Record<string, Box>): Route[] {
     if (a.facing !== b.facing) {
       return straight(from, to);
     }
-    const apart = b.place - a.place;
+    // Before the browser has laid out both lanes, the cards of either can face the same way.
+    const apart = Math.abs(b.place - a.place);
     const [left, right] = [a.x + a.width / 2, b.x - b.width / 2];
     if (apart === 1 && right - left >= DIRECT) {
       const { y } = a.height < b.height ? a : b;

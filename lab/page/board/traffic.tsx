@@ -10,6 +10,8 @@ import type { TEXTS } from "./words";
 /** Where the users send their requests, and what becomes of them. */
 export interface Requests {
   nodes: number[];
+  /** From those nodes onwards. */
+  calls: [number, number][];
   outcome: keyof typeof TEXTS.en.outcomes;
 }
 
@@ -33,6 +35,7 @@ export function requestsOf(
   moments: readonly Moment[],
   moment: Moment,
   service: string,
+  isDropping: boolean,
 ): Requests | undefined {
   const seen = moment.services[service];
   const serves = (one: Moment) => one.t <= moment.t && Boolean(one.serving[service]?.length);
@@ -42,15 +45,18 @@ export function requestsOf(
     return undefined;
   }
   if (seen.state === "down") {
-    return { nodes, outcome: "all" };
+    return { nodes, calls: [], outcome: "all" };
   }
   const reached = nodes.filter((node) => passes(moment, USERS, node));
-  const outcome = seen.state === "read_only" ? "writes" : seen.success < 0.9995 ? "some" : "served";
-  return reached.length > 0 ? { nodes: reached, outcome } : undefined;
+  const outcome =
+    seen.state === "read_only" ? "writes" : isDropping || seen.success < 0.9995 ? "some" : "served";
+  return reached.length > 0
+    ? { nodes: reached, calls: moment.calls[service] ?? [], outcome }
+    : undefined;
 }
 
 /** At most one of each kind on a link in each direction, whichever protocols send it. */
-function messagesOf(moment: Moment, requests: Requests | undefined): Map<string, Message> {
+export function messagesOf(moment: Moment, requests: Requests | undefined): Map<string, Message> {
   const all = new Map<string, Message>();
   const add = (kind: Message["kind"], pairs: [End, number][]) => {
     for (const [from, to] of pairs) {
@@ -63,6 +69,7 @@ function messagesOf(moment: Moment, requests: Requests | undefined): Map<string,
   }
   const sent = requests?.nodes.map((node): [End, number] => [USERS, node]) ?? [];
   add("request", requests?.outcome === "all" ? [] : sent);
+  add("request", requests?.calls ?? []);
   add("failed", requests?.outcome === "served" ? [] : sent);
   return all;
 }

@@ -20,6 +20,10 @@ const en = {
   domains: { zone: "zone", region: "region", shock: "group" } as Record<string, string>,
   all_off: (name: string) => `Power off every node of ${name}`,
   all_on: (name: string) => `Power on every node of ${name}`,
+  address: "Virtual IP",
+  address_twice: "Virtual IP, twice",
+  fence: { name: "Fence device", idle: "ready", during: "cutting power", after: "power cut" },
+  utilisation: "Utilisation",
   no_links: "There are too many links to draw. Select a node to disconnect it.",
 };
 
@@ -37,6 +41,10 @@ const ko: typeof en = {
   domains: { zone: "가용 영역", region: "리전", shock: "그룹" },
   all_off: (name) => `${name}의 모든 노드 끄기`,
   all_on: (name) => `${name}의 모든 노드 켜기`,
+  address: "가상 IP",
+  address_twice: "가상 IP 중복",
+  fence: { name: "펜싱 장치", idle: "대기", during: "전원 차단 중", after: "전원 차단됨" },
+  utilisation: "사용률",
   no_links: "링크가 너무 많아 표시하지 않습니다. 링크를 끊으려면 노드를 선택하세요.",
 };
 

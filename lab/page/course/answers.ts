@@ -42,6 +42,12 @@ export interface Step {
   estimates: { label: string; cluster: Cluster }[];
 }
 
+/** The most actions in all, and of each kind by `do`. */
+export interface FaultRules {
+  limit: number;
+  allowed: Record<string, number>;
+}
+
 export interface Budget {
   limit: number;
   choices: { label: string; options: { value: number; price: number }[] }[];
@@ -60,7 +66,7 @@ export interface Chapter {
     task: string;
     hint: string;
     cluster: Cluster;
-    rules: { faults: { limit: number } } | { budget: Budget };
+    rules: { faults: FaultRules } | { budget: Budget };
   };
 }
 

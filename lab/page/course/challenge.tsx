@@ -54,8 +54,10 @@ function Faults(props: Props & { limit: number }) {
   useLayoutEffect(restart, []);
   return (
     <>
-      <p class={`lesson-prompt ${acts.length > limit ? "bad" : ""}`}>
-        {texts.actions(acts.length, limit)}
+      <p class="soft">{texts.rules}</p>
+      <p class="lesson-prompt">
+        {texts.actions(acts.length, limit)}{" "}
+        {acts.length >= limit && <span class="soft">{texts.used_up}</span>}
       </p>
       <ol class="lesson-actions">
         {faults.map(({ at }, index) => (

@@ -1,6 +1,6 @@
 // One page of a chapter beside the board, with the way to the other pages.
 
-import { useLayoutEffect } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { Exercise, isUnanswered } from "../exercises/exercise";
 import { useShell } from "../shell";
 import { useSimulation } from "../stage/simulation";
@@ -10,8 +10,10 @@ import type { Chapter } from "./answers";
 import { Challenge } from "./challenge";
 import { Points, Title } from "./parts";
 import { type Page, type Progress, pagesOf, visit } from "./progress";
+import { permitAfter } from "./rules";
 import { Narration } from "./step";
 import { TEXTS } from "./words";
+import { Years } from "./years";
 
 interface Props {
   chapter: Chapter;
@@ -26,7 +28,10 @@ export function Lesson({ chapter, number, page, progress }: Props) {
   const simulation = useSimulation();
   const pages = pagesOf(chapter);
   const index = pages.findIndex(({ id }) => id === page.id);
-  const finish = () => progress.finish(page);
+  const finish = () => {
+    progress.finish(page);
+    setFinished(page.id);
+  };
   const turn = (by: number) =>
     pages[index + by] ? visit(number, index + by) : navigate({ view: "course" });
   const label = ({ kind, id }: Page) => {
@@ -56,8 +61,22 @@ export function Lesson({ chapter, number, page, progress }: Props) {
     return () => removeEventListener("keydown", press);
   });
 
+  // The page whose result is on the screen; before that, a year of outages would give it away.
+  const [finished, setFinished] = useState<string>();
+  const step = page.kind === "step" && finished === page.id ? page.step : undefined;
+  const figure = step?.estimates.length
+    ? { content: <Years rows={step.estimates} />, replacesBoard: !step.faults }
+    : undefined;
+  const { rules } = chapter.challenge;
+  const permit =
+    page.kind === "challenge" && "faults" in rules
+      ? permitAfter(simulation.situation?.acts ?? [], rules.faults)
+      : undefined;
+
   return (
     <Stage
+      permit={permit}
+      figure={figure}
       simulation={simulation}
       isGuided
       isNarrated={page.kind === "step"}

@@ -1,9 +1,10 @@
-// The drawing: sites with their machines, which can be added, removed and dragged.
+// The drawing: a row for each tier, and a column for each site. A machine spans the tiers that it runs.
 
 import { useState } from "preact/hooks";
 import { Icon } from "../icons";
 import { useTexts } from "../words";
 import type { Draft } from "./draft";
+import { StackControls, Tiers } from "./tiers";
 import type { Drawing, Machine, Offer } from "./types";
 import { TEXTS } from "./words";
 
@@ -12,30 +13,53 @@ interface Props {
   draft: Draft;
 }
 
+/** The first and the last tier of a machine. A witness stands beside the last tier of all. */
+function rowsOf({ name }: Machine, { architecture: { tiers } }: Drawing): [number, number] {
+  const rows = tiers.flatMap(({ machines }, row) => (machines.includes(name) ? [row] : []));
+  return [rows[0] ?? tiers.length - 1, rows.at(-1) ?? tiers.length - 1];
+}
+
 export function Canvas({ drawing, draft }: Props) {
   const texts = useTexts(TEXTS);
   const [target, setTarget] = useState<string>();
-  const cards = (site: string | null) =>
-    drawing.machines
-      .filter((machine) => machine.site === site)
-      .map((machine) => (
-        <Card
-          key={machine.name}
-          machine={machine}
-          drawing={drawing}
-          draft={draft}
-          hover={setTarget}
-        />
-      ));
+  const { architecture } = drawing;
+  /** The machines of a site, in racks of those that span the same tiers. */
+  const cards = (site: string | null) => {
+    const own = drawing.machines.filter((machine) => machine.site === site);
+    const spans = new Map(
+      own.map((machine) => rowsOf(machine, drawing)).map((rows) => [rows.join(), rows]),
+    );
+    return [...spans].map(([key, [first, last]]) => (
+      <div
+        key={key}
+        class={first < last ? "rack tall" : "rack"}
+        style={{ gridRow: `${first + 2} / ${last + 3}` }}
+      >
+        {own
+          .filter((machine) => rowsOf(machine, drawing).join() === key)
+          .map((machine) => (
+            <Card
+              key={machine.name}
+              machine={machine}
+              drawing={drawing}
+              draft={draft}
+              hover={setTarget}
+            />
+          ))}
+      </div>
+    ));
+  };
   const outside = cards(null);
   return (
     <>
       <p class="buttons">
+        <StackControls architecture={architecture} draft={draft} />
         {drawing.offers.map((offer) => (
           <OfferButton key={offer.label} offer={offer} draft={draft} />
         ))}
       </p>
-      <div class="canvas">
+      <div class="canvas" style={{ "--rows": architecture.tiers.length + 1 }}>
+        <Tiers architecture={architecture} draft={draft} />
         {drawing.sites.map(({ name, remove }) => (
           <section key={name} data-site={name} class={name === target ? "target" : ""}>
             <header>
@@ -105,6 +129,8 @@ function Card({
 }: Props & { machine: Machine; hover(site: string | undefined): void }) {
   const texts = useTexts(TEXTS);
   const [drag, setDrag] = useState<{ from: PointerEvent; to: PointerEvent }>();
+  const [first, last] = rowsOf(machine, drawing);
+  const rows = drawing.architecture.tiers.slice(first, last + 1);
   const isMovable = drawing.sites.some(({ name }) => name !== machine.site);
   const move = (site: string | undefined) =>
     site && site !== machine.site && draft.edit({ do: "move", machine: machine.name, site });
@@ -137,26 +163,36 @@ function Card({
         hover(undefined);
       }}
     >
-      <header>
-        <b>{machine.name}</b>
-        <OfferButton offer={machine.remove} draft={draft} isCompact />
-      </header>
-      <p class="soft">
-        {[...(machine.witness ? [texts.witness] : []), ...machine.processes].join(", ")}
-      </p>
-      {isMovable && (
-        <select
-          aria-label={texts.site_of(machine.name)}
-          value={machine.site ?? ""}
-          onChange={(event) => move(event.currentTarget.value)}
-        >
-          {drawing.sites.map(({ name }) => (
-            <option key={name} value={name}>
-              {name}
-            </option>
-          ))}
-        </select>
-      )}
+      {rows.map((tier, index) => (
+        <div key={index}>
+          {index === 0 && (
+            <header>
+              <b>{machine.name}</b>
+              <OfferButton offer={machine.remove} draft={draft} isCompact />
+            </header>
+          )}
+          {rows.length === 1 ? (
+            <p class="soft">
+              {[...(machine.witness ? [texts.witness] : []), ...machine.processes].join(", ")}
+            </p>
+          ) : (
+            tier.machines.includes(machine.name) && <p class="runs">{tier.label}</p>
+          )}
+          {index === rows.length - 1 && isMovable && (
+            <select
+              aria-label={texts.site_of(machine.name)}
+              value={machine.site ?? ""}
+              onChange={(event) => move(event.currentTarget.value)}
+            >
+              {drawing.sites.map(({ name }) => (
+                <option key={name} value={name}>
+                  {name}
+                </option>
+              ))}
+            </select>
+          )}
+        </div>
+      ))}
     </div>
   );
 }

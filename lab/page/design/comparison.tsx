@@ -1,10 +1,9 @@
 // Pinned designs side by side, below the recommendation and the table of `quorate compare`.
 
-import { Problem } from "../problem";
 import { duration, useTexts, useWords } from "../words";
+import { Decision } from "./decision";
 import { type Outcome, useComparison } from "./estimates";
 import { Result } from "./result";
-import { Remarks, Table, Verdict } from "./summary";
 import type { Drawing, Source } from "./types";
 import { TEXTS } from "./words";
 
@@ -30,7 +29,8 @@ export function Comparison({ columns, open, remove }: Props) {
   const words = useWords();
   const texts = useTexts(TEXTS);
   const sound = columns.filter(({ outcome }) => !outcome.problem).map(({ pin }) => pin);
-  const { compared, problem } = useComparison(sound);
+  const decided = useComparison(sound);
+  const { compared } = decided;
   const title = (pin: Pin) => compared?.names[sound.indexOf(pin)] ?? pin.title;
   const sliders = columns.flatMap(({ pin }) => pin.drawing.sliders);
   const differing = ({ drawing }: Pin) =>
@@ -41,15 +41,7 @@ export function Comparison({ columns, open, remove }: Props) {
     <section class="comparison" id="comparison">
       <h2>{words.side_by_side}</h2>
       {columns.length === 1 && <p>{texts.change_it}</p>}
-      {problem && <Problem problem={problem} />}
-      {sound.length > 1 && !compared && !problem && <p role="status">{words.studying}</p>}
-      {compared && (
-        <div class="decision">
-          <Verdict summary={compared.summary} />
-          <Table summary={compared.summary} />
-          <Remarks summary={compared.summary} />
-        </div>
-      )}
+      {sound.length > 1 && <Decision {...decided} name="comparison" />}
       <div class="columns">
         {columns.map(({ pin, outcome, isPinned }) => (
           <article key={pin.title}>

@@ -2,15 +2,18 @@
 
 import { useState } from "preact/hooks";
 import { Icon } from "../icons";
+import { Profile } from "../profile";
 import { Chooser } from "../sandbox/chooser";
 import { kept, save } from "../save";
 import { Header, useShell } from "../shell";
 import { useTexts, useWords } from "../words";
 import { Canvas } from "./canvas";
 import { Comparison, type Pin } from "./comparison";
+import { Sizes } from "./decision";
 import { storedSources, useDraft } from "./draft";
 import { Editor, fileName } from "./editor";
 import { useEstimates } from "./estimates";
+import { Fields } from "./fields";
 import { Result } from "./result";
 import { Sliders } from "./sliders";
 import { TEXTS } from "./words";
@@ -31,6 +34,8 @@ export function Design() {
   const { route, navigate, menu } = useShell();
   const draft = useDraft(route.place === "broken" ? undefined : route.place?.subject);
   const [isChoosing, setChoosing] = useState(false);
+  const [comparesSizes, setComparesSizes] = useState(false);
+  const [chosenGroup, chooseGroup] = useState<string>();
   const [pins, showPins] = useState(() => storedSources<Pin>(PINS));
   const setPins = (pins: Pin[]) => {
     kept.set(PINS, JSON.stringify(pins));
@@ -52,6 +57,13 @@ export function Design() {
   const pin = () =>
     unpinned &&
     setPins([...pins, { ...unpinned, title: unusedTitle(unpinned.drawing.title, pins) }]);
+  const groups = [
+    ...new Set(
+      valid?.drawing.machines.flatMap(({ group, witness }) => (group && !witness ? [group] : [])),
+    ),
+  ];
+  const group = groups.find((name) => name === chosenGroup) ?? groups[0];
+  const isFirst = group === valid?.drawing.machines[0]?.group;
   const tools = source && (
     <>
       <button type="button" aria-disabled={!draft.canUndo} onClick={draft.undo}>
@@ -82,11 +94,38 @@ export function Design() {
       </Header>
       <main class="design" data-ready={current ? "yes" : "no"}>
         {!valid && !draft.problem && <p>{draft.refusal ?? words.loading}</p>}
+        {valid && group && comparesSizes && (
+          <Sizes
+            source={valid.source}
+            path={isFirst ? "nodes" : `node.${group}.count`}
+            title={texts.sizes_of(group)}
+            close={() => setComparesSizes(false)}
+          />
+        )}
         {valid && (
           <>
             <section class="outcome">
               <p class="buttons">
-                <button type="button" class="main" aria-disabled={!unpinned} onClick={pin}>
+                <button
+                  type="button"
+                  class="main"
+                  disabled={!group}
+                  onClick={() => setComparesSizes(true)}
+                >
+                  {texts.compare_sizes}
+                </button>
+                {groups.length > 1 && (
+                  <select
+                    aria-label={texts.resized_group}
+                    value={group}
+                    onChange={(event) => chooseGroup(event.currentTarget.value)}
+                  >
+                    {groups.map((name) => (
+                      <option key={name}>{name}</option>
+                    ))}
+                  </select>
+                )}
+                <button type="button" aria-disabled={!unpinned} onClick={pin}>
                   {texts.pin}
                 </button>
                 {pins.length > 0 && (
@@ -98,10 +137,15 @@ export function Design() {
                   </button>
                 )}
               </p>
-              <Result outcome={outcome} />
+              <Profile
+                value={valid.drawing.profile}
+                choose={(profile) => draft.edit({ do: "set-profile", profile })}
+              />
+              <Result outcome={outcome} current={current} />
             </section>
             <section class="drawing" inert={!current}>
               <Canvas drawing={valid.drawing} draft={draft} />
+              <Fields fields={valid.drawing.fields} draft={draft} />
               <Sliders sliders={valid.drawing.sliders} draft={draft} />
             </section>
           </>

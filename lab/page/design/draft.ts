@@ -117,7 +117,10 @@ export function useDraft(start: Subject | undefined): Draft {
       const drawing = await ask<Drawing>({ ask: "edit", language, subject, edit });
       // Text that was typed in the meantime wins.
       if (subject === versions.at(-1)) {
-        const edited = { ...subject, text: drawing.text };
+        // A stack is named after its parts, and so is its file.
+        const isRenamed =
+          edit.do === "set-part" && drawing.architecture.stack?.name === drawing.title;
+        const edited = { name: isRenamed ? drawing.title : subject.name, text: drawing.text };
         record(edited, sliderOf(edit));
         show(edited, drawing);
       }
@@ -132,7 +135,7 @@ export function useDraft(start: Subject | undefined): Draft {
 
   useEffect(() => {
     if (start || !source) {
-      open(start ?? { template: "etcd" });
+      open(start ?? { template: "galera" });
     }
   }, [start]);
   useEffect(() => {

@@ -5,7 +5,7 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import type { Problem } from "../answers";
 import { ask, askCancellable, problemOf } from "../engine";
 import { useWords } from "../words";
-import type { Compared, Estimated, Source } from "./types";
+import type { Compared, Estimated, Source, Vary } from "./types";
 
 /** Refinement starts once the design has been left alone for this long. */
 const IDLE_MS = 400;
@@ -42,9 +42,10 @@ export function useEstimates(sources: Source[]): Outcome[] {
       }
       const question = { ask: "estimate", language, subject: { name, text }, stage } as const;
       try {
+        // A first estimate is short, and an engine that is already running has read its data.
         const answer =
           stage === "first"
-            ? ask<Estimated>(question)
+            ? ask<Estimated>(question, true)
             : askCancellable<Estimated>(question, signal);
         cache.set(key, { estimate: await answer });
       } catch (error) {
@@ -72,26 +73,33 @@ export function useEstimates(sources: Source[]): Outcome[] {
   return keys.map((key) => cache.get(key) ?? {});
 }
 
-interface Decided {
+export interface Decided {
   compared?: Compared;
   problem?: Problem;
 }
 
-/** Returns nothing until two or more sources have been compared. */
-export function useComparison(sources: Source[]): Decided {
+/** Returns nothing until two or more designs have been compared. */
+export function useComparison(sources: Source[], vary?: Vary): Decided {
   const language = useWords().code;
   const designs = sources.map(({ name, text }) => ({ subject: { name, text } }));
-  const key = JSON.stringify([language, designs]);
+  const key = JSON.stringify([language, designs, vary]);
   const [known, setKnown] = useState<Decided & { key: string }>();
 
   useLayoutEffect(() => {
     const controller = new AbortController();
     const { signal } = controller;
     const compare = async () => {
-      if (signal.aborted || designs.length < 2) {
+      if (signal.aborted || designs.length < (vary ? 1 : 2)) {
         return;
       }
-      const answer = askCancellable<Compared>({ ask: "compare", language, designs }, signal);
+      const question = {
+        ask: "compare",
+        language,
+        designs,
+        report: true,
+        ...(vary && { vary }),
+      } as const;
+      const answer = askCancellable<Compared>(question, signal);
       const decided = await answer.then(
         (compared) => ({ compared }),
         (error) => ({ problem: problemOf(error) }),

@@ -5,15 +5,22 @@ import { Diagnostics } from "../diagnostics";
 import { Problem } from "../problem";
 import { useTexts, useWords } from "../words";
 import type { Outcome } from "./estimates";
+import { Risks } from "./risks";
 import { Remarks, Verdict } from "./summary";
-import type { Estimated } from "./types";
+import type { Drawing, Estimated, Source } from "./types";
 import { TEXTS } from "./words";
 
 /** The end of the scale. */
 const MAX_NINES = 9;
 
+interface Props {
+  outcome: Outcome;
+  /** The design that is being edited, whose risks are shown. */
+  current?: (Source & { drawing: Drawing }) | undefined;
+}
+
 /** Until a new estimate arrives, the previous one stays, marked as out of date. */
-export function Result({ outcome }: { outcome: Outcome }) {
+export function Result({ outcome, current }: Props) {
   const words = useWords();
   const texts = useTexts(TEXTS);
   const last = useRef<Estimated>();
@@ -28,15 +35,28 @@ export function Result({ outcome }: { outcome: Outcome }) {
     last.current;
   const stage = outcome.estimate?.stage ?? "stale";
   const money = (amount: number) => `${amount.toLocaleString(words.code)} ${cost.currency}`;
+  // A first estimate leaves out requests, so its nines must not lead if they fail.
+  const busiest = Math.max(
+    0,
+    ...(current?.drawing.architecture.tiers ?? []).map((tier) => tier.utilisation ?? 0),
+  );
+  const isOverloaded = busiest > 1;
+  const risks = stage === "refined" && services.find((service) => service.is_main)?.risks;
   return (
-    <div class="estimate" data-stage={stage}>
+    <div class="estimate" data-stage={stage} data-failing={isOverloaded || summary?.tone === "bad"}>
       <p class="progress-note" role="status">
         {texts.stages[stage]}
       </p>
-      {summary && summary.tone !== "neutral" && <Verdict summary={summary} />}
+      {isOverloaded && stage !== "stale" && (
+        <p class="sentence" data-tone="bad">
+          <b>{texts.overloaded(`${Math.round(100 * busiest)}%`)}</b>
+        </p>
+      )}
+      {summary && <Verdict summary={summary} />}
       {services.map((service) => (
         <Service key={service.name} service={service} />
       ))}
+      {current && risks && risks.length > 0 && <Risks risks={risks} source={current} />}
       {summary && <Remarks summary={summary} />}
       <p class="cost">{texts.cost(money(cost.per_year))}</p>
       <p class="soft">{scope}</p>
@@ -62,6 +82,7 @@ export function Result({ outcome }: { outcome: Outcome }) {
 
 function Service({ service }: { service: Estimated["services"][number] }) {
   const words = useWords();
+  const texts = useTexts(TEXTS);
   const [nines, low, high] = service.nines;
   const [count, countRange] = service.shown.nines;
   const [down, downRange] = service.shown.downtime;
@@ -74,6 +95,9 @@ function Service({ service }: { service: Estimated["services"][number] }) {
       <div class="scale" aria-hidden="true">
         <i style={{ left: at(low ?? 0), right: `calc(100% - ${at(high ?? MAX_NINES)})` }} />
         {nines !== null && <b style={{ left: at(nines) }} />}
+        {service.target !== null && (
+          <em style={{ left: at(-Math.log10(1 - service.target)) }}>{texts.target_mark}</em>
+        )}
         {Array.from({ length: MAX_NINES + 1 }, (_, tick) => (
           <span key={tick} style={{ left: at(tick) }}>
             {tick}

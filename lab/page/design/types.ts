@@ -6,7 +6,13 @@ export type DesignQuestion =
   | { ask: "design"; subject: Subject }
   | { ask: "edit"; subject: Subject; edit: Edit }
   | { ask: "estimate"; subject: Subject; stage: Estimated["stage"] }
-  | { ask: "compare"; designs: { subject: Subject }[] };
+  | { ask: "incident"; subject: Subject; risk: Risk["risk"] }
+  | { ask: "compare"; designs: { subject: Subject }[]; vary?: Vary; report: boolean };
+
+/** A setting, and the values at which a design is compared with itself. */
+export type Vary = [path: string, values: number[]];
+
+export type Tier = "entry" | "balancer" | "application" | "cache" | "database";
 
 /** A scenario's text. The engine finds the files that it refers to by `name`. */
 export interface Source {
@@ -17,6 +23,10 @@ export interface Source {
 export type Edit =
   | { do: "move"; machine: string; site: string }
   | { do: "set"; slider: string; value: number }
+  | { do: "set-part"; tier: Tier; part: string | null }
+  | { do: "set-layout"; layout: "shared" | "tiered" }
+  | { do: "set-profile"; profile: string }
+  | { do: "write"; field: string; value: string }
   | { do: `${"add" | "remove"}-${"machine" | "witness" | "site"}` };
 
 /** An edit that is sent back unchanged, unless `why_not` rules it out. */
@@ -28,6 +38,8 @@ export interface Offer {
 
 export interface Machine {
   name: string;
+  /** Null unless its group can be resized. */
+  group: string | null;
   witness: boolean;
   site: string | null;
   processes: string[];
@@ -43,6 +55,41 @@ export interface Slider {
   value: number;
   min: number;
   max: number;
+}
+
+/** A setting as the text has it; empty if it is not set. */
+export interface Field {
+  id: string;
+  kind: "peak" | "rate" | "per_server" | "target" | "downtime_cost";
+  /** The tier of the demand, after the first. */
+  tier: string | null;
+  value: string;
+}
+
+/** The parts that a tier can have. The first option is none. */
+export interface Choice {
+  tier: Tier;
+  options: (Offer & { is_chosen: boolean })[];
+}
+
+export interface Architecture {
+  /** `utilisation` is that of the busiest machine in the busiest hour, with all machines up. */
+  tiers: { label: string; tier: Tier | null; machines: string[]; utilisation: number | null }[];
+  /** Whether requests pass the tiers in this order. */
+  has_path: boolean;
+  /** The highest acceptable utilisation. */
+  limit: number;
+  /** Null unless the design is made of built-in parts. */
+  stack: { name: string; is_shared: boolean; choices: Choice[] } | null;
+}
+
+/** A row of the risk table. */
+export interface Risk {
+  cause: string;
+  per_year: number;
+  downtime_s_per_year: [number, number, number];
+  /** Sent back unchanged. */
+  risk: object;
 }
 
 export interface Cost {
@@ -61,6 +108,9 @@ export interface Drawing {
   machines: Machine[];
   sites: { name: string; remove: Offer }[];
   offers: Offer[];
+  architecture: Architecture;
+  profile: string;
+  fields: Field[];
   sliders: Slider[];
   /** What else the last edit changed. */
   changes: string[];
@@ -79,6 +129,8 @@ export interface Compared {
   /** The designs, named by what differs. */
   names: string[];
   summary: Summary;
+  /** The page of `quorate report`. */
+  report: string;
 }
 
 export interface Estimated {
@@ -92,6 +144,10 @@ export interface Estimated {
     /** Rounded as by `quorate run`. The range may be empty. */
     shown: Record<"nines" | "downtime", [value: string, range: string]>;
     main_cause: string | null;
+    is_main: boolean;
+    risks: Risk[];
+    /** The availability that it must reach. */
+    target: number | null;
   }[];
   cost: Cost;
   scope: string;

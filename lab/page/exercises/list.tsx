@@ -9,6 +9,7 @@ import type { Task } from "../situation";
 import { useTexts, useWords } from "../words";
 import type { Asked } from "./answers";
 import { PACKED } from "./own";
+import { IS_RECORDED } from "./recorded";
 import { first } from "./results";
 import { Student } from "./student";
 import { TEXTS } from "./words";
@@ -97,7 +98,7 @@ export function Exercises({ menu, open, close }: Props) {
           </section>
         ))}
       </div>
-      <label>
+      <label hidden={IS_RECORDED}>
         {texts.file}{" "}
         <input
           type="file"

@@ -6,6 +6,7 @@ import type { Asked } from "../exercises/answers";
 import { Exercise, isUnanswered } from "../exercises/exercise";
 import { Exercises, following } from "../exercises/list";
 import { PACKED, taskIn } from "../exercises/own";
+import { IS_RECORDED } from "../exercises/recorded";
 import { TEXTS as EXERCISE_TEXTS } from "../exercises/words";
 import { Problem } from "../problem";
 import { Header, useShell } from "../shell";
@@ -19,6 +20,8 @@ import { Studies, type Study } from "./study";
 import { TEXTS } from "./words";
 
 const START: Situation = { subject: { template: "etcd" }, acts: [] };
+/** A page without an engine cannot play further faults. */
+const NOTHING = () => false;
 
 type Window = "choose" | "exercises" | "study" | "share";
 
@@ -60,9 +63,12 @@ export function Sandbox() {
     if (route.task) {
       return openTask(route.task);
     }
+    if (IS_RECORDED) {
+      return setTask(PACKED[0]);
+    }
     const found = place === "broken" ? undefined : place;
     setTask(undefined);
-    show(found ?? START, { now: found?.now ?? 0, runs: false });
+    show(found ?? START, { now: found?.now ?? 0, runs: found?.runs ?? false });
   }, [place, route.task, show, openTask]);
   useEffect(() => {
     const over = (event: DragEvent) => event.preventDefault();
@@ -98,22 +104,25 @@ export function Sandbox() {
   };
   const [least, most] = known?.range ?? [1, 1];
   const resize = (nodes: number) => template && open({ template: template.template, nodes });
-  const tools = (["exercises", "study", "share"] as const).map((name) => (
-    <button
-      key={name}
-      type="button"
-      disabled={isAsked && name === "study"}
-      onClick={() => setWindow(name)}
-    >
-      {words[name]}
-    </button>
-  ));
+  const windows = ["exercises", "study", "share"] as const;
+  const tools = windows
+    .filter((name) => !IS_RECORDED || name !== "study")
+    .map((name) => (
+      <button
+        key={name}
+        type="button"
+        disabled={isAsked && name === "study"}
+        onClick={() => setWindow(name)}
+      >
+        {words[name]}
+      </button>
+    ));
 
   return (
     <>
       <Header tools={tools}>
         <h1>
-          <button type="button" onClick={() => setWindow("choose")}>
+          <button type="button" onClick={() => setWindow(IS_RECORDED ? "exercises" : "choose")}>
             {titleOf() || words.lab} <span aria-hidden="true">▾</span>
             <span class="hidden">{words.choose}</span>
           </button>
@@ -140,7 +149,12 @@ export function Sandbox() {
           </div>
         )}
       </Header>
-      <Stage simulation={simulation} isLocked={isAsked} isGuided={task !== undefined}>
+      <Stage
+        simulation={simulation}
+        isLocked={isAsked}
+        isGuided={task !== undefined}
+        permit={IS_RECORDED ? NOTHING : undefined}
+      >
         {place === "broken" && <Problem problem={{ message: words.broken_link }} />}
         {task && (
           <Exercise
@@ -157,25 +171,33 @@ export function Sandbox() {
             )}
             <button
               type="button"
+              hidden={IS_RECORDED}
               onClick={() => (situation ? setTask(undefined) : open(START.subject))}
             >
               {exerciseTexts.end}
             </button>
           </Exercise>
         )}
-        {moment && !task && situation?.acts.length === 0 && clock.now === 0 && (
-          <section class="invitation">
-            <p>{words.invitation}</p>
-            <p class="buttons">
-              <button type="button" class="main" onClick={() => navigate({ view: "course" })}>
-                {texts.start_course}
-              </button>
-              <button type="button" onClick={() => navigate({ view: "design", place: situation })}>
-                {texts.edit}
-              </button>
-            </p>
-          </section>
-        )}
+        {moment &&
+          !task &&
+          !situation?.script &&
+          situation?.acts.length === 0 &&
+          clock.now === 0 && (
+            <section class="invitation">
+              <p>{words.invitation}</p>
+              <p class="buttons">
+                <button type="button" class="main" onClick={() => navigate({ view: "course" })}>
+                  {texts.start_course}
+                </button>
+                <button
+                  type="button"
+                  onClick={() => navigate({ view: "design", place: situation })}
+                >
+                  {texts.edit}
+                </button>
+              </p>
+            </section>
+          )}
       </Stage>
       {menu && window_ === "choose" && (
         <Chooser menu={menu} open={open} close={() => setWindow(undefined)} />
@@ -201,7 +223,8 @@ export function Sandbox() {
       {!task && bench && situation && window_ === "share" && (
         <Share
           bench={bench}
-          place={{ ...situation, now: clock.now }}
+          place={{ ...situation, now: clock.now, runs: false }}
+          set={simulation.story?.set}
           close={() => setWindow(undefined)}
         />
       )}

@@ -57,7 +57,15 @@ export function ShareQuestion({ task, asked, close }: { task: Task; asked: Asked
   );
 }
 
-export function Share({ bench, place, close }: { bench: Bench; place: Place; close(): void }) {
+interface Props {
+  bench: Bench;
+  place: Place;
+  /** An override that the board has applied. */
+  set: string | undefined;
+  close(): void;
+}
+
+export function Share({ bench, place, set, close }: Props) {
   const words = useWords();
   return (
     <Dialog title={words.share} close={close}>
@@ -71,7 +79,7 @@ export function Share({ bench, place, close }: { bench: Bench; place: Place; clo
         </button>
       </p>
       <p class="soft">{words.replay}</p>
-      <pre>quorate replay scenario.toml faults.toml</pre>
+      <pre>quorate replay scenario.toml faults.toml{set && ` --set "${set}"`}</pre>
     </Dialog>
   );
 }

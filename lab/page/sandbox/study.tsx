@@ -2,9 +2,11 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { Menu, Studied, Subject } from "../answers";
+import { Verdict } from "../design/summary";
 import { Diagnostics } from "../diagnostics";
 import { Dialog } from "../dialog";
 import { ask, problemOf } from "../engine";
+import { Profile } from "../profile";
 import { digits, duration, useTexts, useWords } from "../words";
 import { TEXTS } from "./words";
 
@@ -35,12 +37,15 @@ export function Studies({ menu, subject, title, countsAll, service, studies, kee
   const words = useWords();
   const [state, setState] = useState<"idle" | "busy" | string>("idle");
   const [isLong, setLong] = useState(false);
-  const study = async (subject: Subject, title: string) => {
+  const [profile, setProfile] = useState(menu.default_profile);
+  const study = async (subject: Subject, name: string, chosen = profile) => {
+    const title = chosen === menu.default_profile ? name : `${name} (${chosen})`;
     setState("busy");
     try {
       const found = await ask<Studied>({
         ask: "study",
         language: words.code,
+        profile: chosen,
         subject,
         ...(isLong && { set: LONG }),
       });
@@ -90,6 +95,15 @@ export function Studies({ menu, subject, title, countsAll, service, studies, kee
           />{" "}
           {words.longer}
         </label>
+        {template && (
+          <Profile
+            value={profile}
+            choose={(chosen) => {
+              setProfile(chosen);
+              study(subject, title, chosen);
+            }}
+          />
+        )}
       </p>
       <p class="soft">{words.nines_text}</p>
       <p role="status">{state === "busy" ? words.studying : state === "idle" ? "" : state}</p>
@@ -106,12 +120,20 @@ export function Studies({ menu, subject, title, countsAll, service, studies, kee
                 ✕
               </button>
             </header>
+            <Verdict summary={found.summary} />
             {found.services.map((one) => (
-              <Result key={one.name} service={one} isMain={one.name === service} />
+              <Result
+                key={one.name}
+                service={{ ...one, ...one.forecast }}
+                isMain={one.name === service}
+              />
             ))}
             <Diagnostics all={found.diagnostics} />
             <p class="soft">
-              {words.study_text(found.years.toLocaleString(words.code), found.engine)}
+              {words.profile}: {found.profile ?? words.no_profile}.{" "}
+              {found.services.some(({ forecast }) => forecast)
+                ? words.forecast_text
+                : words.study_text(found.years.toLocaleString(words.code), found.engine)}
             </p>
           </article>
         ))}

@@ -30,10 +30,12 @@ function labels(outages: Outage[], end: number): { at: number; seconds: number }
 interface Props {
   moments: readonly Moment[];
   outages: Outage[];
+  /** Periods that are not green although the service may answer. */
+  alarms: [number, number][];
   clock: Clock;
 }
 
-export function Axis({ moments, outages, clock }: Props) {
+export function Axis({ moments, outages, alarms, clock }: Props) {
   const words = useWords();
   const end = moments.at(-1)?.t || 1;
   const share = (seconds: number) => `${100 * Math.min(1, seconds / end)}%`;
@@ -47,6 +49,9 @@ export function Axis({ moments, outages, clock }: Props) {
     <div class="time-axis">
       <div aria-hidden="true">
         <i class="elapsed" style={{ width: share(clock.now) }} />
+        {alarms.map(([from, until], index) => (
+          <i key={index} class="alarm" style={{ left: share(from), width: share(until - from) }} />
+        ))}
         {outages.map(({ from, until, state }) => (
           <i
             key={from}

@@ -1,7 +1,8 @@
 // The outages of a service up to the current time.
 
 import type { Bench, State } from "../answers";
-import { type Moment, placeAt } from "../story";
+import { type Moment, placeAt, type Story } from "../story";
+import { isDropping } from "./load";
 
 /** From best to worst. */
 const SEVERITY: State[] = ["up", "degraded", "read_only", "down"];
@@ -26,6 +27,26 @@ export function outages(moments: readonly Moment[], service: string, now: number
     }
   });
   return found;
+}
+
+/** The periods so far with a split brain, or in which the service dropped requests. */
+export function alarms({ moments, load }: Story, service: string, now: number): [number, number][] {
+  const spans = (changes: [number, boolean][]) => {
+    const found: [number, number][] = [];
+    changes.forEach(([t, holds], index) => {
+      const [last, until] = [found.at(-1), Math.min(now, changes[index + 1]?.[0] ?? now)];
+      if (holds && last?.[1] === t) {
+        last[1] = until;
+      } else if (holds && t < now) {
+        found.push([t, until]);
+      }
+    });
+    return found;
+  };
+  return [
+    ...spans(moments.map(({ t, harm }) => [t, harm.split_brain === true])),
+    ...spans((load[service] ?? []).map((sample) => [sample.t_s, isDropping(sample)])),
+  ];
 }
 
 export function timeIn(outages: Outage[], ...states: State[]): number {

@@ -1,6 +1,7 @@
 // Keyboard shortcuts of the board, and the dialog that lists them.
 
 import { useLayoutEffect, useState } from "preact/hooks";
+import { usePermit } from "../board/permit";
 import { Dialog } from "../dialog";
 import { has } from "../story";
 import { useTexts, useWords } from "../words";
@@ -23,6 +24,7 @@ function isTaken({ target, key }: KeyboardEvent): boolean {
 export function Shortcuts({ simulation, isLocked }: { simulation: Simulation; isLocked: boolean }) {
   const words = useWords();
   const texts = useTexts(TEXTS);
+  const permit = usePermit();
   const [isOpen, setOpen] = useState(false);
   const { bench, moment, clock } = simulation;
   const actions: Record<string, () => void> = {
@@ -34,11 +36,11 @@ export function Shortcuts({ simulation, isLocked }: { simulation: Simulation; is
     "?": () => setOpen(true),
   };
   bench?.nodes.slice(0, 9).forEach((name, node) => {
-    actions[node + 1] = () =>
-      simulation.act({
-        do: moment && has(moment, "node.up", node) ? "power_off" : "start",
-        nodes: [name],
-      });
+    const step = {
+      do: moment && has(moment, "node.up", node) ? "power_off" : "start",
+      nodes: [name],
+    };
+    actions[node + 1] = () => permit(step) && simulation.act(step);
   });
   useLayoutEffect(() => {
     const press = (event: KeyboardEvent) => {

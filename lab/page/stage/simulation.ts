@@ -92,7 +92,14 @@ export function useSimulation(): Simulation {
     const until_s = Math.max((situation.acts.at(-1)?.at ?? 0) / 1000 + AHEAD, until ?? now);
     const { subject } = situation;
     return latest(
-      ask<Played>({ ask: "play", language, subject, faults: script(situation), until_s }),
+      ask<Played>({
+        ask: "play",
+        language,
+        subject,
+        faults: script(situation),
+        until_s,
+        busiest_hour: true,
+      }),
       (played) => {
         setBusy(false);
         setProblem(undefined);

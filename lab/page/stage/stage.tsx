@@ -5,10 +5,13 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Wait } from "../answers";
 import { Board } from "../board/board";
 import { Details } from "../board/machine";
+import { ANYTHING, type Permit, Permitted } from "../board/permit";
 import { Diagnostics } from "../diagnostics";
 import { useFocusReturn } from "../focus";
 import { Problem } from "../problem";
 import { useWords } from "../words";
+import { Histories } from "./histories";
+import { isDropping, Load, sampleAt } from "./load";
 import { Log } from "./log";
 import { outages } from "./outages";
 import type { Simulation } from "./simulation";
@@ -23,6 +26,10 @@ interface Props {
   isGuided?: boolean;
   /** The side panel explains the limits of the model, so warnings are folded away. */
   isNarrated?: boolean;
+  /** The faults that the board accepts; by default all. */
+  permit?: Permit | undefined;
+  /** Drawn below the board, or instead of it. */
+  figure?: { content: ComponentChildren; replacesBoard: boolean } | undefined;
   /** The top of the side panel. */
   children?: ComponentChildren;
 }
@@ -32,6 +39,8 @@ export function Stage({
   isLocked = false,
   isGuided = false,
   isNarrated = false,
+  permit = ANYTHING,
+  figure,
   children,
 }: Props) {
   const words = useWords();
@@ -54,55 +63,76 @@ export function Stage({
   );
   const isReady =
     bench && story && moment && situation && bench.nodes.length === moment.reach.length;
+  const samples = Object.fromEntries(
+    Object.entries(story?.load ?? {}).map(([name, all]) => [name, sampleAt(all, clock.now)]),
+  );
+  const sample = samples[service];
   return (
-    <main data-ready={isReady ? "yes" : "no"} class={isGuided ? "stage asked" : "stage"}>
-      {problem && <Problem problem={problem} />}
-      {!problem && !isReady && <p class="bench">{words.loading}</p>}
-      {isReady && (
-        <div class="bench" aria-busy={isBusy}>
-          <Verdict
-            bench={bench}
-            moment={moment}
-            wait={awaited}
-            outages={past}
-            now={clock.now}
-            isAtRest={clock.now >= (story.moments.at(-1)?.t ?? 0)}
-            goesOn={story.goesOn}
-            service={service}
-            choose={simulation.selectService}
-          />
-          <Board
-            bench={bench}
-            moment={moment}
-            moments={moments}
-            service={service}
-            waits={waits}
-            now={clock.now}
-            chosen={node}
-            choose={simulation.selectNode}
-            act={act}
-            isLocked={isLocked}
-          />
-          <Timeline simulation={simulation} story={story} outages={past} isLocked={isLocked} />
-        </div>
-      )}
+    <Permitted.Provider value={permit}>
+      <main data-ready={isReady ? "yes" : "no"} class={isGuided ? "stage asked" : "stage"}>
+        {problem && <Problem problem={problem} />}
+        {!problem && !isReady && !figure?.replacesBoard && <p class="bench">{words.loading}</p>}
+        {figure?.replacesBoard && <div class="bench">{figure.content}</div>}
+        {isReady && !figure?.replacesBoard && (
+          <div class="bench" aria-busy={isBusy}>
+            <Verdict
+              bench={bench}
+              moment={moment}
+              wait={awaited}
+              outages={past}
+              now={clock.now}
+              isAtRest={clock.now >= (story.moments.at(-1)?.t ?? 0)}
+              goesOn={story.goesOn}
+              service={service}
+              samples={samples}
+              choose={simulation.selectService}
+            />
+            {sample && (
+              <Load
+                samples={story.load[service] ?? []}
+                sample={sample}
+                end={moments.at(-1)?.t || 1}
+              />
+            )}
+            <Histories bench={bench} moments={moments} moment={moment} now={clock.now} />
+            <Board
+              bench={bench}
+              moment={moment}
+              moments={moments}
+              service={service}
+              isDropping={isDropping(sample)}
+              waits={waits}
+              now={clock.now}
+              chosen={node}
+              choose={simulation.selectNode}
+              act={act}
+              isLocked={isLocked}
+            />
+            <Timeline simulation={simulation} story={story} outages={past} isLocked={isLocked} />
+            {figure?.content}
+          </div>
+        )}
 
-      <aside>
-        {children}
-        {isReady && node !== undefined && !isLocked && (
-          <NodePanel name={bench.nodes[node] ?? ""} close={() => simulation.selectNode(undefined)}>
-            <Details bench={bench} node={node} moment={moment} act={act} />
-          </NodePanel>
-        )}
-        {bench && (
-          <Diagnostics
-            all={[...(story?.diagnostics ?? []), ...bench.diagnostics]}
-            isFolded={isNarrated}
-          />
-        )}
-        {isReady && <Log bench={bench} story={story} now={clock.now} />}
-      </aside>
-    </main>
+        <aside>
+          {children}
+          {isReady && node !== undefined && !isLocked && (
+            <NodePanel
+              name={bench.nodes[node] ?? ""}
+              close={() => simulation.selectNode(undefined)}
+            >
+              <Details bench={bench} node={node} moment={moment} act={act} />
+            </NodePanel>
+          )}
+          {bench && (
+            <Diagnostics
+              all={[...(story?.diagnostics ?? []), ...bench.diagnostics]}
+              isFolded={isNarrated}
+            />
+          )}
+          {isReady && !figure?.replacesBoard && <Log bench={bench} story={story} now={clock.now} />}
+        </aside>
+      </main>
+    </Permitted.Provider>
   );
 }
 

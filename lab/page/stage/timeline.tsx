@@ -4,7 +4,7 @@ import { Icon } from "../icons";
 import type { Story } from "../story";
 import { clock as clockTime, useTexts, useWords } from "../words";
 import { Axis } from "./axis";
-import type { Outage } from "./outages";
+import { alarms, type Outage } from "./outages";
 import { PACES, type Pace } from "./play";
 import { Shortcuts } from "./shortcuts";
 import type { Simulation } from "./simulation";
@@ -75,7 +75,12 @@ export function Timeline({ simulation, story, outages, isLocked }: Props) {
         </label>
         <Shortcuts simulation={simulation} isLocked={isLocked} />
       </div>
-      <Axis moments={story.moments} outages={outages} clock={clock} />
+      <Axis
+        moments={story.moments}
+        outages={outages}
+        alarms={alarms(story, simulation.service, clock.now)}
+        clock={clock}
+      />
     </fieldset>
   );
 }

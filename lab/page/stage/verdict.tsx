@@ -1,8 +1,9 @@
 // The state of a service, its reason, and the downtime and data loss so far.
 
-import type { Bench, Harm, State, Wait } from "../answers";
+import type { Bench, Harm, Sample, State, Wait } from "../answers";
 import { harmAt, has, type Moment } from "../story";
 import { duration, useTexts, useWords } from "../words";
+import { isDropping, isOverloaded } from "./load";
 import { downtime, type Outage, serviceLabel, timeIn } from "./outages";
 import { TEXTS } from "./words";
 
@@ -29,6 +30,8 @@ interface Props {
   goesOn: boolean;
   service: string;
   outages: Outage[];
+  /** Of each service that has a demand. */
+  samples: Record<string, Sample | undefined>;
   choose(service: string): void;
 }
 
@@ -41,6 +44,7 @@ export function Verdict({
   goesOn,
   service,
   outages,
+  samples,
   choose,
 }: Props) {
   const words = useWords();
@@ -53,11 +57,29 @@ export function Verdict({
   const nodes = why?.nodes.map((node) => bench.nodes[node]) ?? [];
   const needs = bench.services.find((one) => one.name === service)?.needs;
   const harm = harmAt(moment, now);
-  const affected = Object.values(moment.services).filter(({ state }) => state !== "up").length;
-  const summary = (name: string) => {
-    const state = moment.services[name]?.state ?? "up";
-    return `${SIGNS[state]} ${words.is(serviceLabel(bench, name), words.states[state])}`;
+  /** What is wrong with a service that answers. */
+  const alarm = (name: string): string | undefined => {
+    const sample = samples[name];
+    if (moment.services[name]?.state !== "up") {
+      return undefined;
+    }
+    if (harm.split_brain) {
+      return texts.answering;
+    }
+    return isOverloaded(sample)
+      ? texts.overloaded
+      : isDropping(sample)
+        ? texts.dropping
+        : undefined;
   };
+  const affected = Object.entries(moment.services).filter(
+    ([name, { state }]) => state !== "up" || alarm(name),
+  ).length;
+  const summary = (name: string) => {
+    const [state, wrong] = [moment.services[name]?.state ?? "up", alarm(name)];
+    return `${wrong ? "⚠" : SIGNS[state]} ${words.is(serviceLabel(bench, name), wrong ?? words.states[state])}`;
+  };
+  const sample = samples[service];
   const outlook = (): string => {
     if (seen.state !== "up") {
       const atRest = goesOn ? words.goes_on : words.at_rest;
@@ -76,19 +98,22 @@ export function Verdict({
       const names = impaired.map((node) => bench.nodes[node]).join(", ");
       return hasMoved ? `${recovered} ${texts.still_gray(names)}` : words.gray.may_hurt;
     }
-    if (harm.split_brain) {
+    if (alarm(service)) {
       return "";
     }
     return down > 0 ? recovered : words.all_well;
   };
   return (
-    <section class={`verdict ${seen.state === "up" && harm.split_brain ? "degraded" : seen.state}`}>
+    <section class={`verdict ${alarm(service) ? "degraded" : seen.state}`}>
       <div class="said">
         <div role="status">
           <p class="state" title={needs && words.needs(needs)}>
             {summary(service)}
           </p>
           {harm.split_brain && <p class="bad">{texts.split_brain}</p>}
+          {sample && isOverloaded(sample) && (
+            <p class="bad">{texts.too_busy(`${Math.round(100 * sample.utilisation)}%`)}</p>
+          )}
           {why && (why.is_rule || !wait) && (
             <p class="why">
               {why.says}

@@ -188,6 +188,11 @@ export const en = {
   notes: (count: number): string => (count === 1 ? "1 note" : `${count} notes`),
 
   // studies
+  forbidden: "Not allowed here",
+  profile: "Failure profile",
+  no_profile: "none (only machines fail)",
+  forecast_text:
+    "The figures are means over the uncertain failure rates, and the small numbers their 90% range.",
   studying: "Estimating availability…",
   longer: "simulate a million years (slower)",
   study_text: (years: string, engine: string): string =>

@@ -170,6 +170,10 @@ export const ko: Words = {
   warning: "경고",
   notes: (count) => `참고 ${count}개`,
 
+  forbidden: "여기서는 허용되지 않습니다",
+  profile: "장애 프로필",
+  no_profile: "없음(서버 장애만)",
+  forecast_text: "수치는 불확실한 장애율에 대한 평균이며, 작은 숫자는 90% 범위입니다.",
   studying: "가용성을 추정하는 중…",
   longer: "100만 년 시뮬레이션(느림)",
   study_text: (years, engine) =>

@@ -1,21 +1,26 @@
-//! `quorate exercise pack`: the single-file lab with a teacher's exercises in it.
+//! `quorate exercise pack`: one page with a teacher's exercises. It has the engine if the single-file
+//! lab is at hand, and otherwise their results.
 
 use super::check::check;
 use super::file::ExerciseFile;
 use crate::api::CheckOptions;
 use crate::cli::{Ending, Failure, Outcome, say};
-use crate::lab::{answer, exercise};
+use crate::lab::{answer, exercise, packed};
 use clap::Args;
 use quorate_analysis::report::escape::{inside_script, terminal};
 use quorate_core::scenario::Files;
 use quorate_core::scenario::disk::read_text;
 use quorate_core::scenario::library::ShippedFiles;
 use serde_json::{Value, json};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+/// The page without an engine, made by `lab/build`.
+pub(in crate::cli) const PAGE: &str = include_str!("../../../assets/lab/page.html");
 const LAB: &str = "quorate-lab.html";
 /// The element in which the page looks for exercises.
 const START: &str = r#"<script type="application/json" id="quorate-exercises">"#;
+/// The element with their results.
+const RECORDED: &str = r#"<script type="application/json" id="quorate-recorded">"#;
 const END: &str = "</script>";
 /// Only the single-file lab has this element.
 const ENGINE: &str = r#" id="engine""#;
@@ -30,7 +35,7 @@ pub(super) struct PackArguments {
     #[arg(short, long, value_name = "FILE")]
     output: PathBuf,
     /// The single-file lab, or a packed page whose exercises are replaced [default:
-    /// quorate-lab.html beside the program]
+    /// quorate-lab.html beside the program; without one, the page has only these exercises]
     #[arg(long, value_name = "FILE")]
     lab: Option<PathBuf>,
 }
@@ -48,15 +53,13 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
             format!("--output {output} names a TOML file; name the page, e.g. class.html").into(),
         );
     }
-    let lab = arguments.lab.clone().map_or_else(beside_program, Ok)?;
-    let text = read_text(&lab)?;
+    let lab = arguments.lab.clone().or_else(beside_program);
+    let text = lab.as_deref().map_or(Ok(PAGE.to_owned()), read_text)?;
+    let lab_name = lab.as_deref().unwrap_or(Path::new(LAB)).display();
     let page = Page::read(&text)
-        .filter(|_| text.contains(ENGINE))
+        .filter(|_| lab.is_none() || text.contains(ENGINE))
         .ok_or_else(|| {
-            format!(
-                "{} is not a complete single-file lab; give --lab the {LAB} of the release archive",
-                lab.display()
-            )
+            format!("{lab_name} is not a complete single-file lab; give --lab the {LAB} of the release archive, or leave it out")
         })?;
     let mut files: Vec<ExerciseFile> = Vec::new();
     for path in &arguments.exercises {
@@ -81,31 +84,44 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
         }
         files.push(file);
     }
-    crate::cli::overwrite::write(&arguments.output, page.with(&files).as_bytes())?;
+    let results = lab.is_none().then(|| results(&files)).transpose()?;
+    let packed = page.with(&files, &results.unwrap_or_default());
+    crate::cli::overwrite::write(&arguments.output, packed.as_bytes())?;
     let names: Vec<&str> = files.iter().map(ExerciseFile::name).collect();
     let earlier = page.exercises.iter().filter_map(|one| one["name"].as_str());
     for name in earlier.filter(|name| !names.contains(name)) {
         say::warning(format_args!(
-            "{} was in {} and is left out; name its file to keep it",
-            terminal(name),
-            lab.display()
+            "{} was in {lab_name} and is left out; name its file to keep it",
+            terminal(name)
         ));
     }
-    say::note(&format!(
-        "wrote {output}: the lab with {}",
-        names.join(", ")
-    ));
+    let names = names.join(", ");
+    say::note(&match lab {
+        Some(_) => format!("wrote {output}: the lab with {names}"),
+        None => format!(
+            "wrote {output}: {names}, simulated in advance. For the course and the sandbox as well, give --lab the {LAB} of the release archive"
+        ),
+    });
     Ok(Ending::Ok)
 }
 
-fn beside_program() -> Result<PathBuf, Failure> {
-    let program = std::env::current_exe().and_then(std::fs::canonicalize);
-    let lab = program.ok().map(|program| program.with_file_name(LAB));
-    lab.filter(|lab| lab.is_file()).ok_or_else(|| {
-        format!(
-            "there is no {LAB} beside the program; name it with --lab. It is in the release archive, and `lab/build --alone` builds it from source"
-        ).into()
-    })
+fn beside_program() -> Option<PathBuf> {
+    let program = std::env::current_exe()
+        .and_then(std::fs::canonicalize)
+        .ok()?;
+    Some(program.with_file_name(LAB)).filter(|lab| lab.is_file())
+}
+
+/// The element that takes the place of the engine.
+fn results(files: &[ExerciseFile]) -> Result<String, Failure> {
+    let texts = Vec::from_iter(files.iter().map(|file| (file.name(), file.text())));
+    let recorded = packed::recorded(&texts).map_err(|failed| {
+        failed.told()["message"]
+            .as_str()
+            .unwrap_or_default()
+            .to_owned()
+    })?;
+    Ok([RECORDED, &inside_script(&recorded), END].concat())
 }
 
 /// The files that a packed page has.
@@ -144,13 +160,14 @@ impl Page<'_> {
         })
     }
 
-    /// The page with these exercises instead of its own.
-    pub fn with(&self, files: &[ExerciseFile]) -> String {
+    /// The page with these exercises instead of its own, after further markup.
+    pub fn with(&self, files: &[ExerciseFile], markup: &str) -> String {
         let list = files
             .iter()
             .map(|file| json!({ "name": file.name(), "text": file.text() }));
         [
             self.before,
+            markup,
             START,
             &inside_script(&list.collect()),
             END,

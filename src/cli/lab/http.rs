@@ -1,7 +1,10 @@
 //! One HTTP request and its response on a connection. Sizes are checked before anything is read.
 
+use crate::api::{NoProgress, Progress};
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Shutdown, TcpStream};
+use std::sync::atomic::Ordering;
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
 /// The longest request line with its headers.
@@ -11,6 +14,8 @@ const MAX_HEADERS: usize = 100;
 const MAX_BODY_BYTES: u64 = 4 << 20;
 /// A client that sends or takes nothing for this long is given up.
 const PATIENCE: Duration = Duration::from_secs(30);
+/// How often a long answer checks that the page still waits for it.
+const CHECK: Duration = Duration::from_millis(50);
 
 pub(super) struct Request {
     pub method: String,
@@ -91,11 +96,39 @@ impl Request {
     }
 }
 
+/// Stops the work when a page closes the connection, which is how it cancels a request. Other
+/// clients send no `Origin`, and may close their side once they have asked.
+fn while_wanted(
+    stream: &TcpStream,
+    request: Request,
+    answer: impl FnOnce(Request, &dyn Progress) -> Response,
+) -> io::Result<Response> {
+    let (progress, is_page) = (&NoProgress::default(), request.header("Origin").is_some());
+    stream.set_nonblocking(true)?;
+    let (working, finished) = mpsc::channel::<()>();
+    let response = std::thread::scope(|scope| {
+        scope.spawn(move || {
+            while is_page && finished.recv_timeout(CHECK) == Err(RecvTimeoutError::Timeout) {
+                let is_open = match stream.peek(&mut [0]) {
+                    Ok(length) => length > 0,
+                    Err(error) => error.kind() == io::ErrorKind::WouldBlock,
+                };
+                progress.stop().fetch_or(!is_open, Ordering::Relaxed);
+            }
+        });
+        let response = answer(request, progress);
+        drop(working);
+        response
+    });
+    stream.set_nonblocking(false)?;
+    Ok(response)
+}
+
 /// Answers the request on a connection, and closes it. Every response has these `headers`.
 pub(super) fn exchange(
     mut stream: &TcpStream,
     headers: &[(&str, &str)],
-    answer: impl FnOnce(Request) -> Response,
+    answer: impl FnOnce(Request, &dyn Progress) -> Response,
 ) -> io::Result<()> {
     stream.set_read_timeout(Some(PATIENCE))?;
     stream.set_write_timeout(Some(PATIENCE))?;
@@ -108,7 +141,10 @@ pub(super) fn exchange(
         status,
         content_type,
         body,
-    } = Request::read(&mut reader)?.map_or_else(|refusal| refusal, answer);
+    } = match Request::read(&mut reader)? {
+        Ok(request) => while_wanted(stream, request, answer)?,
+        Err(refusal) => refusal,
+    };
     let length = body.len().to_string();
     let own = [
         ("Content-Type", content_type),

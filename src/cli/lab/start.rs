@@ -3,15 +3,13 @@
 use crate::api::{Design, DesignOptions, Source};
 use crate::cli::Failure;
 use crate::cli::exercise::file::ExerciseFile;
-use crate::cli::exercise::pack::Page;
+use crate::cli::exercise::pack::{PAGE, Page};
 use crate::cli::say;
 use crate::lab::opened::{self, Opened};
 use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::Arc;
 
-/// The page, made by `lab/build`.
-const PAGE: &str = include_str!("../../../assets/lab/page.html");
 /// The longest link that carries a scenario's text. Some systems pass no more to a browser.
 const MAX_LINK: usize = 2000;
 
@@ -61,7 +59,7 @@ impl Start {
         self.hash = format!("#exercise={}", percent_encoded(&name));
         self.page = Page::read(PAGE)
             .expect("the page is part of the program")
-            .with(&[file]);
+            .with(&[file], "");
         Ok((name, scenarios))
     }
 

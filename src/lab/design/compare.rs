@@ -1,10 +1,11 @@
-//! The response to `compare`: the summary of `quorate compare` for the pinned designs.
+//! The response to `compare`: the summary and the report of `quorate compare`, for the pinned designs
+//! or for one design at several sizes.
 
-use crate::api::{self, CompareOptions, Compared, Design, NoProgress};
-use crate::lab::bench::{Bench, Subject};
+use crate::api::{self, CompareOptions, Compared, Design};
+use crate::lab::bench::Subject;
+use crate::lab::context::Context;
 use crate::lab::failed::Failed;
-use crate::lab::language::Language;
-use crate::lab::opened::Opened;
+use quorate_analysis::report::page::{self, Results, Settings};
 use quorate_core::diagnostic::Wording;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -12,10 +13,21 @@ use serde_json::{Value, json};
 /// More do not fit side by side, and take too long.
 const MAX_DESIGNS: usize = 12;
 
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Comparison {
+    designs: Vec<Side>,
+    /// Takes each design at each of these values, as `--set PATH=A,B,C` does.
+    vary: Option<(String, Vec<u16>)>,
+    /// Also return the page of `quorate report`.
+    #[serde(default)]
+    report: bool,
+}
+
 /// A design, given directly or by its response to `estimate`.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Side {
+struct Side {
     /// Replaces the name in its scenario.
     name: Option<String>,
     subject: Option<Subject>,
@@ -28,7 +40,11 @@ struct Estimated {
 }
 
 impl Side {
-    fn design(&self, opened: Option<&Opened>) -> Result<Design, Failed> {
+    fn design(
+        &self,
+        varied: Vec<(String, String)>,
+        context: &Context<'_>,
+    ) -> Result<Design, Failed> {
         let subject = self
             .subject
             .as_ref()
@@ -38,27 +54,33 @@ impl Side {
             .name
             .iter()
             .map(|name| ("name".to_owned(), json!(name).to_string()));
-        Ok(Bench::load(subject, name.collect(), opened)?
-            .design()
-            .clone())
+        let bench = context.design(subject, name.chain(varied.clone()).collect())?;
+        Ok(bench.into_design().varying(varied))
     }
 }
 
-pub(crate) fn compare(
-    sides: &[Side],
-    language: &Language,
-    opened: Option<&Opened>,
-) -> Result<Value, Failed> {
-    if !(2..=MAX_DESIGNS).contains(&sides.len()) {
+pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Value, Failed> {
+    let language = context.language;
+    let variants = match &request.vary {
+        Some((path, values)) => Vec::from_iter(
+            values
+                .iter()
+                .map(|value| vec![(path.clone(), value.to_string())]),
+        ),
+        None => vec![Vec::new()],
+    };
+    if !(2..=MAX_DESIGNS).contains(&(request.designs.len() * variants.len())) {
         return Err(Failed::says(format!(
             "a comparison takes 2 to {MAX_DESIGNS} designs"
         )));
     }
-    let designs: Vec<Design> = sides
-        .iter()
-        .map(|side| side.design(opened))
-        .collect::<Result<_, _>>()?;
-    let compared = api::compare(&designs, &CompareOptions::default(), &NoProgress::default())?;
+    let mut designs = Vec::new();
+    for side in &request.designs {
+        for varied in &variants {
+            designs.push(side.design(varied.clone(), context)?);
+        }
+    }
+    let compared = api::compare(&designs, &CompareOptions::default(), context.progress)?;
     let summary = compared
         .summary(Wording::neutral(language.of_texts()))
         .parts();
@@ -74,7 +96,20 @@ pub(crate) fn compare(
         "better": names.iter().position(|name| Some(*name) == recommended).filter(|_| verdict == "better"),
         "says": summary.verdict.join(" "),
         "summary": summary,
+        "report": request.report.then(|| report(&compared, language.code())).transpose()?,
     }))
+}
+
+/// It has no date, so that the same request gives the same bytes.
+fn report(compared: &Compared, language: &'static str) -> Result<String, String> {
+    let mut results = Results::default();
+    results.add("compare", &json!(compared).to_string())?;
+    let settings = Settings {
+        title: None,
+        language,
+        service: None,
+    };
+    Ok(page::render(&results, None, &settings))
 }
 
 /// The standing of the decision in a word.

@@ -11,7 +11,7 @@ const LISTS: [&str; 4] = ["node", "component", "shock", "partition"];
 
 #[derive(Clone)]
 pub(super) struct Draft {
-    document: DocumentMut,
+    pub document: DocumentMut,
     /// Phrases of comments that the edit makes untrue, with their replacements.
     reworded: Vec<(String, String)>,
     /// The paths that must be absent afterwards. With `extends`, they may be in another file.
@@ -71,6 +71,21 @@ impl Draft {
         self.set_toml(path, toml)
     }
 
+    /// Gives a group the settings that another has in an earlier text, with their comments.
+    pub fn copy_group(&mut self, earlier: &mut Draft, from: &str, to: &str) {
+        let (from, to) = (format!("node.{from}.name"), format!("node.{to}.name"));
+        if let Some(((from, _), (to, _))) =
+            earlier.parent(&from, false).zip(self.parent(&to, false))
+        {
+            for (key, item) in from
+                .iter()
+                .filter(|(key, _)| !["name", "count"].contains(key))
+            {
+                to.insert(key, item.clone());
+            }
+        }
+    }
+
     pub fn set_names(&mut self, path: &str, names: &[String]) -> Refusable {
         match names {
             [name] if path.ends_with(".on") => self.set(path, name.into()),
@@ -101,7 +116,7 @@ impl Draft {
     }
 
     /// A top-level list as `[[name]]` tables, however it was written.
-    fn list(&mut self, name: &str) -> Option<&mut ArrayOfTables> {
+    pub fn list(&mut self, name: &str) -> Option<&mut ArrayOfTables> {
         if !self.document.contains_array_of_tables(name) {
             let tables = match self.document.remove(name).map(Item::into_table) {
                 None => ArrayOfTables::new(),
@@ -143,7 +158,7 @@ impl Draft {
     }
 }
 
-fn is_named(table: &Table, name: &str) -> bool {
+pub(super) fn is_named(table: &Table, name: &str) -> bool {
     table.get("name").and_then(Item::as_str) == Some(name)
 }
 

@@ -4,7 +4,7 @@ use super::cost::Cost;
 use super::draft::Draft;
 use super::edit::{self, Edit};
 use super::layout::Layout;
-use super::{say, sliders, witness};
+use super::{architecture, fields, say, sliders, witness};
 use crate::api::Design;
 use crate::lab::bench::Bench;
 use crate::lab::diagnostics;
@@ -80,6 +80,9 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         "machines": machines.collect::<Value>(),
         "sites": sites.collect::<Value>(),
         "offers": toolbar(&layout, &witnesses).into_iter().map(offer).collect::<Value>(),
+        "architecture": architecture::describe(&layout, language)?,
+        "profile": fields::profile(&layout),
+        "fields": fields::all(&layout),
         "sliders": sliders.collect::<Value>(),
         "cost": Cost::of(scenario)?.json(language),
         "changes": changes.iter().map(|change| say(change, language)).collect::<Value>(),

@@ -2,10 +2,11 @@
 
 use super::draft::Draft;
 use super::layout::{Layout, merged};
-use super::{Refusable, machines, say, sites, sliders, witness};
-use crate::api::Design;
+use super::{Refusable, fields, machines, say, sites, sliders, tiers, witness};
+use crate::api::{Design, StackLayout};
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
+use quorate_core::data::parts::Tier;
 use quorate_core::diagnostic::{Diagnostic, message};
 use quorate_core::scenario::error::ScenarioError;
 use quorate_core::scenario::refused;
@@ -41,6 +42,21 @@ pub(crate) enum Edit {
         slider: String,
         value: f64,
     },
+    /// Adds, swaps or, without a part, removes a tier.
+    SetPart {
+        tier: Tier,
+        part: Option<String>,
+    },
+    SetLayout {
+        layout: StackLayout,
+    },
+    SetProfile {
+        profile: String,
+    },
+    Write {
+        field: String,
+        value: String,
+    },
 }
 
 impl Edit {
@@ -50,11 +66,53 @@ impl Edit {
         design: &Design,
         language: &Language,
     ) -> Result<(Design, Vec<Diagnostic>), Failed> {
+        let layout = Layout::of(design)?;
+        let moves_voters = match self {
+            Edit::SetPart { tier, .. } => *tier > Tier::Application,
+            other => matches!(other, Edit::SetLayout { .. }),
+        };
+        let Some(witness) = witness::all(layout.scenario).pop().filter(|_| moves_voters) else {
+            return self.apply_alone(design, language);
+        };
+        // A witness is of the kind that the parts need, so it is made again for the new ones.
+        let (bare, _) = Edit::RemoveWitness.apply_alone(design, language)?;
+        let (edited, mut changes) = self.apply_alone(&bare, language)?;
+        let site = layout.site_of(&witness);
+        let has_own_site = site.is_some_and(|site| site.machines.len() == 1);
+        let site = site.filter(|_| !has_own_site).map(|site| site.name.clone());
+        let Ok((mut edited, added)) = Edit::AddWitness { site }.apply_alone(&edited, language)
+        else {
+            changes.push(message("board-witness-unfit"));
+            return Ok((edited, changes));
+        };
+        changes.extend(added);
+        if has_own_site {
+            edited = Edit::AddSite.apply_alone(&edited, language)?.0;
+        }
+        let mut draft = Draft::new(edited.text())?;
+        let group = layout
+            .group_of(&witness)
+            .map_or(&witness, |group| &group.name);
+        draft.copy_group(&mut Draft::new(design.text())?, group, witness::NAME);
+        Ok((edited.with_text(draft.text())?, changes))
+    }
+
+    fn apply_alone(
+        &self,
+        design: &Design,
+        language: &Language,
+    ) -> Result<(Design, Vec<Diagnostic>), Failed> {
         let refuse = |why: Box<Diagnostic>| Failed::says(say(&why, language));
-        let invalid = |why: String| refuse(message("board-invalid").value("why", why).into());
+        let invalid = |why: String| {
+            let refusal = match self {
+                Edit::Write { .. } => message("board-invalid-value"),
+                _ => message("board-invalid"),
+            };
+            refuse(refusal.value("why", why).into())
+        };
         let mut draft = Draft::new(design.text())?;
-        self.write(&Layout::of(design)?, &mut draft)
-            .map_err(refuse)?;
+        let layout = Layout::of(design)?;
+        self.write(&layout, &mut draft).map_err(refuse)?;
         let mut edited = design
             .with_text(draft.text())
             .map_err(|error| invalid(error.to_string()))?;
@@ -74,6 +132,9 @@ impl Edit {
         {
             return Err(invalid(format!("{}: {}", first.message, first.says)));
         }
+        draft
+            .changes
+            .extend(sites::shifted(&layout, &Layout::of(&edited)?));
         Ok((edited, draft.changes))
     }
 
@@ -99,6 +160,12 @@ impl Edit {
             Edit::RemoveSite { site } => sites::remove(layout, site, draft),
             Edit::Move { machine, site } => sites::move_machine(layout, machine, site, draft),
             Edit::Set { slider, value } => sliders::set(layout, slider, *value, draft),
+            Edit::SetPart { tier, part } => tiers::set_part(layout, *tier, part.as_deref(), draft),
+            Edit::SetLayout { layout: wanted } => {
+                tiers::set_shared(layout, *wanted == StackLayout::Shared, draft)
+            }
+            Edit::SetProfile { profile } => fields::set_profile(layout, profile, draft),
+            Edit::Write { field, value } => fields::write(layout, field, value, draft),
         }?;
         if !draft.removed.is_empty()
             && let Ok(after) = merged(layout.design, &draft.text())

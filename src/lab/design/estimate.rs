@@ -2,8 +2,9 @@
 
 use super::cost::Cost;
 use super::{figures, say};
-use crate::api::{self, Design, NoProgress, RunOptions, RunOutcome, SimulationOptions};
+use crate::api::{self, Design, Progress, RunOptions, RunOutcome, SimulationOptions};
 use crate::lab::bench::Bench;
+use crate::lab::context::Context;
 use crate::lab::diagnostics;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
@@ -34,16 +35,27 @@ pub(crate) enum Stage {
     Refined,
 }
 
-pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Result<Value, Failed> {
-    let (design, scenario) = (bench.design(), bench.scenario());
+pub(crate) fn estimate(
+    bench: &Bench,
+    stage: Stage,
+    context: &Context<'_>,
+) -> Result<Value, Failed> {
+    let (design, scenario, language) = (bench.design(), bench.scenario(), context.language);
     let (outcome, assumed) = match stage {
-        Stage::First => (first(design)?, Assumed::of(scenario, Basis::Central)),
+        Stage::First => (
+            first(design, context.progress)?,
+            Assumed::of(scenario, Basis::Central),
+        ),
         Stage::Refined => {
-            let run = api::run(design, &RunOptions::default(), &NoProgress::default())?;
+            let run = api::run(design, &RunOptions::default(), context.progress)?;
             (run.outcome, run.assumed)
         }
     };
     let omitted = omitted(scenario, &assumed);
+    let main = scenario
+        .main_service()
+        .or(scenario.services.first())
+        .map_or("", |one| &one.name);
     let services = outcome.services.iter().map(|(name, found)| {
         let [middle, low, high] = unavailability(found);
         // A simulation without outages gives only a bound.
@@ -73,6 +85,9 @@ pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Resu
             "shown": figures::shown(found, language.of_texts()),
             "main_cause": cause,
             "causes": rounded_json(causes(found, &omitted)),
+            "risks": rounded_json(risks(name, found, language)),
+            "is_main": *name == main,
+            "target": scenario.targets.get(name),
         })
     });
     // A first estimate leaves out requests and lost writes, so it gives no verdict.
@@ -103,7 +118,7 @@ pub(crate) fn estimate(bench: &Bench, stage: Stage, language: &Language) -> Resu
 
 /// A few incidents, or a plain simulation with fewer runs. Their length is kept, because downtime
 /// can depend on it.
-fn first(design: &Design) -> Result<RunOutcome, Failed> {
+fn first(design: &Design, progress: &dyn Progress) -> Result<RunOutcome, Failed> {
     let mut scenario = design.scenario().clone();
     scenario.counts_data_loss = false;
     if !scenario.load_feeds_back() {
@@ -112,10 +127,10 @@ fn first(design: &Design) -> Result<RunOutcome, Failed> {
             .iter_mut()
             .for_each(|spec| spec.demand = None);
     }
-    let (files, silent) = (design.files(), &NoProgress::default());
+    let files = design.files();
     let config = |runs: u64| (SimulationOptions::default().request()).effort(&scenario, runs);
-    let simulate = |runs: u64| runner::run(&scenario, files, &config(runs), silent);
-    let mut outcome = match select::at_a_glance(&scenario, files, &config(PILOT_RUNS), silent)? {
+    let simulate = |runs: u64| runner::run(&scenario, files, &config(runs), progress);
+    let mut outcome = match select::at_a_glance(&scenario, files, &config(PILOT_RUNS), progress)? {
         Some(outcome) => outcome,
         None => {
             let pilot = simulate(PILOT_RUNS)?;
@@ -193,6 +208,24 @@ fn causes(found: &ServiceOutcome, omitted: &[String]) -> Value {
         "omitted": omitted,
         "requests_fail": found.failures_beyond_downtime().is_some(),
     })
+}
+
+/// The rows of the risk table that cause downtime, each with the `risk` that the request `incident` takes.
+fn risks(service: &str, found: &ServiceOutcome, language: &Language) -> Value {
+    let rows = found
+        .risks
+        .iter()
+        .filter(|row| row.downtime_s_per_year.estimate > 0.0);
+    let rows = rows.map(|row| {
+        let down = row.downtime_s_per_year;
+        json!({
+            "cause": row.text().get(language.of_texts()),
+            "per_year": row.per_year,
+            "downtime_s_per_year": [down.estimate, down.low, down.high],
+            "risk": { "service": service, "kind": row.kind, "subject": row.subject, "with_second_fault": row.with_second_fault },
+        })
+    });
+    rows.collect()
 }
 
 /// What fails in the estimate, and what does not.

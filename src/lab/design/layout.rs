@@ -99,6 +99,21 @@ impl<'a> Layout<'a> {
         Ok(found.ok_or_else(|| message("board-unknown").value("name", machine))?)
     }
 
+    /// The service that the board draws: the main one, or else the first.
+    pub fn service(&self) -> Refusable<&'a str> {
+        let service = self
+            .scenario
+            .main_service()
+            .or(self.scenario.services.first());
+        Ok(&service.ok_or_else(|| message("board-no-service"))?.name)
+    }
+
+    /// A key of that service.
+    pub fn of_service(&self, key: &str) -> Option<&Item> {
+        self.document
+            .at(&format!("service.{}.{key}", self.service().ok()?))
+    }
+
     pub fn site_of(&self, machine: &str) -> Option<&Domain> {
         self.sites.iter().find(|site| site.holds(machine))
     }
@@ -201,7 +216,7 @@ fn group(table: &Item) -> Option<Group> {
 }
 
 /// The names in a value that is a name or a list of names.
-fn names(item: Option<&Item>) -> Vec<String> {
+pub(super) fn names(item: Option<&Item>) -> Vec<String> {
     let texts = item
         .and_then(|item| reader::texts(item).ok())
         .unwrap_or_default();

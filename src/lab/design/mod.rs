@@ -3,23 +3,31 @@
 //! The scenario text is the only state. An edit returns a new text, which is read like any other,
 //! so the page cannot show a design that the command line would read differently.
 
+mod architecture;
 mod compare;
 mod cost;
 mod draft;
 mod drawing;
 mod edit;
 mod estimate;
+mod fields;
 mod figures;
+mod incident;
 mod layout;
 mod machines;
+mod merge;
 mod sites;
 mod sliders;
+mod tables;
+mod tiers;
 mod witness;
 
-pub(super) use compare::{Side, compare};
+pub(super) use compare::{Comparison, compare};
 pub(super) use drawing::{describe, describe_edited};
 pub(super) use edit::Edit;
 pub(super) use estimate::{Stage, estimate};
+pub(super) use fields::profiles;
+pub(super) use incident::{Risk, incident};
 
 use super::language::Language;
 use quorate_core::diagnostic::{Diagnostic, Wording};

@@ -118,6 +118,33 @@ pub(super) fn with_machine(
     Ok(domains)
 }
 
+/// After groups have come, gone or changed their sizes: spreads the new machines over the sites.
+pub(super) fn regroup(
+    layout: &Layout,
+    old: &[(String, u16)],
+    new: &[(String, u16)],
+    draft: &mut Draft,
+) -> Refusable {
+    let machines = |(name, count): &(String, u16)| {
+        Vec::from_iter((1..=*count).map(|number| format!("{name}{number}")))
+    };
+    let [before, after] = [old, new].map(|groups| Vec::from_iter(groups.iter().flat_map(machines)));
+    let mut domains = layout.domains.clone();
+    for domain in &mut domains {
+        domain
+            .machines
+            .retain(|one| after.contains(one) || !before.contains(one));
+    }
+    for peers in new.iter().map(machines) {
+        for machine in peers.iter().filter(|one| !before.contains(one)) {
+            if let Some(site) = emptiest(&domains, &peers) {
+                put(&mut domains, machine, &site);
+            }
+        }
+    }
+    layout.write(&domains, draft)
+}
+
 /// Makes the node or component at the path `to` fail and recover like the one at `from`.
 pub(super) fn copy_times(layout: &Layout, from: &str, to: &str, draft: &mut Draft) -> Refusable {
     for key in [
@@ -149,6 +176,25 @@ pub(super) fn exponential_mean(distribution: &Item) -> Option<&Item> {
     distribution
         .child("mean")
         .filter(|_| is_plain && is_exponential)
+}
+
+/// With `zones`, each group continues where the one before ends, so a resize moves other machines.
+pub(super) fn shifted(before: &Layout, after: &Layout) -> Vec<Diagnostic> {
+    let mut moves = Vec::new();
+    for site in after.sites.iter().filter(|_| before.has_zones()) {
+        let has_moved = |machine: &&String| {
+            before
+                .site_of(machine)
+                .is_some_and(|old| old.name != site.name)
+        };
+        moves.extend(
+            site.machines
+                .iter()
+                .filter(has_moved)
+                .map(|machine| placed(machine, &site.name)),
+        );
+    }
+    moves
 }
 
 pub(super) fn placed(machine: &str, domain: &str) -> Diagnostic {

@@ -9,7 +9,7 @@ use quorate_core::scenario::document::Item;
 use quorate_core::scenario::{ProtocolSpec, Scenario};
 
 /// The name of a new witness.
-const NAME: &str = "witness";
+pub(super) const NAME: &str = "witness";
 
 /// A protocol that can have a witness.
 struct Voting<'a> {

@@ -1,16 +1,21 @@
-//! What the board shows besides signals: roles, votes, messages, the nodes that serve clients, and
-//! harm to data. All of it is read from the model's state.
+//! What the board shows besides signals: roles, votes, messages, the nodes that serve clients,
+//! their utilisation, and harm to data. All of it is read from the model's state.
 
 mod daemons;
+pub(super) mod devices;
 mod meters;
+mod route;
 
 use super::language::Language;
+use super::load;
+use super::rounding::rounded_json;
 use daemons::{Activity, Daemon};
 use meters::Meter;
 use quorate_core::automaton::evaluate::Test;
 use quorate_core::automaton::{Blueprint, Nanos, NodeSet, State, Step};
 use quorate_core::scenario::Scenario;
 use quorate_engine::engine::chronicle::Chronicle;
+use quorate_engine::engine::load::chart::HOUR;
 use quorate_engine::engine::replication_lag::RunningLoss;
 use quorate_model::model::Model;
 use serde_json::{Value, json};
@@ -26,7 +31,9 @@ pub(super) struct Scene<'a, const W: usize> {
     daemons: Vec<Daemon<'a, W>>,
     meters: Vec<Meter<'a, W>>,
     activities: Vec<Activity<W>>,
-    serving: Vec<Option<NodeSet<W>>>,
+    /// By service: the nodes of each step of a request.
+    routes: Vec<Option<Vec<NodeSet<W>>>>,
+    utilisations: Vec<f64>,
     harm: Option<(Vec<RunningLoss>, Option<bool>)>,
 }
 
@@ -39,7 +46,8 @@ impl<'a, const W: usize> Scene<'a, W> {
             daemons: daemons::all(model, scenario, language),
             meters: meters::all(model, scenario, language),
             activities: Vec::new(),
-            serving: vec![None; model.services().len()],
+            routes: vec![None; model.services().len()],
+            utilisations: Vec::new(),
             harm: None,
         }
     }
@@ -76,15 +84,31 @@ impl<'a, const W: usize> Scene<'a, W> {
             }
         }
         let (state, blueprint) = (step.state(), self.model.blueprint());
-        for (service, last) in self.model.services().iter().zip(&mut self.serving) {
+        for (service, last) in self.model.services().iter().zip(&mut self.routes) {
             let reads = service
                 .read_only
                 .as_ref()
                 .filter(|_| !service.up.holds(state));
-            let nodes = serving(reads.unwrap_or(&service.up), state, blueprint);
-            if last.replace(nodes) != Some(nodes) {
-                frame["serving"][&service.name] = numbers(nodes);
+            let test = reads.unwrap_or(&service.up);
+            let route = route::of(&service.name, test, state, blueprint);
+            let steps = route.as_ref().map_or_else(
+                || vec![serving(test, state, blueprint)],
+                |route| route.steps.clone(),
+            );
+            if last.as_ref() != Some(&steps) {
+                frame["serving"][&service.name] = numbers(steps[0]);
+                if let Some(route) = route {
+                    frame["calls"][&service.name] = json!(route.calls());
+                }
+                *last = Some(steps);
             }
+        }
+        let day = &self.scenario.load.day;
+        let factor = day[(now.0 / HOUR.0) as usize % day.len()];
+        let utilisations = load::utilisations(self.model, state, factor);
+        if utilisations != self.utilisations {
+            frame["utilisation"] = rounded_json(json!(utilisations));
+            self.utilisations = utilisations;
         }
         let mut roles = self.activities.iter().flat_map(|one| &one.roles);
         let is_split = chronicle.has_split_brain() || roles.any(|(_, role)| role.split_brain);

@@ -121,6 +121,16 @@ pub struct Daemon {
     pub heartbeats: Vec<String>,
     pub vote_requests: Vec<String>,
     pub roles: Vec<Role>,
+    pub fence: Option<Fence>,
+}
+
+/// The fence devices of a daemon: a table of its parameters, and two of its signals.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Fence {
+    pub devices: String,
+    pub during: String,
+    pub after: String,
 }
 
 /// A configuration of a system in which the loss of one server stops some of its signals.

@@ -341,7 +341,7 @@ impl<const W: usize> Sources<W> {
     }
 
     /// The index of a timer's source in [`Sources::list`].
-    pub(crate) fn source_of(&self, timer: Timer) -> u32 {
+    pub fn source_of(&self, timer: Timer) -> u32 {
         self.timers[timer.0 as usize].source
     }
 

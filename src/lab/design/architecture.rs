@@ -1,0 +1,154 @@
+//! The tiers of a design in request order, and the parts that could take their places.
+
+use super::edit::Edit;
+use super::layout::{Layout, names};
+use super::{say, tiers};
+use crate::lab::failed::Failed;
+use crate::lab::language::Language;
+use crate::lab::load;
+use crate::lab::rounding::rounded;
+use crate::lab::scene::devices;
+use quorate_core::data::parts::{self, Tier};
+use quorate_core::scenario::stack::Stack;
+use quorate_core::scenario::{Scenario, expression};
+use quorate_engine::engine::EventLoop;
+use quorate_model::model::{build, with_width};
+use serde_json::{Value, json};
+
+struct Row {
+    label: String,
+    tier: Option<Tier>,
+    nodes: Vec<usize>,
+}
+
+pub(super) fn describe(layout: &Layout, language: &Language) -> Result<Value, Failed> {
+    let (scenario, stack) = (layout.scenario, tiers::recognise(layout));
+    let path = names(layout.of_service("path"));
+    let mut rows = match &stack {
+        Some(stack) => of_stack(layout, stack, language),
+        None => Vec::from_iter(path.iter().filter_map(|step| of_step(scenario, step))),
+    };
+    let has_path = !rows.is_empty();
+    if !has_path {
+        rows = of_groups(layout);
+    }
+    let utilisations = at_peak(layout)?;
+    let rows = rows.iter().map(|row| {
+        let own = row
+            .nodes
+            .iter()
+            .filter_map(|node| utilisations.get(*node).copied());
+        let busiest = own
+            .reduce(f64::max)
+            .filter(|share| *share > 0.0 && !row.tier.is_some_and(Tier::forwards));
+        let machines = row.nodes.iter().map(|node| &scenario.nodes[*node].name);
+        json!({
+            "label": row.label, "tier": row.tier, "machines": Vec::from_iter(machines),
+            "utilisation": busiest.and_then(rounded),
+        })
+    });
+    Ok(json!({
+        "tiers": rows.collect::<Value>(),
+        "has_path": has_path,
+        "limit": scenario.load.limit,
+        "stack": stack.map(|stack| json!({ "name": tiers::name(&stack), "is_shared": tiers::is_shared(&stack), "choices": choices(&stack, language) })),
+    }))
+}
+
+fn nodes_of(layout: &Layout, group: &str) -> Vec<usize> {
+    let is_member = |node: &usize| {
+        layout
+            .group_of(&layout.scenario.nodes[*node].name)
+            .is_ok_and(|own| own.name == group)
+    };
+    (0..layout.scenario.nodes.len()).filter(is_member).collect()
+}
+
+fn of_stack(layout: &Layout, stack: &Stack, language: &Language) -> Vec<Row> {
+    let rows = stack.parts.iter().map(|one| Row {
+        label: one.part.label.get(language.of_texts()).to_owned(),
+        tier: Some(one.part.tier),
+        nodes: match one.part.process() {
+            Some(_) => nodes_of(layout, &one.group),
+            None => Vec::new(),
+        },
+    });
+    rows.collect()
+}
+
+/// A step of any other path is drawn on the nodes of the process or protocol that it names first.
+fn of_step(scenario: &Scenario, step: &str) -> Option<Row> {
+    let signal = &step[expression::words(step).next()?];
+    let name = tiers::owner(signal);
+    let nodes = match signal.starts_with("proc.") {
+        true => {
+            &scenario
+                .processes
+                .iter()
+                .find(|one| one.name == name)?
+                .nodes
+        }
+        false => {
+            &scenario
+                .protocols
+                .iter()
+                .find(|one| one.name == name || devices::address(one) == Some(signal))?
+                .nodes
+        }
+    };
+    Some(Row {
+        label: name.to_owned(),
+        tier: None,
+        nodes: nodes.clone(),
+    })
+}
+
+fn of_groups(layout: &Layout) -> Vec<Row> {
+    let rows = layout.groups.iter().map(|group| Row {
+        label: group.name.clone(),
+        tier: None,
+        nodes: nodes_of(layout, &group.name),
+    });
+    rows.collect()
+}
+
+/// The utilisation of each node in today's busiest hour, with all nodes up.
+fn at_peak(layout: &Layout) -> Result<Vec<f64>, Failed> {
+    let scenario = layout.scenario;
+    if scenario.services.iter().all(|one| one.demand.is_none()) {
+        return Ok(Vec::new());
+    }
+    with_width!(scenario, W => {
+        let model = build::model::<W>(scenario, layout.design.files())?;
+        let mut event_loop = EventLoop::new(&model, false, scenario.run.max_events);
+        event_loop.begin(scenario.run.seed, 0)?;
+        Ok(load::utilisations(&model, event_loop.state(), scenario.load.peak_factor()))
+    })
+}
+
+/// For each tier, no part and each of its parts, as edits.
+fn choices(stack: &Stack, language: &Language) -> Value {
+    let of_tier = |tier: Tier| {
+        let chosen = stack
+            .parts
+            .iter()
+            .find(|one| one.part.tier == tier)
+            .map(|one| &one.part.name);
+        let parts = parts::all()
+            .iter()
+            .filter(|part| part.tier == tier)
+            .map(Some);
+        let options = [None].into_iter().chain(parts).map(|part| {
+            let name = part.map(|part| part.name.clone());
+            let why_not = tiers::replaced(stack, tier, name.as_deref()).err();
+            json!({
+                "label": part.map_or("", |part| part.label.get(language.of_texts())),
+                "is_chosen": name.as_ref() == chosen,
+                "why_not": why_not.map(|why| say(&why, language)),
+                "edit": Edit::SetPart { tier, part: name },
+            })
+        });
+        json!({ "tier": tier, "options": options.collect::<Value>() })
+    };
+    Tier::ALL.into_iter().map(of_tier).collect()
+}

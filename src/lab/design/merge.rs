@@ -1,0 +1,187 @@
+//! Applies the differences between two generated scenarios to a user's text, which keeps its own
+//! settings and comments wherever the two agree.
+
+use super::Refusable;
+use super::draft::{Draft, is_named};
+use super::tables::{attach_remarks, comment, detach_remarks, each_table, take_remarks};
+use quorate_core::diagnostic::message;
+use toml_edit::{DocumentMut, Item, Table, TableLike, Value};
+
+/// The sections that tie parts together. They must follow the parts, even where the user has changed them.
+const WIRING: [&str; 4] = ["process", "protocol", "operator", "service"];
+/// The room for new tables between two of the user's.
+const SPACING: isize = 1000;
+
+pub(super) fn apply(draft: &mut Draft, old: &str, new: &str) -> Refusable {
+    let parse = |text: &str| {
+        let document = text.parse::<DocumentMut>();
+        document.map_err(|error| message("board-invalid").value("why", error.to_string()))
+    };
+    let (mut old, mut new) = (parse(old)?, parse(new)?);
+    for (_, section) in old.iter_mut().chain(new.iter_mut()) {
+        each_table(section, &mut |table| drop(take_remarks(table)));
+    }
+    place(draft.document.as_table_mut(), new.as_table_mut());
+    let remarks = detach_remarks(draft.document.as_table_mut());
+    merge_groups(draft, old.remove("node"), new.remove("node"));
+    let sections = old.iter().chain(new.iter());
+    let mut sections = Vec::from_iter(sections.map(|(key, _)| key));
+    sections.sort_unstable();
+    sections.dedup();
+    for key in sections {
+        let own = draft.document.as_table_mut();
+        let is_wiring = WIRING.contains(&key);
+        match (
+            own.get_mut(key).and_then(Item::as_table_like_mut),
+            new.get(key),
+        ) {
+            // The user may have more in a section than the tables that go.
+            (Some(section), None) => {
+                merge(section, table_of(old.get(key)), &Table::new(), is_wiring);
+                if section.is_empty() {
+                    own.remove(key);
+                }
+            }
+            _ => merge_key(own, key, Some(old.as_table()), new.as_table(), is_wiring),
+        }
+    }
+    attach_remarks(draft.document.as_table_mut(), &remarks);
+    Ok(())
+}
+
+fn table_of(item: Option<&Item>) -> Option<&dyn TableLike> {
+    item?.as_table_like()
+}
+
+fn merge(
+    own: &mut dyn TableLike,
+    old: Option<&dyn TableLike>,
+    new: &dyn TableLike,
+    is_wiring: bool,
+) {
+    let gone = old
+        .iter()
+        .flat_map(|old| old.iter())
+        .filter(|(key, _)| !new.contains_key(key));
+    for (key, _) in gone.chain(new.iter()) {
+        merge_key(own, key, old, new, is_wiring);
+    }
+}
+
+fn merge_key(
+    own: &mut dyn TableLike,
+    key: &str,
+    old: Option<&dyn TableLike>,
+    new: &dyn TableLike,
+    is_wiring: bool,
+) {
+    let (before, after) = (old.and_then(|old| old.get(key)), new.get_key_value(key));
+    let wanted = after.map(|(_, item)| item);
+    match (own.get_mut(key), before, wanted) {
+        (Some(Item::Table(own)), Some(Item::Table(old)), Some(Item::Table(new))) => {
+            if let Some(start) = comment(own).strip_suffix(comment(old))
+                && comment(old) != comment(new)
+            {
+                let text = format!("{start}{}", comment(new));
+                own.decor_mut().set_prefix(text);
+            }
+        }
+        // Its spaces depend on which key comes last.
+        (Some(Item::Value(Value::InlineTable(own))), ..) if !are_same(before, wanted) => own.fmt(),
+        _ => {}
+    }
+    if let (Some(own), Some(new)) = (
+        own.get_mut(key).and_then(Item::as_table_like_mut),
+        table_of(wanted),
+    ) {
+        return merge(own, table_of(before), new, is_wiring);
+    }
+    let is_users = own.contains_key(key) && !are_same(own.get(key), before);
+    if are_same(before, wanted) || is_users && !is_wiring {
+        return;
+    }
+    match after {
+        Some((key, item)) => *own.entry_format(key).or_insert(Item::None) = item.clone(),
+        None => drop(own.remove(key)),
+    }
+}
+
+fn are_same(a: Option<&Item>, b: Option<&Item>) -> bool {
+    let plain = |item: Option<&Item>| {
+        let mut value = item?.clone().into_value().ok()?;
+        value.decor_mut().clear();
+        value.to_string().parse::<toml::Value>().ok()
+    };
+    plain(a) == plain(b)
+}
+
+/// Groups are matched by name.
+fn merge_groups(draft: &mut Draft, old: Option<Item>, new: Option<Item>) {
+    let [old, new] = [old, new].map(|list| {
+        list.and_then(|list| list.into_array_of_tables().ok())
+            .unwrap_or_default()
+    });
+    let name = |table: &Table| {
+        table
+            .get("name")
+            .and_then(Item::as_str)
+            .unwrap_or_default()
+            .to_owned()
+    };
+    if let Some(own) = draft.list("node") {
+        for table in &new {
+            let before = old.iter().find(|one| is_named(one, &name(table)));
+            let found = own.iter_mut().find(|one| is_named(one, &name(table)));
+            match (found, before) {
+                (Some(group), _) => merge(group, before.map(|one| one as _), table, false),
+                (None, None) => own.push(table.clone()),
+                // It is in a file that the scenario extends.
+                (None, Some(_)) => {}
+            }
+        }
+    }
+    for gone in old
+        .iter()
+        .map(name)
+        .filter(|gone| !new.iter().any(|one| is_named(one, gone)))
+    {
+        draft.remove(&format!("node.{gone}"));
+    }
+}
+
+/// Gives the tables of `new` positions among those of `own`: software before the services, and a
+/// demand after them.
+fn place(own: &mut Table, new: &mut Table) {
+    let mut positions = Vec::new();
+    for (section, item) in own.iter_mut() {
+        each_table(item, &mut |table| {
+            table.set_position(table.position().map(|at| at * SPACING));
+            positions.extend(table.position().map(|at| (section.get().to_owned(), at)));
+        });
+    }
+    let of = |sections: &'static [&str]| {
+        let own = positions
+            .iter()
+            .filter(|(section, _)| sections.contains(&section.as_str()));
+        own.map(|(_, at)| *at)
+    };
+    let end = positions
+        .iter()
+        .map(|(_, at)| *at)
+        .max()
+        .unwrap_or_default();
+    let services = of(&["clients", "load", "service"])
+        .min()
+        .unwrap_or(end + SPACING);
+    for (section, item) in new.iter_mut() {
+        let start = match section.get() {
+            "run" => of(&["node"]).min().unwrap_or(end) - SPACING,
+            "node" => of(&["node"]).max().unwrap_or(end),
+            "service" => of(&["service"]).min().unwrap_or(end),
+            _ => services - SPACING / 2,
+        };
+        each_table(item, &mut |table| {
+            table.set_position(table.position().map(|at| start + at))
+        });
+    }
+}

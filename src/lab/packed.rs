@@ -1,0 +1,96 @@
+//! Everything that a page without an engine needs for a teacher's exercises, computed in advance.
+//! `lab/page/exercises/recorded.ts` answers the page's requests from it.
+
+use super::answer::Answer;
+use super::bench::{Bench, Subject};
+use super::exercise::{Ask, Exercise};
+use super::failed::Failed;
+use super::key::Key;
+use super::language::Language;
+use super::opened::Readable;
+use super::quiz;
+use crate::api::NoProgress;
+use quorate_analysis::report::page::LANGUAGES;
+use serde_json::{Map, Value, json};
+
+/// The least time that the page plays, in seconds.
+const PLAYED_S: f64 = 3600.0;
+
+/// By language and by the name of the file, each variation of these exercises.
+pub(crate) fn recorded(files: &[(&str, &str)]) -> Result<Value, Failed> {
+    let mut all = json!({});
+    for code in LANGUAGES {
+        let language = Language::named(code)?;
+        for (name, text) in files {
+            let exercise = Exercise::read(name, text)?;
+            let variations = (1..=exercise.variations())
+                .map(|number| variation((name, text), &exercise, number, &language));
+            all[code][*name] = variations.collect::<Result<_, _>>()?;
+        }
+    }
+    Ok(all)
+}
+
+fn variation(
+    (name, text): (&str, &str),
+    exercise: &Exercise,
+    number: usize,
+    language: &Language,
+) -> Result<Value, Failed> {
+    let (files, progress) = (Readable::by(name, None), NoProgress::default());
+    let key = Key::find(exercise, number, &files, &progress, language.of_texts())?;
+    let bench = Bench::open(&Subject::Text {
+        text: key.task.scenario.clone(),
+        name: name.to_owned(),
+    })?;
+    // A typed number or a set of nodes changes only `correct`, which the page works out from `accepted`.
+    let replies = match key.task.ask {
+        Ask::State { .. } | Ask::Next { .. } => {
+            Vec::from_iter(key.form.choices.iter().map(|one| one.said.as_str()))
+        }
+        _ => vec![""],
+    };
+    let (mut graded, mut plays) = (Map::new(), Map::new());
+    for said in replies {
+        let verdict = quiz::graded(&key, said, key.accepts(said) == Some(true), language);
+        let (faults, at_s) = (
+            verdict["show"]["faults"].as_str(),
+            verdict["show"]["at_s"].as_f64(),
+        );
+        for script in faults.into_iter().chain([""]) {
+            if !plays.contains_key(script) {
+                let until_s = at_s
+                    .filter(|_| !script.is_empty())
+                    .unwrap_or_default()
+                    .max(PLAYED_S);
+                plays.insert(
+                    script.to_owned(),
+                    bench.play(script, Some(until_s), language)?,
+                );
+            }
+        }
+        graded.insert(said.to_owned(), verdict);
+    }
+    Ok(json!({
+        "asked": quiz::ask(&quiz::Request::of_file(name, text, number), language, None)?,
+        "bench": bench.describe(language)?,
+        "graded": graded,
+        "accepted": accepted(&key),
+        "plays": plays,
+    }))
+}
+
+/// The `ranges` of right numbers, where `null` is no limit, and the right `sets` of nodes.
+fn accepted(key: &Key) -> Value {
+    let ranges = key.ranges().into_iter().flatten();
+    let mut ranges = Vec::from_iter(ranges.map(|range| [*range.start(), *range.end()]));
+    let mut sets = Vec::new();
+    for answer in key.answers() {
+        match answer {
+            Answer::Number(count) => ranges.push([*count as f64; 2]),
+            Answer::Nodes(names) => sets.push(names),
+            _ => {}
+        }
+    }
+    json!({ "ranges": ranges, "sets": sets })
+}

@@ -1,0 +1,41 @@
+//! The response to `year`: the outages of a typical simulated year.
+
+use super::bench::Bench;
+use super::failed::Failed;
+use super::rounding::rounded_json;
+use quorate_core::automaton::Nanos;
+use quorate_engine::engine::EventLoop;
+use quorate_engine::engine::outage_timeline::{Replication, outages};
+use quorate_model::model::{build, with_width};
+use serde_json::{Map, Value, json};
+
+/// One year at random can be far from the mean, so the median of this many is shown.
+const YEARS: u64 = 21;
+
+/// By service, the start and end of each outage in seconds from the start of the year.
+pub(super) fn year(bench: &Bench) -> Result<Value, Failed> {
+    let scenario = bench.scenario();
+    let start = scenario.run.warm_up;
+    let replication = |number| Replication {
+        seed: scenario.run.seed,
+        number,
+        warm_up: start,
+        end: start + Nanos::from_seconds(Nanos::SECONDS_PER_YEAR),
+    };
+    let mut services = Map::new();
+    with_width!(scenario, W => {
+        let model = build::model::<W>(scenario, bench.design().files())?;
+        let mut event_loop = EventLoop::new(&model, true, scenario.run.max_events);
+        for (index, service) in model.services().iter().enumerate() {
+            let years = (0..YEARS).map(|number| outages(&mut event_loop, index, &replication(number)));
+            let mut years = years.collect::<Result<Vec<_>, _>>()?;
+            years.sort_by_key(|year| year.iter().map(|one| one.ended.since(one.began).0).sum::<u64>());
+            let median = years[years.len() / 2].iter();
+            let spans = median.map(|one| json!([one.began, one.ended].map(|at| at.since(start).seconds())));
+            services.insert(service.name.clone(), spans.collect());
+        }
+    });
+    Ok(rounded_json(
+        json!({ "year_s": Nanos::SECONDS_PER_YEAR, "outages": services }),
+    ))
+}

@@ -1,0 +1,283 @@
+//! Stacks on the board: tiers, the demand, profiles, sizes and incidents.
+
+use super::{after, ask, contains, edit, list, ok, subject, survives, template, text};
+use quorate::api::{self, NewOptions, StackLayout};
+use quorate::scenario::template::TEMPLATES;
+use serde_json::{Value, json};
+
+fn with_part(drawing: &Value, tier: &str, part: impl Into<Value>) -> Value {
+    edit(
+        drawing,
+        json!({ "do": "set-part", "tier": tier, "part": part.into() }),
+    )
+}
+
+fn write(drawing: &Value, field: &str, value: &str) -> Value {
+    edit(
+        drawing,
+        json!({ "do": "write", "field": field, "value": value }),
+    )
+}
+
+fn under_profile(name: &str) -> Value {
+    ok(ask(
+        json!({ "ask": "design", "subject": { "template": name } }),
+    ))
+}
+
+fn in_terminal(name: &str, layout: Option<StackLayout>, profile: &str) -> String {
+    let mut options = NewOptions::default();
+    (options.template, options.layout) = (name.to_owned(), layout);
+    options.profile = Some(profile.to_owned());
+    api::new(&options).expect(name).text
+}
+
+/// What a text says, without its comments and the order of its groups.
+fn meaning(text: &str) -> Value {
+    let mut value: Value = toml::from_str(text).expect("TOML");
+    value["node"]
+        .as_array_mut()
+        .expect("groups")
+        .sort_by_key(|group| group["name"].to_string());
+    value
+}
+
+#[test]
+fn a_template_has_the_text_of_the_terminal() {
+    for name in ["galera", "three-tier", "keepalived+haproxy+app+galera"] {
+        assert_eq!(
+            text(&under_profile(name)),
+            in_terminal(name, None, "data-centre")
+        );
+    }
+}
+
+#[test]
+fn any_sequence_of_tier_edits_gives_the_stack_of_the_terminal() {
+    let parts = api::templates().parts;
+    let mut made = 0;
+    for (layout, name) in [
+        (StackLayout::Shared, "shared"),
+        (StackLayout::Tiered, "tiered"),
+    ] {
+        let mut drawing = ok(edit(
+            &under_profile("haproxy+app"),
+            json!({ "do": "set-layout", "layout": name }),
+        ));
+        let mut seed = 7_usize;
+        for _ in 0..40 {
+            seed = (seed * 75 + 74) % 65_537;
+            let part = &parts[seed % parts.len()];
+            let wanted = (!(seed / parts.len()).is_multiple_of(3)).then_some(part.name);
+            let next = with_part(&drawing, &part.tier, wanted);
+            if next["error"].is_object() {
+                contains(&next["error"]["message"], "Not possible");
+                continue;
+            }
+            let stack = next["title"].as_str().expect("a name");
+            // A single part may have the name of a template.
+            if stack.contains('+') {
+                assert_eq!(
+                    meaning(text(&next)),
+                    meaning(&in_terminal(stack, Some(layout), "data-centre")),
+                    "{stack}"
+                );
+                made += 1;
+            }
+            drawing = next;
+        }
+    }
+    assert!(made > 50, "{made}");
+}
+
+#[test]
+fn a_swap_keeps_comments_settings_sites_and_the_witness() {
+    let mut drawing = ok(with_part(&template("galera", 2), "application", "app"));
+    contains(&drawing["changes"][0], "read service");
+    drawing = ok(write(&drawing, "service.write.target", "99.9"));
+    for action in ["add-site", "add-witness", "add-site"] {
+        drawing = after(&drawing, action);
+    }
+    let own = text(&drawing).replace("start = \"20s\"", "start = \"9s\" # measured");
+    let swapped = ok(with_part(&super::written(&own), "database", "patroni"));
+    for kept in [
+        "start = \"9s\" # measured",
+        "target = \"99.9%\"",
+        "nodes = [\"witness\"]",
+    ] {
+        contains(&swapped["text"], kept);
+    }
+    assert!(!text(&swapped).contains("galera"), "{}", text(&swapped));
+    assert!(survives(&swapped, json!(["db1"])));
+    assert!(!survives(&swapped, json!(["db1", "witness"])));
+    let plain = ok(with_part(&swapped, "database", "mongodb"));
+    assert!(
+        list(&plain["machines"])
+            .iter()
+            .all(|one| one["witness"] == false)
+    );
+    contains(
+        &with_part(&template("etcd", 3), "cache", "redis")["error"]["message"],
+        "not one of built-in parts",
+    );
+}
+
+#[test]
+fn utilisation_follows_the_demand_and_the_capacity() {
+    let tiered = ok(edit(
+        &under_profile("haproxy+app+patroni"),
+        json!({ "do": "set-layout", "layout": "tiered" }),
+    ));
+    let peak = "service.site.demand.peak";
+    let loaded = ok(write(
+        &ok(write(&tiered, peak, "3000")),
+        "service.site.demand.per_server",
+        "2000",
+    ));
+    // Three web servers share the requests; 40% of them reach the one primary, which handles 3,000.
+    assert_eq!(utilisations(&loaded), json!([null, 0.5, 0.4]));
+    assert_eq!(text(&ok(write(&loaded, peak, ""))), text(&tiered));
+    contains(
+        &write(&loaded, peak, "many")["error"]["message"],
+        "not accepted",
+    );
+    let other = ok(write(
+        &under_profile("etcd"),
+        "service.write.demand.peak",
+        "900",
+    ));
+    assert!(other["architecture"]["tiers"][0]["utilisation"].as_f64() >= Some(0.3));
+}
+
+#[test]
+fn the_profile_can_be_taken_away_and_given_back() {
+    let choose = |drawing: &Value, profile| {
+        ok(edit(
+            drawing,
+            json!({ "do": "set-profile", "profile": profile }),
+        ))
+    };
+    for name in TEMPLATES.iter().map(|one| one.name) {
+        let start = under_profile(name);
+        let bare = choose(&start, "none");
+        // Without a profile, one has crashes of its own and the other no zone.
+        if !["server", "three-tier"].contains(&name) {
+            assert_eq!(
+                meaning(text(&bare)),
+                meaning(&in_terminal(name, None, "none"))
+            );
+        }
+        assert_eq!(
+            meaning(text(&choose(&bare, "data-centre"))),
+            meaning(text(&start))
+        );
+    }
+}
+
+#[test]
+fn the_largest_risks_play_as_outages() {
+    for (template, service) in [("patroni", "write"), ("three-tier", "app")] {
+        let drawing = under_profile(template);
+        let estimate = super::estimate(&drawing, "first");
+        for row in &list(&estimate["services"][0]["risks"])[..6] {
+            let incident = ok(ask(
+                json!({ "ask": "incident", "subject": subject(&drawing), "risk": row["risk"] }),
+            ));
+            let played = ok(ask(
+                json!({ "ask": "play", "subject": subject(&drawing), "faults": incident["faults"], "until_s": 3600 }),
+            ));
+            let mut states = list(&played["frames"])
+                .iter()
+                .filter_map(|frame| frame["services"][service]["state"].as_str());
+            assert!(states.any(|state| state != "up"), "{row}: {incident}");
+        }
+    }
+}
+
+#[test]
+fn the_sandbox_drops_what_the_last_server_cannot_handle() {
+    let faults = "[[fault]]\nat = '10s'\ndo = 'power_off'\nnodes = ['web1', 'web2']\n";
+    let played = ok(ask(
+        json!({ "ask": "play", "subject": { "template": "three-tier" }, "faults": faults, "busiest_hour": true }),
+    ));
+    let samples = list(&played["load"]["app"]);
+    let [first, last] = [&samples[0], &samples[samples.len() - 1]];
+    let rate = |sample: &Value, key: &str| sample[key].as_f64().expect("a number").round();
+    assert_eq!(
+        [rate(first, "requests_per_s"), rate(first, "goodput_per_s")],
+        [2000.0, 2000.0]
+    );
+    // One server handles 1,500 a second, and clients wait for 2 s.
+    assert_eq!(
+        [rate(last, "goodput_per_s"), rate(last, "queue")],
+        [1500.0, 3000.0]
+    );
+    // Users reach only the balancers, which pass requests to the web servers.
+    assert_eq!(played["frames"][0]["serving"]["app"], json!([9, 10]));
+    assert!(list(&played["frames"][0]["calls"]["app"]).contains(&json!([9, 0])));
+}
+
+fn utilisations(drawing: &Value) -> Value {
+    let tiers = list(&drawing["architecture"]["tiers"]).iter();
+    tiers.map(|tier| tier["utilisation"].clone()).collect()
+}
+
+#[test]
+fn one_server_takes_all_requests_behind_an_address() {
+    for stack in ["dns+app", "keepalived+app"] {
+        let loaded = ok(write(
+            &under_profile(stack),
+            "service.site.demand.peak",
+            "3,000",
+        ));
+        assert_eq!(utilisations(&loaded), json!([null, 2.0]), "{stack}");
+    }
+}
+
+#[test]
+fn settings_and_remarks_outlive_a_new_layout_and_the_first_tier() {
+    let own = text(&under_profile("haproxy+app+patroni")).replace(
+        "\n\n[process.haproxy]",
+        "\nsize = 2\n# bought in May\n\n[process.haproxy]",
+    );
+    let mut drawing = ok(with_part(&super::written(&own), "balancer", Value::Null));
+    contains(
+        &drawing["text"],
+        "size = 2\n# bought in May\n\n[process.app]",
+    );
+    drawing = ok(super::set(
+        &after(&drawing, "add-witness"),
+        "node.witness.mttr",
+        7200.0,
+    ));
+    drawing = ok(edit(
+        &drawing,
+        json!({ "do": "set-layout", "layout": "tiered" }),
+    ));
+    contains(&drawing["text"], "mttr = \"2h\"");
+    drawing = ok(write(&drawing, "service.site.demand.peak", "1000"));
+    drawing = ok(write(
+        &drawing,
+        "service.site.demand.tiers.db.per_server",
+        "800",
+    ));
+    // The primary has twice the standard size, and now gets all requests.
+    let alone = ok(with_part(&drawing, "application", Value::Null));
+    assert_eq!(utilisations(&alone), json!([1000.0 / 1600.0]));
+    let back = ok(with_part(&alone, "application", "app"));
+    assert_eq!(utilisations(&back)[1], 400.0 / 1600.0);
+}
+
+#[test]
+fn machines_that_change_their_zone_are_named() {
+    let tiered = in_terminal("app+galera", Some(StackLayout::Tiered), "data-centre");
+    let grown = after(
+        &super::written(&format!("zones = 2\n{tiered}")),
+        "add-machine",
+    );
+    assert!(
+        list(&grown["changes"]).contains(&json!("db1 now belongs to zone1.")),
+        "{}",
+        grown["changes"]
+    );
+}
