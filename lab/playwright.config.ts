@@ -31,11 +31,14 @@ export default defineConfig({
   projects: [
     {
       name: "file",
+      grepInvert: /@served/,
       use: { baseURL: new URL("dist/quorate-lab.html", import.meta.url).href },
     },
     {
       name: "served",
       grepInvert: /@file/,
+      // The other files test the drawing, which is the same in both pages.
+      testMatch: ["bench", "design", "diagnostics", "exercises"].map((name) => `${name}.spec.ts`),
       use: { baseURL: `http://127.0.0.1:${port}/` },
     },
   ],
