@@ -146,7 +146,7 @@ test("how many nines, side by side, and a guess", async ({ page }) => {
   await page.getByRole("button", { name: "How many nines?" }).click();
   await page.getByRole("button", { name: "with 3" }).click({ timeout: 30_000 });
   await expect(page.locator("article")).toHaveCount(1, { timeout: 30_000 });
-  await page.getByRole("button", { name: "with 5" }).click();
+  await page.getByRole("button", { name: "with 5" }).click({ timeout: 30_000 });
   await expect(page.locator("article")).toHaveCount(2, { timeout: 30_000 });
   await expect(page.locator("article").first()).toContainText(/\d\.\d+ nines/);
   await expect(page.locator("article").first()).toContainText("Main cause: ");
