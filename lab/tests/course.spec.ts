@@ -9,8 +9,9 @@ test.use({ contextOptions: { reducedMotion: "reduce" } });
 
 const result = (page: Page) => page.locator(".lesson-result");
 const title = (page: Page) => page.locator(".lesson h2");
+/** Some steps show years of outages instead of the board. */
 const ready = (page: Page) =>
-  page.locator('.bench[aria-busy="false"]').waitFor({ timeout: 20_000 });
+  page.locator('.bench[aria-busy="false"], .bench > .years').waitFor({ timeout: 20_000 });
 
 async function press(page: Page, name: string | RegExp): Promise<void> {
   await page.getByRole("button", { name, exact: true }).first().click();

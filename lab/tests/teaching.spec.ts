@@ -97,8 +97,8 @@ test("the program alone packs exercises, and grades their answers alike @file", 
 
   await press(/^Exercises/);
   const [download] = await Promise.all([page.waitForEvent("download"), press(/^Save my/)]);
-  const answers = test.info().outputPath("answers.json");
-  await download.saveAs(answers);
+  const answers = test.info().outputPath("answers");
+  await download.saveAs(`${answers}/${download.suggestedFilename()}`);
   const options = files.flatMap((file) => ["--exercise", file]);
   const collected = spawnSync(
     PROGRAM,
