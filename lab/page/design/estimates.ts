@@ -42,7 +42,7 @@ export function useEstimates(sources: Source[]): Outcome[] {
       }
       const question = { ask: "estimate", language, subject: { name, text }, stage } as const;
       try {
-        // A first estimate is short, and an engine that is already running has read its data.
+        // A first estimate is too short to cancel, but long enough to delay the next edit.
         const answer =
           stage === "first"
             ? ask<Estimated>(question, true)
