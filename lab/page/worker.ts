@@ -1,6 +1,6 @@
 // A worker that unpacks the engine, or is given its module and then answers requests.
 
-import { decompress, initSync } from "brotli-dec-wasm/web";
+import { XzReadableStream } from "xz-decompress";
 
 interface Exports {
   memory: WebAssembly.Memory;
@@ -8,9 +8,6 @@ interface Exports {
   answer(): number;
   length(): number;
 }
-
-/** The Brotli decoder in Base64, which bundle.js fills in. */
-declare const DECODER: string;
 
 let module: WebAssembly.Module;
 let engine: Exports | undefined;
@@ -47,8 +44,9 @@ self.onmessage = ({
   if (typeof data === "string") {
     self.postMessage(answer(data));
   } else if ("packed" in data) {
-    initSync({ module: fromBase64(DECODER) });
-    self.postMessage(decompress(fromBase64(data.packed)));
+    const unpacked = new XzReadableStream(new Blob([fromBase64(data.packed)]).stream());
+    // `reportError` reaches the page, which a rejected promise would not.
+    new Response(unpacked).arrayBuffer().then((bytes) => self.postMessage(bytes), reportError);
   } else {
     module = data.module;
   }
