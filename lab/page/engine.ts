@@ -91,9 +91,22 @@ export function ask<T>(
   return send(question, inBackground ? background : foreground);
 }
 
-/** Runs a request until `signal` aborts. */
-export function askCancellable<T>(question: Question, signal: AbortSignal): Promise<T> {
-  return send(question, connect(signal));
+/**
+ * Returns a function that runs one request at a time, each until its `signal` aborts. Only that ends
+ * the worker, because a new one has to read the built-in models again.
+ */
+export function cancellable(): <T>(question: Question, signal: AbortSignal) => Promise<T> {
+  let controller = new AbortController();
+  let connection: Promise<Transport> | undefined;
+  const cancel = () => {
+    controller.abort();
+    [controller, connection] = [new AbortController(), undefined];
+  };
+  return <T>(question: Question, signal: AbortSignal) => {
+    connection ??= connect(controller.signal);
+    signal.addEventListener("abort", cancel);
+    return send<T>(question, connection).finally(() => signal.removeEventListener("abort", cancel));
+  };
 }
 
 export function problemOf(error: unknown): Problem {

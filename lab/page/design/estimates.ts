@@ -3,7 +3,7 @@
 
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Problem } from "../answers";
-import { ask, askCancellable, problemOf } from "../engine";
+import { cancellable, problemOf } from "../engine";
 import { useWords } from "../words";
 import type { Compared, Estimated, Source, Vary } from "./types";
 
@@ -23,6 +23,7 @@ const queues = {
   refined: Promise.resolve(),
   compared: Promise.resolve(),
 };
+const ask = { first: cancellable(), refined: cancellable(), compared: cancellable() };
 
 /** Returns the outcome so far for each source. */
 export function useEstimates(sources: Source[]): Outcome[] {
@@ -42,12 +43,7 @@ export function useEstimates(sources: Source[]): Outcome[] {
       }
       const question = { ask: "estimate", language, subject: { name, text }, stage } as const;
       try {
-        // A first estimate is too short to cancel, but long enough to delay the next edit.
-        const answer =
-          stage === "first"
-            ? ask<Estimated>(question, true)
-            : askCancellable<Estimated>(question, signal);
-        cache.set(key, { estimate: await answer });
+        cache.set(key, { estimate: await ask[stage]<Estimated>(question, signal) });
       } catch (error) {
         if (!signal.aborted) {
           cache.set(key, { problem: problemOf(error) });
@@ -99,7 +95,7 @@ export function useComparison(sources: Source[], vary?: Vary): Decided {
         report: true,
         ...(vary && { vary }),
       } as const;
-      const answer = askCancellable<Compared>(question, signal);
+      const answer = ask.compared<Compared>(question, signal);
       const decided = await answer.then(
         (compared) => ({ compared }),
         (error) => ({ problem: problemOf(error) }),
