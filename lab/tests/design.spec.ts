@@ -2,7 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { expect, type Page, test } from "@playwright/test";
+import { expect, type Page, type Request, test } from "@playwright/test";
 import { consoleErrors } from "./console";
 import { PROGRAM } from "./program";
 
@@ -128,4 +128,27 @@ test("the drawing follows the text, and an error is marked at its line", async (
   await press(page, "Undo");
   await expect(text(page)).toHaveValue(original);
   await expect(page.locator(".server")).toHaveCount(3);
+});
+
+test("each host is drawn around its virtual machines", async ({ page }) => {
+  const vms = '[[node]]\nname = "vm"\ncount = 6\nhosts = "db"\n';
+  await text(page).fill(`${await text(page).inputValue()}\n${vms}`);
+  const hosts = page.locator("[data-host]");
+  await expect(hosts).toHaveCount(3);
+  await expect(hosts.first().locator(".server b")).toHaveText(["db1", "vm1", "vm4"]);
+});
+
+test("an edit cancels a first estimate @served", async ({ page }) => {
+  await expect(estimate(page)).toContainText("nines", { timeout: 20_000 });
+  const isFirst = (request: Request) => request.postDataJSON()?.stage === "first";
+  // The next first estimate is never answered.
+  const held = new Promise<Request>((resolve) => {
+    page.route("**/ask", (route, request) =>
+      isFirst(request) ? resolve(request) : route.continue(),
+    );
+  });
+  await press(page, "Add a machine");
+  const request = await held;
+  await press(page, "Add a machine");
+  await expect.poll(() => request.failure()?.errorText).toBe("net::ERR_ABORTED");
 });

@@ -1,4 +1,5 @@
-// The drawing: a row for each tier, and a column for each site. A machine spans the tiers that it runs.
+// The drawing: a row for each tier, and a column for each site. A machine spans the tiers that it runs,
+// and a host is drawn around its virtual machines.
 
 import { useState } from "preact/hooks";
 import { Icon } from "../icons";
@@ -19,25 +20,32 @@ function rowsOf({ name }: Machine, { architecture: { tiers } }: Drawing): [numbe
   return [rows[0] ?? tiers.length - 1, rows.at(-1) ?? tiers.length - 1];
 }
 
+function grouped<K>(machines: Machine[], keyOf: (machine: Machine) => K): Map<K, Machine[]> {
+  const groups = new Map<K, Machine[]>();
+  for (const machine of machines) {
+    const key = keyOf(machine);
+    groups.set(key, [...(groups.get(key) ?? []), machine]);
+  }
+  return groups;
+}
+
 export function Canvas({ drawing, draft }: Props) {
   const texts = useTexts(TEXTS);
   const [target, setTarget] = useState<string>();
   const { architecture } = drawing;
-  /** The machines of a site, in racks of those that span the same tiers. */
-  const cards = (site: string | null) => {
-    const own = drawing.machines.filter((machine) => machine.site === site);
-    const spans = new Map(
-      own.map((machine) => rowsOf(machine, drawing)).map((rows) => [rows.join(), rows]),
-    );
-    return [...spans].map(([key, [first, last]]) => (
-      <div
-        key={key}
-        class={first < last ? "rack tall" : "rack"}
-        style={{ gridRow: `${first + 2} / ${last + 3}` }}
-      >
-        {own
-          .filter((machine) => rowsOf(machine, drawing).join() === key)
-          .map((machine) => (
+  const byHost = grouped(drawing.machines, (machine) => machine.host);
+  /** Machines that span the same tiers share a rack. */
+  const racks = (machines: Machine[]) =>
+    [...grouped(machines, (machine) => rowsOf(machine, drawing).join())].map(([key, own]) => {
+      // Grid lines count from the end, which a site and a host have in common.
+      const [first = 0, last = 0] = key.split(",").map((row) => +row - architecture.tiers.length);
+      return (
+        <div
+          key={key}
+          class={first < last ? "rack tall" : "rack"}
+          style={{ gridRow: `${first - 1} / ${last}` }}
+        >
+          {own.map((machine) => (
             <Card
               key={machine.name}
               machine={machine}
@@ -46,8 +54,20 @@ export function Canvas({ drawing, draft }: Props) {
               hover={setTarget}
             />
           ))}
-      </div>
-    ));
+        </div>
+      );
+    });
+  const cards = (site: string | null) => {
+    const physical = (byHost.get(null) ?? []).filter((machine) => machine.site === site);
+    const hosts = physical.filter(({ name }) => byHost.has(name));
+    return [
+      ...hosts.map((host) => (
+        <div key={host.name} class="host" data-host={host.name}>
+          {racks([host, ...(byHost.get(host.name) ?? [])])}
+        </div>
+      )),
+      ...racks(physical.filter(({ name }) => !byHost.has(name))),
+    ];
   };
   const outside = cards(null);
   return (
@@ -131,7 +151,8 @@ function Card({
   const [drag, setDrag] = useState<{ from: PointerEvent; to: PointerEvent }>();
   const [first, last] = rowsOf(machine, drawing);
   const rows = drawing.architecture.tiers.slice(first, last + 1);
-  const isMovable = drawing.sites.some(({ name }) => name !== machine.site);
+  // A virtual machine is in the site of its host.
+  const isMovable = !machine.host && drawing.sites.some(({ name }) => name !== machine.site);
   const move = (site: string | undefined) =>
     site && site !== machine.site && draft.edit({ do: "move", machine: machine.name, site });
   return (

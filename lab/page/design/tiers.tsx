@@ -79,7 +79,7 @@ export function Tiers({ architecture: { tiers, has_path, limit, stack }, draft }
   const words = useWords();
   const texts = useTexts(TEXTS);
   return (
-    <ol class="tiers" data-path={has_path}>
+    <ol class="tiers">
       <li class="origin">
         {has_path && (
           <>
@@ -87,14 +87,14 @@ export function Tiers({ architecture: { tiers, has_path, limit, stack }, draft }
           </>
         )}
       </li>
-      {tiers.map(({ label, tier, utilisation }, index) => {
+      {tiers.map(({ label, tier, utilisation, is_step }, index) => {
         const options = stack?.choices.find((choice) => choice.tier === tier)?.options;
         const offers = options?.map((offer) => ({
           ...offer,
           label: offer.label || texts.remove_tier,
         }));
         return (
-          <li key={index} class="tier">
+          <li key={index} class="tier" data-step={is_step}>
             <b>{tier ? texts.tiers[tier] : label}</b>
             {tier && offers && (
               <Menu

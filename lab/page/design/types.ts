@@ -42,6 +42,8 @@ export interface Machine {
   group: string | null;
   witness: boolean;
   site: string | null;
+  /** For a virtual machine: where it runs while all hosts are up. */
+  host: string | null;
   processes: string[];
   remove: Offer;
 }
@@ -72,10 +74,19 @@ export interface Choice {
   options: (Offer & { is_chosen: boolean })[];
 }
 
+export interface Row {
+  label: string;
+  tier: Tier | null;
+  machines: string[];
+  /** That of the busiest machine in the busiest hour, with all machines up. */
+  utilisation: number | null;
+  /** Whether requests pass it. */
+  is_step: boolean;
+}
+
 export interface Architecture {
-  /** `utilisation` is that of the busiest machine in the busiest hour, with all machines up. */
-  tiers: { label: string; tier: Tier | null; machines: string[]; utilisation: number | null }[];
-  /** Whether requests pass the tiers in this order. */
+  tiers: Row[];
+  /** Whether any row is a step. */
   has_path: boolean;
   /** The highest acceptable utilisation. */
   limit: number;

@@ -32,6 +32,8 @@ export const en = {
     "group-replication": "MySQL Group Replication",
     kubernetes: "Kubernetes",
     proxmox: "Proxmox VE",
+    ceph: "Ceph storage",
+    hyperconverged: "Proxmox VE with Ceph",
     wsfc: "Windows failover cluster",
     "small-stack": "Small web stack",
     "three-tier": "Three-tier application",

@@ -27,6 +27,8 @@ export const ko: Words = {
     "group-replication": "MySQL Group Replication",
     kubernetes: "Kubernetes",
     proxmox: "Proxmox VE",
+    ceph: "Ceph 스토리지",
+    hyperconverged: "Proxmox VE와 Ceph",
     wsfc: "Windows 페일오버 클러스터",
     "small-stack": "소규모 웹 스택",
     "three-tier": "3계층 애플리케이션",

@@ -28,12 +28,10 @@ pub(super) fn describe(layout: &Layout, language: &Language) -> Result<Value, Fa
         Some(stack) => of_stack(layout, stack, language),
         None => Vec::from_iter(path.iter().filter_map(|step| of_step(scenario, step))),
     };
-    let has_path = !rows.is_empty();
-    if !has_path {
-        rows = of_groups(layout);
-    }
+    let steps = rows.len();
+    rows.extend(beside_path(layout, &rows));
     let utilisations = at_peak(layout)?;
-    let rows = rows.iter().map(|row| {
+    let rows = rows.iter().enumerate().map(|(place, row)| {
         let own = row
             .nodes
             .iter()
@@ -44,12 +42,12 @@ pub(super) fn describe(layout: &Layout, language: &Language) -> Result<Value, Fa
         let machines = row.nodes.iter().map(|node| &scenario.nodes[*node].name);
         json!({
             "label": row.label, "tier": row.tier, "machines": Vec::from_iter(machines),
-            "utilisation": busiest.and_then(rounded),
+            "utilisation": busiest.and_then(rounded), "is_step": place < steps,
         })
     });
     Ok(json!({
         "tiers": rows.collect::<Value>(),
-        "has_path": has_path,
+        "has_path": steps > 0,
         "limit": scenario.load.limit,
         "stack": stack.map(|stack| json!({ "name": tiers::name(&stack), "is_shared": tiers::is_shared(&stack), "choices": choices(&stack, language) })),
     }))
@@ -103,13 +101,18 @@ fn of_step(scenario: &Scenario, step: &str) -> Option<Row> {
     })
 }
 
-fn of_groups(layout: &Layout) -> Vec<Row> {
+/// The groups that need a row of their own: all without a path, and otherwise the hosts that run no step.
+fn beside_path(layout: &Layout, steps: &[Row]) -> Vec<Row> {
+    let is_idle_host = |node: &usize| {
+        layout.scenario.vms.is_host(*node) && steps.iter().all(|step| !step.nodes.contains(node))
+    };
     let rows = layout.groups.iter().map(|group| Row {
         label: group.name.clone(),
         tier: None,
         nodes: nodes_of(layout, &group.name),
     });
-    rows.collect()
+    rows.filter(|row| steps.is_empty() || row.nodes.iter().any(is_idle_host))
+        .collect()
 }
 
 /// The utilisation of each node in today's busiest hour, with all nodes up.

@@ -43,6 +43,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
     let machines = scenario.nodes.iter().enumerate().map(|(index, node)| {
         let name = &node.name;
         let group = layout.group_of(name).ok().filter(|group| group.is_numbered);
+        let host = (scenario.vms.homes.get(index)).filter(|host| **host != index);
         let processes = scenario
             .declared_processes()
             .iter()
@@ -52,6 +53,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
             "group": group.map(|group| &group.name),
             "witness": witnesses.contains(name),
             "site": layout.site_of(name).map(|site| &site.name),
+            "host": host.map(|host| &scenario.nodes[*host].name),
             "processes": processes.map(|one| one.name.as_str()).collect::<Value>(),
             "remove": removal(Edit::RemoveMachine { machine: name.clone() }, name),
         })

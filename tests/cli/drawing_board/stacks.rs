@@ -281,3 +281,24 @@ fn machines_that_change_their_zone_are_named() {
         grown["changes"]
     );
 }
+
+#[test]
+fn hosts_have_a_row_beside_the_path_and_each_vm_names_its_host() {
+    let tiered = in_terminal("app+galera", Some(StackLayout::Tiered), "none");
+    let in_vms = tiered.replace("name = \"web\"\n", "name = \"web\"\nhosts = \"metal\"\n");
+    let metal = "[[node]]\nname = \"metal\"\ncount = 2\nmtbf = \"2y\"\nmttr = \"4h\"\n";
+    let drawing = super::written(&format!("{in_vms}\n{metal}"));
+
+    let rows = list(&drawing["architecture"]["tiers"]);
+    let are_steps = Value::from_iter(rows.iter().map(|row| row["is_step"].clone()));
+    assert_eq!(are_steps, json!([true, true, false]));
+    assert_eq!(rows[2]["machines"], json!(["metal1", "metal2"]));
+    let host = |name| {
+        let mut machines = list(&drawing["machines"]).iter();
+        machines.find(|one| one["name"] == name).expect(name)["host"].clone()
+    };
+    assert_eq!(
+        json!(["web1", "web2", "db1", "metal1"].map(host)),
+        json!(["metal1", "metal2", null, null])
+    );
+}
