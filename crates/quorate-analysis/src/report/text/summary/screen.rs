@@ -10,7 +10,7 @@ use anstyle::{AnsiColor, Style};
 use comfy_table::{CellAlignment, Table, TableStyle};
 use serde::Serialize;
 
-/// Lines for cautions, including the one that counts those left out.
+/// Lines for cautions, including one for the count of those left out.
 const CAUTION_LINES: usize = 3;
 const GRAVE_CAUTIONS: usize = 3;
 
@@ -304,18 +304,19 @@ impl Summary {
     /// The leading cautions that fit. The first is shown whole, however long it is.
     fn caution_lines(&self) -> Vec<Line> {
         let yellow = AnsiColor::Yellow.on_default();
-        let first = |count: usize| {
-            let mut shown = self.caution_sentences(&self.cautions[..count]);
-            let hidden = self.cautions.len() - count;
-            if hidden > 0 {
-                shown.push(self.sentence(&message("summary-more-cautions").value("count", hidden)));
-            }
-            styled(yellow, &shown)
+        let first = |count: usize| self.caution_sentences(&self.cautions[..count]);
+        let fits = |count: &usize| {
+            let has_more = *count < self.cautions.len();
+            styled(yellow, &first(*count)).len() + usize::from(has_more) <= CAUTION_LINES
         };
         let most = self.cautions.len().min(CAUTION_LINES);
-        let mut candidates = (1..=most).rev().map(first);
-        let fitting = candidates.find(|lines| lines.len() <= CAUTION_LINES);
-        fitting.unwrap_or_else(|| first(most.min(1)))
+        let count = (1..=most).rev().find(fits).unwrap_or(most.min(1));
+        let (mut shown, hidden) = (first(count), self.cautions.len() - count);
+        if let Some(last) = shown.last_mut().filter(|_| hidden > 0) {
+            let more = self.sentence(&message("summary-more-cautions").value("count", hidden));
+            *last = format!("{last} {more}");
+        }
+        styled(yellow, &shown)
     }
 }
 
