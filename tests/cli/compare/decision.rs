@@ -318,6 +318,25 @@ fn every_presentation_has_the_same_verdict_and_figures() {
 }
 
 #[test]
+fn a_failover_that_needs_the_power_of_the_failed_node_is_named() {
+    let path = template("fence", "pacemaker-drbd", &[]);
+    let shared = "--set=protocol.pacemaker.stonith.ipmi.shared_power=true,false";
+    let arguments = [&[shared], &BRIEF[..]].concat();
+    let found = decision(&path, &arguments);
+    assert_eq!(column(&found, "/failures_tolerated"), json!([0, 1]));
+    assert_eq!(
+        column(&found, "/tolerates_only_crashes"),
+        json!([true, false])
+    );
+    let text = succeeds(&[&["compare", &path], &arguments[..]].concat());
+    let text = Vec::from_iter(text.split_whitespace()).join(" ");
+    assert!(
+        text.contains("a crash is tolerated but not a power loss"),
+        "{text}"
+    );
+}
+
+#[test]
 #[ignore = "five comparisons of every template take minutes"]
 fn every_template_gets_the_same_short_recommendation_from_five_seeds() {
     for name in TEMPLATES.iter().map(|one| one.name) {

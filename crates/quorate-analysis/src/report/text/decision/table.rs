@@ -63,7 +63,14 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
         (message("compare-legend-static").value("count", ideal.len()))
             .value("designs", listed(&ideal))
     });
-    [rule].into_iter().chain(ideal).collect()
+    let needs_power = decision
+        .designs
+        .iter()
+        .filter(|one| one.tolerates_only_crashes);
+    let needs_power = Vec::from_iter(needs_power.map(name));
+    let needs_power = (!needs_power.is_empty())
+        .then(|| message("decision-only-crashes").value("designs", listed(&needs_power)));
+    [rule].into_iter().chain(ideal).chain(needs_power).collect()
 }
 
 fn both(title: Diagnostic) -> [Diagnostic; 2] {

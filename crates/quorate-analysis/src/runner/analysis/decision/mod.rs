@@ -175,6 +175,7 @@ impl DesignFigures {
         self.failures_tolerated = found.at_once;
         self.failures_tolerated_in_sequence = found.in_sequence;
         self.may_tolerate_more = found.may_tolerate_more;
+        self.tolerates_only_crashes = found.tolerates_only_crashes;
         self.failover_s = found.failover;
     }
 

@@ -4,7 +4,7 @@
 use super::FailoverTime;
 use crate::automaton::{Node, NodeSet};
 use crate::engine::event_loop::SimulationError;
-use crate::engine::loss::Injector;
+use crate::engine::loss::{Injector, LONGEST_FAILOVER};
 use crate::model::{Model, build, with_width};
 use crate::runner::RunOutcome;
 use crate::runner::analysis::choices::{self, binomial};
@@ -19,6 +19,7 @@ pub(super) struct NodeLoss {
     pub at_once: Option<u64>,
     pub in_sequence: Option<u64>,
     pub may_tolerate_more: bool,
+    pub tolerates_only_crashes: bool,
     pub failover: FailoverTime,
 }
 
@@ -55,7 +56,10 @@ fn with_width<const W: usize>(
         true => [trials.tolerated(false).ok()?, trials.tolerated(true).ok()?],
         false => [(0, false); 2],
     };
+    let slowest_s = crashes.times_s.last().filter(|_| !crashes.is_any_fatal);
+    let tolerates_crashes = slowest_s.is_some_and(|time| *time <= LONGEST_FAILOVER.seconds());
     Some(NodeLoss {
+        tolerates_only_crashes: tolerates_crashes && at_once.0 == 0,
         at_once: Some(at_once.0),
         in_sequence: Some(in_sequence.0),
         may_tolerate_more: at_once.1 || in_sequence.1,

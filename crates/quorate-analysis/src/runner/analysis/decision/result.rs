@@ -80,6 +80,9 @@ pub struct DesignFigures {
     pub failures_tolerated_in_sequence: Option<u64>,
     /// Whether these two are lower bounds, because more losses have too many combinations.
     pub may_tolerate_more: bool,
+    /// Whether it recovers from the crash of any one node, but not from every loss of a node's power.
+    #[serde(default)]
+    pub tolerates_only_crashes: bool,
     /// The time from the loss of the active node until the service works again.
     pub failover_s: FailoverTime,
     /// The utilisation of the busiest node at the peak, with all nodes up.

@@ -49,6 +49,7 @@ pub(crate) fn decide_again(
             figures.failures_tolerated = earlier.failures_tolerated;
             figures.failures_tolerated_in_sequence = earlier.failures_tolerated_in_sequence;
             figures.may_tolerate_more = earlier.may_tolerate_more;
+            figures.tolerates_only_crashes = earlier.tolerates_only_crashes;
         }
     }
     Some(decision)
