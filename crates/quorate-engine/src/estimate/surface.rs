@@ -69,6 +69,8 @@ struct Part {
     coefficients: Vec<f64>,
     replicates: Vec<Vec<f64>>,
     calibration: Option<Calibration>,
+    /// An upper bound, in units of `scale`.
+    ceiling: Option<Arc<Part>>,
     /// In each replicate, the factor by which its level is off; empty if the fit has set the level.
     levels: Vec<f64>,
     cause: Option<usize>,
@@ -174,6 +176,7 @@ impl Part {
         Part {
             scale,
             calibration: Calibration::of(means.zip(design.values.iter().copied()).collect()),
+            ceiling: None,
             replicates: replicates.collect(),
             levels: Vec::new(),
             cause: None,
@@ -183,7 +186,10 @@ impl Part {
     }
 
     fn value(&self, coefficients: &[f64], scores: &[f64]) -> f64 {
-        let mean = regression::mean(&self.terms, coefficients, scores);
+        let mut mean = regression::mean(&self.terms, coefficients, scores);
+        if let Some(ceiling) = &self.ceiling {
+            mean = mean.min(ceiling.value(&ceiling.coefficients, scores));
+        }
         let calibration = self.calibration.as_ref();
         self.scale * calibration.map_or(mean, |link| link.apply(mean))
     }

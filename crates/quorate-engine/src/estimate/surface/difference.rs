@@ -171,6 +171,7 @@ impl Part {
     fn renumbered(&self, places: &[usize]) -> Part {
         Part {
             terms: self.terms.iter().map(|t| t.renumbered(places)).collect(),
+            ceiling: (self.ceiling.as_ref()).map(|one| one.renumbered(places).into()),
             cause: None,
             ..self.clone()
         }

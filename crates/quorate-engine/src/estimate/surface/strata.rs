@@ -17,6 +17,9 @@ const MIN_SHARE: f64 = 0.003;
 const MIN_OFF_CENTRE: usize = 5;
 /// A point counts up to this multiple of the fourth largest, so that one outage cannot set a slope.
 const OUTLIER: f64 = 3.0;
+/// A fit relative to a frequency stays below this multiple of its largest value at a point. A steep
+/// one is a threshold or noise, and its extrapolation would dominate the mean.
+const EXTRAPOLATION: f64 = 3.0;
 /// The prior scale of an impact's elasticity, relative to that of a whole response.
 const IMPACT_PRIOR: f64 = 0.35;
 /// A fit misses the central value if it is this far off on the log scale, and this many standard errors.
@@ -249,6 +252,12 @@ impl Fitter<'_> {
             slight.iter().map(|(_, slope)| *slope).collect()
         });
         if let Some(offset) = offset {
+            let largest = design.values.iter().copied().fold(0.0, f64::max);
+            part.ceiling = Some(Arc::new(Part {
+                scale: EXTRAPOLATION * largest,
+                replicates: Vec::new(),
+                ..offset.clone()
+            }));
             part.scale *= offset.scale;
             part.include(offset.terms.iter().copied(), |replicate| match replicate {
                 Some(replicate) => offset.replicates[replicate].clone(),
@@ -286,6 +295,7 @@ impl Part {
             coefficients: vec![0.0],
             replicates: vec![vec![0.0]; REPLICATES],
             calibration: None,
+            ceiling: None,
             levels: Vec::new(),
             cause: None,
         }
@@ -334,4 +344,48 @@ fn sum<'a>(all: impl Iterator<Item = &'a Vec<f64>>) -> Vec<f64> {
         sum.iter_mut().zip(values).for_each(|(sum, v)| *sum += v);
         sum
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::automaton::special::normal_quantile;
+
+    fn points(count: u32, seed: u32) -> Vec<Vec<f64>> {
+        let score = |n, input| normal_quantile(f64::from(sobol_burley::sample(n, input, seed)));
+        Vec::from_iter((0..count).map(|n| Vec::from_iter((0..3).map(|input| score(n, input)))))
+    }
+
+    #[test]
+    fn a_mechanism_that_takes_over_does_not_inflate_the_mean() {
+        let frequency = |z: &Vec<f64>| libm::exp(z[0]);
+        // Every incident costs the same; two inputs only decide what it is attributed to.
+        let share = |z: &Vec<f64>| 1.0 / (1.0 + libm::exp(12.0 - 4.0 * (z[1] - z[2])));
+        let expected = libm::exp(0.5);
+        for seed in 0..20 {
+            let at = points(64, seed);
+            let cause = Cause {
+                incidents: at.iter().map(frequency).collect(),
+                central_incidents: 1.0,
+                mechanisms: vec![
+                    at.iter().map(|z| frequency(z) * share(z)).collect(),
+                    at.iter().map(|z| frequency(z) * (1.0 - share(z))).collect(),
+                ],
+                central: vec![1.0; 8],
+                parent: None,
+            };
+            let observations = Observations {
+                numbers: (0..64).collect(),
+                points: at,
+                parts: Vec::new(),
+                is_exact: false,
+            };
+            let causes = Causes::from([("crash".to_owned(), cause)]);
+            let surface = Surface::of_causes(observations, &causes, &[1.0; 3]);
+            let found = mean(&Vec::from_iter(
+                points(4096, 99).iter().map(|z| surface.value(z)),
+            ));
+            assert!((found / expected - 1.0).abs() < 0.1, "seed {seed}: {found}");
+        }
+    }
 }
