@@ -84,10 +84,17 @@ impl<const W: usize> Model<W> {
 
     /// The automata that write each set.
     fn writers(&self) -> Vec<u128> {
-        let count = self.blueprint.set_count();
-        let mut writers: Vec<u128> = (0..count)
-            .map(|i| 1 << self.blueprint.set_info(SetId(i as u32)).owner.0)
-            .collect();
+        let owner = |set: usize| {
+            let info = self.blueprint.set_info(SetId(set as u32));
+            // A signal of the scenario is registered under the last protocol, before the automaton
+            // of its name exists.
+            let is_it = |one: &dyn Automaton<W>| {
+                one.name() == info.name && one.writes().contains(&SetId(set as u32))
+            };
+            let named = self.automata().position(is_it);
+            1 << named.unwrap_or(info.owner.0 as usize)
+        };
+        let mut writers: Vec<u128> = (0..self.blueprint.set_count()).map(owner).collect();
         for (index, (automaton, _)) in self.automata.iter().enumerate() {
             for id in automaton.writes() {
                 writers[id.0 as usize] |= 1 << index;

@@ -275,6 +275,17 @@ demand = { rate = "5/s", busy = 0.5 }
     }
 
     #[test]
+    fn a_signal_of_the_scenario_needs_only_what_it_reads() {
+        let text = TWO.replace("any(galera.writable)", "any(db_ok)")
+            + "[signals]\ndb_ok = 'galera.writable'";
+        let part = Read::downtime_of("write").of(&testing::scenario(&text), &NoFiles);
+        assert_eq!(
+            Vec::from_iter(part.protocols.iter().map(|one| &one.name)),
+            ["galera"]
+        );
+    }
+
+    #[test]
     fn a_part_has_the_outages_of_the_whole() {
         let whole = testing::scenario(TWO);
         let part = Read::downtime_of("write").of(&whole, &NoFiles);
