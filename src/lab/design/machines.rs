@@ -24,6 +24,10 @@ pub(super) fn add(
     layout.check_room()?;
     let count = group.machines.len() + 1;
     resize(layout, group, count, draft)?;
+    if layout.scenario.vms.has_group(&group.name) {
+        // It gets its site, switch and power from its host.
+        return Ok(());
+    }
     let machine = format!("{}{count}", group.name);
     let mut domains = sites::with_machine(layout, &machine, &group.machines, site)?;
 

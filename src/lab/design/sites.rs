@@ -11,6 +11,7 @@ use quorate_core::scenario::mean_times::{MTBF, MTTR};
 const ASSUMED: [(&str, &str); 2] = [("mtbf", "5y"), ("mttr", "4h")];
 
 /// The first site holds all machines. A further one takes a machine, preferably a witness.
+/// Virtual machines are in no list, because they follow their hosts.
 pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> Refusable {
     check_editable(layout)?;
     let is_free = |name: &String| {
@@ -25,12 +26,8 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
         .map(|number| format!("site{number}"))
         .find(is_free)
         .unwrap_or_default();
-    let mut machines: Vec<String> = layout
-        .scenario
-        .nodes
-        .iter()
-        .map(|node| node.name.clone())
-        .collect();
+    let physical = &layout.scenario.nodes[..layout.scenario.machines()];
+    let mut machines = Vec::from_iter(physical.iter().map(|node| node.name.clone()));
     let mut domains = layout.domains.clone();
     if !layout.sites.is_empty() {
         let crowd = |machine: &str| {
@@ -89,7 +86,13 @@ pub(super) fn move_machine(
     site: &str,
     draft: &mut Draft,
 ) -> Refusable {
-    layout.group_of(machine)?;
+    if layout
+        .scenario
+        .vms
+        .has_group(&layout.group_of(machine)?.name)
+    {
+        return Err(message("board-move-host").value("name", machine).into());
+    }
     if named(layout, site)?.holds(machine) {
         return Ok(());
     }
@@ -135,7 +138,8 @@ pub(super) fn regroup(
             .machines
             .retain(|one| after.contains(one) || !before.contains(one));
     }
-    for peers in new.iter().map(machines) {
+    let is_physical = |(name, _): &&(String, u16)| !layout.scenario.vms.has_group(name);
+    for peers in new.iter().filter(is_physical).map(machines) {
         for machine in peers.iter().filter(|one| !before.contains(one)) {
             if let Some(site) = emptiest(&domains, &peers) {
                 put(&mut domains, machine, &site);

@@ -302,3 +302,39 @@ fn hosts_have_a_row_beside_the_path_and_each_vm_names_its_host() {
         json!(["metal1", "metal2", null, null])
     );
 }
+
+#[test]
+fn sites_take_hosts_and_their_vms_follow() {
+    let text = "schema = 1\nname = 'vms'\n\
+        [[node]]\nname = 'host'\ncount = 3\nmtbf = '2y'\nmttr = '4h'\n\
+        [[node]]\nname = 'vm'\ncount = 3\nhosts = 'host'\n\
+        [service.s]\nup = 'any(vm & node.running)'\n";
+    let spread = (0..3).fold(super::written(text), |drawing, _| {
+        after(&drawing, "add-site")
+    });
+    let grown = ok(edit(&spread, json!({ "do": "add-machine", "group": "vm" })));
+    let members = Value::from_iter(
+        list(&grown["sites"])
+            .iter()
+            .map(|site| site["machines"].clone()),
+    );
+    assert_eq!(members, json!([["host1"], ["host3"], ["host2"]]));
+    let site_warnings = |drawing: &Value| {
+        let codes = list(&drawing["diagnostics"])
+            .iter()
+            .map(|one| one["code"].clone());
+        Value::from_iter(codes.filter(|code| code.to_string().contains("site")))
+    };
+    assert_eq!(site_warnings(&grown), json!([]));
+    let moved = edit(
+        &grown,
+        json!({ "do": "move", "machine": "vm1", "site": "site2" }),
+    );
+    contains(&moved["error"]["message"], "Move the host");
+
+    let by_hand = super::text(&grown).replace("[\"host3\"]", "[\"host3\", \"vm1\"]");
+    assert_eq!(
+        site_warnings(&super::written(&by_hand)),
+        json!(["design-vm-in-other-site"])
+    );
+}

@@ -255,5 +255,22 @@ fn outside_of_sites(scenario: &Scenario) -> Vec<Diagnostic> {
         };
         Some(warning.value("group", &group.name))
     };
-    scenario.groups.iter().filter_map(of_group).collect()
+    let physical = (scenario.groups.iter()).filter(|group| !scenario.vms.has_group(&group.name));
+    physical
+        .filter_map(of_group)
+        .chain(vms_in_other_sites(scenario))
+        .collect()
+}
+
+fn vms_in_other_sites(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
+    let sites = (scenario.components.iter()).filter(|one| one.kind == ComponentKind::Site);
+    sites.filter_map(|site| {
+        let is_apart = |vm: &&usize| {
+            **vm >= scenario.machines() && !site.nodes.contains(&scenario.vms.homes[**vm])
+        };
+        let apart = site.nodes.iter().filter(is_apart);
+        let names = Vec::from_iter(apart.map(|vm| scenario.nodes[*vm].name.as_str()));
+        let warning = Diagnostic::warning("design-vm-in-other-site").value("site", &site.name);
+        (!names.is_empty()).then(|| warning.value("nodes", names))
+    })
 }
