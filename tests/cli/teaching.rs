@@ -255,3 +255,15 @@ fn forty_exercises_fit_eighty_columns() {
     );
     assert_eq!(told["exercises"][0]["correct"], Value::Null);
 }
+
+#[test]
+fn a_built_in_exercise_is_packed_unless_the_lab_has_it() {
+    let folder = folder("teaching-built-in");
+    fs::write(folder.join("lab.html"), LAB).unwrap();
+    for (lab, is_packed) in [("", true), (" --lab lab.html", false)] {
+        let command = format!("exercise pack majority -o class.html{lab}");
+        assert_eq!(with(&folder, EXERCISE, &command).code, Some(0));
+        let page = fs::read_to_string(folder.join("class.html")).unwrap();
+        assert_eq!(page.contains(r#"[{"name":"majority""#), is_packed);
+    }
+}

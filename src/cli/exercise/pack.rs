@@ -28,7 +28,7 @@ const ENGINE: &str = r#" id="engine""#;
 /// Arguments of `quorate exercise pack`.
 #[derive(Clone, Debug, Args)]
 pub(super) struct PackArguments {
-    /// Exercise files, in the order in which the page lists them
+    /// Exercise files or built-in exercises, in the order in which the page lists them
     #[arg(required = true, value_name = "FILE")]
     exercises: Vec<String>,
     /// The HTML file to write
@@ -65,11 +65,9 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
     for path in &arguments.exercises {
         let file = ExerciseFile::find(path)?;
         let name = file.name();
-        if exercise::shipped_text(name).is_some() {
-            return Err(format!(
-                "{name} is a built-in exercise, which every lab has; name a TOML file of your own"
-            )
-            .into());
+        if lab.is_some() && exercise::shipped_text(name).is_some() {
+            say::note(&format!("{name} is built in, so the lab has it already"));
+            continue;
         }
         if let Some(other) = files.iter().find(|other| other.name() == name) {
             return Err(format!(
@@ -97,6 +95,7 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
     }
     let names = names.join(", ");
     say::note(&match lab {
+        Some(_) if files.is_empty() => format!("wrote {output}: the lab"),
         Some(_) => format!("wrote {output}: the lab with {names}"),
         None => format!(
             "wrote {output}: {names}, simulated in advance. For the course and the sandbox as well, give --lab the {LAB} of the release archive"
