@@ -108,6 +108,7 @@ test("three tiers are built, sized and reported, and `quorate compare` agrees @s
   const said = await verdict.innerText();
   expect(printed.replaceAll(/\s+/g, " ")).toContain(said);
   expect(readFileSync(report, "utf8")).toContain(said.split(".")[0]);
+  expect(readFileSync(report, "utf8")).toContain("quorate advise haproxy-nginx-galera.toml");
 
   await page.locator(".risks button").first().click({ timeout: 60_000 });
   await expect(page.locator(".verdict.down")).toBeVisible({ timeout: 60_000 });

@@ -5,6 +5,7 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import type { Problem } from "../answers";
 import { cancellable, problemOf } from "../engine";
 import { useWords } from "../words";
+import { fileName } from "./editor";
 import type { Compared, Estimated, Source, Vary } from "./types";
 
 /** Refinement starts once the design has been left alone for this long. */
@@ -77,7 +78,10 @@ export interface Decided {
 /** Returns nothing until two or more designs have been compared. */
 export function useComparison(sources: Source[], vary?: Vary): Decided {
   const language = useWords().code;
-  const designs = sources.map(({ name, text }) => ({ subject: { name, text } }));
+  const designs = sources.map(({ name, text }) => ({
+    subject: { name, text },
+    file: fileName({ name, text }),
+  }));
   const key = JSON.stringify([language, designs, vary]);
   const [known, setKnown] = useState<Decided & { key: string }>();
 

@@ -24,11 +24,12 @@ export function Risks({ risks, source }: { risks: Risk[]; source: Source }) {
   };
   const down = ({ downtime_s_per_year: [mean] }: Risk) => mean;
   const largest = Math.max(...risks.map(down));
-  const rest = risks.slice(SHOWN).reduce((sum, risk) => sum + down(risk), 0);
+  const total = (rows: Risk[]) => rows.reduce((sum, risk) => sum + down(risk), 0);
+  const rest = total(risks.slice(SHOWN));
   return (
     <section class="risks">
       <h3>{texts.risks}</h3>
-      <p class="soft">{texts.risks_help}</p>
+      <p class="soft">{texts.risks_help(duration(total(risks), words))}</p>
       {risks.slice(0, SHOWN).map((risk) => (
         <button
           key={risk.cause}

@@ -7,7 +7,7 @@ export type DesignQuestion =
   | { ask: "edit"; subject: Subject; edit: Edit }
   | { ask: "estimate"; subject: Subject; stage: Estimated["stage"] }
   | { ask: "incident"; subject: Subject; risk: Risk["risk"] }
-  | { ask: "compare"; designs: { subject: Subject }[]; vary?: Vary; report: boolean };
+  | { ask: "compare"; designs: { subject: Subject; file: string }[]; vary?: Vary; report: boolean };
 
 /** A setting, and the values at which a design is compared with itself. */
 export type Vary = [path: string, values: number[]];

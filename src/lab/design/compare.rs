@@ -5,6 +5,7 @@ use crate::api::{self, CompareOptions, Compared, Design};
 use crate::lab::bench::Subject;
 use crate::lab::context::Context;
 use crate::lab::failed::Failed;
+use quorate_analysis::report::files::json::FILES;
 use quorate_analysis::report::page::{self, Results, Settings};
 use quorate_core::diagnostic::Wording;
 use serde::Deserialize;
@@ -30,6 +31,8 @@ pub(crate) struct Comparison {
 struct Side {
     /// Replaces the name in its scenario.
     name: Option<String>,
+    /// The name under which it is saved, for the commands in the report.
+    file: Option<String>,
     subject: Option<Subject>,
     estimate: Option<Estimated>,
 }
@@ -74,13 +77,18 @@ pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Val
             "a comparison takes 2 to {MAX_DESIGNS} designs"
         )));
     }
-    let mut designs = Vec::new();
+    let (mut designs, mut files) = (Vec::new(), Vec::new());
     for side in &request.designs {
         for varied in &variants {
-            designs.push(side.design(varied.clone(), context)?);
+            let design = side.design(varied.clone(), context)?;
+            files.push(json!(
+                side.file.as_deref().unwrap_or(design.source().name())
+            ));
+            designs.push(design);
         }
     }
-    let compared = api::compare(&designs, &CompareOptions::default(), context.progress)?;
+    let mut compared = api::compare(&designs, &CompareOptions::default(), context.progress)?;
+    compared.settings.insert(FILES.to_owned(), files.into());
     let summary = compared
         .summary(Wording::neutral(language.of_texts()))
         .parts();
