@@ -116,6 +116,24 @@ fn a_witness_has_a_stated_site_and_advise_prices_a_third() {
 }
 
 #[test]
+fn a_third_site_is_tried_wherever_the_two_are_written() {
+    let group = "count = 3, mtbf = '100y', mttr = '1h'";
+    for nodes in [
+        format!("zones = 2\nnode = [{{ name = 'n', {group} }}]"),
+        format!("node = [{{ name = 'n', {group}, zones = ['a', 'b'] }}]"),
+    ] {
+        let text = format!(
+            "schema = 1\nname = 't'\n{nodes}\nenvironment.zones = {{ mtbf = '1y', mttr = '1h' }}\n\
+             service.s.up = 'count(node.up) >= 2'"
+        );
+        let advice = json("advise", &text, &["--change=third-site"]);
+        // The site with the majority is down for an hour a year.
+        let saved = advice["changes"][0]["saved_minutes_per_year"]["estimate"].as_f64();
+        assert!((50.0..70.0).contains(&saved.expect("a saving")), "{advice}");
+    }
+}
+
+#[test]
 fn a_region_takes_down_all_its_zones() {
     let region = "--set=environment.region={ mtbf = \"999h\", mttr = { dist = \"exponential\", mean = \"1h\" } }";
     let six = ["--set=nodes=6", region];
