@@ -20,6 +20,8 @@ const OUTLIER: f64 = 3.0;
 /// A fit relative to a frequency stays below this multiple of its largest value at a point. A steep
 /// one is a threshold or noise, and its extrapolation would dominate the mean.
 const EXTRAPOLATION: f64 = 3.0;
+/// An impact is steep if its mean over the points is this multiple of its central value.
+const STEEP: f64 = 5.0;
 /// The prior scale of an impact's elasticity, relative to that of a whole response.
 const IMPACT_PRIOR: f64 = 0.35;
 /// A fit misses the central value if it is this far off on the log scale, and this many standard errors.
@@ -176,15 +178,36 @@ impl Fitter<'_> {
         let (major, minor): (Vec<_>, Vec<_>) = all.iter().partition(is_major);
         let rest = sum(minor.into_iter());
         let fit = |values: &Vec<f64>| self.relative_to(values, Some(frequency), IMPACT_PRIOR);
-        major.into_iter().chain([&rest]).filter_map(fit).collect()
+        let parts = Vec::from_iter(major.into_iter().chain([&rest]).filter_map(fit));
+        if !parts.iter().any(|part| self.is_steep(part, frequency)) {
+            return parts;
+        }
+        // Where one mechanism takes over from another, their sum is a power law and neither is.
+        let total = sum(all.iter());
+        let whole = Vec::from_iter(fit(&total));
+        let error = |parts: &[Part]| -> f64 {
+            let pairs = total.iter().zip(&self.observations.points);
+            let errors = pairs.map(|(value, point)| {
+                (value - value_of(parts, point)) / frequency.value(&frequency.coefficients, point)
+            });
+            errors.map(|error| error * error).sum()
+        };
+        match error(&whole) < error(&parts) {
+            true => whole,
+            false => parts,
+        }
+    }
+
+    fn is_steep(&self, part: &Part, frequency: &Part) -> bool {
+        let impact = |point: &Vec<f64>| {
+            part.value(&part.coefficients, point) / frequency.value(&frequency.coefficients, point)
+        };
+        let at_points = Vec::from_iter(self.observations.points.iter().map(impact));
+        mean(&at_points) > STEEP * impact(&vec![0.0; self.sigmas.len()])
     }
 
     fn at_centre(&self, parts: &[Part]) -> f64 {
-        let centre = vec![0.0; self.sigmas.len()];
-        parts
-            .iter()
-            .map(|p| p.value(&p.coefficients, &centre))
-            .sum()
+        value_of(parts, &vec![0.0; self.sigmas.len()])
     }
 
     /// Whether the fitted impact misses the central one by far more than noise, as where a battery
@@ -194,10 +217,8 @@ impl Fitter<'_> {
         if parts.is_empty() || positives(&totals) < 2 * MIN_POINTS {
             return false;
         }
-        let fitted =
-            |point: &[f64]| -> f64 { parts.iter().map(|p| p.value(&p.coefficients, point)).sum() };
         let residuals = totals.iter().zip(&self.observations.points);
-        let residuals = residuals.map(|(total, point)| total - fitted(point));
+        let residuals = residuals.map(|(total, point)| total - value_of(parts, point));
         let of_points = residuals.map(|one| one * one).sum::<f64>() / cause.at_points().powi(2);
         let of_centre = (0..REPLICATES).map(|r| relative_error(&cause.central, r).powi(2));
         let of_centre = of_centre.sum::<f64>() / REPLICATES as f64;
@@ -319,6 +340,10 @@ impl Part {
     }
 }
 
+fn value_of(parts: &[Part], point: &[f64]) -> f64 {
+    parts.iter().map(|p| p.value(&p.coefficients, point)).sum()
+}
+
 /// The relative error of a mean in one bootstrap replicate.
 fn relative_error(values: &[f64], replicate: usize) -> f64 {
     let total: f64 = values.iter().sum();
@@ -385,7 +410,10 @@ mod tests {
             let found = mean(&Vec::from_iter(
                 points(4096, 99).iter().map(|z| surface.value(z)),
             ));
-            assert!((found / expected - 1.0).abs() < 0.1, "seed {seed}: {found}");
+            assert!(
+                (found / expected - 1.0).abs() < 0.02,
+                "seed {seed}: {found}"
+            );
         }
     }
 }
