@@ -6,6 +6,7 @@ use quorate::runner::outcome::ServiceOutcome;
 use quorate::runner::{RunConfig, select};
 use quorate::scenario::template::TEMPLATES;
 use quorate::scenario::{NoFiles, Scenario, read};
+use quorate_analysis::runner::forecast::Forecast;
 use quorate_core::automaton::special::normal_quantile;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -425,29 +426,44 @@ fn incidents_agree_with_plain_simulation_on_every_template() {
 
 /// Estimates the design in full at each of 1,024 points. With independent draws instead of Sobol
 /// points, the 95th percentile of the reference itself would be off by up to 10%.
+/// The forecast of a template, and the ascending results of a short run at each of `count` draws of its inputs.
+fn nested(name: &str, count: u32) -> (Forecast, Vec<f64>) {
+    let text = template(name, &[]);
+    let design = Design::from_text("t.toml", &text).unwrap();
+    let run = api::run(&design, &RunOptions::default(), &NoProgress::default()).unwrap();
+    let found = run.outcome.services[0].1.forecast.clone().unwrap();
+    let scenario = scenario(
+        &text.replace("replications = 300", "replications = 12"),
+        None,
+    );
+    let mut values = Vec::from_iter((0..count).map(|point| {
+        let score = |input| normal_quantile(sobol_burley::sample(point, input, 3).into());
+        let scores = Vec::from_iter((0..scenario.ranges().len() as u32).map(score));
+        let place = |name: &str| scenario.ranges().iter().position(|one| one.name == name);
+        let score = |name: &str| place(name).map_or(0.0, |place| scores[place]);
+        let drawn = quorate_core::scenario::read::drawn(&scenario, &NoFiles, &score).unwrap();
+        central(&drawn, point.into(), None)[0]
+            .unavailability
+            .estimate
+    }));
+    values.sort_by(f64::total_cmp);
+    (found, values)
+}
+
+#[test]
+#[ignore = "256 runs"]
+fn thresholds_do_not_inflate_the_mean_of_a_forecast() {
+    let (found, values) = nested("hyperconverged", 256);
+    let ratio = found.mean / (values.iter().sum::<f64>() / 256.0);
+    println!("{ratio:.3}");
+    assert!((ratio - 1.0).abs() < 0.3, "{ratio}");
+}
+
 #[test]
 #[ignore = "minutes of CPU time in a release build"]
 fn forecasts_from_incidents_agree_with_nested_simulation() {
     for name in ["galera", "pacemaker-drbd"] {
-        let text = template(name, &[]);
-        let design = Design::from_text("t.toml", &text).unwrap();
-        let run = api::run(&design, &RunOptions::default(), &NoProgress::default()).unwrap();
-        let found = run.outcome.services[0].1.forecast.clone().unwrap();
-        let scenario = scenario(
-            &text.replace("replications = 300", "replications = 12"),
-            None,
-        );
-        let mut values = Vec::from_iter((0..1024).map(|point| {
-            let score = |input| normal_quantile(sobol_burley::sample(point, input, 3).into());
-            let scores = Vec::from_iter((0..scenario.ranges().len() as u32).map(score));
-            let place = |name: &str| scenario.ranges().iter().position(|one| one.name == name);
-            let score = |name: &str| place(name).map_or(0.0, |place| scores[place]);
-            let drawn = quorate_core::scenario::read::drawn(&scenario, &NoFiles, &score).unwrap();
-            central(&drawn, point.into(), None)[0]
-                .unavailability
-                .estimate
-        }));
-        values.sort_by(f64::total_cmp);
+        let (found, values) = nested(name, 1024);
         let ratios = [
             found.low / values[51],
             found.median / values[512],
