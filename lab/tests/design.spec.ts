@@ -132,11 +132,17 @@ test("the drawing follows the text, and an error is marked at its line", async (
 });
 
 test("each host is drawn around its virtual machines", async ({ page }) => {
-  const vms = '[[node]]\nname = "vm"\ncount = 6\nhosts = "db"\n';
-  await text(page).fill(`${await text(page).inputValue()}\n${vms}`);
+  await text(page).fill(`schema = 1
+name = "vms"
+node = [
+  { name = "host", count = 3, mtbf = "2y", mttr = "4h" },
+  { name = "vm", count = 6, hosts = "host" },
+]
+service.s.up = "any(vm & node.running)"
+`);
   const hosts = page.locator("[data-host]");
   await expect(hosts).toHaveCount(3);
-  await expect(hosts.first().locator(".server b")).toHaveText(["db1", "vm1", "vm4"]);
+  await expect(hosts.first().locator(".server b")).toHaveText(["host1", "vm1", "vm4"]);
 });
 
 test("an edit cancels a first estimate @served", async ({ page }) => {
