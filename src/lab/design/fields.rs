@@ -146,7 +146,7 @@ pub(super) fn set_profile(layout: &Layout, name: &str, draft: &mut Draft) -> Ref
         let groups = layout
             .groups
             .iter()
-            .filter(|group| group.is_numbered && !is_virtual(layout, &group.name));
+            .filter(|group| group.is_numbered && !layout.is_virtual(&group.name));
         let groups = groups.map(|group| (group.name.clone(), group.machines.len() as u16));
         Stack {
             groups: groups.collect(),
@@ -165,7 +165,7 @@ pub(super) fn set_profile(layout: &Layout, name: &str, draft: &mut Draft) -> Ref
     for group in layout
         .groups
         .iter()
-        .filter(|group| !is_virtual(layout, &group.name))
+        .filter(|group| !layout.is_virtual(&group.name))
     {
         for (key, usual) in [("mtbf", FAILS_EVERY), ("mttr", REPAIR)] {
             let path = format!("node.{}.{key}", group.name);
@@ -195,8 +195,4 @@ pub(super) fn set_profile(layout: &Layout, name: &str, draft: &mut Draft) -> Ref
         );
     }
     Ok(())
-}
-
-fn is_virtual(layout: &Layout, group: &str) -> bool {
-    layout.document.at(&format!("node.{group}.hosts")).is_some()
 }

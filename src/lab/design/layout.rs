@@ -99,6 +99,10 @@ impl<'a> Layout<'a> {
         Ok(found.ok_or_else(|| message("board-unknown").value("name", machine))?)
     }
 
+    pub fn is_virtual(&self, group: &str) -> bool {
+        self.scenario.vms.has_group(group)
+    }
+
     /// The service that the board draws: the main one, or else the first.
     pub fn service(&self) -> Refusable<&'a str> {
         let service = self

@@ -24,7 +24,7 @@ pub(super) fn add(
     layout.check_room()?;
     let count = group.machines.len() + 1;
     resize(layout, group, count, draft)?;
-    if layout.scenario.vms.has_group(&group.name) {
+    if layout.is_virtual(&group.name) {
         // It gets its site, switch and power from its host.
         return Ok(());
     }

@@ -86,11 +86,7 @@ pub(super) fn move_machine(
     site: &str,
     draft: &mut Draft,
 ) -> Refusable {
-    if layout
-        .scenario
-        .vms
-        .has_group(&layout.group_of(machine)?.name)
-    {
+    if layout.is_virtual(&layout.group_of(machine)?.name) {
         return Err(message("board-move-host").value("name", machine).into());
     }
     if named(layout, site)?.holds(machine) {
@@ -138,7 +134,7 @@ pub(super) fn regroup(
             .machines
             .retain(|one| after.contains(one) || !before.contains(one));
     }
-    let is_physical = |(name, _): &&(String, u16)| !layout.scenario.vms.has_group(name);
+    let is_physical = |(name, _): &&(String, u16)| !layout.is_virtual(name);
     for peers in new.iter().filter(is_physical).map(machines) {
         for machine in peers.iter().filter(|one| !before.contains(one)) {
             if let Some(site) = emptiest(&domains, &peers) {
