@@ -424,9 +424,8 @@ fn incidents_agree_with_plain_simulation_on_every_template() {
     );
 }
 
-/// Estimates the design in full at each of 1,024 points. With independent draws instead of Sobol
-/// points, the 95th percentile of the reference itself would be off by up to 10%.
-/// The forecast of a template, and the ascending results of a short run at each of `count` draws of its inputs.
+/// The forecast of a template, and its ascending estimates at `count` points. With independent draws
+/// instead of 1,024 Sobol points, the 95th percentile of this reference would be off by up to 10%.
 fn nested(name: &str, count: u32) -> (Forecast, Vec<f64>) {
     let text = template(name, &[]);
     let design = Design::from_text("t.toml", &text).unwrap();
