@@ -231,6 +231,12 @@ impl<const W: usize> Blueprint<W> {
         self.owner = owner;
     }
 
+    /// Gives the current owner a signal that had to be named before its automaton existed.
+    #[doc(hidden)]
+    pub fn adopt(&mut self, id: SetId) {
+        self.sets[id.0 as usize].owner = self.owner;
+    }
+
     /// The number of nodes.
     pub fn nodes(&self) -> usize {
         self.node_names.len()

@@ -353,6 +353,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             }
             self.pools.named.push((id, set.clone()));
             self.claim_owner();
+            self.blueprint.adopt(id);
             self.add(DerivedSignal::new(spec.name.clone(), id, set));
         }
         self.narrow_coverages()?;
@@ -630,6 +631,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             clients: self.signals.clients,
             planned: self.planned,
             rounds: self.rounds,
+            derived: self.derived,
             slowest_repair: Nanos::from_seconds(slowest),
         };
         if cfg!(debug_assertions) {

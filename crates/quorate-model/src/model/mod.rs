@@ -104,6 +104,8 @@ pub struct Model<const W: usize> {
     load: Option<Load<W>>,
     followed: Option<Followed<W>>,
     replicated: Vec<Replicated>,
+    /// The signals that the scenario defines.
+    derived: Vec<SetId>,
     node_up: SetId,
     clients: SetId,
     /// Not empty while what happens is planned; none without maintenance.

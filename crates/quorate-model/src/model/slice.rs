@@ -43,13 +43,28 @@ impl<const W: usize> Model<W> {
         self.behind(measure, |_| 0)
     }
 
+    /// The signals that a service names, also by way of those that the scenario defines.
+    #[doc(hidden)]
+    pub fn signals_of(&self, service: usize) -> Vec<SetId> {
+        let mut signals = Vec::new();
+        self.services[service].signals(&mut signals);
+        // A defined signal reads only earlier ones.
+        for id in self.derived.iter().rev() {
+            if signals.contains(id) {
+                let (definition, _) = &self.automata[self.blueprint.set_info(*id).owner.0 as usize];
+                signals.extend(definition.reads());
+            }
+        }
+        signals
+    }
+
     fn behind(&self, measure: usize, commanders_of: impl Fn(&str) -> u128) -> u128 {
         let mut signals = Vec::new();
         match measure.checked_sub(self.services.len()) {
             None => self.services[measure].signals(&mut signals),
             Some(tally) => self.tallies[tally].of.signals(&mut signals),
         }
-        let writers = self.writers();
+        let writers = self.authors();
         let write = |ids: &[SetId]| {
             ids.iter()
                 .map(|id| writers[id.0 as usize])
@@ -80,27 +95,6 @@ impl<const W: usize> Model<W> {
         automata
             .all(|(automaton, _)| automaton.treats_alike(&mut alike, &self.blueprint))
             .then_some(alike)
-    }
-
-    /// The automata that write each set.
-    fn writers(&self) -> Vec<u128> {
-        let owner = |set: usize| {
-            let info = self.blueprint.set_info(SetId(set as u32));
-            // A signal of the scenario is registered under the last protocol, before the automaton
-            // of its name exists.
-            let is_it = |one: &dyn Automaton<W>| {
-                one.name() == info.name && one.writes().contains(&SetId(set as u32))
-            };
-            let named = self.automata().position(is_it);
-            1 << named.unwrap_or(info.owner.0 as usize)
-        };
-        let mut writers: Vec<u128> = (0..self.blueprint.set_count()).map(owner).collect();
-        for (index, (automaton, _)) in self.automata.iter().enumerate() {
-            for id in automaton.writes() {
-                writers[id.0 as usize] |= 1 << index;
-            }
-        }
-        writers
     }
 
     fn commanders_of(&self, name: &str) -> u128 {

@@ -282,8 +282,7 @@ impl<const W: usize> Sources<W> {
         let mut masks = [0; 2];
         for (name, id) in blueprint.signals() {
             let info = blueprint.set_info(id);
-            let is_defined = || scenario.signals.iter().any(|one| one.name == name);
-            if protocols >> info.owner.0 & 1 == 0 || info.domain.len() < 2 || is_defined() {
+            if protocols >> info.owner.0 & 1 == 0 || info.domain.len() < 2 {
                 continue;
             }
             let id = blueprint.seen_by_clients(id).unwrap_or(id);

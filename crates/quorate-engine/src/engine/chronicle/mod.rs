@@ -186,8 +186,7 @@ impl<'m, const W: usize> Chronicle<'m, W> {
 
     fn split_brain_behind(&self, service: usize) -> Option<Aftermath<W>> {
         self.ongoing.first()?;
-        let mut signals = Vec::new();
-        self.model.services()[service].signals(&mut signals);
+        let signals = self.model.signals_of(service);
         let owner = |id: &SetId| self.model.blueprint().set_info(*id).owner.0 as usize;
         let is_read = |one: &&Ongoing<'m, W>| signals.iter().any(|id| owner(id) == one.automaton);
         // Routing comes last, and is nearest to the service.
