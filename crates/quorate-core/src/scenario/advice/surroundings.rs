@@ -21,6 +21,8 @@ pub struct Surroundings {
     witnesses: Vec<String>,
     /// In a design with two zones or two regions: the key that spreads nodes over them.
     two_sites: Vec<&'static str>,
+    /// The groups of three or more nodes that list those two sites themselves.
+    in_two_sites: Vec<NodeGroup>,
     /// The top-level `zones` and `regions`.
     spread: Json,
     operators: Vec<String>,
@@ -202,9 +204,15 @@ impl Surroundings {
         let witnesses = servers.iter().filter(only_votes);
         let data_sets = entries(whole, "data").map(|one| data_set(one, files));
         let (data, backups): (_, Vec<_>) = data_sets.unzip();
+        let two_sites = two_sites(&spread, &servers);
+        let lists_both = |group: &&&NodeGroup| {
+            let sites = two_sites.and_then(|key| group.settings[key].as_array());
+            group.count > 2 && sites.is_some_and(|sites| sites.len() == 2)
+        };
         Surroundings {
             witnesses: witnesses.map(|group| group.name.clone()).collect(),
-            two_sites: Vec::from_iter(two_sites(&spread, &servers)),
+            two_sites: Vec::from_iter(two_sites),
+            in_two_sites: Vec::from_iter(servers.iter().filter(lists_both).copied().cloned()),
             spread,
             nodes: servers.iter().flat_map(|one| one.nodes.clone()).collect(),
             groups: servers.into_iter().cloned().collect(),
