@@ -76,7 +76,9 @@ impl Resize {
                 parts.push(note.service(&service.name).value("count", was));
             }
         }
-        (!parts.is_empty()).then(|| {
+        // That a part of the whole group follows its size is only worth saying beside other effects.
+        let is_news = |part: &Diagnostic| !part.is("design-resized-has-all");
+        parts.iter().any(is_news).then(|| {
             Diagnostic::note("design-resized")
                 .value("group", &self.group)
                 .value("from", self.from)
