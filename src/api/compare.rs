@@ -257,17 +257,22 @@ fn entrants<'a>(
                     Diagnostic::error("decision-price-missing").value("design", &scenario.name);
                 Error::invalid(error.value("reason", reason))
             })?;
-            let size = match design.varied() {
-                [(path, value)] if path == "nodes" && is_one_scenario(designs) => {
-                    value.parse().ok()
+            let count = match design.varied() {
+                [(path, value)] if is_one_scenario(designs) => {
+                    value.parse().ok().map(|count| (path.as_str(), count))
                 }
                 _ => None,
             };
+            let group_size = count.and_then(|(path, count)| {
+                let group = path.strip_prefix("node.")?.strip_suffix(".count")?;
+                Some((group.to_owned(), count))
+            });
             Ok(Entrant {
                 scenario,
                 files: design.files(),
                 description: described,
-                size,
+                size: count.and_then(|(path, count)| (path == "nodes").then_some(count)),
+                group_size,
                 cost_per_year,
             })
         };

@@ -123,11 +123,14 @@ pub fn sentences(all: &[Diagnostic], wording: Wording) -> String {
     Vec::from_iter(all.iter().map(sentence)).join(" ")
 }
 
-/// A design by what sets it apart: `3 nodes`, or its name.
+/// A design by what sets it apart: `3 nodes`, `3 web nodes`, or its name.
 pub(crate) fn name(design: &DesignFigures) -> Diagnostic {
-    match design.size {
-        Some(count) => message("plan-size").value("count", count),
-        None => message("decision-named").value("name", &design.name),
+    match (design.size, &design.group_size) {
+        (Some(count), _) => message("plan-size").value("count", count),
+        (_, Some((group, count))) => message("decision-group-size")
+            .value("count", *count)
+            .value("group", group),
+        _ => message("decision-named").value("name", &design.name),
     }
 }
 

@@ -32,6 +32,8 @@ pub struct Entrant<'a> {
     pub description: &'a Description,
     /// Its number of nodes, if nothing else sets it apart.
     pub size: Option<u64>,
+    /// The same for the nodes of one named group.
+    pub group_size: Option<(String, u64)>,
     pub cost_per_year: f64,
 }
 
@@ -68,6 +70,7 @@ pub fn decide(
     let mut decision = among((&descriptions, outcomes), question, &paired, &complete)?;
     for ((figures, entrant), outcome) in decision.designs.iter_mut().zip(entrants).zip(outcomes) {
         figures.size = entrant.size;
+        figures.group_size.clone_from(&entrant.group_size);
         if figures.is_ranked {
             figures.add_node_loss(entrant, (outcome, &decision.service), stop);
         }

@@ -62,6 +62,9 @@ pub struct DesignFigures {
     pub name: String,
     /// Its number of nodes, if nothing else sets it apart.
     pub size: Option<u64>,
+    /// A group and its number of nodes, if nothing else sets the design apart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group_size: Option<(String, u64)>,
     /// False for an ideal k-of-n model beside real designs, and without the deciding service.
     pub is_ranked: bool,
     /// The cost of its machines.

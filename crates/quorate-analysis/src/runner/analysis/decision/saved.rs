@@ -42,9 +42,10 @@ pub(crate) fn decide_again(
         figures.failover_s = result
             .and_then(|one| one.failover_time())
             .unwrap_or_default();
-        figures.size = saved
-            .and(entrant.figures)
-            .and_then(|(earlier, _)| earlier.size);
+        if let Some((earlier, _)) = saved.and(entrant.figures) {
+            figures.size = earlier.size;
+            figures.group_size.clone_from(&earlier.group_size);
+        }
         if let Some((earlier, _)) = entrant.figures.filter(|(_, of)| *of == decision.service) {
             figures.failures_tolerated = earlier.failures_tolerated;
             figures.failures_tolerated_in_sequence = earlier.failures_tolerated_in_sequence;
