@@ -92,7 +92,8 @@ test("three tiers are built, sized and reported, and `quorate compare` agrees @s
   const demand = page.getByLabel("Peak demand");
   await demand.fill("45000");
   await demand.press("Enter");
-  await expect(estimate(page)).toContainText("Overloaded");
+  await expect(estimate(page)).toContainText("is overloaded");
+  await expect(estimate(page)).toContainText(/0\.\d nines.*Failed requests/, { timeout: 100_000 });
   await demand.fill("6000");
   await demand.press("Enter");
   await expect(page.locator(".tier").nth(1)).toContainText("20% busy");
@@ -126,6 +127,9 @@ test("the drawing follows the text, and an error is marked at its line", async (
   await text(page).fill(original.replace("count = 3", "count = 5"));
   await expect(page.locator(".server")).toHaveCount(5);
   await expect(page.getByRole("alert")).toHaveCount(0);
+  await press(page, "Inject faults");
+  await expect(page.locator(".machine")).toHaveCount(5);
+  await page.goBack();
   await press(page, "Undo");
   await expect(text(page)).toHaveValue(original);
   await expect(page.locator(".server")).toHaveCount(3);
@@ -136,13 +140,15 @@ test("each host is drawn around its virtual machines", async ({ page }) => {
 name = "vms"
 node = [
   { name = "host", count = 3, mtbf = "2y", mttr = "4h" },
-  { name = "vm", count = 6, hosts = "host" },
+  { name = "vm", count = 6, hosts = "host", storage = "san" },
 ]
+component = [{ name = "san", kind = "storage", mtbf = "5y", mttr = "4h" }]
 service.s.up = "any(vm & node.running)"
 `);
   const hosts = page.locator("[data-host]");
   await expect(hosts).toHaveCount(3);
   await expect(hosts.first().locator(".server b")).toHaveText(["host1", "vm1", "vm4"]);
+  await expect(page.locator(".drawing .placement span")).toHaveText(["san"]);
 });
 
 test("an edit cancels a first estimate @served", async ({ page }) => {

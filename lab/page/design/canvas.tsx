@@ -20,11 +20,14 @@ function rowsOf({ name }: Machine, { architecture: { tiers } }: Drawing): [numbe
   return [rows[0] ?? tiers.length - 1, rows.at(-1) ?? tiers.length - 1];
 }
 
-function grouped<K>(machines: Machine[], keyOf: (machine: Machine) => K): Map<K, Machine[]> {
-  const groups = new Map<K, Machine[]>();
+type Group = [Machine, ...Machine[]];
+
+function grouped<K>(machines: Machine[], keyOf: (machine: Machine) => K): Map<K, Group> {
+  const groups = new Map<K, Group>();
   for (const machine of machines) {
     const key = keyOf(machine);
-    groups.set(key, [...(groups.get(key) ?? []), machine]);
+    const earlier = groups.get(key);
+    groups.set(key, earlier ? [...earlier, machine] : [machine]);
   }
   return groups;
 }
@@ -37,13 +40,14 @@ export function Canvas({ drawing, draft }: Props) {
   /** Machines that span the same tiers share a rack. */
   const racks = (machines: Machine[]) =>
     [...grouped(machines, (machine) => rowsOf(machine, drawing).join())].map(([key, own]) => {
+      const [first, last] = rowsOf(own[0], drawing);
       // Grid lines count from the end, which a site and a host have in common.
-      const [first = 0, last = 0] = key.split(",").map((row) => +row - architecture.tiers.length);
+      const line = (row: number) => row - architecture.tiers.length - 1;
       return (
         <div
           key={key}
           class={first < last ? "rack tall" : "rack"}
-          style={{ gridRow: `${first - 1} / ${last}` }}
+          style={{ gridRow: `${line(first)} / ${line(last + 1)}` }}
         >
           {own.map((machine) => (
             <Card
@@ -102,6 +106,14 @@ export function Canvas({ drawing, draft }: Props) {
           </section>
         )}
       </div>
+      {drawing.dependencies.length > 0 && (
+        <p class="buttons placement">
+          {texts.depends_on}
+          {drawing.dependencies.map((name) => (
+            <span key={name}>{name}</span>
+          ))}
+        </p>
+      )}
       <p class={`feedback ${draft.refusal ? "bad" : "soft"}`} role="status">
         {draft.refusal ?? (drawing.changes.join(" ") || (drawing.sites.length > 1 && texts.drag))}
       </p>

@@ -39,10 +39,14 @@ export function storedSources<T extends Source>(key: string): T[] {
   }
 }
 
+/**
+ * The history of Undo, which outlasts a visit to another view. It is changed in place, because
+ * queued edits must see the result of those before them.
+ */
+const versions = storedSources(STORAGE);
+
 export function useDraft(start: Subject | undefined): Draft {
   const language = useWords().code;
-  // Changed in place, because queued edits must see the result of those before them.
-  const [versions] = useState(() => storedSources(STORAGE));
   const [source, setSource] = useState(versions.at(-1));
   const [valid, setValid] = useState<Draft["valid"]>();
   const [problem, setProblem] = useState<Problem>();

@@ -1,6 +1,7 @@
 // An estimate: nines with their range, the main cause, the cost and what it assumes.
 
 import { useRef } from "preact/hooks";
+import type { Interval } from "../answers";
 import { Diagnostics } from "../diagnostics";
 import { Problem } from "../problem";
 import { useTexts, useWords } from "../words";
@@ -36,25 +37,28 @@ export function Result({ outcome, current }: Props) {
   const stage = outcome.estimate?.stage ?? "stale";
   const money = (amount: number) => `${amount.toLocaleString(words.code)} ${cost.currency}`;
   // A first estimate leaves out requests, so its nines must not lead if they fail.
-  const busiest = Math.max(
-    0,
-    ...(current?.drawing.architecture.tiers ?? []).map((tier) => tier.utilisation ?? 0),
-  );
-  const isOverloaded = busiest > 1;
+  const [overloaded] = (current?.drawing.architecture.tiers ?? [])
+    .map(({ label, utilisation }) => ({ label, share: utilisation ?? 0 }))
+    .filter(({ share }) => share > 1)
+    .sort((a, b) => b.share - a.share);
   const risks = stage === "refined" && services.find((service) => service.is_main)?.risks;
   return (
-    <div class="estimate" data-stage={stage} data-failing={isOverloaded || summary?.tone === "bad"}>
+    <div class="estimate" data-stage={stage} data-failing={!!overloaded || summary?.tone === "bad"}>
       <p class="progress-note" role="status">
         {texts.stages[stage]}
       </p>
-      {isOverloaded && stage !== "stale" && (
+      {overloaded && stage !== "stale" && (
         <p class="sentence" data-tone="bad">
-          <b>{texts.overloaded(`${Math.round(100 * busiest)}%`)}</b>
+          <b>{texts.overloaded(overloaded.label, `${Math.round(100 * overloaded.share)}%`)}</b>
         </p>
       )}
       {summary && <Verdict summary={summary} />}
       {services.map((service) => (
-        <Service key={service.name} service={service} />
+        <Service
+          key={service.name}
+          service={service}
+          awaitsRequests={!!overloaded && stage === "first"}
+        />
       ))}
       {current && risks && risks.length > 0 && <Risks risks={risks} source={current} />}
       {summary && <Remarks summary={summary} />}
@@ -80,32 +84,55 @@ export function Result({ outcome, current }: Props) {
   );
 }
 
-function Service({ service }: { service: Estimated["services"][number] }) {
+interface ServiceProps {
+  service: Estimated["services"][number];
+  /** Its nines are withheld until they include the requests that an overload fails. */
+  awaitsRequests: boolean;
+}
+
+function Service({ service, awaitsRequests }: ServiceProps) {
   const words = useWords();
   const texts = useTexts(TEXTS);
-  const [nines, low, high] = service.nines;
-  const [count, countRange] = service.shown.nines;
-  const [down, downRange] = service.shown.downtime;
-  const at = (nines: number) => `${(100 * Math.min(nines, MAX_NINES)) / MAX_NINES}%`;
+  const { requests, main_cause } = service;
+  const leading = requests ?? service;
+  const [count, countRange] = leading.shown.nines;
+  const withRange = ([value, range]: [string, string]) => (range ? `${value} (${range})` : value);
+  const causeOfDowntime = requests || awaitsRequests ? texts.downtime_cause : words.main_cause;
   return (
     <div class="service">
-      <p class="headline">
-        {service.label}: <b>{words.nines(count)}</b> {countRange && <span>({countRange})</span>}
-      </p>
-      <div class="scale" aria-hidden="true">
-        <i style={{ left: at(low ?? 0), right: `calc(100% - ${at(high ?? MAX_NINES)})` }} />
-        {nines !== null && <b style={{ left: at(nines) }} />}
-        {service.target !== null && (
-          <em style={{ left: at(-Math.log10(1 - service.target)) }}>{texts.target_mark}</em>
-        )}
-        {Array.from({ length: MAX_NINES + 1 }, (_, tick) => (
-          <span key={tick} style={{ left: at(tick) }}>
-            {tick}
-          </span>
-        ))}
-      </div>
-      <p>{words.down_a_year(downRange ? `${down} (${downRange})` : down)}</p>
-      {service.main_cause && <p>{words.main_cause(service.main_cause)}</p>}
+      {awaitsRequests && !requests ? (
+        <p class="headline">{service.label}</p>
+      ) : (
+        <>
+          <p class="headline">
+            {service.label}: <b>{words.nines(count)}</b> {countRange && <span>({countRange})</span>}
+          </p>
+          <Scale nines={leading.nines} target={service.target} />
+        </>
+      )}
+      {requests && <p>{texts.failed_requests(withRange(requests.shown.failed))}</p>}
+      {requests?.cause && <p>{words.main_cause(requests.cause)}</p>}
+      <p>{words.down_a_year(withRange(service.shown.downtime))}</p>
+      {main_cause && <p>{causeOfDowntime(main_cause)}</p>}
+    </div>
+  );
+}
+
+function Scale({ nines: [nines, low, high], target }: { nines: Interval; target: number | null }) {
+  const texts = useTexts(TEXTS);
+  const at = (nines: number) => `${(100 * Math.min(nines, MAX_NINES)) / MAX_NINES}%`;
+  return (
+    <div class="scale" aria-hidden="true">
+      <i style={{ left: at(low ?? 0), right: `calc(100% - ${at(high ?? MAX_NINES)})` }} />
+      {nines !== null && <b style={{ left: at(nines) }} />}
+      {target !== null && (
+        <em style={{ left: at(-Math.log10(1 - target)) }}>{texts.target_mark}</em>
+      )}
+      {Array.from({ length: MAX_NINES + 1 }, (_, tick) => (
+        <span key={tick} style={{ left: at(tick) }}>
+          {tick}
+        </span>
+      ))}
     </div>
   );
 }

@@ -118,6 +118,8 @@ export interface Drawing {
   text: string;
   machines: Machine[];
   sites: { name: string; remove: Offer }[];
+  /** Shared storage and external services. */
+  dependencies: string[];
   offers: Offer[];
   architecture: Architecture;
   profile: string;
@@ -155,6 +157,12 @@ export interface Estimated {
     /** Rounded as by `quorate run`. The range may be empty. */
     shown: Record<"nines" | "downtime", [value: string, range: string]>;
     main_cause: string | null;
+    /** Null unless more requests fail than the downtime explains. */
+    requests: {
+      nines: Interval;
+      shown: Record<"nines" | "failed", [value: string, range: string]>;
+      cause: string | null;
+    } | null;
     is_main: boolean;
     risks: Risk[];
     /** The availability that it must reach. */

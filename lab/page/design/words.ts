@@ -40,8 +40,11 @@ const en = {
   utilisation: (share: string): string => `${share} busy at peak`,
   utilisation_help:
     "The busiest machine of this tier in today's busiest hour, with all machines up",
-  overloaded: (share: string): string =>
-    `Overloaded: at the peak, a machine is asked for ${share} of what it can handle.`,
+  overloaded: (tier: string, share: string): string =>
+    `${tier} is overloaded: at the peak, a machine is asked for ${share} of what it can handle.`,
+  failed_requests: (share: string): string => `Failed requests: ${share}`,
+  downtime_cause: (cause: string): string => `Main cause of the downtime: ${cause}`,
+  depends_on: "Also depends on",
   requirements: "Demand and target",
   fields: {
     peak: "Peak demand",
@@ -99,7 +102,11 @@ const ko: typeof en = {
   },
   utilisation: (share) => `피크 사용률 ${share}`,
   utilisation_help: "모든 서버가 정상일 때, 현재 최번시에 이 계층에서 가장 바쁜 서버",
-  overloaded: (share) => `과부하: 피크에 서버 처리 용량의 ${share}에 해당하는 요청이 들어옵니다.`,
+  overloaded: (tier, share) =>
+    `${tier} 과부하: 피크에 서버 처리 용량의 ${share}에 해당하는 요청이 들어옵니다.`,
+  failed_requests: (share) => `요청 실패율: ${share}`,
+  downtime_cause: (cause) => `다운타임의 주요 원인: ${cause}`,
+  depends_on: "그 밖의 의존 대상",
   requirements: "부하와 목표",
   fields: {
     peak: "피크 요청률",

@@ -67,6 +67,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         );
         json!({ "name": site.name, "machines": site.machines, "remove": remove })
     });
+    let dependencies = scenario.dependencies.iter().filter(|one| !one.is_data);
     let sliders = sliders::all(&layout).into_iter().map(|slider| {
         let [min, max] = slider.range().map(rounded);
         json!({
@@ -81,6 +82,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         "text": design.text(),
         "machines": machines.collect::<Value>(),
         "sites": sites.collect::<Value>(),
+        "dependencies": dependencies.map(|one| one.name.as_str()).collect::<Value>(),
         "offers": toolbar(&layout, &witnesses).into_iter().map(offer).collect::<Value>(),
         "architecture": architecture::describe(&layout, language)?,
         "profile": fields::profile(&layout),

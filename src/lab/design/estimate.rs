@@ -84,6 +84,7 @@ pub(crate) fn estimate(
             "downtime_s_per_year": downtime,
             "shown": figures::shown(found, language.of_texts()),
             "main_cause": cause,
+            "requests": requests(&outcome, (name, found), language),
             "causes": rounded_json(causes(found, &omitted)),
             "risks": rounded_json(risks(name, found, language)),
             "is_main": *name == main,
@@ -153,6 +154,24 @@ fn unavailability(found: &ServiceOutcome) -> [f64; 3] {
         Some(forecast) => [forecast.mean, forecast.low, forecast.high],
         None => [down.estimate, down.low, down.high],
     }
+}
+
+/// The failed requests, if downtime does not explain them. They then decide the target.
+fn requests(
+    outcome: &RunOutcome,
+    (name, found): (&str, &ServiceOutcome),
+    language: &Language,
+) -> Option<Value> {
+    let shares @ [share, low, high] = match found.forecast_beyond_downtime() {
+        Some(forecast) => [forecast.mean, forecast.low, forecast.high],
+        None => (found.failures_beyond_downtime()).map(|one| [one.estimate, one.low, one.high])?,
+    };
+    let cause = summary::run::cause_of_failed_requests(outcome, name, language.of_texts());
+    Some(json!({
+        "nines": ([share, high, low].map(|share| rounded(-share.log10()))),
+        "shown": figures::shown_requests(shares, language.of_texts()),
+        "cause": cause.map(|cause| say(&cause, language)),
+    }))
 }
 
 /// The codes of the causes that are left out, regardless of the number and placement of machines.

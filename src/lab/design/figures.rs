@@ -26,6 +26,19 @@ pub(super) fn shown(found: &ServiceOutcome, language: Language) -> Value {
     json!({ "nines": nines, "downtime": downtime })
 }
 
+/// The same for a share of failed requests, given as its value and the ends of its range.
+pub(super) fn shown_requests([share, low, high]: [f64; 3], language: Language) -> Value {
+    let spread = Spread::from([low, share, high]);
+    let with_range = |value: String, range: String| match range == value {
+        true => [value, String::new()],
+        false => [value, range],
+    };
+    json!({
+        "nines": with_range(forecast::nines(share), spread.nines(language)),
+        "failed": with_range(forecast::percent(share), spread.percent(language)),
+    })
+}
+
 fn sampled(found: &ServiceOutcome, language: Language) -> ([String; 2], [String; 2]) {
     let (share, time) = (&found.unavailability, &found.downtime_s_per_year);
     let times = match digits::is_bound(time) {

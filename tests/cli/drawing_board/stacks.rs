@@ -150,6 +150,26 @@ fn utilisation_follows_the_demand_and_the_capacity() {
 }
 
 #[test]
+fn failed_requests_lead_the_estimate_of_an_overloaded_design() {
+    let refined = |peak: &str| {
+        let loaded = ok(write(
+            &template("etcd", 1),
+            "service.write.demand.peak",
+            peak,
+        ));
+        let loaded = ok(write(&loaded, "service.write.demand.per_server", "1000"));
+        super::estimate(&loaded, "refined")["services"][0]["requests"].clone()
+    };
+    assert_eq!(refined("100"), Value::Null);
+    // Half of 2,000 requests per second fail, which is 0.3 nines.
+    let requests = refined("2000");
+    contains(&requests["shown"]["failed"][0], "50");
+    contains(&requests["cause"], "Overload");
+    let nines = requests["nines"][0].as_f64().expect("nines");
+    assert!((nines - 0.3).abs() < 0.01, "{requests}");
+}
+
+#[test]
 fn the_profile_can_be_taken_away_and_given_back() {
     let choose = |drawing: &Value, profile| {
         ok(edit(

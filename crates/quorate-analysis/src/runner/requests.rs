@@ -226,7 +226,8 @@ impl ServiceOutcome {
     }
 
     /// The forecast of failed requests, if more of them may fail than downtime explains.
-    pub(crate) fn forecast_beyond_downtime(&self) -> Option<&Forecast> {
+    #[doc(hidden)]
+    pub fn forecast_beyond_downtime(&self) -> Option<&Forecast> {
         let (failed, down) = (self.request_forecast.as_ref()?, self.forecast.as_ref()?);
         let [at_worst, down] = [failed.high, down.high].map(|end| Estimate::exact(end, 0.95));
         let exceeds = ServiceOutcome::exceeds_downtime(&at_worst, &down);

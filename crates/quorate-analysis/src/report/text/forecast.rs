@@ -127,7 +127,7 @@ pub fn nines(unavailability: f64) -> String {
 }
 
 /// A share in percent: `0.012%`.
-pub(crate) fn percent(share: f64) -> String {
+pub fn percent(share: f64) -> String {
     digits::percent(&rough(share))
 }
 

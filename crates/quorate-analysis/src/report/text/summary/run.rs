@@ -30,8 +30,7 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
             latency::add_verdict(&mut summary, outcome, language);
             summary.verdict(tone, &sentence);
             summary.table(services(&summary, outcome, language));
-            if let Some(excess) = outcome.excess_failures(explained_name) {
-                let cause = design::request_cause(excess, outcome.label(explained_name, language));
+            if let Some(cause) = cause_of_failed_requests(outcome, explained_name, language) {
                 summary.cause(&message("run-main-cause").value("cause", cause));
             }
             if let Some(cause) = causes::main_cause(&explained.causes, language) {
@@ -68,6 +67,17 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
     summary
 }
 
+/// What fails most requests of a service, where that is not its downtime.
+pub fn cause_of_failed_requests(
+    outcome: &RunOutcome,
+    service: &str,
+    language: Language,
+) -> Option<Diagnostic> {
+    let excess = outcome.excess_failures(service)?;
+    let label = outcome.label(service, language);
+    Some(design::request_cause(excess, label))
+}
+
 /// The result of the least available service. `is_stated` says that the verdict on a claim has
 /// given its availability.
 fn headline(
@@ -89,8 +99,13 @@ fn headline(
         let (tone, sentence, mean) = match service.forecast_beyond_downtime() {
             Some(failed) => {
                 let range = Spread::from(failed).percent(language);
-                let sentence = message("run-forecast-requests").value("share", range);
-                (Tone::Bad, sentence, forecast::percent(failed.mean))
+                let mean = forecast::percent(failed.mean);
+                // Overload does not depend on failure rates, so it may leave no range.
+                let sentence = match range == mean {
+                    true => message("run-requests-fail"),
+                    false => message("run-forecast-requests"),
+                };
+                (Tone::Bad, sentence.value("share", range), mean)
             }
             None if is_stated => (
                 Tone::Neutral,
