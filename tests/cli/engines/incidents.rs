@@ -424,13 +424,17 @@ fn incidents_agree_with_plain_simulation_on_every_template() {
     );
 }
 
-/// The forecast of a template, and its ascending estimates at `count` points. With independent draws
+fn forecast(text: &str, seed: Option<u64>) -> Forecast {
+    let design = Design::from_text("t.toml", text).unwrap();
+    let mut options = RunOptions::default();
+    options.simulation.seed = seed;
+    let run = api::run(&design, &options, &NoProgress::default()).unwrap();
+    run.outcome.services[0].1.forecast.clone().unwrap()
+}
+
+/// The ascending estimates of a template's text at `count` points. With independent draws
 /// instead of 1,024 Sobol points, the 95th percentile of this reference would be off by up to 10%.
-fn nested(name: &str, count: u32) -> (Forecast, Vec<f64>) {
-    let text = template(name, &[]);
-    let design = Design::from_text("t.toml", &text).unwrap();
-    let run = api::run(&design, &RunOptions::default(), &NoProgress::default()).unwrap();
-    let found = run.outcome.services[0].1.forecast.clone().unwrap();
+fn nested(text: &str, count: u32) -> Vec<f64> {
     let scenario = scenario(
         &text.replace("replications = 300", "replications = 12"),
         None,
@@ -446,23 +450,43 @@ fn nested(name: &str, count: u32) -> (Forecast, Vec<f64>) {
             .estimate
     }));
     values.sort_by(f64::total_cmp);
-    (found, values)
+    values
+}
+
+#[test]
+#[ignore = "1,024 runs"]
+fn second_faults_count_fully_in_the_mean_of_a_forecast() {
+    // With a site for each node, no single fault is a long outage.
+    let site = |n| {
+        format!(
+            "[[component]]\nname = 's{n}'\nkind = 'site'\nnodes = ['db{n}']\nmtbf = '5y'\nmttr = '4h'\n"
+        )
+    };
+    let text = template("patroni", &[]) + &String::from_iter((1..=3).map(site));
+    let found = (1..=8).map(|seed| forecast(&text, Some(seed)).mean / 8.0);
+    let ratio = found.sum::<f64>() / (nested(&text, 1024).iter().sum::<f64>() / 1024.0);
+    println!("{ratio:.3}");
+    assert!((ratio - 1.0).abs() < 0.08, "{ratio}");
 }
 
 #[test]
 #[ignore = "256 runs"]
 fn thresholds_do_not_inflate_the_mean_of_a_forecast() {
-    let (found, values) = nested("hyperconverged", 256);
-    let ratio = found.mean / (values.iter().sum::<f64>() / 256.0);
-    println!("{ratio:.3}");
-    assert!((ratio - 1.0).abs() < 0.3, "{ratio}");
+    let text = template("hyperconverged", &[]);
+    let expected = nested(&text, 256).iter().sum::<f64>() / 256.0;
+    for seed in 1..=8 {
+        let ratio = forecast(&text, Some(seed)).mean / expected;
+        println!("{ratio:.3}");
+        assert!((ratio - 1.0).abs() < 0.3, "seed {seed}: {ratio}");
+    }
 }
 
 #[test]
 #[ignore = "minutes of CPU time in a release build"]
 fn forecasts_from_incidents_agree_with_nested_simulation() {
     for name in ["galera", "pacemaker-drbd"] {
-        let (found, values) = nested(name, 1024);
+        let text = template(name, &[]);
+        let (found, values) = (forecast(&text, None), nested(&text, 1024));
         let ratios = [
             found.low / values[51],
             found.median / values[512],

@@ -186,12 +186,12 @@ impl Part {
     }
 
     fn value(&self, coefficients: &[f64], scores: &[f64]) -> f64 {
-        let mut mean = regression::mean(&self.terms, coefficients, scores);
+        let mean = regression::mean(&self.terms, coefficients, scores);
+        let mut mean = (self.calibration.as_ref()).map_or(mean, |link| link.apply(mean));
         if let Some(ceiling) = &self.ceiling {
             mean = mean.min(ceiling.value(&ceiling.coefficients, scores));
         }
-        let calibration = self.calibration.as_ref();
-        self.scale * calibration.map_or(mean, |link| link.apply(mean))
+        self.scale * mean
     }
 }
 

@@ -88,7 +88,7 @@ impl Sampler<'_> {
             horizon: Nanos::from_seconds(share * self.config.horizon.seconds()),
             ..self.config
         };
-        let allocation = plan.for_points(EVENTS_PER_POINT);
+        let allocation = plan.over_ranges(EVENTS_PER_POINT);
         self.sample(count, &|point, drawn| {
             let part = self.part(drawn, services);
             let incidents = Incidents {

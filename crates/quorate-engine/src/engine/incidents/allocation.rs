@@ -12,6 +12,9 @@ const UNSEEN: (f64, f64) = (2e-5, 3e-3);
 /// A few replications may agree by chance, so this share of the second moment counts as variance:
 /// in a large replication, and in a small one.
 const LEAST_VARIANCE: (f64, f64) = (0.03, 0.3);
+/// Second faults go with the square of the rates, so over wide ranges their variance grows this much
+/// more than that of other strata.
+const SECOND_FAULTS_OVER_RANGES: f64 = 32.0;
 /// The share of the work that is spread evenly over the strata.
 const EVEN_SHARE: f64 = 0.15;
 /// The weight of the number of lost-write events, beside that of a service's downtime.
@@ -39,19 +42,32 @@ impl Allocation {
 
     /// Divides this many events of a replication, from the replications of a pilot.
     pub fn neyman(pilot: &[IncidentTotals], events: f64) -> Allocation {
-        Allocation::of(pilot, events, LEAST_VARIANCE.0)
+        Allocation::of(pilot, events, LEAST_VARIANCE.0, 1.0)
     }
 
     /// The same for a small replication that must show every cause. It gains less from stratified
     /// durations.
     pub fn small(pilot: &[IncidentTotals], events: f64) -> Allocation {
-        let mut allocation = Allocation::of(pilot, events, LEAST_VARIANCE.1);
-        let counts = allocation.counts.values_mut();
-        (counts.chain([&mut allocation.otherwise])).for_each(|count| *count = count.max(1.0));
-        allocation
+        Allocation::of(pilot, events, LEAST_VARIANCE.1, 1.0).at_least_one()
     }
 
-    fn of(pilot: &[IncidentTotals], events: f64, least_variance: f64) -> Allocation {
+    /// The same for inputs that are drawn from their ranges, while the pilot had the central ones.
+    pub fn over_ranges(pilot: &[IncidentTotals], events: f64) -> Allocation {
+        Allocation::of(pilot, events, LEAST_VARIANCE.1, SECOND_FAULTS_OVER_RANGES).at_least_one()
+    }
+
+    fn at_least_one(mut self) -> Allocation {
+        let counts = self.counts.values_mut();
+        (counts.chain([&mut self.otherwise])).for_each(|count| *count = count.max(1.0));
+        self
+    }
+
+    fn of(
+        pilot: &[IncidentTotals],
+        events: f64,
+        least_variance: f64,
+        second_fault_weight: f64,
+    ) -> Allocation {
         let mut strata: BTreeMap<&str, Vec<&StratumTotals>> = BTreeMap::new();
         for one in pilot.iter().flat_map(|totals| &totals.strata) {
             strata.entry(&one.name).or_default().push(one);
@@ -63,7 +79,10 @@ impl Allocation {
                 .values()
                 .map(|all| Pilot::of(all, &scales, least_variance)),
         );
-        let effort = |one: &Pilot<'_>| (one.variance * one.cost).sqrt();
+        let effort = |one: &Pilot<'_>| match one.first.stratum.course {
+            Course::SecondFault => (second_fault_weight * one.variance * one.cost).sqrt(),
+            _ => (one.variance * one.cost).sqrt(),
+        };
         let total: f64 = strata.iter().map(effort).sum();
         let even = 1.0 / strata.len() as f64;
         let wanted = |one: &Pilot<'_>| {

@@ -123,7 +123,7 @@ impl Surface {
                 false => 1.0,
             };
             if fitter.has_threshold(&shape, cause, ageing) {
-                shape = Vec::from_iter(Part::fit(&totals, &observations, sigmas));
+                shape = Vec::from_iter(fitter.general(&totals, &frequency));
                 shape.iter_mut().for_each(|part| part.scale *= ageing);
             } else if cause.at_centre() > 0.0 {
                 shape.extend(shape.is_empty().then(|| frequency.clone()));
@@ -196,6 +196,17 @@ impl Fitter<'_> {
             true => whole,
             false => parts,
         }
+    }
+
+    /// The fit of a cause of any shape, below the same ceiling as the others.
+    fn general(&self, totals: &[f64], frequency: &Part) -> Option<Part> {
+        let mut part = Part::fit(totals, self.observations, self.sigmas)?;
+        let pairs = totals.iter().zip(&self.observations.points);
+        let impacts =
+            pairs.map(|(total, point)| total / frequency.value(&frequency.coefficients, point));
+        let largest = impacts.fold(0.0, f64::max);
+        part.ceiling = Some(frequency.ceiling_above(largest * frequency.scale / part.scale));
+        Some(part)
     }
 
     fn is_steep(&self, part: &Part, frequency: &Part) -> bool {
@@ -274,11 +285,7 @@ impl Fitter<'_> {
         });
         if let Some(offset) = offset {
             let largest = design.values.iter().copied().fold(0.0, f64::max);
-            part.ceiling = Some(Arc::new(Part {
-                scale: EXTRAPOLATION * largest,
-                replicates: Vec::new(),
-                ..offset.clone()
-            }));
+            part.ceiling = Some(offset.ceiling_above(largest));
             part.scale *= offset.scale;
             part.include(offset.terms.iter().copied(), |replicate| match replicate {
                 Some(replicate) => offset.replicates[replicate].clone(),
@@ -320,6 +327,15 @@ impl Part {
             levels: Vec::new(),
             cause: None,
         }
+    }
+
+    /// A ceiling of this shape, for values that are at most `largest` times the shape.
+    fn ceiling_above(&self, largest: f64) -> Arc<Part> {
+        Arc::new(Part {
+            scale: EXTRAPOLATION * largest,
+            replicates: Vec::new(),
+            ..self.clone()
+        })
     }
 
     /// Multiplies it by a log-linear function, given by its coefficients in the estimate and in
