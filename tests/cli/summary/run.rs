@@ -107,6 +107,13 @@ fn failed_requests_are_in_the_verdict() {
 }
 
 #[test]
+fn the_largest_uncertainty_is_named_in_korean() {
+    let range = "--set=node.server.mtbf={ between = ['1y', '5y'], name = 'node MTBF' }";
+    let text = run(&["run", &claiming("korean", "0.99"), range, "--lang=ko"]).stdout;
+    assert!(text.contains("가장 큰 불확실성: 노드 MTBF"), "{text}");
+}
+
+#[test]
 fn lost_writes_are_reported() {
     let text = summary(
         &[&["run", "scenarios/full-copy/2-node.toml"][..], &SHORT].concat(),

@@ -4,6 +4,7 @@ use super::{Tone, digits};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
 use crate::report::ranking::{ClaimStatus, Experienced};
+use crate::report::settings;
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
@@ -168,14 +169,15 @@ impl<'a> Claim<'a> {
     }
 
     /// The value of one input at which an undecided claim is just met.
-    pub fn break_even(&self) -> Option<Diagnostic> {
+    pub fn break_even(&self, language: Language) -> Option<Diagnostic> {
         let service = (self.status == ClaimStatus::Undecided).then(|| &self.deciding().1)?;
         let found = service
             .experienced_forecast()?
             .break_evens(1.0 - self.availability);
         let found = found.first()?;
         Some(
-            (message("claim-break-even").value("input", &found.input)).value("value", &found.value),
+            (message("claim-break-even").value("input", settings::input(&found.input, language)))
+                .value("value", &found.value),
         )
     }
 

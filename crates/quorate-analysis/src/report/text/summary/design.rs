@@ -3,6 +3,7 @@
 use super::{Summary, digits};
 use crate::diagnostic::{Diagnostic, Language, Severity, message};
 use crate::estimate::Estimate;
+use crate::report::settings;
 use crate::report::text::forecast::{self, Spread};
 pub(super) use crate::report::text::layout::listed;
 use crate::report::text::layout::{WIDTH, display_width};
@@ -173,12 +174,16 @@ pub(super) fn drop_to_fit(rows: &mut [Vec<String>], dispensable: &[usize]) {
 }
 
 /// The input that contributes most to the forecast of a service.
-pub(super) fn largest_uncertainty(service: &ServiceOutcome) -> Option<Diagnostic> {
+pub(super) fn largest_uncertainty(
+    service: &ServiceOutcome,
+    language: Language,
+) -> Option<Diagnostic> {
     let found = service.experienced_forecast()?;
     let shares = found.input_shares();
     let largest = shares.first().filter(|_| found.has_significant_width())?;
-    let sentence = message("run-largest-uncertainty")
-        .value("input", forecast::input(&largest.input, &largest.between));
+    let name = settings::input(&largest.input, language);
+    let sentence =
+        message("run-largest-uncertainty").value("input", forecast::input(&name, &largest.between));
     Some(sentence.value("share", forecast::probability(largest.share)))
 }
 

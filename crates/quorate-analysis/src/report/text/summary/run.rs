@@ -40,8 +40,11 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
                 };
                 summary.cause(&finding.value("cause", cause));
             }
-            let break_even = claim.and_then(|claim| claim.break_even());
-            for finding in design::largest_uncertainty(worst).iter().chain(&break_even) {
+            let break_even = claim.and_then(|claim| claim.break_even(language));
+            for finding in design::largest_uncertainty(worst, language)
+                .iter()
+                .chain(&break_even)
+            {
                 summary.finding(finding);
             }
         }
