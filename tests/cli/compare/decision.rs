@@ -48,6 +48,21 @@ fn assert_near(found: &Value, expected: f64, tolerance: f64) {
 }
 
 #[test]
+fn an_undecided_design_is_only_called_cheaper_if_its_total_is() {
+    let mtbf = "{ between = ['900h', '1100h'], name = 'node MTBF' }";
+    let path = copies("cheaper", mtbf, "target = '99.99%'");
+    // Two nodes are down 0.88 h a year, and a third costs 3,500.
+    for (price, is_cheaper) in [
+        ("--downtime-cost=100", true),
+        ("--downtime-cost=9000", false),
+    ] {
+        let text = succeeds(&["compare", &path, "--set=nodes=2,3", price]);
+        assert!(text.starts_with("Choose 3 nodes"), "{text}");
+        assert_eq!(text.contains("A cheaper design"), is_cheaper, "{text}");
+    }
+}
+
+#[test]
 fn break_even_prices_match_arithmetic() {
     let path = copies("break-even", "'990h'", "");
     let sizes = "--set=nodes=1..4";

@@ -270,8 +270,9 @@ impl Table<'_> {
         let title = message("decision-cost").value("example", decision.has_example_prices);
         self.add(Decisive, [title, brief], |one| one.cost_per_year.map(money));
         let price = decision.downtime_cost_per_hour.map(money);
-        let title = message("decision-total").value("price", price);
-        self.add(Decisive, [title, message("decision-total-brief")], |one| {
+        let titles = ["decision-total", "decision-total-brief"];
+        let titles = titles.map(|code| message(code).value("price", &price));
+        self.add(Decisive, titles, |one| {
             // Downtime is known to two digits at best.
             Some(money(digits::rounded(one.total_cost_per_year?, 3)))
         });

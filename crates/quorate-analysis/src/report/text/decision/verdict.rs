@@ -112,8 +112,9 @@ fn disagreement(decision: &Decision, language: Language) -> Option<Diagnostic> {
 fn doubts(decision: &Decision, chosen: &DesignFigures) -> impl Iterator<Item = Diagnostic> {
     let rival = (decision.close_rival.as_ref()).and_then(|rival| decision.design(rival));
     let close = |rival| message("decision-close-call").value("design", name(rival));
+    let cost = |one: &DesignFigures| one.total_cost_per_year.or(one.cost_per_year);
     let may_do = |one: &&DesignFigures| {
-        one.targets == Some(TargetStatus::Undecided) && one.cost_per_year < chosen.cost_per_year
+        one.targets == Some(TargetStatus::Undecided) && cost(one) < cost(chosen)
     };
     let undecided = (decision.designs.iter().find(may_do))
         .map(|one| message("decision-cheaper-undecided").value("design", name(one)));
