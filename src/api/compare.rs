@@ -90,11 +90,20 @@ impl Compared {
 
     /// The verdict, the table and the cautions that every front end shows.
     pub(crate) fn summary(&self, wording: Wording) -> Summary {
+        self.summarised(|compared| summary::of(compared, wording))
+    }
+
+    /// The same with a table that is not cut to the width of a terminal.
+    pub(crate) fn summary_for_page(&self, wording: Wording) -> Summary {
+        self.summarised(|compared| summary::for_page(compared, wording))
+    }
+
+    fn summarised(&self, summarise: impl Fn(&summary::Compared<'_>) -> Summary) -> Summary {
         let compared = summary::Compared {
             designs: &summary::shown(&self.comparison.designs, &self.asked),
             decision: self.decision.as_ref(),
         };
-        summary::of(&compared, wording)
+        summarise(&compared)
     }
 
     /// The diagnostics of all designs, in their order.

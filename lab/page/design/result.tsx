@@ -93,7 +93,7 @@ interface ServiceProps {
 function Service({ service, awaitsRequests }: ServiceProps) {
   const words = useWords();
   const texts = useTexts(TEXTS);
-  const { requests, main_cause } = service;
+  const { requests, main_cause, target_status } = service;
   const leading = requests ?? service;
   const [count, countRange] = leading.shown.nines;
   const withRange = ([value, range]: [string, string]) => (range ? `${value} (${range})` : value);
@@ -109,6 +109,11 @@ function Service({ service, awaitsRequests }: ServiceProps) {
           </p>
           <Scale nines={leading.nines} target={service.target} />
         </>
+      )}
+      {target_status && (
+        <p class={target_status === "missed" ? "bad" : undefined}>
+          <b>{texts.target_statuses[target_status]}</b>
+        </p>
       )}
       {requests && <p>{texts.failed_requests(withRange(requests.shown.failed))}</p>}
       {requests?.cause && <p>{words.main_cause(requests.cause)}</p>}

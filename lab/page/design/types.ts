@@ -167,6 +167,8 @@ export interface Estimated {
     risks: Risk[];
     /** The availability that it must reach. */
     target: number | null;
+    /** Only a refined estimate has one. */
+    target_status: "met" | "undecided" | "missed" | null;
   }[];
   cost: Cost;
   scope: string;

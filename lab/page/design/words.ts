@@ -55,6 +55,11 @@ const en = {
   },
   example: (value: string): string => `e.g. ${value}`,
   target_mark: "▼ target",
+  target_statuses: {
+    met: "The availability target is met.",
+    undecided: "The availability target is too close to call.",
+    missed: "The availability target is not met.",
+  },
   risks: "Downtime per year by cause",
   risks_help: (total: string): string =>
     `${total} in all, at the central failure rates. Select a cause to watch it happen.`,
@@ -117,6 +122,11 @@ const ko: typeof en = {
   },
   example: (value) => `예: ${value}`,
   target_mark: "▼ 목표",
+  target_statuses: {
+    met: "가용성 목표를 충족합니다.",
+    undecided: "가용성 목표의 충족 여부는 판정할 수 없습니다.",
+    missed: "가용성 목표를 충족하지 못합니다.",
+  },
   risks: "원인별 연간 다운타임",
   risks_help: (total) =>
     `장애율의 중앙값 기준으로 합계 ${total}입니다. 원인을 선택하면 그 사고를 재생합니다.`,

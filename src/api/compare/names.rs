@@ -27,12 +27,15 @@ pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
         scenario.name = Vec::from_iter(name.into_iter().chain(values)).join(" ");
     }
     let mut labels: Vec<Vec<String>> = vec![Vec::new(); designs.len()];
-    for parts in [machines, sites, settings] {
+    // Machines and sites are named wherever they differ, because the choice means both.
+    let kinds: [(fn(&Design) -> _, bool); 3] = [(machines, true), (sites, true), (settings, false)];
+    for (parts, is_always_named) in kinds {
         let all = Vec::from_iter(designs.iter().map(parts));
         let before = labels.clone();
         for (index, label) in labels.iter_mut().enumerate() {
             let is_rival = |other: &usize| {
-                scenarios[*other].name == scenarios[index].name && before[*other] == before[index]
+                scenarios[*other].name == scenarios[index].name
+                    && (is_always_named || before[*other] == before[index])
             };
             let rivals = Vec::from_iter((0..designs.len()).filter(is_rival));
             let differs = |part: &&String| !rivals.iter().all(|rival| all[*rival].contains(*part));

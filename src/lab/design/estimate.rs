@@ -11,6 +11,7 @@ use crate::lab::language::Language;
 use crate::lab::rounding::{rounded, rounded_json};
 use quorate_analysis::report::causes::main_cause;
 use quorate_analysis::report::text::summary;
+use quorate_analysis::runner::analysis::decision::availability_status;
 use quorate_analysis::runner::assumptions::{Assumed, Basis, readable};
 use quorate_analysis::runner::causes::UNKNOWN;
 use quorate_analysis::runner::outcome::ServiceOutcome;
@@ -77,6 +78,7 @@ pub(crate) fn estimate(
                 }),
             Stage::Refined => main_cause(&found.causes, language.of_texts()),
         };
+        let target = scenario.targets.get(name).copied();
         json!({
             "name": name,
             "label": outcome.label(name, language.of_texts()),
@@ -88,7 +90,8 @@ pub(crate) fn estimate(
             "causes": rounded_json(causes(found, &omitted)),
             "risks": rounded_json(risks(name, found, language)),
             "is_main": *name == main,
-            "target": scenario.targets.get(name),
+            "target": target,
+            "target_status": availability_status(found, target).filter(|_| stage == Stage::Refined),
         })
     });
     // A first estimate leaves out requests and lost writes, so it gives no verdict.

@@ -158,15 +158,34 @@ fn failed_requests_lead_the_estimate_of_an_overloaded_design() {
             peak,
         ));
         let loaded = ok(write(&loaded, "service.write.demand.per_server", "1000"));
-        super::estimate(&loaded, "refined")["services"][0]["requests"].clone()
+        let loaded = ok(write(&loaded, "service.write.target", "90"));
+        super::estimate(&loaded, "refined")["services"][0].clone()
     };
-    assert_eq!(refined("100"), Value::Null);
+    let (light, heavy) = (refined("100"), refined("2000"));
+    assert_eq!(light["requests"], Value::Null);
+    assert_eq!(
+        [&light["target_status"], &heavy["target_status"]],
+        ["met", "missed"]
+    );
     // Half of 2,000 requests per second fail, which is 0.3 nines.
-    let requests = refined("2000");
+    let requests = &heavy["requests"];
     contains(&requests["shown"]["failed"][0], "50");
     contains(&requests["cause"], "Overload");
     let nines = requests["nines"][0].as_f64().expect("nines");
     assert!((nines - 0.3).abs() < 0.01, "{requests}");
+}
+
+#[test]
+fn a_comparison_names_machines_and_sites_and_keeps_all_figures() {
+    let one = after(&template("etcd", 3), "add-site");
+    let two = after(&one, "add-site");
+    let three = after(&two, "add-site");
+    let larger = after(&three, "add-machine");
+    let designs = [one, two, three, larger].map(|one| json!({ "subject": subject(&one) }));
+    let compared = ok(ask(json!({ "ask": "compare", "designs": designs })));
+    let table = &compared["summary"]["table"];
+    assert_eq!(table["header"][4], "etcd (4 nodes, 3 sites)");
+    contains(&json!(table["rows"].to_string()), "Lost writes");
 }
 
 #[test]

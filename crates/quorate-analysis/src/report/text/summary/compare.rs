@@ -98,6 +98,19 @@ pub fn shown(designs: &[RunOutcome], asked: &[String]) -> Vec<RunOutcome> {
 }
 
 pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
+    with_table(compared, wording, fitted_table)
+}
+
+/// The same for a page, which has room for all figures.
+pub fn for_page(compared: &Compared<'_>, wording: Wording) -> Summary {
+    with_table(compared, wording, |_, document| whole_table(document))
+}
+
+fn with_table(
+    compared: &Compared<'_>,
+    wording: Wording,
+    table: fn(&Summary, &Document) -> SummaryTable,
+) -> Summary {
     let (designs, language) = (compared.designs, wording.language());
     let Some(decision) = compared.decision.filter(|_| designs.len() > 1) else {
         return super::run::of(&designs[0], wording);
@@ -139,22 +152,35 @@ pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
     summary
 }
 
+fn line(title: String, cells: &[String]) -> Vec<String> {
+    [&[title], cells].concat()
+}
+
+fn indented(row: &Row, title: &str) -> Vec<String> {
+    let indent = if row.weight == Weight::Detail {
+        "  "
+    } else {
+        ""
+    };
+    line(format!("{indent}{title}"), &row.cells)
+}
+
+fn whole_table(document: &Document) -> SummaryTable {
+    SummaryTable {
+        header: line(document.service.clone(), &document.designs),
+        rows: Vec::from_iter(document.rows.iter().map(|row| indented(row, &row.title))),
+        numeric: Vec::new(),
+        legend: Vec::new(),
+    }
+}
+
 /// A column for each design, with ever shorter titles until they fit; or else a row for each.
-fn table(summary: &Summary, document: &Document) -> SummaryTable {
+fn fitted_table(summary: &Summary, document: &Document) -> SummaryTable {
     let names = Vec::from_iter(document.designs.iter().map(|name| shortened(name)));
-    let line = |title: String, cells: &[String]| [&[title], cells].concat();
     let lines = |rows: &[&Row], is_brief: bool| {
         let titled = |row: &&Row| {
-            let indent = if row.weight == Weight::Detail {
-                "  "
-            } else {
-                ""
-            };
             let title = if is_brief { &row.brief } else { &row.title };
-            line(
-                format!("{indent}{}", design::clipped(title, design::TITLE_WIDTH)),
-                &row.cells,
-            )
+            indented(row, &design::clipped(title, design::TITLE_WIDTH))
         };
         let header = [line(shortened(&document.service), &names)];
         Vec::from_iter(header.into_iter().chain(rows.iter().map(titled)))

@@ -24,6 +24,7 @@ pub(crate) use rule::{MATERIAL_S, MATERIAL_SHARE};
 pub(crate) use saved::{SavedEntrant, decide_again};
 use std::sync::atomic::AtomicBool;
 use targets::Required;
+pub use targets::availability_status;
 
 /// A design as it was read.
 pub struct Entrant<'a> {

@@ -98,6 +98,11 @@ pub(super) fn in_planning_year(
         .max(outgrown.map(|_| TargetStatus::Undecided))
 }
 
+/// Whether a service meets an availability target.
+pub fn availability_status(service: &ServiceOutcome, target: Option<f64>) -> Option<TargetStatus> {
+    statuses(service, target)[0]
+}
+
 /// The status of the availability target and of the latency objective.
 fn statuses(service: &ServiceOutcome, target: Option<f64>) -> [Option<TargetStatus>; 2] {
     let (central, forecast) = measured(service, service.load.is_some());
