@@ -53,8 +53,8 @@ fn an_undecided_design_is_only_called_cheaper_if_its_total_is() {
     let path = copies("cheaper", mtbf, "target = '99.99%'");
     // Two nodes are down 0.88 h a year, and a third costs 3,500.
     for (price, is_cheaper) in [
-        ("--downtime-cost=100", true),
-        ("--downtime-cost=9000", false),
+        ("--downtime-cost=100/h", true),
+        ("--downtime-cost=9000/h", false),
     ] {
         let text = succeeds(&["compare", &path, "--set=nodes=2,3", price]);
         assert!(text.starts_with("Choose 3 nodes"), "{text}");
