@@ -42,6 +42,7 @@ export function Comparison({ columns, open, remove }: Props) {
       <h2>{words.side_by_side}</h2>
       {columns.length === 1 && <p>{texts.change_it}</p>}
       {sound.length > 1 && <Decision {...decided} name="comparison" />}
+      {compared && <p class="soft">{texts.separate_estimates}</p>}
       <div class="columns">
         {columns.map(({ pin, outcome, isPinned }) => (
           <article key={pin.title}>

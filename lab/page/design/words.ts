@@ -68,6 +68,8 @@ const en = {
   current: "Current design",
   open: "Edit",
   change_it: "Change the design to compare it with the pinned one.",
+  separate_estimates:
+    "Each design below is estimated separately, and may differ from the table by sampling error. The table pairs the designs, so compare them there.",
 };
 
 const ko: typeof en = {
@@ -135,6 +137,8 @@ const ko: typeof en = {
   current: "현재 설계",
   open: "편집",
   change_it: "설계를 바꾸면 고정한 설계와 비교합니다.",
+  separate_estimates:
+    "아래의 설계는 각각 따로 추정하므로 표본 오차만큼 표와 다를 수 있습니다. 표는 설계들을 짝지어 추정하므로 비교는 표에서 하십시오.",
 };
 
 export const TEXTS = { en, ko };
