@@ -13,6 +13,9 @@ use std::collections::BTreeSet;
 const MAX_PARTS: usize = 3;
 const LONGEST: usize = 40;
 
+/// What could tell a design from others.
+type Parts = fn(&Design) -> BTreeSet<String>;
+
 /// The scenarios under distinct names: variants after their values, and also after their scenario if
 /// there are several; namesakes after their machines, sites or settings.
 pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
@@ -28,7 +31,7 @@ pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
     }
     let mut labels: Vec<Vec<String>> = vec![Vec::new(); designs.len()];
     // Machines and sites are named wherever they differ, because the choice means both.
-    let kinds: [(fn(&Design) -> _, bool); 3] = [(machines, true), (sites, true), (settings, false)];
+    let kinds: [(Parts, bool); 3] = [(machines, true), (sites, true), (settings, false)];
     for (parts, is_always_named) in kinds {
         let all = Vec::from_iter(designs.iter().map(parts));
         let before = labels.clone();
