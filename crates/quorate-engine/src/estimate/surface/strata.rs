@@ -155,11 +155,7 @@ impl Surface {
 impl Fitter<'_> {
     /// One part for each mechanism of a cause.
     pub fn mechanisms(&self, cause: &Cause, frequency: &Part) -> Vec<Part> {
-        let totals = sum(cause.mechanisms.iter());
-        let impacts = totals.iter().zip(&self.observations.points);
-        let impacts = Vec::from_iter(
-            impacts.map(|(total, point)| total / frequency.value(&frequency.coefficients, point)),
-        );
+        let impacts = self.impacts(&sum(cause.mechanisms.iter()), frequency);
         let mut sorted = impacts.clone();
         sorted.sort_by(|a, b| b.total_cmp(a));
         let limit = sorted
@@ -201,12 +197,20 @@ impl Fitter<'_> {
     /// The fit of a cause of any shape, below the same ceiling as the others.
     fn general(&self, totals: &[f64], frequency: &Part) -> Option<Part> {
         let mut part = Part::fit(totals, self.observations, self.sigmas)?;
-        let pairs = totals.iter().zip(&self.observations.points);
-        let impacts =
-            pairs.map(|(total, point)| total / frequency.value(&frequency.coefficients, point));
-        let largest = impacts.fold(0.0, f64::max);
+        let largest = self
+            .impacts(totals, frequency)
+            .into_iter()
+            .fold(0.0, f64::max);
         part.ceiling = Some(frequency.ceiling_above(largest * frequency.scale / part.scale));
         Some(part)
+    }
+
+    /// The downtime of one incident at each point.
+    fn impacts(&self, totals: &[f64], frequency: &Part) -> Vec<f64> {
+        let pairs = totals.iter().zip(&self.observations.points);
+        Vec::from_iter(
+            pairs.map(|(total, point)| total / frequency.value(&frequency.coefficients, point)),
+        )
     }
 
     fn is_steep(&self, part: &Part, frequency: &Part) -> bool {

@@ -233,8 +233,7 @@ fn main_cause(summary: &mut Summary, compared: &Compared<'_>, language: Language
     };
     let focus = &compared.designs[index];
     let mut finding = message("compare-main-cause").value("design", compared.name(index));
-    if let Some(excess) = focus.excess_failures(name) {
-        let cause = design::request_cause(excess, focus.label(name, language));
+    if let Some(cause) = super::run::cause_of_failed_requests(focus, name, language) {
         summary.cause(&finding.value("cause", cause));
         finding = message("run-main-cause-of-downtime");
     }
