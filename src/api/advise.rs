@@ -6,11 +6,11 @@ use super::{
     AdviceReport, Design, Diagnostic, Error, Progress, SimulationOptions, Source, quantity,
     settings,
 };
-use quorate_analysis::runner::analysis::advise::ranking::Question;
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
-use quorate_analysis::runner::description::Description;
-use quorate_analysis::runner::disaster;
+use quorate_analysis::analysis::advise::ranking::Question;
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_core::diagnostic::Diagnosed;
+use quorate_runner::runner::description::Description;
+use quorate_runner::runner::disaster;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 

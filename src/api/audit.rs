@@ -19,12 +19,12 @@ use crate::render::sarif::sarif;
 use costs::Costs;
 use lines::Lines;
 use model::ModelAudit;
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
-use quorate_analysis::runner::outcome::SCHEMA;
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_core::diagnostic::{Diagnosed, Language};
 use quorate_import::configuration::audit::{Finding, Rules, findings_with, traps};
 use quorate_import::configuration::cluster;
 use quorate_import::configuration::listing::redacted_lines;
+use quorate_runner::runner::outcome::SCHEMA;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 

@@ -5,9 +5,9 @@ use super::{
     Backtest, Design, Diagnostic, Error, OutageRecord, Progress, RecordOptions, fit, records,
     settings,
 };
+use quorate_analysis::analysis::backtest::{self as analysis, Fitted, Question};
 use quorate_analysis::history::time::Zone;
 use quorate_analysis::history::{self, History};
-use quorate_analysis::runner::analysis::backtest::{self as analysis, Fitted, Question};
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 

@@ -5,12 +5,12 @@ use super::{
     CapacityPlan, Design, Diagnostic, Error, LoadOptions, LossOrder, Lost, Nanos, Progress,
     quantity, settings,
 };
-use quorate_analysis::runner::analysis::capacity::trend::{MAX_YEARS, days};
-use quorate_analysis::runner::analysis::capacity::{self as analysis, Question};
-use quorate_analysis::runner::description::Description;
+use quorate_analysis::analysis::capacity::trend::{MAX_YEARS, days};
+use quorate_analysis::analysis::capacity::{self as analysis, Question};
 use quorate_core::scenario::nearest::suggestion;
 use quorate_core::scenario::{Scenario, units};
 use quorate_engine::engine::loss::Loss;
+use quorate_runner::runner::description::Description;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 

@@ -5,13 +5,13 @@ use super::{
     Check, CheckedParameter, CheckedProtocol, Design, Diagnostic, Error, Progress, settings,
 };
 use crate::render::check::CheckedRange;
-use quorate_analysis::runner::analysis::explore::{self, DeadEnd};
-use quorate_core::automaton::{Distribution, Timer};
+use quorate_core::automaton::Distribution;
 use quorate_core::scenario::ages::Ages;
 use quorate_core::scenario::document::Value;
 use quorate_core::scenario::range::{Range, UPPER_SCORE};
 use quorate_core::scenario::{Group, ProtocolSpec, Scenario, defaults, refused, units};
-use quorate_model::model::{build, with_width};
+use quorate_runner::experiment::explore::{self, DeadEnd};
+use quorate_runner::experiment::inspect::{self, ModelNames};
 use serde::{Deserialize, Serialize};
 
 /// Models with at most this many timers are searched for dead ends in a fraction of a second.
@@ -42,7 +42,7 @@ pub fn check(
     if let Some(first) = refused.first().filter(|_| options.strict) {
         return Err(first.error().into());
     }
-    let names = with_width!(scenario, W => ModelNames::of::<W>(design))?;
+    let names = inspect::names(scenario, design.files())?;
     let mut findings = Vec::new();
     if scenario.services.is_empty() && scenario.tallies.is_empty() {
         findings.push(Diagnostic::warning("check-no-service"));
@@ -56,7 +56,7 @@ pub fn check(
     let dead_ends = dead_ends(design, names.timers.len(), progress);
     let mut lines: Vec<String> = findings.iter().map(ToString::to_string).collect();
     if options.signals {
-        lines.extend(names.lines());
+        lines.extend(name_lines(&names));
     }
     if options.parameters {
         lines.extend(scenario.protocols.iter().flat_map(parameter_lines));
@@ -112,33 +112,10 @@ fn checked_range(range: &Range) -> CheckedRange {
     }
 }
 
-/// The signals of a model with their possible members, and its timers.
-struct ModelNames {
-    signals: Vec<(String, Vec<String>)>,
-    timers: Vec<String>,
-}
-
-impl ModelNames {
-    fn of<const W: usize>(design: &Design) -> Result<ModelNames, Error> {
-        let model = build::model::<W>(design.scenario(), design.files())?;
-        let blueprint = model.blueprint();
-        let signals = blueprint.signals().map(|(name, id)| {
-            let members = blueprint.set_info(id).domain.iter();
-            let members = members.map(|node| blueprint.node_name(node).to_owned());
-            (name.to_owned(), members.collect())
-        });
-        let timer = |index: usize| blueprint.timer_info(Timer(index as u32)).name.to_string();
-        Ok(ModelNames {
-            signals: signals.collect(),
-            timers: (0..blueprint.timer_count()).map(timer).collect(),
-        })
-    }
-
-    fn lines(&self) -> impl Iterator<Item = String> {
-        let signals = self.signals.iter();
-        let signals = signals.map(|(name, nodes)| format!("signal {name}: {}", nodes.join(" ")));
-        signals.chain(self.timers.iter().map(|name| format!("timer {name}")))
-    }
+fn name_lines(names: &ModelNames) -> impl Iterator<Item = String> {
+    let signals = names.signals.iter();
+    let signals = signals.map(|(name, nodes)| format!("signal {name}: {}", nodes.join(" ")));
+    signals.chain(names.timers.iter().map(|name| format!("timer {name}")))
 }
 
 fn parameters(protocol: &ProtocolSpec) -> impl Iterator<Item = (String, CheckedParameter)> {

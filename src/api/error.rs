@@ -1,9 +1,9 @@
 //! Why a function of the library returns no result.
 
 use super::Diagnostic;
-use quorate_analysis::runner::analysis::error::AnalysisError;
-use quorate_analysis::runner::{Failure, RunError};
 use quorate_core::scenario::error::ScenarioError;
+use quorate_runner::experiment::error::AnalysisError;
+use quorate_runner::runner::{Failure, RunError};
 
 /// Why there is no result.
 #[derive(Debug, thiserror::Error)]

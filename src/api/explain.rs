@@ -5,12 +5,13 @@ use super::options::{check_range, check_share};
 use super::{
     Design, Diagnostic, Error, Explanation, Preset, Progress, SimulationOptions, quantity, settings,
 };
-use quorate_analysis::runner::RunConfig;
-use quorate_analysis::runner::analysis::explain::sensitivity::Source;
-use quorate_analysis::runner::analysis::explain::uncertainty::Question;
-use quorate_analysis::runner::analysis::explain::{self as analysis, Subject};
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::explain::uncertainty::Question;
+use quorate_analysis::analysis::explain::{self as analysis};
 use quorate_core::diagnostic::Diagnosed;
+use quorate_runner::experiment::explain::Subject;
+use quorate_runner::experiment::explain::sensitivity::Source;
+use quorate_runner::runner::RunConfig;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 

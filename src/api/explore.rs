@@ -2,10 +2,12 @@
 
 use super::options::check_range;
 use super::{Design, Diagnostic, Error, Exploration, FullExploration, Progress, settings};
-use quorate_analysis::runner::analysis::explore::{self as analysis, Question, USUAL_ORDER, harm};
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::explore::harm;
+use quorate_analysis::analysis::explore::search;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_engine::engine::explore::Limits;
+use quorate_runner::experiment::explore::{Question, USUAL_ORDER};
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 use std::sync::atomic::Ordering;
@@ -98,7 +100,7 @@ pub fn explore(
     }
     let (scenario, files) = (design.scenario(), design.files());
     let question = options.question(design);
-    let mut exploration = analysis::search(scenario, files, &question, progress, options.budget)?;
+    let mut exploration = search(scenario, files, &question, progress, options.budget)?;
     exploration.diagnose(design.diagnostics().iter().cloned());
     exploration.assumed = Assumed::of(design.scenario(), Basis::Search);
     let mut unseen = scenario.unsearched_demands();

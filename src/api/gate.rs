@@ -7,11 +7,11 @@ use super::{
     Design, DesignOptions, Diagnostic, EngineName, Error, GateReport, GateTolerance, Progress,
     SimulationOptions, Source, quantity, settings,
 };
-use quorate_analysis::runner::analysis::gate::{self as analysis, MAX_RUNS, Question};
-use quorate_analysis::runner::outcome::is_static_model;
-use quorate_analysis::runner::select::Budget;
+use quorate_analysis::analysis::gate::{self as analysis, MAX_RUNS, Question};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_core::scenario::units;
+use quorate_runner::runner::outcome::is_static_model;
+use quorate_runner::runner::select::Budget;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 

@@ -5,9 +5,9 @@ use super::observer::Silent;
 use super::quantity;
 use super::variants::{SEARCH_REPLICATIONS, missing};
 use super::{Design, Diagnostic, Error, LatencyGoal, Nanos, Progress, SimulationOptions};
-use quorate_analysis::runner::analysis::advise::default_service;
-use quorate_analysis::runner::analysis::latency_target::LatencyTarget;
-use quorate_analysis::runner::analysis::objective::has_demand;
+use quorate_analysis::analysis::advise::default_service;
+use quorate_analysis::analysis::latency_target::LatencyTarget;
+use quorate_analysis::analysis::objective::has_demand;
 
 /// What one service has to reach.
 pub(super) struct Goal {

@@ -5,8 +5,7 @@ pub(crate) mod sources;
 
 use super::{Design, Diagnostic, Error, Guess, ImportReport, ImportedMachine, Progress, Settings};
 use crate::render::audit::FindingReport;
-use quorate_analysis::runner::analysis::explore::harm::single_points::SinglePoints;
-use quorate_analysis::runner::outcome::SCHEMA;
+use quorate_analysis::analysis::explore::harm::single_points::SinglePoints;
 use quorate_core::diagnostic::{Diagnosed, diagnosed};
 use quorate_core::scenario::library;
 use quorate_import::configuration::audit::{Rules, Setup, findings_with};
@@ -15,6 +14,7 @@ use quorate_import::configuration::draft::guesses::Guesses;
 use quorate_import::configuration::hints::Hints;
 use quorate_import::configuration::listing;
 use quorate_import::configuration::site::{Host, Site};
+use quorate_runner::runner::outcome::SCHEMA;
 use serde::{Deserialize, Serialize};
 use sources::{ConfigurationFiles, checked_design, no_scenario, read_cluster, unused_options};
 use std::path::{Path, PathBuf};

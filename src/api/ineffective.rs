@@ -6,10 +6,10 @@
 
 use super::observer::Silent;
 use super::{Design, Diagnostic, EngineName, Progress, SimulationOptions};
-use quorate_analysis::runner::request::Request;
-use quorate_analysis::runner::select::{Engine, EngineChoice};
-use quorate_analysis::runner::{RunConfig, RunError, RunOutcome};
 use quorate_core::scenario::read;
+use quorate_runner::runner::request::Request;
+use quorate_runner::runner::select::{Engine, EngineChoice};
+use quorate_runner::runner::{RunConfig, RunError, RunOutcome};
 use serde_json::Value;
 
 /// Simulation runs of the first comparison.

@@ -1,15 +1,17 @@
 //! `load`: the utilisation of the surviving nodes after losses.
 
 use super::{CapacityAnalysis, Design, Diagnostic, Error, Progress, quantity, settings};
-use quorate_analysis::runner::RunError;
-use quorate_analysis::runner::analysis::capacity::latency_limits::add_latency_limits;
-use quorate_analysis::runner::analysis::load::{self as analysis, OverRange, Question, Row};
-use quorate_analysis::runner::analysis::loss_scope::LossScope;
-use quorate_analysis::runner::assumptions::Assumed;
-use quorate_analysis::runner::description::Description;
+use quorate_analysis::analysis::assumptions::Assumed;
+use quorate_analysis::analysis::capacity::latency_limits::add_latency_limits;
+use quorate_analysis::analysis::load::OverRange;
+use quorate_analysis::analysis::load::survey_unless;
 use quorate_core::scenario::range::{Range, UPPER_SCORE};
 use quorate_core::scenario::read;
 use quorate_engine::engine::loss::Loss;
+use quorate_runner::experiment::load::{Question, Row};
+use quorate_runner::experiment::loss_scope::LossScope;
+use quorate_runner::runner::RunError;
+use quorate_runner::runner::description::Description;
 use serde::{Deserialize, Serialize};
 
 /// By default, a cluster of up to this many nodes is analysed down to its last node.
@@ -87,8 +89,7 @@ pub fn load(
         limit: options.limit,
         seed: options.seed.unwrap_or(scenario.run.seed),
     };
-    let mut capacity =
-        analysis::survey_unless(scenario, design.files(), &question, progress.stop())?;
+    let mut capacity = survey_unless(scenario, design.files(), &question, progress.stop())?;
     capacity.diagnostics = design.diagnostics().to_vec();
     for (shares, is_memory) in scenario.vms.allocated().into_iter().zip([true, false]) {
         capacity
@@ -148,7 +149,7 @@ fn over_ranges(
         let drawn =
             read::drawn(design.scenario(), design.files(), &scores).map_err(RunError::Scenario)?;
         let question = Question { most, ..*question };
-        let found = analysis::survey_unless(&drawn, design.files(), &question, progress.stop())?;
+        let found = survey_unless(&drawn, design.files(), &question, progress.stop())?;
         Ok(found.rows.iter().map(Row::busiest).collect())
     };
     let mut all = Vec::new();

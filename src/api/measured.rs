@@ -5,8 +5,8 @@ use super::{
     DateOrder, Design, Diagnostic, Error, MeasuredReplay, Nanos, OutageRecord, Progress,
     ReplayOptions, Source, quantity, replay, settings,
 };
+use quorate_analysis::analysis::measured::{self as analysis, Anchor};
 use quorate_analysis::history::{ProbeLog, ReadOptions, SampleOptions, files};
-use quorate_analysis::runner::analysis::measured::{self as analysis, Anchor};
 use serde::{Deserialize, Serialize};
 
 /// Enough for the 5th and the 95th percentile.

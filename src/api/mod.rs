@@ -33,15 +33,15 @@ pub(crate) use design::find_service;
 pub use design::{Design, DesignOptions, designs, profiles};
 pub use error::Error;
 pub use options::SimulationOptions;
+pub use quorate_analysis::analysis::assumptions::Assumed;
 pub use quorate_analysis::report::files::json::Settings;
-pub use quorate_analysis::runner::assumptions::Assumed;
-pub use quorate_analysis::runner::request::{EngineName, Preset, RareMethod};
-pub use quorate_analysis::runner::{NoProgress, ProgressObserver as Progress};
 pub use quorate_core::automaton::Nanos;
 pub use quorate_core::diagnostic::{Diagnostic, Language, Severity, Wording};
 pub use quorate_core::scenario::Files;
 pub use quorate_core::scenario::error::ScenarioError;
 pub use quorate_engine::estimate::Estimate;
+pub use quorate_runner::runner::request::{EngineName, Preset, RareMethod};
+pub use quorate_runner::runner::{NoProgress, ProgressObserver as Progress};
 pub use source::Source;
 
 // Configuration files: import, audit.
@@ -88,27 +88,27 @@ mod sweep;
 pub use crate::render::check::{Check, CheckedParameter, CheckedProtocol};
 pub use check::{CheckOptions, check};
 pub use compare::{CompareOptions, Compared, compare};
-pub use quorate_analysis::report::text::comparison::{Comparison, Difference};
-pub use quorate_analysis::runner::analysis::decision::{
+pub use quorate_analysis::analysis::decision::{
     Decision as CompareDecision, DecisionRule, DesignFigures, FailoverTime, OtherService,
     Step as DecisionStep, TargetStatus,
 };
-pub use quorate_analysis::runner::analysis::load_latency::LatencyAfterLoss;
-pub use quorate_analysis::runner::analysis::slo::Months;
-pub use quorate_analysis::runner::causes::{Causes, MechanismShare, RootCause};
-pub use quorate_analysis::runner::data_loss::{DataLossOutcome, LostWrites};
-pub use quorate_analysis::runner::failover_time::FailoverPhases;
-pub use quorate_analysis::runner::incidents::risks::Risk;
-pub use quorate_analysis::runner::latency::{
-    LatencyDistribution, LatencyIntervals, LatencyObjectiveOutcome, LatencyQuantiles,
-};
-pub use quorate_analysis::runner::outcome::{
-    CauseShare, DemandOutcome, NodeLoad, NodesDown, NodesOutcome, PlannedOutcome, ReplicationRow,
-    RoundsOutcome, RunOutcome, ServiceOutcome, TallyLevel, TallyMean, Utilisation, YearOutcome,
-};
+pub use quorate_analysis::analysis::slo::Months;
+pub use quorate_analysis::report::text::comparison::{Comparison, Difference};
 pub use quorate_core::scenario::rate_sources::RateBasis;
 pub use quorate_engine::engine::load::latency::Percentiles;
 pub use quorate_engine::estimate::{QuantileIntervals, Quantiles};
+pub use quorate_runner::experiment::load_latency::LatencyAfterLoss;
+pub use quorate_runner::runner::causes::{Causes, MechanismShare, RootCause};
+pub use quorate_runner::runner::data_loss::{DataLossOutcome, LostWrites};
+pub use quorate_runner::runner::failover_time::FailoverPhases;
+pub use quorate_runner::runner::incidents::risks::Risk;
+pub use quorate_runner::runner::latency::{
+    LatencyDistribution, LatencyIntervals, LatencyObjectiveOutcome, LatencyQuantiles,
+};
+pub use quorate_runner::runner::outcome::{
+    CauseShare, DemandOutcome, NodeLoad, NodesDown, NodesOutcome, PlannedOutcome, ReplicationRow,
+    RoundsOutcome, RunOutcome, ServiceOutcome, TallyLevel, TallyMean, Utilisation, YearOutcome,
+};
 #[cfg(feature = "terminal")]
 pub(crate) use run::precision_not_reached;
 pub use run::{Run, RunOptions, run};
@@ -125,7 +125,7 @@ pub use {
     sweep::{SweepOptions, sweep, sweep_into},
 };
 
-pub use quorate_analysis::runner::forecast::{BreakEven, Forecast, ForecastBasis, InputShare};
+pub use quorate_runner::runner::forecast::{BreakEven, Forecast, ForecastBasis, InputShare};
 
 // Analysis: explain, outage, replay, explore, verify, slo, load.
 mod explain;
@@ -142,41 +142,39 @@ pub use explore::{ExploreOptions, explore, explore_with_harm};
 pub(crate) use load::side_by_side as load_side_by_side;
 pub use load::{LoadOptions, LossOrder, load};
 pub use outage::{OutageOptions, outage};
-pub use quorate_analysis::runner::analysis::explain::Explanation;
-pub use quorate_analysis::runner::analysis::explain::importance::{Cut, Importance, Waited};
-pub use quorate_analysis::runner::analysis::explain::outage::{
-    OutageDetails, OutageReport, OutageWait, RootEvent,
-};
-pub use quorate_analysis::runner::analysis::explain::sensitivity::{Flip, Sensitivity};
-pub use quorate_analysis::runner::analysis::explain::uncertainty::{
+pub use quorate_analysis::analysis::explain::Explanation;
+pub use quorate_analysis::analysis::explain::outage::OutageReport;
+pub use quorate_analysis::analysis::explain::uncertainty::{
     Alternative as ResizedDesign, Decision, TargetSource, Uncertainty,
 };
-pub use quorate_analysis::runner::analysis::explain::waits::Rule as WaitRule;
-pub use quorate_analysis::runner::analysis::explore::harm::{
+pub use quorate_analysis::analysis::explore::Exploration;
+pub use quorate_analysis::analysis::explore::harm::{
     FaultCoverage, FaultKind, FullExploration, HarmFinding, HarmKind, HarmSearch,
 };
-pub use quorate_analysis::runner::analysis::explore::{
-    AfterReturn, CutSequence, DeadEnd, Exploration, FurtherCut, Possible, Return, ReturnedState,
-    Survival, Window,
-};
-pub use quorate_analysis::runner::analysis::load::{
-    Busy, Capacity, CapacityAnalysis, PlanningYear, Row as LoadRow, ServiceRow as ServiceLoadRow,
-};
-pub use quorate_analysis::runner::analysis::planning_year::BusiestDay;
-pub use quorate_analysis::runner::analysis::replay::{
-    Event as TimelineEvent, Replay, RuleLine, Timeline,
-};
-pub use quorate_analysis::runner::analysis::slo::{
+pub use quorate_analysis::analysis::load::{CapacityAnalysis, PlanningYear};
+pub use quorate_analysis::analysis::planning_year::BusiestDay;
+pub use quorate_analysis::analysis::replay::Replay;
+pub use quorate_analysis::analysis::slo::{
     BreachRisk, Counts as OutageCounts, LatencyBudget, Objective, ObjectiveForecast, Period,
     SloReport,
 };
-pub use quorate_analysis::runner::analysis::uncertain::{
-    DesignForecast, LatencyForecast, TargetForecast,
-};
-pub use quorate_analysis::runner::analysis::verify::{
+pub use quorate_analysis::analysis::uncertain::{DesignForecast, LatencyForecast, TargetForecast};
+pub use quorate_analysis::analysis::verify::{
     Comparison as EngineComparison, EngineReport, Finding as EngineEstimate, Verification,
 };
 pub use quorate_model::model::measure::Condition;
+pub use quorate_runner::experiment::explain::importance::{Cut, Importance, Waited};
+pub use quorate_runner::experiment::explain::outage::{OutageDetails, OutageWait, RootEvent};
+pub use quorate_runner::experiment::explain::sensitivity::{Flip, Sensitivity};
+pub use quorate_runner::experiment::explore::{
+    AfterReturn, CutSequence, DeadEnd, FurtherCut, Possible, Return, ReturnedState, Survival,
+    Window,
+};
+pub use quorate_runner::experiment::load::{
+    Busy, Capacity, Row as LoadRow, ServiceRow as ServiceLoadRow,
+};
+pub use quorate_runner::experiment::replay::{Event as TimelineEvent, RuleLine, Timeline};
+pub use quorate_runner::runner::waits::Rule as WaitRule;
 pub use replay::{ReplayOptions, replay};
 pub use slo::{SloOptions, slo};
 pub use verify::{VerifyOptions, verify};
@@ -185,23 +183,23 @@ pub use verify::{VerifyOptions, verify};
 mod capacity;
 
 pub use capacity::{CapacityOptions, capacity};
-pub use quorate_analysis::runner::analysis::capacity::result::{
+pub use quorate_analysis::analysis::capacity::result::{
     Bottleneck, CapacityPlan, DayRange, Expansion, ExpansionKind, Headroom, LatencyHeadroom,
-    LimitedResource, Lost, Purchase, RatePoint, RetryStorm, ShortfallInput, ShortfallReason,
+    LimitedResource, Purchase, RatePoint, RetryStorm, ShortfallInput, ShortfallReason,
     TierHeadroom,
 };
+pub use quorate_runner::experiment::lost::Lost;
 
 // Recorded outages through a design: backtest.
 #[cfg(feature = "history")]
 mod backtest;
 
 #[cfg(feature = "history")]
-pub use {
-    backtest::{BacktestOptions, backtest},
-    quorate_analysis::runner::analysis::backtest::{
-        Backtest, BacktestMethod, BacktestNode, BacktestOutage, BacktestRun, BacktestService,
-        BacktestSplit, BacktestVerdict, NodeSource, RecordedOutage,
-    },
+pub use backtest::{BacktestOptions, backtest};
+#[cfg(feature = "history")]
+pub use quorate_analysis::analysis::backtest::{
+    Backtest, BacktestMethod, BacktestNode, BacktestOutage, BacktestRun, BacktestService,
+    BacktestSplit, BacktestVerdict, NodeSource, RecordedOutage,
 };
 
 // A replay against a client's log: replay_measured.
@@ -211,12 +209,11 @@ mod measured;
 #[cfg(feature = "terminal")]
 pub(crate) use measured::needs_one_service;
 #[cfg(feature = "history")]
-pub use {
-    measured::{MeasuredOptions, replay_measured},
-    quorate_analysis::runner::analysis::measured::{
-        Agreement, ComparedOutage, MeasuredOutages, MeasuredReplay, OutageComparison, OutageSpan,
-        PredictedDowntime, PredictedRun, ScriptStep, compare_outages,
-    },
+pub use measured::{MeasuredOptions, replay_measured};
+#[cfg(feature = "history")]
+pub use quorate_analysis::analysis::measured::{
+    Agreement, ComparedOutage, MeasuredOutages, MeasuredReplay, OutageComparison, OutageSpan,
+    PredictedDowntime, PredictedRun, ScriptStep, compare_outages,
 };
 
 // Planning: advise, plan, solve_for, claims.
@@ -232,6 +229,12 @@ pub use advise::{AdviseOptions, advise};
 #[cfg(feature = "files")]
 pub use claims::{ClaimsOptions, claims};
 pub use plan::{PlanOptions, plan};
+pub use quorate_analysis::analysis::advise::over_ranges::{ChangeForecast, Helps, SavingRange};
+pub use quorate_analysis::analysis::claims::Verdict as ClaimVerdict;
+pub use quorate_analysis::analysis::latency_target::LatencyTarget;
+pub use quorate_analysis::analysis::plan::peak::BusiestHour;
+pub use quorate_analysis::analysis::plan::{TargetKind, Unknown as UnknownTarget};
+pub use quorate_analysis::analysis::solve_for::demand::HighestDemand;
 pub use quorate_analysis::report::text::advise::{
     AdviceReport, ChangeReport, Now as BaselineService, ServiceChange,
 };
@@ -246,22 +249,14 @@ pub use quorate_analysis::report::text::solve_for::{
     SolveForReport, TriedReport, Turned as VariedSetting,
 };
 pub use quorate_analysis::report::text::target::LatencyGoal;
-pub use quorate_analysis::runner::analysis::advise::over_ranges::{
-    ChangeForecast, Helps, SavingRange,
-};
-pub use quorate_analysis::runner::analysis::claims::Verdict as ClaimVerdict;
-pub use quorate_analysis::runner::analysis::latency_target::LatencyTarget;
-pub use quorate_analysis::runner::analysis::plan::peak::BusiestHour;
-pub use quorate_analysis::runner::analysis::plan::{TargetKind, Unknown as UnknownTarget};
-pub use quorate_analysis::runner::analysis::solve_for::demand::HighestDemand;
-pub use quorate_analysis::runner::disaster::{DisasterCause, DisasterKind, DisasterRecovery};
+pub use quorate_runner::runner::disaster::{DisasterCause, DisasterKind, DisasterRecovery};
 pub use solve_for::{SolveForOptions, solve_for};
 
 // Continuous integration: gate.
 mod gate;
 
 pub use gate::{GateInput, GateOptions, gate};
-pub use quorate_analysis::runner::analysis::gate::result::{
+pub use quorate_analysis::analysis::gate::result::{
     GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateTolerance, GateVerdict,
 };
 

@@ -1,9 +1,9 @@
 //! The options that all simulating functions share, and their limits.
 
 use super::{Diagnostic, Error, quantity};
-use quorate_analysis::runner::request::{EngineName, Preset, RareMethod, Request};
 use quorate_core::automaton::Nanos;
 use quorate_engine::engine::solve::Limits;
+use quorate_runner::runner::request::{EngineName, Preset, RareMethod, Request};
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 

@@ -3,9 +3,9 @@
 use super::explain::subject;
 use super::options::{check_duration, check_range};
 use super::{Design, Error, ExplainOptions, Nanos, OutageReport, Progress, quantity, settings};
-use quorate_analysis::runner::analysis::explain::outage::{self as analysis, Question};
-use quorate_analysis::runner::analysis::explain::typical;
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
+use quorate_runner::experiment::explain::outage::Question;
+use quorate_runner::experiment::explain::typical;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
@@ -87,7 +87,12 @@ pub fn outage(
         scenario.run.replications = found.replication + 1;
         notes.push(note);
     }
-    let mut report = analysis::run(&scenario, design.files(), &question, progress)?;
+    let mut report = quorate_analysis::analysis::explain::outage::run(
+        &scenario,
+        design.files(),
+        &question,
+        progress,
+    )?;
     report.diagnostics.extend(notes);
     report.diagnostics.extend_from_slice(design.diagnostics());
     report.assumed = Assumed::of(design.scenario(), Basis::Central);

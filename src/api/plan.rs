@@ -8,24 +8,22 @@ use super::{
     Design, Diagnostic, Error, Lost, Nanos, PlanReport, Progress, SimulationOptions, quantity,
     settings,
 };
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::capacity::check_area;
+use quorate_analysis::analysis::objective::has_demand;
+use quorate_analysis::analysis::plan::peak::PeakGoal;
+use quorate_analysis::analysis::plan::probability::Requirement;
+use quorate_analysis::analysis::plan::sizes::NodeCounts;
+use quorate_analysis::analysis::plan::tiers::{Space, search};
+use quorate_analysis::analysis::plan::{Further, Targets};
+use quorate_analysis::analysis::planning_year::{BusiestDay, stated_limit};
+use quorate_analysis::analysis::uncertain::{ServiceForecaster, shared_effort, unless_interrupted};
 use quorate_analysis::report::text::plan::Making;
-use quorate_analysis::runner::analysis::capacity::check_area;
-use quorate_analysis::runner::analysis::loss_scope::LossScope;
-use quorate_analysis::runner::analysis::objective::has_demand;
-use quorate_analysis::runner::analysis::plan::peak::PeakGoal;
-use quorate_analysis::runner::analysis::plan::probability::Requirement;
-use quorate_analysis::runner::analysis::plan::sizes::NodeCounts;
-use quorate_analysis::runner::analysis::plan::tiers::{Space, search};
-use quorate_analysis::runner::analysis::plan::{Further, Targets};
-use quorate_analysis::runner::analysis::planning_year::{BusiestDay, stated_limit};
-use quorate_analysis::runner::analysis::uncertain::{
-    ServiceForecaster, shared_effort, unless_interrupted,
-};
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
-use quorate_analysis::runner::description::Description;
-use quorate_analysis::runner::share::Shares;
-use quorate_analysis::runner::{RunConfig, parallel};
 use quorate_core::diagnostic::Diagnosed;
+use quorate_runner::experiment::loss_scope::LossScope;
+use quorate_runner::runner::description::Description;
+use quorate_runner::runner::share::Shares;
+use quorate_runner::runner::{RunConfig, parallel};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;

@@ -5,10 +5,10 @@ use super::{Columns, Diagnostic, Error, Progress, Row, RunOutcome, Settings, Swe
 use crate::study::batch::{Batch, Point, Show};
 use crate::study::store::Store;
 use crate::study::{Host, publish};
+use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_analysis::report::files::sweep::remembered;
-use quorate_analysis::runner::Failure;
-use quorate_analysis::runner::assumptions::Assumed;
-use quorate_analysis::runner::outcome::SCHEMA;
+use quorate_runner::runner::Failure;
+use quorate_runner::runner::outcome::SCHEMA;
 use serde::Serialize;
 use serde::ser::SerializeStruct;
 use std::io::{self, Write};

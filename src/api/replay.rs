@@ -2,10 +2,10 @@
 
 use super::options::check_range;
 use super::{Design, Error, Progress, Replay, Source, settings};
-use quorate_analysis::runner::analysis::replay::{self as analysis, Question};
-use quorate_analysis::runner::assumptions::Assumed;
+use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::faults;
+use quorate_runner::experiment::replay::Question;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
@@ -69,7 +69,13 @@ pub fn replay(
         all_signals: options.all,
         data_loss: true,
     };
-    let mut replay = analysis::run(&scenario, design.files(), &faults, &question, progress)?;
+    let mut replay = quorate_analysis::analysis::replay::run(
+        &scenario,
+        design.files(),
+        &faults,
+        &question,
+        progress,
+    )?;
     let scripted = design.scenario().for_script(&faults)?;
     // The design's warning knows only its random faults.
     let uses_timeout = scripted

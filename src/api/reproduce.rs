@@ -4,7 +4,7 @@ use super::merge::{CommandReader, reopen};
 use super::points::{Collector, SweepPoint};
 use super::{DesignOptions, Diagnostic, Error, Manifest, Progress, Settings, SweepTable, settings};
 use crate::study::history;
-use quorate_analysis::runner::assumptions::Assumed;
+use quorate_analysis::analysis::assumptions::Assumed;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 

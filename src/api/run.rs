@@ -2,12 +2,12 @@
 
 use super::{Design, Diagnostic, Error, Progress, RunOutcome, Settings};
 use super::{SimulationOptions, settings};
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::report::text::table;
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
-use quorate_analysis::runner::description::Description;
-use quorate_analysis::runner::forecaster::Forecaster;
-use quorate_analysis::runner::{disaster, failover};
 use quorate_core::diagnostic::Diagnosed;
+use quorate_runner::runner::description::Description;
+use quorate_runner::runner::forecaster::Forecaster;
+use quorate_runner::runner::{disaster, failover};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 

@@ -5,12 +5,12 @@ use super::{
     Design, Diagnostic, EngineName, Error, Nanos, Progress, SimulationOptions, SloReport, goal,
     quantity, settings,
 };
-use quorate_analysis::runner::analysis::demand_sizes::Sizer;
-use quorate_analysis::runner::analysis::load::year::YearLoad;
-use quorate_analysis::runner::analysis::slo::{self as analysis, Question};
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
-use quorate_analysis::runner::description::Description;
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::demand_sizes::Sizer;
+use quorate_analysis::analysis::load::year::YearLoad;
+use quorate_analysis::analysis::slo::{self as analysis, Question};
 use quorate_core::diagnostic::Diagnosed;
+use quorate_runner::runner::description::Description;
 use serde::{Deserialize, Serialize};
 
 /// Options of [`slo`].

@@ -7,12 +7,12 @@ use super::variants::{SEARCH_REPLICATIONS, missing, validate_paired};
 use super::{
     Design, Diagnostic, Error, Progress, SimulationOptions, SolveForReport, quantity, settings,
 };
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::solve_for::answer::Question;
+use quorate_analysis::analysis::solve_for::variable::Variable;
 use quorate_analysis::report::text::solve_for::About;
-use quorate_analysis::runner::analysis::solve_for::answer::Question;
-use quorate_analysis::runner::analysis::solve_for::variable::Variable;
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
-use quorate_analysis::runner::description::Description;
 use quorate_core::diagnostic::Diagnosed;
+use quorate_runner::runner::description::Description;
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::Ordering;
 

@@ -4,9 +4,9 @@ use super::observer::Silent;
 use super::{EngineName, Error, Progress, Source, StudyCost, StudyOptions, study};
 use crate::study::batch::Batch;
 use crate::study::store::Plan;
-use quorate_analysis::runner::outcome::SCHEMA;
-use quorate_analysis::runner::request::Request;
-use quorate_analysis::runner::{Failure, parallel};
+use quorate_runner::runner::outcome::SCHEMA;
+use quorate_runner::runner::request::Request;
+use quorate_runner::runner::{Failure, parallel};
 use std::time::{Duration, Instant};
 
 /// Points that are timed at most.

@@ -2,8 +2,8 @@
 
 use super::options::{STATES, check_range, check_replications};
 use super::{Design, Error, Preset, Progress, SimulationOptions, Verification, settings};
-use quorate_analysis::runner::analysis::verify as analysis;
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::verify as analysis;
 use serde::{Deserialize, Serialize};
 
 /// Options of [`verify`].

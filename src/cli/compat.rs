@@ -114,10 +114,10 @@ pub(super) mod load {
 pub(super) mod options {
     use crate::cli::Failure;
     use crate::cli::options::{EffortOptions, ScenarioOptions};
-    use quorate_analysis::runner::request::Request;
-    use quorate_analysis::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
     use quorate_core::scenario::disk::DiskFiles;
     use quorate_core::scenario::{Files, Scenario};
+    use quorate_runner::runner::request::Request;
+    use quorate_runner::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
     use std::path::Path;
 
     /// A scenario and the files around it.
@@ -188,7 +188,7 @@ pub(super) mod options {
 pub(super) mod run {
     use crate::cli::Ending;
     use crate::cli::run::ending_of;
-    use quorate_analysis::runner::RunOutcome;
+    use quorate_runner::runner::RunOutcome;
 
     /// The ending of outcomes that were computed with the relative error `wanted`.
     pub fn ending(outcomes: &[RunOutcome], wanted: Option<f64>) -> Ending {

@@ -12,10 +12,10 @@ use crate::api::{
     Nanos, Severity, SimulationOptions,
 };
 use clap::{Args, ValueEnum};
+use quorate_analysis::analysis::gate::MAX_RUNS;
 use quorate_analysis::report::files::replace::probe;
 use quorate_analysis::report::text::gate as text;
 use quorate_analysis::report::text::summary::gate as summary;
-use quorate_analysis::runner::analysis::gate::MAX_RUNS;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `quorate gate`.

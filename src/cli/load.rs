@@ -9,14 +9,14 @@ use super::threads::ThreadOptions;
 use super::{Ending, Outcome, designs};
 use crate::api::{self, CapacityAnalysis, Design, LoadOptions};
 use clap::Args;
+use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::load as text;
 use quorate_analysis::report::text::numbers::trimmed_percent;
 use quorate_analysis::report::text::summary::{load as summary, loads};
-use quorate_analysis::runner::analysis::load::state::{State, first_problem};
-use quorate_analysis::runner::assumptions::Assumed;
-use quorate_analysis::runner::outcome::SCHEMA;
 use quorate_core::scenario::{Scenario, units};
+use quorate_runner::experiment::load::state::{State, first_problem};
+use quorate_runner::runner::outcome::SCHEMA;
 use std::path::PathBuf;
 
 pub use crate::api::LossOrder;

@@ -56,7 +56,7 @@ pub mod verify;
 
 use crate::api;
 use clap::{Parser, Subcommand};
-pub use quorate_analysis::runner::Failure;
+pub use quorate_runner::runner::Failure;
 use std::ffi::OsString;
 use std::io::Write;
 use std::process::ExitCode;

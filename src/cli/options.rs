@@ -7,10 +7,10 @@ use crate::api::options::{MAX_DURATION_YEARS, MAX_YEARS, REPLICATIONS, STATES};
 use crate::api::{self, Design, DesignOptions, Severity, SimulationOptions, Source};
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::text::numbers::counted;
-use quorate_analysis::runner::RunOutcome;
-pub use quorate_analysis::runner::request::{EngineName as Engine, RareMethod};
 use quorate_core::automaton::Nanos;
 use quorate_core::scenario::{Scenario, units};
+use quorate_runner::runner::RunOutcome;
+pub use quorate_runner::runner::request::{EngineName as Engine, RareMethod};
 use std::path::{Path, PathBuf};
 
 #[cfg(not(test))]

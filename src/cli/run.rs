@@ -10,7 +10,7 @@ use clap::Args;
 use quorate_analysis::report::files::{csv, markdown};
 use quorate_analysis::report::text::summary::{self, claim};
 use quorate_analysis::report::text::table;
-use quorate_analysis::runner::RunOutcome;
+use quorate_runner::runner::RunOutcome;
 use std::path::{Path, PathBuf};
 use std::slice;
 

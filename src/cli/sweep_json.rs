@@ -3,7 +3,7 @@
 use super::{Failure, output, progress};
 use crate::api::{Sweep, SweepPoint};
 use quorate_analysis::report::files::json;
-use quorate_analysis::runner::outcome::SCHEMA;
+use quorate_runner::runner::outcome::SCHEMA;
 use serde_json::{Value, json};
 
 /// Begins with the first point, so that nothing is printed where nothing can be computed.

@@ -178,8 +178,9 @@ pub mod report_text_explain {
 
     pub mod story {
         use crate::runner::analysis::replay::Timeline;
-        pub use quorate_analysis::runner::analysis::explain::outage::{
-            OutageDetails as OutageStory, OutageReport as Story, OutageWait as WaitStory,
+        pub use quorate_analysis::analysis::explain::outage::OutageReport as Story;
+        pub use quorate_runner::experiment::explain::outage::{
+            OutageDetails as OutageStory, OutageWait as WaitStory,
         };
 
         pub fn human(story: &Story, timeline: &Timeline, signals: &[String]) -> String {
@@ -196,7 +197,7 @@ pub mod report_text_replay {
     pub use crate::runner::analysis::replay::{Event, RuleLine, Timeline, signals_of_services};
 
     pub fn json(timelines: &[Timeline]) -> String {
-        let json = quorate_analysis::runner::analysis::replay::one_or_many(
+        let json = quorate_runner::experiment::replay::one_or_many(
             timelines,
             serde_json::value::Serializer,
         );
@@ -296,7 +297,8 @@ pub mod runner_analysis_explain_sensitivity {
 pub mod runner_analysis_explore {
     use crate::runner::{ProgressObserver, RunError};
     use crate::scenario::{Files, Scenario};
-    use quorate_analysis::runner::analysis::explore::{run_error, short_cuts};
+    use quorate_analysis::analysis::explore::run_error;
+    use quorate_runner::experiment::explore::short_cuts;
 
     pub fn cut_sequences(
         scenario: &Scenario,
@@ -331,7 +333,7 @@ pub mod runner_request {
 
 pub mod runner_solve {
     pub fn leaves_out(scenario: &crate::scenario::Scenario) -> Option<&'static str> {
-        let omission = quorate_analysis::runner::solve::omission(scenario)?;
+        let omission = quorate_runner::runner::solve::omission(scenario)?;
         Some(match omission.is("solve-omits-load") {
             true => "how busy nodes are",
             false => "planned and unplanned downtime apart",

@@ -1,133 +1,134 @@
 //! The released paths below `quorate::runner`.
 
 pub use crate::compat::renamed::runner::*;
-pub use quorate_analysis::runner::{
+pub use quorate_runner::runner::{
     Failure, NoProgress, ProgressObserver, RunConfig, RunError, RunOutcome, run,
 };
 pub mod accumulator {
     pub use crate::compat::renamed::runner_accumulator::*;
-    pub use quorate_analysis::runner::accumulator::Accumulator;
+    pub use quorate_runner::runner::accumulator::Accumulator;
 }
 pub mod analysis {
     pub mod advise {
-        pub use quorate_analysis::runner::analysis::advise::{
+        pub use quorate_analysis::analysis::advise::{
             Advice, Candidate, Requests, Tried, Worth, advise, advise_for, search, worst,
         };
     }
     pub mod claims {
-        pub use quorate_analysis::runner::analysis::claims::{
+        pub use quorate_analysis::analysis::claims::{
             About, Answer, Comparison, Design, Elsewhere, Example, Fact, Judged, LossFound,
             Measured, Nearest, Scripts, Settings, Task, TimesFound, Truth, Verdict, judge,
         };
     }
     pub mod explain {
-        pub use quorate_analysis::runner::analysis::explain::Explanation;
+        pub use quorate_analysis::analysis::explain::Explanation;
         pub mod importance {
             pub use crate::compat::renamed::runner_analysis_explain_importance::*;
-            pub use quorate_analysis::runner::analysis::explain::importance::{
+            pub use quorate_runner::experiment::explain::importance::{
                 Cut, Importance, ServiceImportance, Waited, run,
             };
         }
         pub mod sensitivity {
             pub use crate::compat::renamed::runner_analysis_explain_sensitivity::*;
-            pub use quorate_analysis::runner::analysis::explain::sensitivity::{
+            pub use quorate_runner::experiment::explain::sensitivity::{
                 Flip, Sensitivity, ServiceSensitivity, Source, run,
             };
         }
         pub mod waits {
-            pub use quorate_analysis::runner::analysis::explain::waits::Rule;
+            pub use quorate_runner::runner::waits::Rule;
         }
     }
     pub mod explore {
         pub use crate::compat::renamed::runner_analysis_explore::*;
-        pub use quorate_analysis::runner::analysis::explore::{
-            AfterReturn, CutSequence, DeadEnd, Exploration, FurtherCut, Possible, Question, Return,
-            ReturnedState, Survival, USUAL_ORDER, Window, dead_ends, run, run_further, run_within,
+        pub use quorate_analysis::analysis::explore::{Exploration, run, run_further, run_within};
+        pub use quorate_runner::experiment::explore::{
+            AfterReturn, CutSequence, DeadEnd, FurtherCut, Possible, Question, Return,
+            ReturnedState, Survival, USUAL_ORDER, Window, dead_ends,
         };
         pub mod outcome {
-            pub use quorate_analysis::runner::analysis::explore::outcome::{
-                AfterReturn, CutSequence, Exploration, FurtherCut, Possible, Return, ReturnedState,
-                Survival, Window,
+            pub use quorate_analysis::analysis::explore::Exploration;
+            pub use quorate_runner::experiment::explore::outcome::{
+                AfterReturn, CutSequence, FurtherCut, Possible, Return, ReturnedState, Survival,
+                Window,
             };
         }
     }
     pub mod load {
         pub use crate::compat::renamed::runner_analysis_load::*;
-        pub use quorate_analysis::runner::analysis::load::{
-            Busy, Capacity, CapacityAnalysis, MAX_CHOICES, Question, RecoveryLimit, Row,
-            ServiceRow, survey, survey_unless,
+        pub use quorate_analysis::analysis::load::{CapacityAnalysis, survey, survey_unless};
+        pub use quorate_runner::experiment::load::{
+            Busy, Capacity, MAX_CHOICES, Question, RecoveryLimit, Row, ServiceRow,
         };
     }
     pub mod part {
-        pub use quorate_analysis::runner::analysis::part::{Read, told};
+        pub use quorate_runner::experiment::part::{Read, told};
     }
     pub mod plan {
-        pub use quorate_analysis::runner::analysis::plan::{
+        pub use quorate_analysis::analysis::plan::{
             Assessed, Change, Changed, Measured, Planned, Size, TargetKind, Targets, Unknown, plan,
             search,
         };
     }
     pub mod replay {
-        pub use quorate_analysis::runner::analysis::replay::{
-            Event, Replay, RuleLine, Timeline, signals_of_services,
+        pub use quorate_analysis::analysis::replay::Replay;
+        pub use quorate_runner::experiment::replay::{
+            Event, RuleLine, Timeline, signals_of_services,
         };
     }
     pub mod scripted {
-        pub use quorate_analysis::runner::analysis::scripted::{Scripted, ScriptedService, run};
+        pub use quorate_runner::experiment::scripted::{Scripted, ScriptedService, run};
     }
     pub mod slo {
-        pub use quorate_analysis::runner::analysis::slo::{
+        pub use quorate_analysis::analysis::slo::{
             BreachRisk, Counts, LatencyBudget, Months, Objective, ObjectiveForecast, Period,
             SloReport, report,
         };
     }
     pub mod solve_for {
-        pub use quorate_analysis::runner::analysis::solve_for::{
-            Measure, Solved, Tried, count, factor,
-        };
+        pub use quorate_analysis::analysis::solve_for::{Measure, Solved, Tried, count, factor};
     }
     pub mod verify {
-        pub use quorate_analysis::runner::analysis::verify::{
+        pub use quorate_analysis::analysis::verify::{
             Answer, Comparison, EngineReport, Finding, Verification, answers, compare, verify,
         };
     }
 }
 pub mod causes {
-    pub use quorate_analysis::runner::causes::{Causes, MechanismShare, RootCause, UNKNOWN};
+    pub use quorate_runner::runner::causes::{Causes, MechanismShare, RootCause, UNKNOWN};
 }
 pub mod data_loss {
-    pub use quorate_analysis::runner::data_loss::{DataLossOutcome, LostWrites};
+    pub use quorate_runner::runner::data_loss::{DataLossOutcome, LostWrites};
 }
 pub mod outcome {
     pub use crate::compat::renamed::runner_outcome::*;
-    pub use quorate_analysis::runner::outcome::{
+    pub use quorate_runner::runner::outcome::{
         CauseShare, DemandOutcome, NodeLoad, NodesDown, NodesOutcome, PlannedOutcome,
         ReplicationRow, RoundsOutcome, RunOutcome, SCHEMA, ServiceOutcome, TallyLevel, TallyMean,
         Utilisation, YearOutcome, in_order,
     };
 }
 pub mod paired {
-    pub use quorate_analysis::runner::paired::{
+    pub use quorate_runner::runner::paired::{
         FEWEST, GLANCE, Seen, failed_share, first_look, is_clear, is_even, unavailability,
     };
 }
 pub mod rare {
-    pub use quorate_analysis::runner::rare::{Method, run};
+    pub use quorate_runner::runner::rare::{Method, run};
 }
 pub mod request {
     pub use crate::compat::renamed::runner_request::*;
-    pub use quorate_analysis::runner::request::{EngineName, Preset, RareMethod, Request};
+    pub use quorate_runner::runner::request::{EngineName, Preset, RareMethod, Request};
 }
 pub mod select {
-    pub use quorate_analysis::runner::select::{
+    pub use quorate_runner::runner::select::{
         Budget, Engine, EngineChoice, PRECISION_LIMIT, RARE_REPLICATIONS, auto, auto_refined,
         refine, simulate_refined,
     };
 }
 pub mod share {
-    pub use quorate_analysis::runner::share::{Share, Shares};
+    pub use quorate_runner::runner::share::{Share, Shares};
 }
 pub mod solve {
     pub use crate::compat::renamed::runner_solve::*;
-    pub use quorate_analysis::runner::solve::run;
+    pub use quorate_runner::runner::solve::run;
 }

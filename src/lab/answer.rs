@@ -3,15 +3,16 @@
 use super::exercise::{Ask, Task};
 use super::{opened, period, reply};
 use crate::api::{self, Design, DesignOptions, Estimate, Progress, RunOptions, Source};
+use quorate_analysis::analysis::replay::Replay;
 use quorate_analysis::report::causes::main_cause;
 use quorate_analysis::report::text::layout::folded;
-use quorate_analysis::report::text::replay::said;
-use quorate_analysis::runner::RunError;
-use quorate_analysis::runner::analysis::replay::{self, Event, Replay, Timeline};
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, Severity, message};
 use quorate_core::scenario::faults::{self, Action, Fault, FaultScript, Verb, When};
 use quorate_core::scenario::{Files, Scenario};
+use quorate_runner::experiment::replay::text::said;
+use quorate_runner::experiment::replay::{self, Event, Timeline};
+use quorate_runner::runner::RunError;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
@@ -214,7 +215,13 @@ impl Stage<'_> {
             all_signals: false,
             data_loss: self.data_loss,
         };
-        let replay = replay::run(scenario, files, script, &question, self.progress)?;
+        let replay = quorate_analysis::analysis::replay::run(
+            scenario,
+            files,
+            script,
+            &question,
+            self.progress,
+        )?;
         match replay.interrupted {
             true => Err(RunError::Interrupted),
             false => Ok(replay),

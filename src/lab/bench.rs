@@ -1,24 +1,20 @@
 //! What stands on the bench: a cluster with the names and words that are needed to draw it, and what
 //! becomes of it under a fault script.
 
+use super::devices;
 use super::diagnostics;
 use super::exercise;
 use super::failed::Failed;
-use super::frames;
-use super::gray;
 use super::language::Language;
 use super::opened::{Opened, Readable, shipped_beside};
-use super::scene::{self, Scene, numbers};
-use super::{load, scene::devices};
 use crate::api::new::NO_PROFILE;
 use crate::api::{self, Design, DesignOptions, NewOptions, Source};
 use quorate_core::automaton::Nanos;
 use quorate_core::scenario::library::{self, ShippedFiles};
 use quorate_core::scenario::template::Template;
 use quorate_core::scenario::{ComponentKind, Scenario, faults};
-use quorate_engine::engine::replay::Plan;
-use quorate_model::model::{Model, build, with_width};
 use quorate_model::protocol;
+use quorate_runner::sandbox::{self, gray, load, scene};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -120,22 +116,8 @@ impl Bench {
         &self.files
     }
 
-    /// Everything that is needed to draw the cluster.
-    pub fn describe(&self, language: &Language) -> Result<Value, Failed> {
-        with_width!(self.scenario(), W => self.described::<W>(language))
-    }
-
     /// Simulates a fault script, at least until `until_s` seconds after the beginning.
     pub fn play(
-        &self,
-        script: &str,
-        until_s: Option<f64>,
-        language: &Language,
-    ) -> Result<Value, Failed> {
-        with_width!(self.scenario(), W => self.played::<W>(script, until_s, language))
-    }
-
-    fn played<const W: usize>(
         &self,
         script: &str,
         until_s: Option<f64>,
@@ -152,18 +134,23 @@ impl Bench {
         // As in `quorate replay`.
         scenario.traffic.is_always_followed = true;
         let scenario = &scenario;
-        let model: Model<W> = build::model(scenario, self.design.files())?;
-        let plan = Plan::new(&script, &model, scenario)?;
-        let (frames, waits) = frames::play(&model, scenario, &plan, language)?;
-        let faults = (0..plan.faults()).map(|index| language.fault(plan.fault_words(index)));
+        let playback = sandbox::play(
+            scenario,
+            self.design.files(),
+            &script,
+            language.of_texts(),
+            language.waits(),
+        )?;
+        let faults = playback.faults.iter().map(|words| language.fault(words));
         let mut played = json!({
-            "until_s": plan.until().seconds(),
+            "until_s": playback.until_s,
             "faults": faults.collect::<Vec<_>>(),
-            "frames": frames,
-            "waits": waits,
         });
-        if model.load().is_some() {
-            played["load"] = load::over_time(&model, scenario, &plan)?;
+        // `json!` would copy them.
+        played["frames"] = Value::Array(playback.frames);
+        played["waits"] = Value::Array(playback.waits);
+        if let Some(load) = playback.load {
+            played["load"] = load;
         }
         if !scenario.gray.faults.is_empty() {
             played["gray"] = scenario.gray.faults.iter().map(gray::describe).collect();
@@ -172,17 +159,15 @@ impl Bench {
         Ok(played)
     }
 
-    fn described<const W: usize>(&self, language: &Language) -> Result<Value, Failed> {
+    /// Everything that is needed to draw the cluster.
+    pub fn describe(&self, language: &Language) -> Result<Value, Failed> {
         let scenario = self.scenario();
-        let model: Model<W> = build::model(scenario, self.design.files())?;
-        let blueprint = model.blueprint();
+        let parts = sandbox::parts(scenario, self.design.files(), language.of_texts())?;
         let mut labels = Map::new();
         let mut protocols = Vec::new();
-        for spec in &scenario.protocols {
-            let own = model.automata().find(|one| one.name() == spec.name);
-            let actions = own.map_or(&[][..], |automaton| automaton.actions());
+        for (spec, actions) in scenario.protocols.iter().zip(parts.actions) {
             let action =
-                |name: &&str| json!({ "name": name, "says": language.action(&spec.kind, name) });
+                |name: &String| json!({ "name": name, "says": language.action(&spec.kind, name) });
             protocols.push(json!({
                 "name": spec.name,
                 "system": protocol::about(&spec.kind).map(|about| about.system),
@@ -190,21 +175,16 @@ impl Bench {
                 "actions": actions.iter().map(action).collect::<Vec<_>>(),
             }));
         }
-        for (name, id) in blueprint.signals() {
-            let owner = blueprint.set_info(id).owner.0 as usize;
-            let part = model.automata().nth(owner).map_or("", |part| part.name());
-            let spec = scenario.protocols.iter().find(|spec| spec.name == part);
+        for (name, part) in &parts.signals {
+            let spec = scenario.protocols.iter().find(|spec| spec.name == *part);
             let label = spec.and_then(|spec| language.label(&spec.kind, part, name));
             if let Some(label) = label {
                 let label = json!({ "tone": label.tone, "says": label.says });
                 labels.insert(name.to_owned(), label);
             }
         }
-        let scene = Scene::new(&model, scenario, language);
         let of_scenario = scenario.declared_processes().iter();
         let of_scenario = of_scenario.map(|one| json!({ "name": one.name, "nodes": one.nodes }));
-        let managed = model.automata().flat_map(|automaton| automaton.processes());
-        let managed = managed.map(|(name, nodes)| json!({ "name": name, "nodes": numbers(nodes) }));
         let components = scenario.components.iter().map(|one| {
             let kind = match one.kind {
                 ComponentKind::Power => "power",
@@ -231,11 +211,11 @@ impl Bench {
             "about": language.description(&scenario.description),
             "nodes": scenario.nodes.iter().map(|node| &node.name).collect::<Vec<_>>(),
             "components": components.collect::<Vec<_>>(),
-            "processes": of_scenario.chain(managed).collect::<Vec<_>>(),
+            "processes": of_scenario.chain(parts.processes).collect::<Vec<_>>(),
             "protocols": protocols,
             "labels": labels,
-            "daemons": scene.daemons(),
-            "quorums": scene.quorums(),
+            "daemons": parts.daemons,
+            "quorums": parts.quorums,
             "domains": scene::domains(scenario),
             "addresses": devices::addresses(scenario),
             "fences": devices::fences(scenario),

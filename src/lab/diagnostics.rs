@@ -1,7 +1,7 @@
 //! Diagnostics in the form that the page shows.
 
-use super::rounding::rounded_json;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording};
+use quorate_runner::sandbox::rounding::rounded_json;
 use serde_json::{Value, json};
 
 /// Each diagnostic with its text in both languages, so that a result that the page keeps follows

@@ -2,9 +2,10 @@
 
 use super::answer::TaskError;
 use crate::api;
-use quorate_analysis::runner::RunError;
 use quorate_core::scenario::error::ScenarioError;
 use quorate_engine::engine::SimulationError;
+use quorate_runner::runner::RunError;
+use quorate_runner::sandbox::SandboxError;
 use serde_json::{Value, json};
 
 /// Why there is no answer.
@@ -51,6 +52,15 @@ impl From<api::Error> for Failed {
 impl From<SimulationError> for Failed {
     fn from(error: SimulationError) -> Failed {
         Failed::says(error.to_string())
+    }
+}
+
+impl From<SandboxError> for Failed {
+    fn from(error: SandboxError) -> Failed {
+        match error {
+            SandboxError::Scenario(error) => error.into(),
+            SandboxError::Simulation(error) => error.into(),
+        }
     }
 }
 

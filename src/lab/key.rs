@@ -6,10 +6,10 @@ use super::answer::{
 use super::exercise::{Ask, Exercise, Task};
 use super::{reply, tell};
 use crate::api::{Estimate, Progress};
-use quorate_analysis::report::text::replay::{node_list, said, state};
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::{Files, Scenario};
+use quorate_runner::experiment::replay::text::{node_list, said, state};
 use serde::Serialize;
 use std::ops::RangeInclusive;
 

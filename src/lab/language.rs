@@ -1,6 +1,5 @@
 //! The texts of the lab in English or Korean, from `models/*/words.toml` and `assets/lab/korean.toml`.
 
-use quorate_analysis::runner::conditions;
 use quorate_core::automaton::Reason;
 use quorate_core::data::words;
 use quorate_core::diagnostic;
@@ -10,6 +9,8 @@ use quorate_core::scenario::fault_words::FaultWords;
 use quorate_core::scenario::library;
 use quorate_core::scenario::template::{TEMPLATES, Template};
 use quorate_core::scenario::waits::WaitWords;
+use quorate_runner::runner::conditions;
+use quorate_runner::sandbox::text;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -57,10 +58,7 @@ impl Language {
 
     /// Why something does not work.
     pub fn reason<const W: usize>(&self, reason: &Reason<'_, W>) -> String {
-        match self.is_korean {
-            true => reason.in_korean(),
-            false => reason.to_string(),
-        }
+        text::reason(reason, self.of_texts())
     }
 
     /// A step of a fault script.
@@ -137,11 +135,7 @@ impl Language {
 
     /// The display name of a service.
     pub(super) fn service<'a>(&self, scenario: &'a Scenario, name: &'a str) -> &'a str {
-        let label = scenario
-            .labels
-            .get(name)
-            .or_else(|| words::common().services.get(name));
-        label.map_or(name, |label| label.get(self.of_texts()))
+        text::service(scenario, name, self.of_texts())
     }
 
     pub(super) fn choose<'a>(&self, english: &'a str, korean: &'a str) -> &'a str {

@@ -3,8 +3,8 @@
 use quorate_core::scenario::library::ShippedFiles;
 use quorate_core::scenario::snapshot::Snapshot;
 use quorate_core::scenario::{Files, encoding, read};
-use quorate_model::model::{build, with_width};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::experiment::inspect;
 use std::sync::Arc;
 
 /// A scenario or an exercise. Requests read these copies and never the disk, so a page cannot
@@ -27,7 +27,7 @@ pub(crate) fn copies(scenarios: &[&str], files: &dyn Files) -> Snapshot {
         for text in scenarios {
             // Errors come again when the design is loaded and simulated.
             if let Ok(scenario) = read::scenario("scenario", text, &context) {
-                with_width!(&scenario, W => drop(build::model::<W>(&scenario, files)));
+                drop(inspect::check(&scenario, files));
             }
         }
     })

@@ -10,11 +10,12 @@ use super::failed::Failed;
 use super::language::Language;
 use super::opened::Opened;
 use super::results::variation_of;
-use super::{quiz, study, year};
+use super::{quiz, study};
 use crate::api::{NoProgress, Progress};
 use quorate_analysis::report::page::LANGUAGES;
 use quorate_core::scenario::library;
 use quorate_core::scenario::template::TEMPLATES;
+use quorate_runner::sandbox::year;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -142,7 +143,10 @@ fn find(question: &Question, context: &Context<'_>) -> Result<Value, Failed> {
             }
             Ok(played)
         }
-        Question::Year { subject } => year::year(&design(subject)?),
+        Question::Year { subject } => {
+            let bench = design(subject)?;
+            Ok(year::typical(bench.scenario(), bench.design().files())?)
+        }
         Question::Design { subject } => design::describe(&design(subject)?, language),
         Question::Edit { subject, edit } => {
             design::describe_edited(&design(subject)?, edit, language)

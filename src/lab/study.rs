@@ -5,15 +5,15 @@ use super::context::Context;
 use super::diagnostics;
 use super::failed::Failed;
 use super::language::Language;
-use super::rounding::rounded;
 use crate::api::{self, Estimate, RunOptions};
 use quorate_analysis::report::causes;
 use quorate_analysis::report::failovers::Failovers;
 use quorate_analysis::report::text::numbers::percent;
 use quorate_analysis::report::text::summary;
-use quorate_analysis::runner::causes::RootCause;
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::Wording;
+use quorate_runner::runner::causes::RootCause;
+use quorate_runner::sandbox::rounding::rounded;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 

@@ -7,8 +7,8 @@ use quorate_analysis::report::escape::table_row;
 use quorate_analysis::report::escape::{csv_cell, terminal};
 use quorate_analysis::report::files::csv::Rows;
 use quorate_analysis::report::text::layout::{folded, plain_table};
-use quorate_analysis::report::text::replay::{node_list, said, state};
 use quorate_core::diagnostic::{Diagnostic, Language, message};
+use quorate_runner::experiment::replay::text::{node_list, said, state};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 

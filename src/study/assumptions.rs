@@ -1,8 +1,8 @@
 //! What the points of a sweep or study assume.
 
 use super::batch::Batch;
-use quorate_analysis::runner::Failure;
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
+use quorate_runner::runner::Failure;
 use std::collections::HashSet;
 
 /// Up to this many points are all read. Of more, this many values of each path are.

@@ -8,11 +8,6 @@ use super::points::Points;
 use super::remarks::{self, Remarks};
 use super::store::{Plan, Store};
 use quorate_analysis::report::files::sweep::{Columns, Making, Row};
-use quorate_analysis::runner::analysis::scripted;
-use quorate_analysis::runner::forecaster::Forecaster;
-use quorate_analysis::runner::request::{EngineName, RareMethod, Request};
-use quorate_analysis::runner::share::Shares;
-use quorate_analysis::runner::{Failure, ProgressObserver, RunError, RunOutcome, parallel};
 use quorate_core::data::parameters;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
@@ -21,9 +16,14 @@ use quorate_core::scenario::faults::FaultScript;
 use quorate_core::scenario::nearest::no_such_service;
 use quorate_core::scenario::study::LOSS_MEASURES;
 use quorate_core::scenario::{Files, Scenario, meaning, read};
-use quorate_engine::engine::{replay, streams};
-use quorate_model::model::{build, with_width};
+use quorate_engine::engine::streams;
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::experiment::inspect;
+use quorate_runner::experiment::scripted;
+use quorate_runner::runner::forecaster::Forecaster;
+use quorate_runner::runner::request::{EngineName, RareMethod, Request};
+use quorate_runner::runner::share::Shares;
+use quorate_runner::runner::{Failure, ProgressObserver, RunError, RunOutcome, parallel};
 use std::collections::HashSet;
 use std::path::Path;
 use std::sync::Arc;
@@ -132,7 +132,10 @@ impl Batch<'_> {
 
     fn plan(&self, index: usize) -> Result<Plan, Failure> {
         let (scenario, fingerprints) = self.fingerprinted(index)?;
-        let built = with_width!(&scenario, W => self.builds::<W>(index, &scenario));
+        let built = match self.script(index) {
+            Some(script) => inspect::check_script(&scenario, self.files(index), &script.faults),
+            None => inspect::check(&scenario, self.files(index)),
+        };
         built.map_err(|error| error.at_point(&self.points.name(index)))?;
         let services = scenario.services.iter().map(|s| &s.name);
         let services: Vec<String> = services.filter(|name| self.keeps(name)).cloned().collect();
@@ -163,15 +166,6 @@ impl Batch<'_> {
         !scenario.ranges().is_empty()
             && self.script(index).is_none()
             && self.columns.can_be_forecast()
-    }
-
-    fn builds<const W: usize>(&self, index: usize, scenario: &Scenario) -> ScenarioResult<()> {
-        let Some(script) = self.script(index) else {
-            return build::model::<W>(scenario, self.files(index)).map(drop);
-        };
-        let scenario = &scenario.for_script(&script.faults)?;
-        let model = build::model::<W>(scenario, self.files(index))?;
-        replay::Plan::new(&script.faults, &model, scenario).map(drop)
     }
 
     fn keeps(&self, service: &str) -> bool {

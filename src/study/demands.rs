@@ -2,11 +2,12 @@
 
 use super::batch::Batch;
 use crate::render::sweep_table::SweepTable;
+use quorate_analysis::analysis::load::survey;
 use quorate_analysis::report::files::sweep::Row;
-use quorate_analysis::runner::analysis::load::{self, Question};
-use quorate_analysis::runner::parallel;
 use quorate_core::scenario::Scenario;
 use quorate_engine::engine::loss::Loss;
+use quorate_runner::experiment::load::Question;
+use quorate_runner::runner::parallel;
 use std::collections::HashMap;
 
 /// The load at one point.
@@ -63,7 +64,7 @@ impl Batch<'_> {
             limit: None,
             seed: scenario.run.seed,
         };
-        let survey = load::survey(&scenario, self.files(index), &question).ok();
+        let survey = survey(&scenario, self.files(index), &question).ok();
         let whole = survey.as_ref().and_then(|survey| survey.rows.first());
         let demands = scenario.services.iter().filter(|one| one.demand.is_some());
         Some(PointLoad {

@@ -10,10 +10,10 @@ use super::store::{Plan, Store};
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::files::sweep::Columns;
-use quorate_analysis::runner::request::Request;
-use quorate_analysis::runner::{Failure, parallel};
 use quorate_core::scenario::{meaning, read};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::request::Request;
+use quorate_runner::runner::{Failure, parallel};
 use std::fs;
 use std::path::{Path, PathBuf};
 

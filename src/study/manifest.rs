@@ -1,8 +1,8 @@
 //! Everything that a study was computed from, kept as `study.json` beside its rows. So parts can be put
 //! together, and any row computed again, on a machine that has none of its files.
 
-use quorate_analysis::runner::Failure;
-use quorate_analysis::runner::request::Request;
+use quorate_runner::runner::Failure;
+use quorate_runner::runner::request::Request;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;

@@ -24,7 +24,7 @@ pub mod store;
 use quorate_core::diagnostic::{Diagnostic, Severity};
 
 /// The observer of a batch.
-pub trait Host: quorate_analysis::runner::ProgressObserver {
+pub trait Host: quorate_runner::runner::ProgressObserver {
     /// Something good to know, beside the result.
     fn note(&self, text: &str);
 

@@ -4,14 +4,14 @@
 use super::Host;
 use super::points::Points;
 use super::store::Store;
+use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_analysis::report::files::replace::{replace, replace_with};
 use quorate_analysis::report::page::study::page_assuming;
 use quorate_analysis::report::pictures::plot::Chart;
 use quorate_analysis::report::pictures::{self, study::Samples};
-use quorate_analysis::runner::Failure;
-use quorate_analysis::runner::assumptions::Assumed;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::study::{FigureKind, FigureSpec, Study};
+use quorate_runner::runner::Failure;
 use std::fs;
 use std::io::{self, Write};
 use std::path::Path;

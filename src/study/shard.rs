@@ -3,20 +3,13 @@
 use super::batch::Batch;
 use super::manifest::{self, Manifest};
 use super::{Host, fingerprints, store};
-use quorate_analysis::runner::{Failure, ProgressObserver, parallel};
 use quorate_core::diagnostic::Diagnostic;
-use quorate_core::scenario::Scenario;
-use quorate_engine::engine::event_loop::EventLoop;
-use quorate_model::model::{build, with_width};
+use quorate_runner::experiment::inspect;
+use quorate_runner::runner::{Failure, ProgressObserver, parallel};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
-
-/// Events of the pilot run that estimates the cost of a point. Every shard estimates every point.
-const PILOT_EVENTS: u64 = 1000;
-/// An event costs one unit for each timer of the model, plus this overhead.
-const EVENT_OVERHEAD: f64 = 16.0;
 
 /// The points of part K of N, counted from 1, or all.
 pub fn points(
@@ -33,32 +26,16 @@ pub fn points(
             return Err(Failure::Interrupted);
         }
         let scenario = batch.scenario(index)?;
-        with_width!(&scenario, W => cost::<W>(batch, index, &scenario))
+        let config = batch.request.effort(&scenario, u64::MAX);
+        let is_scripted = batch.script(index).is_some();
+        Ok(inspect::run_cost(
+            &scenario,
+            batch.files(index),
+            &config,
+            is_scripted,
+        )?)
     })?;
     Ok(part_of(&costs, part, parts.min(count)))
-}
-
-/// In work and not in seconds: every machine has to find the same parts.
-fn cost<const W: usize>(
-    batch: &Batch<'_>,
-    index: usize,
-    scenario: &Scenario,
-) -> Result<u64, Failure> {
-    let model = build::model::<W>(scenario, batch.files(index))?;
-    let effort = batch.request.effort(scenario, u64::MAX);
-    let end = effort.warm_up + effort.horizon;
-    let mut player = EventLoop::new(&model, true, effort.max_events).without_memory();
-    // What goes wrong in a replication is told by the part that has the point.
-    if batch.script(index).is_none() && player.begin(effort.seed, 0).is_ok() {
-        while player.events() < PILOT_EVENTS && player.advance(end).is_some() {}
-    }
-    let events = match player.events() {
-        PILOT_EVENTS => PILOT_EVENTS as f64 * end.seconds() / player.now().seconds().max(1.0),
-        all => all as f64 + 1.0,
-    };
-    Ok((events
-        * (EVENT_OVERHEAD + model.blueprint().timer_count() as f64)
-        * effort.replications as f64) as u64)
 }
 
 /// The points of one part, by longest-processing-time-first scheduling.

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 /// From the top to the bottom: a layer may use those after it. The compiler enforces this between
 /// crates, and this test within each.
-const LAYERS: [&str; 19] = [
+const LAYERS: [&str; 22] = [
     "main",
     "cli",
     "lab",
@@ -18,8 +18,11 @@ const LAYERS: [&str; 19] = [
     "study",
     "render",
     "report",
-    "runner",
+    "analysis",
     "history",
+    "sandbox",
+    "experiment",
+    "runner",
     "engine",
     "estimate",
     "model",
@@ -68,8 +71,16 @@ const OUTSIDE: [&str; 14] = [
 const MACROS: [&str; 2] = ["signals", "variables"];
 
 /// Layers that must not know any protocol by name.
-const NAMELESS: [&str; 7] = [
-    "engine", "estimate", "render", "report", "runner", "model", "world",
+const NAMELESS: [&str; 9] = [
+    "engine",
+    "estimate",
+    "render",
+    "report",
+    "analysis",
+    "experiment",
+    "runner",
+    "model",
+    "world",
 ];
 
 const MAX_LINES: usize = 700;
@@ -178,6 +189,7 @@ fn layers_named(line: &str) -> Vec<String> {
         "quorate_engine::",
         "quorate_import::",
         "quorate_model::",
+        "quorate_runner::",
     ] {
         for (place, _) in line.match_indices(prefix) {
             // `$crate::` and words that end in the prefix belong to somebody else.

@@ -2,9 +2,9 @@
 
 pub use super::paths::repository;
 pub use super::scenarios::{load, load_with_profile, shipped};
-use quorate_analysis::runner::{self, ProgressObserver, RunConfig, RunOutcome};
 use quorate_core::scenario::{Scenario, read};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::{self, ProgressObserver, RunConfig, RunOutcome};
 use std::sync::atomic::AtomicBool;
 
 /// Nobody watches and nobody stops.

@@ -2,7 +2,7 @@
 
 use crate::api::{Design, Diagnostic, Error, Progress, SimulationOptions};
 use crate::render::audit::Cost;
-use quorate_analysis::runner::analysis::advise::{Candidate, Tried, search};
+use quorate_analysis::analysis::advise::{Candidate, Tried, search};
 use quorate_core::scenario::advice::{Catalogue, Proposal};
 use quorate_engine::estimate::Estimate;
 use quorate_import::configuration::audit::{Finding, Mended};

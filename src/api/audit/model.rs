@@ -4,10 +4,8 @@ use super::costs::Costs;
 use super::lines::Lines;
 use crate::api::{Design, Diagnostic};
 use crate::render::audit::{Cost, FindingReport};
-use quorate_analysis::runner::analysis::advise::Candidate;
-use quorate_analysis::runner::analysis::explore::harm::single_points::{
-    Loss, SinglePoint, SinglePoints,
-};
+use quorate_analysis::analysis::advise::Candidate;
+use quorate_analysis::analysis::explore::harm::single_points::{Loss, SinglePoint, SinglePoints};
 use quorate_core::automaton::{Distribution, Nanos};
 use quorate_core::diagnostic::{Language, Wording, message};
 use quorate_core::scenario::{CLIENTS, Scenario};

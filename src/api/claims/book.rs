@@ -1,7 +1,7 @@
 //! Finds claims files, and reads the designs and fault scripts that they name.
 
 use crate::api::{Design, DesignOptions, Diagnostic, Error, Source};
-use quorate_analysis::runner::analysis::claims::Scripts;
+use quorate_analysis::analysis::claims::Scripts;
 use quorate_core::scenario::advice::Overrides;
 use quorate_core::scenario::claims::circumstances::Catalogue;
 use quorate_core::scenario::claims::{self, Binding, ClaimBook, DesignSpec};

@@ -2,11 +2,11 @@
 
 use super::book::Inputs;
 use crate::api::{ClaimReport, Error, ExampleReport, NearestReport, NoProgress, VariantReport};
+use quorate_analysis::analysis::claims::{Answer, Example, GrayEvidence, Nearest};
 use quorate_analysis::report::text::target::assignments;
-use quorate_analysis::runner::analysis::claims::{Answer, Example, GrayEvidence, Nearest};
-use quorate_analysis::runner::analysis::replay::{self, Question};
 use quorate_core::scenario::claims::ClaimBook;
 use quorate_core::scenario::faults;
+use quorate_runner::experiment::replay::Question;
 
 pub(super) struct Reporter<'a> {
     pub book: &'a ClaimBook,
@@ -66,7 +66,13 @@ impl Reporter<'_> {
             data_loss: false,
         };
         let (scenario, files) = (design.scenario(), design.files());
-        let replay = replay::run(scenario, files, &script, &question, &NoProgress::default())?;
+        let replay = quorate_analysis::analysis::replay::run(
+            scenario,
+            files,
+            &script,
+            &question,
+            &NoProgress::default(),
+        )?;
         Ok(replay.timelines.first().map(|timeline| ExampleReport {
             profile: design.options().profile.clone(),
             ..ExampleReport::new(

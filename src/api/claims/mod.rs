@@ -10,9 +10,9 @@ use super::{
 };
 use book::{Book, Inputs};
 use examples::Reporter;
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::claims::{self as analysis, Elsewhere, Settings, Task};
 use quorate_analysis::report::escape::terminal;
-use quorate_analysis::runner::analysis::claims::{self as analysis, Elsewhere, Settings, Task};
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
 use quorate_core::scenario::claims::ClaimSpec;
 use quorate_core::scenario::nearest::suggestion;
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,7 @@
 //! Warns if a comparison is not between like and like.
 
 use crate::api::{Diagnostic, RunOutcome};
-use quorate_analysis::runner::assumptions::{Assumed, has_correlated_nodes};
+use quorate_analysis::analysis::assumptions::{Assumed, has_correlated_nodes};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_core::scenario::Scenario;
 

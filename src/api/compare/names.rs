@@ -3,9 +3,9 @@
 use super::is_one_scenario;
 use crate::api::Design;
 use quorate_analysis::report::text::numbers::counted;
-use quorate_analysis::runner::description::Description;
 use quorate_core::scenario::document::{Item, Value};
 use quorate_core::scenario::{Scenario, name_apart};
+use quorate_runner::runner::description::Description;
 use std::collections::BTreeSet;
 
 /// A name has at most this many parts, each of at most so many characters. Designs that these do not

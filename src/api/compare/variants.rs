@@ -3,6 +3,7 @@
 use crate::api::{Design, DesignOptions, Diagnostic, Error, Source, SweepValues};
 use crate::study::grid::Grid;
 use crate::study::points::Points;
+use quorate_runner::experiment::inspect;
 
 /// A comparison has a difference for every pair of designs, so more than this is work for a sweep.
 const MAX_DESIGNS: usize = 32;
@@ -38,7 +39,6 @@ impl Design {
     /// Whether its model can be built, which checks the values that only a protocol understands.
     #[cfg(feature = "terminal")]
     pub(crate) fn builds(&self) -> bool {
-        use quorate_model::model::{build, with_width};
-        with_width!(self.scenario(), W => build::model::<W>(self.scenario(), self.files()).is_ok())
+        inspect::check(self.scenario(), self.files()).is_ok()
     }
 }

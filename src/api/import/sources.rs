@@ -11,8 +11,8 @@ use quorate_import::configuration::cluster::{self, ReadError, Reader};
 use quorate_import::configuration::discovery::Gathered;
 use quorate_import::configuration::site::Site;
 use quorate_import::data::import::missing_fact;
-use quorate_model::model::{build, with_width};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::experiment::inspect;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -211,7 +211,7 @@ pub(crate) fn no_scenario(site: &Site) -> Diagnostic {
 pub(crate) fn checked_design(text: &str) -> Result<Design, Error> {
     let design = Design::from_text(IMPORTED, text)?;
     let scenario = design.scenario();
-    with_width!(scenario, W => build::model::<W>(scenario, design.files()).map(drop))?;
+    inspect::check(scenario, design.files())?;
     Ok(design)
 }
 

@@ -9,9 +9,9 @@ use clap::{Args, ValueEnum};
 use quorate_analysis::report::escape::markdown_cell;
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::page::LANGUAGES;
-use quorate_analysis::report::text::replay::said;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::disk::DiskFiles;
+use quorate_runner::experiment::replay::text::said;
 use serde::Serialize;
 use std::path::Path;
 

@@ -3,16 +3,14 @@
 use super::edit::Edit;
 use super::layout::{Layout, names};
 use super::{say, tiers};
+use crate::lab::devices;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
-use crate::lab::load;
-use crate::lab::rounding::rounded;
-use crate::lab::scene::devices;
 use quorate_core::data::parts::{self, Tier};
 use quorate_core::scenario::stack::Stack;
 use quorate_core::scenario::{Scenario, expression};
-use quorate_engine::engine::EventLoop;
-use quorate_model::model::{build, with_width};
+use quorate_runner::sandbox::load;
+use quorate_runner::sandbox::rounding::rounded;
 use serde_json::{Value, json};
 
 struct Row {
@@ -30,7 +28,7 @@ pub(super) fn describe(layout: &Layout, language: &Language) -> Result<Value, Fa
     };
     let steps = rows.len();
     rows.extend(beside_path(layout, &rows));
-    let utilisations = at_peak(layout)?;
+    let utilisations = load::at_peak(layout.scenario, layout.design.files())?;
     let rows = rows.iter().enumerate().map(|(place, row)| {
         let own = row
             .nodes
@@ -113,20 +111,6 @@ fn beside_path(layout: &Layout, steps: &[Row]) -> Vec<Row> {
     });
     rows.filter(|row| steps.is_empty() || row.nodes.iter().any(is_idle_host))
         .collect()
-}
-
-/// The utilisation of each node in today's busiest hour, with all nodes up.
-fn at_peak(layout: &Layout) -> Result<Vec<f64>, Failed> {
-    let scenario = layout.scenario;
-    if scenario.services.iter().all(|one| one.demand.is_none()) {
-        return Ok(Vec::new());
-    }
-    with_width!(scenario, W => {
-        let model = build::model::<W>(scenario, layout.design.files())?;
-        let mut event_loop = EventLoop::new(&model, false, scenario.run.max_events);
-        event_loop.begin(scenario.run.seed, 0)?;
-        Ok(load::utilisations(&model, event_loop.state(), scenario.load.peak_factor()))
-    })
 }
 
 /// For each tier, no part and each of its parts, as edits.

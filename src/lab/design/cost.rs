@@ -3,10 +3,10 @@
 use super::say;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
-use quorate_analysis::runner::description::Description;
 use quorate_core::diagnostic::message;
 use quorate_core::scenario::Scenario;
 use quorate_core::scenario::advice::Costs;
+use quorate_runner::runner::description::Description;
 use serde_json::{Value, json};
 
 pub(super) struct Cost {

@@ -10,8 +10,8 @@ use crate::lab::bench::Bench;
 use crate::lab::diagnostics;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
-use crate::lab::rounding::rounded;
 use quorate_core::diagnostic::{Diagnostic, message};
+use quorate_runner::sandbox::rounding::rounded;
 use serde_json::{Value, json};
 
 pub(crate) fn describe(bench: &Bench, language: &Language) -> Result<Value, Failed> {

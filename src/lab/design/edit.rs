@@ -10,7 +10,7 @@ use quorate_core::data::parts::Tier;
 use quorate_core::diagnostic::{Diagnostic, message};
 use quorate_core::scenario::error::ScenarioError;
 use quorate_core::scenario::refused;
-use quorate_model::model::{build, with_width};
+use quorate_runner::experiment::inspect;
 use serde::{Deserialize, Serialize};
 
 /// One change to a design. Machines, groups and sites are given by name.
@@ -180,5 +180,5 @@ impl Edit {
 /// Some errors, such as an unknown signal, appear only when the model is built.
 pub(super) fn check(design: &Design) -> Result<(), Box<ScenarioError>> {
     let scenario = design.scenario();
-    with_width!(scenario, W => build::model::<W>(scenario, design.files()).map(drop))
+    inspect::check(scenario, design.files())
 }

@@ -6,8 +6,8 @@ use quorate::runner::outcome::ServiceOutcome;
 use quorate::runner::{RunConfig, select};
 use quorate::scenario::template::TEMPLATES;
 use quorate::scenario::{NoFiles, Scenario, read};
-use quorate_analysis::runner::forecast::Forecast;
 use quorate_core::automaton::special::normal_quantile;
+use quorate_runner::runner::forecast::Forecast;
 use serde_json::Value;
 use std::collections::BTreeMap;
 

@@ -5,7 +5,7 @@ use super::environment::{PROFILES, minutes, read, simulate, template};
 use quorate::model::build;
 use quorate::scenario::template::TEMPLATES;
 use quorate::scenario::{NoFiles, Scenario};
-use quorate_analysis::runner::assumptions::{Assumed, Basis};
+use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use serde_json::Value;
 
 /// Calls `check` with the text of each template, a profile, and a name for messages.

@@ -55,6 +55,23 @@ fn the_width_of_node_sets_is_chosen_in_one_place() {
     assert!(found.is_empty(), "use `with_width!`: {found:#?}");
 }
 
+/// Otherwise an engine would be compiled again, and without optimisation.
+#[test]
+fn nothing_above_the_runner_knows_the_width_of_node_sets() {
+    let mut sources = sources();
+    let above = ["src", "crates/quorate-analysis", "crates/quorate-import"];
+    sources.retain(|source| above.iter().any(|folder| source.path.starts_with(folder)));
+    let signs = ["with_width!", "const W:", "build::model", "<1>", "<16>"];
+    let found = lines_where(&sources, |line| {
+        // `lab::language::Language::reason` is released, and runs no engine.
+        signs.iter().any(|sign| line.contains(sign)) && !line.contains("pub fn reason<")
+    });
+    assert!(
+        found.is_empty(),
+        "move this to `quorate-runner`: {found:#?}"
+    );
+}
+
 /// The long flags of a command and its subcommands.
 fn flags(command: &clap::Command) -> BTreeSet<String> {
     let own = command.get_arguments().filter_map(clap::Arg::get_long);

@@ -2,9 +2,9 @@
 //!
 //! They are looked up by id, so that saved results of any release get them too.
 
+use crate::analysis::modification::{LONGER, ONE_FEWER, ONE_MORE, TUNE};
 use crate::diagnostic::{Language, Wording, message};
 use crate::report::settings;
-use crate::runner::analysis::modification::{LONGER, ONE_FEWER, ONE_MORE, TUNE};
 use crate::scenario::advice::{Catalogue, Headline, Risk};
 use crate::scenario::read::settings::ranges;
 use std::sync::LazyLock;

@@ -3,8 +3,8 @@
 //! It works on plain numbers, so that live and saved results get the same verdict.
 
 use crate::estimate::Estimate;
-use crate::runner::analysis::target::{TOLERANCE, TargetStatus};
 use crate::runner::outcome::ServiceOutcome;
+use crate::runner::target::{TOLERANCE, TargetStatus};
 
 /// A design in a comparison.
 pub(crate) struct Candidate<'a> {

@@ -2,12 +2,12 @@
 
 use crate::support::cases as scenarios;
 use crate::support::cases::alone;
-use quorate_analysis::runner::rare::{self, Method};
-use quorate_analysis::runner::{self, RunConfig, RunOutcome};
 use quorate_core::scenario::ages::Ages;
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::estimate::Estimate;
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::rare::{self, Method};
+use quorate_runner::runner::{self, RunConfig, RunOutcome};
 
 /// Few false alarms among all the comparisons here.
 const CONFIDENCE: f64 = 0.9995;

@@ -2,14 +2,14 @@
 //! by hand lies in every interval that is printed. And where `solve` itself has to end.
 
 use crate::support::cases as scenarios;
-use quorate_analysis::runner::outcome::ServiceOutcome;
-use quorate_analysis::runner::{ProgressObserver, RunError, RunOutcome, solve};
 use quorate_core::automaton::Distribution;
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::solve::{Limits, generate};
 use quorate_engine::estimate::Estimate;
 use quorate_model::model::{Model, build};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::outcome::ServiceOutcome;
+use quorate_runner::runner::{ProgressObserver, RunError, RunOutcome, solve};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 

@@ -1,9 +1,9 @@
 //! Take-overs that may not work, against closed forms and second by second.
 
 use crate::support::Lab;
-use quorate_analysis::runner::{self, ProgressObserver, RunConfig, RunOutcome};
 use quorate_core::scenario::{NoFiles, read};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::{self, ProgressObserver, RunConfig, RunOutcome};
 use std::sync::atomic::AtomicBool;
 
 struct NoProgress(AtomicBool);

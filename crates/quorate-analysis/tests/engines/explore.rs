@@ -3,13 +3,15 @@
 
 mod budget;
 
+use quorate_analysis::analysis;
+use quorate_analysis::analysis::explore::Exploration;
 use quorate_analysis::report::text::explore as report;
-use quorate_analysis::runner::analysis::explore::{self, Exploration, Question, Survival};
-use quorate_analysis::runner::{ProgressObserver, RunError};
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::explore::Limits;
 use quorate_model::model::measure::Condition;
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::experiment::explore::{self, Question, Survival};
+use quorate_runner::runner::{ProgressObserver, RunError};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 struct Nobody(AtomicBool);
@@ -33,7 +35,7 @@ fn scenario(text: &str) -> Scenario {
 }
 
 fn try_explore(text: &str, question: &Question) -> Result<Exploration, RunError> {
-    explore::run(
+    analysis::explore::run(
         &scenario(text),
         &NoFiles,
         question,
@@ -242,7 +244,7 @@ fn explored_further(text: &str) -> Exploration {
         ..Question::default()
     };
     let nobody = Nobody(AtomicBool::new(false));
-    explore::run_further(&scenario(text), &NoFiles, &question, &nobody).expect("explored")
+    analysis::explore::run_further(&scenario(text), &NoFiles, &question, &nobody).expect("explored")
 }
 
 /// Nothing that was found needs a history.
@@ -425,7 +427,7 @@ impl ProgressObserver for Impatient {
 fn what_was_done_before_a_stop_is_kept() {
     let further = |watcher: &Impatient| {
         let scenario = scenario(&galera(4));
-        explore::run_further(&scenario, &NoFiles, &Question::default(), watcher)
+        analysis::explore::run_further(&scenario, &NoFiles, &Question::default(), watcher)
     };
     let whole = explored(&galera(4));
     let part = further(&Impatient(AtomicBool::new(false), 12)).expect("a part");

@@ -3,10 +3,12 @@
 
 use crate::support::Lab;
 use crate::support::paths::repository;
-use quorate_analysis::runner::ProgressObserver;
-use quorate_analysis::runner::analysis::explore::{self, Exploration, Question, Survival};
+use quorate_analysis::analysis;
+use quorate_analysis::analysis::explore::Exploration;
 use quorate_core::scenario::{NoFiles, read};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::experiment::explore::{Question, Survival};
+use quorate_runner::runner::ProgressObserver;
 use std::sync::atomic::AtomicBool;
 
 /// Replications of each script, with fresh phases.
@@ -30,7 +32,7 @@ fn explored(text: &str, question: &Question) -> Exploration {
     };
     let scenario = read::scenario("lab.toml", text, &around)
         .unwrap_or_else(|e| panic!("{:?}", miette::Report::new(*e)));
-    explore::run_further(
+    analysis::explore::run_further(
         &scenario,
         &NoFiles,
         question,

@@ -2,13 +2,13 @@
 //! serves is within the distribution that `run` reports.
 
 use crate::support::cases as scenarios;
-use quorate_analysis::runner::{self, RunOutcome};
 use quorate_core::scenario::disk::DiskFiles;
 use quorate_core::scenario::{NoFiles, Scenario, faults, read};
 use quorate_engine::engine::replay::{self, Happening, Plan};
 use quorate_model::model::measure::Condition;
 use quorate_model::model::{Model, build};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::{self, RunOutcome};
 
 /// Phases that are drawn for each crash.
 const PHASES: u64 = 8;

@@ -6,8 +6,8 @@
 use crate::support::cases::{run_with, run_with_profile};
 use quorate_analysis::report::text::comparison::Comparison;
 use quorate_analysis::report::text::sentence;
-use quorate_analysis::runner::RunOutcome;
-use quorate_analysis::runner::outcome::ServiceOutcome;
+use quorate_runner::runner::RunOutcome;
+use quorate_runner::runner::outcome::ServiceOutcome;
 
 /// Share of time in which a server is down: 10 h of 1000 h.
 const P: f64 = 0.01;

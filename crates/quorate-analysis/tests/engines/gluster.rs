@@ -1,9 +1,9 @@
 //! The unavailability of a Gluster volume against its closed form.
 
-use quorate_analysis::runner::{ProgressObserver, RunConfig, run};
 use quorate_core::automaton::Nanos;
 use quorate_core::{scenario::NoFiles, scenario::read};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::{ProgressObserver, RunConfig, run};
 use std::sync::atomic::AtomicBool;
 
 const DESIGN: &str = include_str!("../../../quorate-model/tests/protocols/gluster/lab.toml");

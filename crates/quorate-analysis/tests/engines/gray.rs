@@ -2,9 +2,9 @@
 
 use crate::support::Lab;
 use crate::support::cases::{alone, effort, solve_text};
-use quorate_analysis::runner::{self, rare};
 use quorate_core::scenario::{NoFiles, faults};
 use quorate_engine::engine::solve::Limits;
+use quorate_runner::runner::{self, rare};
 
 const WEB: &str = r#"
 schema = 1

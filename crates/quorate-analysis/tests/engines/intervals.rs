@@ -11,15 +11,15 @@ use crate::support::cases;
 mod templates;
 
 use crate::support::cases::alone;
-use quorate_analysis::runner::analysis::advise::{Candidate, advise};
-use quorate_analysis::runner::analysis::plan::{Size, Targets, plan};
-use quorate_analysis::runner::analysis::slo;
-use quorate_analysis::runner::rare::{self, Method};
-use quorate_analysis::runner::select::{self, Budget};
-use quorate_analysis::runner::{RunConfig, RunOutcome};
+use quorate_analysis::analysis::advise::{Candidate, advise};
+use quorate_analysis::analysis::plan::{Size, Targets, plan};
+use quorate_analysis::analysis::slo;
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::estimate::Estimate;
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::rare::{self, Method};
+use quorate_runner::runner::select::{self, Budget};
+use quorate_runner::runner::{RunConfig, RunOutcome};
 
 const COMMANDS: [&str; 6] = ["run", "explain", "plan", "advise", "(saved)", "slo"];
 

@@ -3,14 +3,16 @@
 
 use crate::support::cases;
 use crate::support::close;
+use quorate_analysis::analysis;
 mod latency;
 mod requests;
 
-use quorate_analysis::runner::analysis::load::{self, CapacityAnalysis, Question};
-use quorate_analysis::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome};
+use quorate_analysis::analysis::load::CapacityAnalysis;
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::loss::Loss;
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::experiment::load::Question;
+use quorate_runner::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -34,7 +36,7 @@ fn scenario(text: &str) -> Scenario {
 }
 
 fn survey(text: &str) -> CapacityAnalysis {
-    load::survey(&scenario(text), &NoFiles, &QUESTION).unwrap_or_else(|e| panic!("{e}"))
+    analysis::load::survey(&scenario(text), &NoFiles, &QUESTION).unwrap_or_else(|e| panic!("{e}"))
 }
 
 struct NoProgress(AtomicBool);
@@ -414,7 +416,8 @@ fn the_documents_own_scenarios_give_its_table() {
         "scenarios/full-copy/4-node.toml",
     ] {
         let (scenario, files) = cases::load(path, &[]);
-        let survey = load::survey(&scenario, &files, &QUESTION).unwrap_or_else(|e| panic!("{e}"));
+        let survey =
+            analysis::load::survey(&scenario, &files, &QUESTION).unwrap_or_else(|e| panic!("{e}"));
         let cpu = [0.25, 1.0 / 3.0, 0.5, 1.0];
         let memory = [0.4, 1.6 / 3.0, 0.8, 1.6];
         for (lost, row) in survey.rows.iter().enumerate() {
@@ -456,7 +459,7 @@ fn a_survey_ends_soon_after_somebody_stops_it() {
             std::thread::sleep(Duration::from_millis(200));
             stop.store(true, Ordering::Relaxed);
         });
-        load::survey_unless(&scenario, &files, &question, &stop)
+        analysis::load::survey_unless(&scenario, &files, &question, &stop)
     });
     assert!(matches!(found, Err(RunError::Interrupted)));
     assert!(

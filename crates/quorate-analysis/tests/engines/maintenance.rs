@@ -3,10 +3,10 @@
 
 use crate::support::Lab;
 use proptest::prelude::*;
-use quorate_analysis::runner::outcome::{PlannedOutcome, RoundsOutcome, ServiceOutcome};
-use quorate_analysis::runner::{self, ProgressObserver, RunConfig, RunOutcome};
 use quorate_core::scenario::{NoFiles, read};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::outcome::{PlannedOutcome, RoundsOutcome, ServiceOutcome};
+use quorate_runner::runner::{self, ProgressObserver, RunConfig, RunOutcome};
 use std::sync::atomic::AtomicBool;
 
 /// Four servers with a database and pages, as the document has them.

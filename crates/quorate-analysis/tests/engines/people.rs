@@ -2,11 +2,11 @@
 //! and the words in which people write scenarios and tables.
 
 use crate::support::Lab;
-use quorate_analysis::runner::{self, ProgressObserver, RunConfig, RunOutcome};
 use quorate_core::scenario::error::ScenarioError;
 use quorate_core::scenario::{Files, NoFiles, Scenario, read};
 use quorate_model::model::build;
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::{self, ProgressObserver, RunConfig, RunOutcome};
 use std::sync::atomic::AtomicBool;
 
 struct NoProgress(AtomicBool);

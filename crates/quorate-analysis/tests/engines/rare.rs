@@ -2,8 +2,6 @@
 
 use crate::support::cases as scenarios;
 use crate::support::cases::alone;
-use quorate_analysis::runner::rare::{self, Method};
-use quorate_analysis::runner::{self, RunConfig, RunOutcome};
 use quorate_core::automaton::Nanos;
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::branch::{CutLimits, Cuts, SuccessorGenerator, Waiting, cuts};
@@ -11,6 +9,8 @@ use quorate_engine::estimate::Estimate;
 use quorate_model::model::measure::Condition;
 use quorate_model::model::{Model, build};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::rare::{self, Method};
+use quorate_runner::runner::{self, RunConfig, RunOutcome};
 use std::sync::atomic::AtomicBool;
 
 /// Few false alarms among all the comparisons here.

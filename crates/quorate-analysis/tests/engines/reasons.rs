@@ -4,12 +4,12 @@
 use crate::support::cases as scenarios;
 use crate::support::catalogue::{self, Case};
 use quorate_analysis::report::text::replay as timeline;
-use quorate_analysis::runner::analysis::explain::importance;
-use quorate_analysis::runner::analysis::replay::Timeline;
 use quorate_core::scenario::{NoFiles, faults, read};
 use quorate_engine::engine::replay::{self, Plan};
 use quorate_model::model::{Model, build};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::experiment::explain::importance;
+use quorate_runner::experiment::replay::Timeline;
 use serde_json::Value;
 
 fn sound<T>(read: quorate_core::scenario::error::Result<T>) -> T {

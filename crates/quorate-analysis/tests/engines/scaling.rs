@@ -5,11 +5,11 @@ use crate::support::cases as scenarios;
 use crate::support::cases::alone;
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
-use quorate_analysis::runner::rare::{self, Method};
-use quorate_analysis::runner::{self, RunConfig, RunOutcome, solve};
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::solve::Limits;
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::rare::{self, Method};
+use quorate_runner::runner::{self, RunConfig, RunOutcome, solve};
 
 /// Scenarios in which splitting is compared with simulation.
 const COMPARISONS: u32 = 16;
@@ -194,7 +194,7 @@ fn splitting_agrees_with_simulation_where_both_can_see() {
 fn kafka_takes_at_most_five_times_the_events_of_rabbitmq() {
     let events = |name: &str| {
         let path = format!("scenarios/stores/{name}.toml");
-        let few = |effort: &mut quorate_analysis::runner::RunConfig| {
+        let few = |effort: &mut quorate_runner::runner::RunConfig| {
             (effort.replications, effort.limit) = (16, 16);
         };
         crate::support::cases::run_with(&path, &[], few).events

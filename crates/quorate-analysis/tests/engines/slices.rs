@@ -3,7 +3,6 @@
 //! questions about one service play. To the nanosecond, for every shipped scenario.
 
 use crate::support::cases as scenarios;
-use quorate_analysis::runner::analysis::part::Read;
 use quorate_core::automaton::Nanos;
 use quorate_core::scenario::Scenario;
 use quorate_core::scenario::disk::DiskFiles;
@@ -12,6 +11,7 @@ use quorate_engine::engine::rare::{Levels, Splitter};
 use quorate_engine::engine::record::ReplicationRecord;
 use quorate_engine::engine::simulate::Simulator;
 use quorate_model::model::{Model, build};
+use quorate_runner::experiment::part::Read;
 
 const REPLICATIONS: u64 = 3;
 

@@ -2,11 +2,11 @@
 
 use crate::support::cases as scenarios;
 use crate::support::cases::{solve as solved, solve_text as solved_text};
-use quorate_analysis::runner::RunOutcome;
-use quorate_analysis::runner::outcome::{ServiceOutcome, YearOutcome};
-use quorate_analysis::runner::solve;
 use quorate_engine::engine::solve::Limits;
 use quorate_engine::estimate::Estimate;
+use quorate_runner::runner::RunOutcome;
+use quorate_runner::runner::outcome::{ServiceOutcome, YearOutcome};
+use quorate_runner::runner::solve;
 
 const PRECISION: f64 = 1e-9;
 const HOUR_S: f64 = 3600.0;

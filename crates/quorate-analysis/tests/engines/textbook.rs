@@ -6,9 +6,9 @@
 
 use crate::support::cases::{load, repository, run_with, shipped, solve};
 use crate::support::elimination;
-use quorate_analysis::runner::RunOutcome;
-use quorate_analysis::runner::outcome::ServiceOutcome;
 use quorate_engine::estimate::Estimate;
+use quorate_runner::runner::RunOutcome;
+use quorate_runner::runner::outcome::ServiceOutcome;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,12 +3,12 @@
 
 use crate::support::cases as scenarios;
 use crate::support::catalogue;
-use quorate_analysis::runner::analysis::explain::waits::Rule;
 use quorate_core::automaton::Timer;
 use quorate_core::scenario::waits::WaitWords;
 use quorate_core::scenario::{Files, NoFiles, Scenario, read};
 use quorate_model::model::{Model, build};
 use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::waits::Rule;
 use std::collections::BTreeSet;
 
 fn rules<const W: usize>(model: &Model<W>, scenario: &Scenario, words: &WaitWords) -> Vec<Rule> {

@@ -19,6 +19,7 @@ pub mod saved;
 mod template;
 #[cfg(test)]
 mod tests;
+pub mod wrap;
 
 pub use lists::{Diagnosed, diagnosed};
 use serde::{Deserialize, Serialize};

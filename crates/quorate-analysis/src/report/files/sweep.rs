@@ -7,9 +7,9 @@
 
 use super::csv::{FORECAST_COLUMNS, forecast_cells};
 use crate::estimate::{Estimate, Quantiles};
+use crate::experiment::scripted::Scripted;
 use crate::report::escape::{csv_cell, without_controls};
 use crate::runner::RunOutcome;
-use crate::runner::analysis::scripted::Scripted;
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
 use crate::scenario::study::{LOSS_MEASURES, MEASURES, SCRIPT_MEASURES};
 use serde_json::{Value, json};

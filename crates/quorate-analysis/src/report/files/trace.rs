@@ -5,7 +5,7 @@
 //! condition; faults of a script are instants. Field numbers are those of
 //! protos/perfetto/trace in github.com/google/perfetto.
 
-use crate::runner::analysis::replay::{Event, Timeline};
+use crate::experiment::replay::{Event, Timeline};
 use prost::Message;
 use std::collections::BTreeMap;
 

@@ -2,9 +2,9 @@
 
 use super::sheet::{Cell, List, Sheet, Table, Words};
 use super::uncertain::{input_name, input_value};
+use crate::analysis::assumptions::{Assumed, DESIGNS, readable};
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::text::assumptions::{effects, grouped};
-use crate::runner::assumptions::{Assumed, DESIGNS, readable};
 use serde_json::{Value, json};
 
 /// Entries in one row of the first page; a count stands for the rest.

@@ -4,7 +4,7 @@ use super::commands::command;
 use super::names::{Subject, names};
 use super::saved::others::Reasons;
 use super::saved::{self, Body, Header, Pair, Run};
-use crate::runner::analysis::decision::{Decision, DesignFigures};
+use crate::analysis::decision::{Decision, DesignFigures};
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
 use crate::scenario::advice::Costs;
 use serde_json::{Map, Value, json};

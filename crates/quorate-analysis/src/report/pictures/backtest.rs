@@ -2,8 +2,8 @@
 
 use super::calendar;
 use super::plot::{Caption, Chart, SECONDS_PER_YEAR, Scale, Series, SeriesChart, Shape, Unit};
+use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestService};
 use crate::report::text::backtest::{members, method};
-use crate::runner::analysis::backtest::{Backtest, BacktestMethod, BacktestService};
 
 /// More services cannot be told apart in the figure of outages.
 const MAX_SERVICES: usize = 4;

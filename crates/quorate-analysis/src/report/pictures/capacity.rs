@@ -1,11 +1,11 @@
 //! The figure of `quorate capacity`.
 
 use super::plot::{Caption, Chart, Delivery, Outlook, Rate};
-use crate::report::text::capacity as text;
-use crate::runner::analysis::capacity::result::{
+use crate::analysis::capacity::result::{
     CapacityPlan, Expansion, ExpansionKind, Purchase, RatePoint,
 };
-use crate::runner::analysis::capacity::trend::DAYS_PER_YEAR;
+use crate::analysis::capacity::trend::DAYS_PER_YEAR;
+use crate::report::text::capacity as text;
 
 /// Demand against capacity over time; none without requests.
 pub fn chart(plan: &CapacityPlan) -> Option<Chart> {

@@ -1,12 +1,12 @@
 //! The figure of a decision: downtime, failover time, load and cost side by side.
 
 use super::plot::{Caption, Chart, Panel, Reading, Scale, SideBySide, Unit};
+use crate::analysis::decision::{Decision, DesignFigures};
 use crate::diagnostic::Wording;
 use crate::estimate::Estimate;
 use crate::report::text::decision::{Document, sentences, table};
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::{digits, forecast};
-use crate::runner::analysis::decision::{Decision, DesignFigures};
 
 /// The name of its files.
 pub const NAME: &str = "decision";

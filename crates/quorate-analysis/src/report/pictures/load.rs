@@ -1,8 +1,9 @@
 //! The figure of `quorate load`.
 
+use crate::analysis::load::CapacityAnalysis;
+use crate::experiment::load::{Busy, Row};
 use crate::report::pictures::plot::{Caption, Chart, Load, LoadPanel, LoadPoint};
 use crate::report::text::numbers::percent;
-use crate::runner::analysis::load::{Busy, CapacityAnalysis, Row};
 
 /// Load over the number of lost nodes; none without any load.
 pub fn chart(survey: &CapacityAnalysis) -> Option<Chart> {

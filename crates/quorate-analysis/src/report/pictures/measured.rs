@@ -1,7 +1,7 @@
 //! The figure of a replay against a client's log: predicted and measured outages over time.
 
 use super::plot::{Caption, Chart, Scale, Series, Shape, Stacked, Unit};
-use crate::runner::analysis::measured::{
+use crate::analysis::measured::{
     Agreement, MeasuredReplay, OutageComparison, OutageSpan, ScriptStep,
 };
 

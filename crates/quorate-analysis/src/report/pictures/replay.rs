@@ -1,7 +1,8 @@
 //! The figure of `quorate replay`: the load of one service over time.
 
 use super::plot::{Caption, Chart, Scale, Series, Shape, Stacked, Unit};
-use crate::runner::analysis::replay::{Event, Replay, Sample};
+use crate::analysis::replay::Replay;
+use crate::experiment::replay::{Event, Sample};
 
 /// The line of one quantity, in pieces where it is undefined. Only the first piece has the name.
 fn line(

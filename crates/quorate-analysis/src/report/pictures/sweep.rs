@@ -1,5 +1,6 @@
 //! The figures of a sweep: lines over one swept path, heat maps over two.
 
+use crate::analysis::assumptions::Assumed;
 use crate::diagnostic::Language;
 use crate::estimate::Estimate;
 use crate::report::files::sweep::Row;
@@ -10,7 +11,6 @@ use crate::report::settings;
 use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
 use crate::report::text::numbers;
-use crate::runner::assumptions::Assumed;
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::units;
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,6 +3,11 @@
 pub mod over_ranges;
 mod prices;
 
+use crate::analysis::advise::over_ranges::ChangeForecast;
+use crate::analysis::advise::ranking::{Alternative, Ranking};
+use crate::analysis::advise::{Advice, Tried, Worth, worst};
+use crate::analysis::assumptions::Assumed;
+use crate::analysis::uncertain::DesignForecast;
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic, Language, Wording, diagnosed};
 use crate::estimate::Estimate;
@@ -15,11 +20,6 @@ use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::numbers;
 use crate::report::text::target::{self, Meaning};
 use crate::report::text::{layout, summary};
-use crate::runner::analysis::advise::over_ranges::ChangeForecast;
-use crate::runner::analysis::advise::ranking::{Alternative, Ranking};
-use crate::runner::analysis::advise::{Advice, Tried, Worth, worst};
-use crate::runner::analysis::uncertain::DesignForecast;
-use crate::runner::assumptions::Assumed;
 use crate::runner::causes::Causes;
 use crate::runner::description::Description;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};

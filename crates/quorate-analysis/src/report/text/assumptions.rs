@@ -1,9 +1,9 @@
 //! The assumptions of a result in words: in brief for a summary, and in full.
 
 use super::layout::folded;
+use crate::analysis::assumptions::{Assumed, DESIGNS, abridged, readable};
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::escape;
-use crate::runner::assumptions::{Assumed, DESIGNS, abridged, readable};
 use serde_json::Value;
 use std::fmt;
 

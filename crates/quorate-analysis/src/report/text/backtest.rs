@@ -4,14 +4,14 @@ use super::digits;
 use super::forecast::{self, Spread};
 use super::layout::{WIDTH, fit, folded, plain_table};
 use super::numbers::{self, grouped};
+use crate::analysis::backtest::{
+    Backtest, BacktestMethod, BacktestOutage, BacktestRun, BacktestService, BacktestVerdict,
+};
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::escape::table_row;
 use crate::report::escape::{self, csv_cell};
 use crate::report::files::csv::Rows;
-use crate::runner::analysis::backtest::{
-    Backtest, BacktestMethod, BacktestOutage, BacktestRun, BacktestService, BacktestVerdict,
-};
 use std::fmt::{self, Write};
 
 /// The outages of one service that the text lists, and the names in one list.

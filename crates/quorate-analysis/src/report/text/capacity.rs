@@ -4,13 +4,14 @@
 use super::layout::{folded, plain_table};
 use super::numbers::{grouped, length, significant, trimmed_percent};
 use super::{digits, forecast};
-use crate::diagnostic::{Diagnostic, Wording, message};
-use crate::report::escape::{self, csv_cell, markdown_cell};
-use crate::report::files::csv::Rows;
-use crate::runner::analysis::capacity::result::{
-    Bottleneck, CapacityPlan, DayRange, Expansion, ExpansionKind, Headroom, LimitedResource, Lost,
+use crate::analysis::capacity::result::{
+    Bottleneck, CapacityPlan, DayRange, Expansion, ExpansionKind, Headroom, LimitedResource,
     Purchase, ShortfallReason,
 };
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::experiment::lost::Lost;
+use crate::report::escape::{self, csv_cell, markdown_cell};
+use crate::report::files::csv::Rows;
 use serde_json::Value;
 use std::fmt;
 

@@ -3,15 +3,15 @@
 mod quantities;
 mod reasons;
 
+use crate::analysis::assumptions::Assumed;
+use crate::analysis::claims::{About, Answer, Fact, Measured, Nearest, Truth, Verdict};
 use crate::diagnostic::{Diagnostic, Language, Wording};
 use crate::estimate::Estimate;
+use crate::experiment::replay::Timeline;
 use crate::report::escape::{csv_cell, markdown_cell, terminal};
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
 use crate::report::text::numbers::counted;
-use crate::runner::analysis::claims::{About, Answer, Fact, Measured, Nearest, Truth, Verdict};
-use crate::runner::analysis::replay::Timeline;
-use crate::runner::assumptions::Assumed;
 use crate::runner::outcome::SCHEMA;
 use crate::scenario::claims::Binding;
 use reasons::{because, condition, decided_by};
@@ -337,8 +337,8 @@ impl ClaimReport {
     #[cfg(feature = "files")]
     #[doc(hidden)]
     pub fn add_gray_warnings(&mut self, warnings: Vec<Diagnostic>) {
+        use crate::analysis::claims::is_missing_rule;
         use crate::diagnostic::message;
-        use crate::runner::analysis::claims::is_missing_rule;
 
         for warning in warnings {
             if !self.diagnostics.contains(&warning) {

@@ -5,10 +5,10 @@ pub(crate) mod table;
 mod verdict;
 
 use super::layout::{WIDTH, fit, folded, plain_table};
+use crate::analysis::decision::{Decision, DesignFigures};
 use crate::data::words::Text;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::escape;
-use crate::runner::analysis::decision::{Decision, DesignFigures};
 use std::fmt::Write;
 
 /// More designs do not fit side by side in plain text.

@@ -4,8 +4,9 @@ use super::layout::{WIDTH, fit, folded, plain_table};
 use super::{digits, numbers};
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::runner::RunOutcome;
-use crate::runner::analysis::target::TargetStatus;
-use crate::runner::disaster::{DisasterCause, DisasterKind, DisasterRecovery, Objective};
+use crate::runner::disaster::cause_name;
+use crate::runner::disaster::{DisasterCause, DisasterRecovery, Objective};
+use crate::runner::target::TargetStatus;
 
 const NONE: &str = "-";
 
@@ -29,15 +30,6 @@ pub(crate) fn objective_name(objective: Objective) -> Diagnostic {
     match objective {
         Objective::Rpo => message("disaster-rpo"),
         Objective::Rto => message("disaster-rto"),
-    }
-}
-
-pub(crate) fn cause_name(cause: &DisasterCause) -> Diagnostic {
-    match (cause.cause, &cause.site) {
-        (DisasterKind::Mistake, _) => message("disaster-mistake"),
-        (DisasterKind::NodeFailures, _) => message("disaster-node-failures"),
-        (DisasterKind::SiteLoss, None) => message("disaster-only-site"),
-        (DisasterKind::SiteLoss, Some(site)) => message("disaster-site").value("site", site),
     }
 }
 

@@ -1,15 +1,14 @@
 //! What `quorate explore` found, as text.
 
+use crate::analysis::explore::Exploration;
 use crate::engine::explore::survive::LossOrder;
+use crate::experiment::choices::binomial;
+use crate::experiment::explore::{AfterReturn, CutSequence, DeadEnd, FurtherCut, Return, Survival};
 use crate::model::measure::Condition;
 use crate::report::escape::table_row;
 use crate::report::text::layout;
 use crate::report::text::layout::{folded_to, plain_table};
 use crate::report::text::numbers::counted;
-use crate::runner::analysis::choices::binomial;
-use crate::runner::analysis::explore::{
-    AfterReturn, CutSequence, DeadEnd, Exploration, FurtherCut, Return, Survival,
-};
 use std::collections::BTreeMap;
 use std::fmt::{self, Write};
 

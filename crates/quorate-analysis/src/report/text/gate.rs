@@ -4,14 +4,14 @@
 use super::layout::{WIDTH, fit, folded, plain_table};
 use super::numbers::trimmed_percent;
 use super::{assumptions, digits, forecast, target};
+use crate::analysis::gate::result::{
+    GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateVerdict,
+};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::escape;
 use crate::report::files::junit::{self, Case, Outcome};
-use crate::runner::analysis::gate::result::{
-    GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateVerdict,
-};
 use std::fmt;
 
 /// Stands for a figure that does not exist.

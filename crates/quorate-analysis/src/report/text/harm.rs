@@ -1,12 +1,12 @@
 //! The harm that `quorate explore` found, and the extent of its search, as text.
 
 use super::explore::{fold, human};
+use crate::analysis::explore::harm::{
+    FaultCoverage, FullExploration, HarmFinding, HarmKind, HarmSearch,
+};
 use crate::diagnostic::{Diagnostic, Wording, message};
 #[cfg(feature = "terminal")]
 use crate::report::escape::table_row;
-use crate::runner::analysis::explore::harm::{
-    FaultCoverage, FullExploration, HarmFinding, HarmKind, HarmSearch,
-};
 use std::fmt;
 
 /// One finding, whose subjects have these display names.

@@ -1,12 +1,12 @@
 //! Layout that all text reports share: the table style, column widths and line wrapping.
 
+use crate::diagnostic::wrap::wrapped_to;
+pub use crate::diagnostic::wrap::{WIDTH, display_width, wrapped};
 use crate::diagnostic::{Diagnostic, message};
 use crate::runner::RunOutcome;
 use comfy_table::{Cell, Column, ColumnConstraint, LineStyle, Table, TableStyle, Width};
 use unicode_width::UnicodeWidthStr;
 
-/// The widest table that is printed.
-pub(super) const WIDTH: u16 = 100;
 /// Names in a sentence at most.
 const LISTED: usize = 3;
 
@@ -101,11 +101,6 @@ fn word_widths(line: &str) -> Vec<usize> {
     widths
 }
 
-/// Terminal columns of a text: two for a Hangul syllable.
-pub fn display_width(text: &str) -> usize {
-    UnicodeWidthStr::width(text)
-}
-
 /// Lines no longer than a table, broken between words; what is continued is indented.
 pub fn folded(text: &str) -> String {
     folded_to(WIDTH.into(), text)
@@ -116,31 +111,6 @@ pub(in crate::report) fn folded_to(width: usize, text: &str) -> String {
     text.lines()
         .map(|line| wrapped_to(width, line, 0, 2) + "\n")
         .collect()
-}
-
-/// One line, broken where it would be longer than a table: `begun` characters stand before it, and
-/// `indent` before what is continued.
-pub fn wrapped(line: &str, begun: usize, indent: usize) -> String {
-    wrapped_to(WIDTH.into(), line, begun, indent)
-}
-
-fn wrapped_to(width: usize, line: &str, begun: usize, indent: usize) -> String {
-    let mut out = String::new();
-    let mut length = begun;
-    for (place, word) in line.split(' ').enumerate() {
-        let is_first = place == 0 || length == 0;
-        if !is_first && length + 1 + display_width(word) > width {
-            out.push('\n');
-            out.push_str(&" ".repeat(indent));
-            length = indent;
-        } else if !is_first {
-            out.push(' ');
-            length += 1;
-        }
-        out.push_str(word);
-        length += display_width(word);
-    }
-    out
 }
 
 /// All service names in the order in which they first appear.

@@ -5,13 +5,14 @@ pub(crate) mod requests;
 #[cfg(feature = "studies")]
 pub mod sweep;
 
+use crate::analysis::load::CapacityAnalysis;
+use crate::experiment::load::{Busy, Row, ServiceRow};
 use crate::report::escape::csv_cell;
 use crate::report::escape::markdown_cell;
 use crate::report::files::csv::Rows;
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::numbers::{availability, length, percent, significant};
 use crate::runner::RunOutcome;
-use crate::runner::analysis::load::{Busy, CapacityAnalysis, Row, ServiceRow};
 use crate::runner::outcome::{NodeLoad, Utilisation};
 use requests::failed as share;
 use std::fmt::{self, Write};

@@ -1,10 +1,10 @@
 //! Predicted and measured outages as plain text and as CSV.
 
 use super::summary;
+use crate::analysis::measured::MeasuredReplay;
 use crate::diagnostic::Wording;
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
-use crate::runner::analysis::measured::MeasuredReplay;
 use std::fmt;
 
 impl fmt::Display for MeasuredReplay {

@@ -3,7 +3,7 @@
 use super::digits;
 use super::numbers::{grouped, length, significant};
 use crate::diagnostic::{Diagnostic, message};
-use crate::runner::analysis::replay::{Event, Sample, Timeline, is_selected};
+use crate::experiment::replay::{Event, Sample, Timeline, is_selected};
 
 /// The load of a service at a notable instant.
 pub(crate) struct Moment<'a> {

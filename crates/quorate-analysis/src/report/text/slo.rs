@@ -5,13 +5,13 @@ mod lines;
 pub use lines::Line;
 pub use lines::by_risk;
 
+use crate::analysis::slo::{Objective, Period, SloReport};
 use crate::diagnostic::Language;
 use crate::estimate::Estimate;
 use crate::report::escape::table_row;
 use crate::report::text::forecast;
 use crate::report::text::layout::{self, folded, plain_table};
 use crate::report::text::numbers::{self, percent};
-use crate::runner::analysis::slo::{Objective, Period, SloReport};
 use std::fmt::{self, Write};
 
 const HEADER: [&str; 8] = [

@@ -1,5 +1,11 @@
 //! The value that just reaches a target: for people, as a table, and as JSON.
 
+use crate::analysis::assumptions::Assumed;
+use crate::analysis::latency_target::{self, Missed};
+use crate::analysis::plan::TargetKind;
+use crate::analysis::solve_for::answer::{Answer, Trial};
+use crate::analysis::solve_for::demand::HighestDemand;
+use crate::analysis::solve_for::{Solved, Tried, meets};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed, message};
 use crate::estimate::Estimate;
@@ -9,12 +15,6 @@ use crate::report::files::json::Settings;
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::target::{self, LatencyGoal, Meaning};
 use crate::report::text::{digits, numbers};
-use crate::runner::analysis::latency_target::{self, Missed};
-use crate::runner::analysis::plan::TargetKind;
-use crate::runner::analysis::solve_for::answer::{Answer, Trial};
-use crate::runner::analysis::solve_for::demand::HighestDemand;
-use crate::runner::analysis::solve_for::{Solved, Tried, meets};
-use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
 use crate::runner::outcome::SCHEMA;
 use crate::runner::saved::{self, Word};

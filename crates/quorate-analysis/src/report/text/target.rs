@@ -1,10 +1,10 @@
 //! Availability targets in the reports of `plan`, `solve-for` and `advise`.
 
+use crate::analysis::latency_target::LatencyTarget;
 use crate::diagnostic::{Diagnostic, message};
 use crate::estimate::Estimate;
 use crate::report::text::numbers;
 use crate::report::text::{digits, forecast};
-use crate::runner::analysis::latency_target::LatencyTarget;
 use serde::{Deserialize, Serialize};
 
 /// The CSV columns of the requests that miss a latency objective.

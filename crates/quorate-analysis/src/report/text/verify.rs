@@ -1,9 +1,9 @@
 //! What `quorate verify` found, as text.
 
+use crate::analysis::verify::{Comparison, EngineReport, Finding, Verification};
 use crate::report::escape::table_row;
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::numbers::{percent, significant};
-use crate::runner::analysis::verify::{Comparison, EngineReport, Finding, Verification};
 use std::fmt::{self, Write};
 
 /// A table with a column for each engine, for people.

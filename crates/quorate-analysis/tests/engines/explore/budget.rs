@@ -1,12 +1,14 @@
 //! Searches in clusters of every size end, and say what they have left out.
 
 use super::{Nobody, scenario};
+use quorate_analysis::analysis;
+use quorate_analysis::analysis::explore::Exploration;
+use quorate_analysis::analysis::verify;
 use quorate_analysis::report::text::{explore as report, table};
-use quorate_analysis::runner::analysis::explore::{self, Exploration, Question};
-use quorate_analysis::runner::analysis::verify;
-use quorate_analysis::runner::{ProgressObserver, RunConfig, select, solve};
 use quorate_core::scenario::{NoFiles, Scenario};
 use quorate_engine::engine::solve::Limits;
+use quorate_runner::experiment::explore::Question;
+use quorate_runner::runner::{ProgressObserver, RunConfig, select, solve};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 const PROFILES: [&str; 6] = [
@@ -39,7 +41,8 @@ fn independent(count: usize) -> Scenario {
 }
 
 fn explored(scenario: &Scenario, question: &Question, factor: f64) -> Exploration {
-    explore::run_within(scenario, &NoFiles, question, &nobody(), factor).expect("explored")
+    analysis::explore::run_within(scenario, &NoFiles, question, &nobody(), factor)
+        .expect("explored")
 }
 
 /// `run` and `explore` answer for a cluster that needs one node, and for one that needs a majority.
@@ -181,7 +184,7 @@ fn what_a_float_cannot_hold_is_an_upper_bound() {
         );
         let scenario = independent(count);
         let effort = RunConfig::counted(&scenario.run, 2);
-        let simulated = quorate_analysis::runner::run(&scenario, &NoFiles, &effort, &nobody());
+        let simulated = quorate_runner::runner::run(&scenario, &NoFiles, &effort, &nobody());
         let both = vec![
             ("simulate", Ok(simulated.expect("simulated"))),
             ("solve", Ok(outcome)),

@@ -2,11 +2,11 @@
 //! come from long plain simulations: `tests/data/template-downtime.toml`.
 
 use super::{alone, effort, exponential, nodes, scenario};
-use quorate_analysis::runner::rare::{self, Method};
-use quorate_analysis::runner::{RunOutcome, select};
 use quorate_core::scenario::template::{Answers, TEMPLATES, Template};
 use quorate_core::scenario::{NoFiles, Scenario};
 use quorate_engine::estimate::{Estimate, Moments, mean};
+use quorate_runner::runner::rare::{self, Method};
+use quorate_runner::runner::{RunOutcome, select};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 

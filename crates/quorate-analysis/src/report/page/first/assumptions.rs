@@ -2,11 +2,11 @@
 
 use super::Composer;
 use super::designs::Designs;
+use crate::analysis::assumptions::{Assumed, readable};
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::assumed;
 use crate::report::page::saved::{Body, Header};
 use crate::report::page::sheet::{Sheet, Words, money, quoted};
-use crate::runner::assumptions::{Assumed, readable};
 use crate::runner::description::{Description, Recurring};
 use std::collections::BTreeSet;
 

@@ -1,10 +1,10 @@
 //! The verdicts of `claims` on the statements of a document.
 
 use super::Composer;
+use crate::analysis::claims::Verdict;
 use crate::diagnostic::message;
 use crate::report::page::saved::Body;
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone};
-use crate::runner::analysis::claims::Verdict;
 
 /// Claims that are quoted where the first page has no other table, the refuted ones first.
 const MAX_QUOTED: usize = 6;

@@ -2,11 +2,11 @@
 
 use super::designs::Designs;
 use super::{Composer, summaries};
+use crate::analysis::decision::Decision;
 use crate::diagnostic::message;
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone};
 use crate::report::text::decision::{Document, Row, Weight};
 use crate::report::text::summary::compare::{self, Compared};
-use crate::runner::analysis::decision::Decision;
 
 /// Rows of the table that fit on the first page.
 const MAX_ROWS: usize = 12;

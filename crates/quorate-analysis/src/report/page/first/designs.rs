@@ -1,6 +1,7 @@
 //! The designs of a report, and the decision among them.
 
 use super::{Composer, MAX_DESIGNS};
+use crate::analysis::decision::{self, Decision, DesignFigures, Question, SavedEntrant};
 use crate::estimate::Estimate;
 use crate::report::page::found::Design;
 use crate::report::page::saved::Pair;
@@ -9,7 +10,6 @@ use crate::report::text::comparison::Odds;
 use crate::report::text::forecast::Spread;
 use crate::report::text::summary::claim::worst_first;
 use crate::runner::RunOutcome;
-use crate::runner::analysis::decision::{self, Decision, DesignFigures, Question, SavedEntrant};
 use crate::runner::main_service::{self, MAIN};
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::advice::Costs;

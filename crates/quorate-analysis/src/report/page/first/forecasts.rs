@@ -2,12 +2,12 @@
 
 use super::Composer;
 use super::designs::Designs;
+use crate::analysis::explain::uncertainty::TargetSource;
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::saved::others::Reasons;
 use crate::report::page::sheet::{Cell, Chart, Sheet, Table, Tone, quoted, target};
 use crate::report::page::uncertain;
 use crate::report::text::forecast::{probability, probability_cell, status_by_probability};
-use crate::runner::analysis::explain::uncertainty::TargetSource;
 use crate::runner::forecast::InputShare;
 
 /// Rows of the chart.

@@ -1,12 +1,12 @@
 //! Lays out the summaries that the terminal prints: the page has no verdicts of its own.
 
 use super::{Composer, MAX_RESULTS};
+use crate::analysis::assumptions::Assumed;
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::saved::{Body, Header};
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone, Words, quoted};
 use crate::report::text::plan::PlanReport;
 use crate::report::text::summary::{self, Summary, SummaryTable};
-use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
 
 /// Tables on the first page, and the rows of each. The later pages have the others.

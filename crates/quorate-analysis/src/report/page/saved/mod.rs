@@ -3,6 +3,11 @@
 mod migrate;
 pub mod others;
 
+use crate::analysis::assumptions::Assumed;
+use crate::analysis::capacity::result::CapacityPlan;
+use crate::analysis::decision::Decision;
+use crate::analysis::load::CapacityAnalysis;
+use crate::analysis::slo::SloReport;
 use crate::diagnostic::{Diagnostic, saved};
 use crate::report::files::json::Settings;
 use crate::report::text::advise::{AdviceReport, gain};
@@ -10,11 +15,6 @@ use crate::report::text::comparison::{Difference, Odds};
 use crate::report::text::plan::PlanReport;
 use crate::report::text::solve_for::SolveForReport;
 use crate::runner::RunOutcome;
-use crate::runner::analysis::capacity::result::CapacityPlan;
-use crate::runner::analysis::decision::Decision;
-use crate::runner::analysis::load::CapacityAnalysis;
-use crate::runner::analysis::slo::SloReport;
-use crate::runner::assumptions::Assumed;
 use crate::runner::description::Description;
 use others::{Claims, Outage, Reasons};
 use serde::{Deserialize, Deserializer};

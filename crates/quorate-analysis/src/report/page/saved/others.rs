@@ -1,9 +1,9 @@
 //! The parts of the results of `claims` and `explain` that a report puts into words.
 
+use crate::analysis::claims::Verdict;
+use crate::analysis::explain::uncertainty::TargetSource;
 use crate::data::words::Text;
 use crate::estimate::Estimate;
-use crate::runner::analysis::claims::Verdict;
-use crate::runner::analysis::explain::uncertainty::TargetSource;
 use crate::runner::causes::{Causes, MechanismShare, RootCause};
 use crate::runner::forecast::{BreakEven, Forecast, InputShare};
 use crate::runner::incidents::risks::Risk;

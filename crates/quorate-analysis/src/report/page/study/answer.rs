@@ -3,12 +3,12 @@
 
 use super::points::{Findings, Point, Service};
 use super::tables::Writer;
+use crate::analysis::assumptions::Assumed;
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::assumed;
 use crate::report::page::sheet::{Cell, Sheet, Tone, Words, quoted, target};
 use crate::report::settings;
 use crate::report::text::numbers::percent;
-use crate::runner::assumptions::Assumed;
 use crate::scenario::study::amount;
 use std::collections::BTreeSet;
 

@@ -8,10 +8,10 @@ mod tables;
 
 use super::document::Document;
 use super::sheet::in_each_language;
+use crate::analysis::assumptions::Assumed;
 use crate::diagnostic::Wording;
 use crate::report::pictures::plot::{Chart, PlotError};
 use crate::report::pictures::study::Samples;
-use crate::runner::assumptions::Assumed;
 use points::Findings;
 use serde_json::json;
 

@@ -1,12 +1,12 @@
 //! What changes do over the ranges of the inputs, in words.
 
 use super::{AdviceReport, MINUTES, Meaning};
+use crate::analysis::advise::over_ranges::{ChangeForecast, Helps, SavingRange};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::settings;
 use crate::report::text::digits::range;
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::layout::{self, plain_table};
-use crate::runner::analysis::advise::over_ranges::{ChangeForecast, Helps, SavingRange};
 use crate::runner::forecast::{BreakEven, Forecast};
 
 /// A forecast as downtime per year, or as the share of requests that fail.

@@ -1,9 +1,9 @@
 //! What changes save in money, where downtime has a price.
 
 use super::{AdviceReport, ChangeReport, MINUTES};
-use crate::runner::analysis::decision::downtime_cost;
-use crate::runner::analysis::latency_target::LatencyTarget;
-use crate::runner::analysis::planning_year::stated_limit;
+use crate::analysis::decision::downtime_cost;
+use crate::analysis::latency_target::LatencyTarget;
+use crate::analysis::planning_year::stated_limit;
 use crate::scenario::Scenario;
 
 impl AdviceReport {

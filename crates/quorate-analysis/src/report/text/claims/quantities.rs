@@ -1,11 +1,11 @@
 //! The quantities and comparisons of a claim in words.
 
+use crate::analysis::claims::{Comparison, Fact, Measured, TimesFound, Truth};
 use crate::diagnostic::numbers::unit_for;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::causes;
 use crate::report::text::numbers;
-use crate::runner::analysis::claims::{Comparison, Fact, Measured, TimesFound, Truth};
 use crate::scenario::claims::language::{
     Compared, CourseTime, Dimension, Lengths, LoadQuantity, OfService, Part, Quantity, Relation,
     Value,

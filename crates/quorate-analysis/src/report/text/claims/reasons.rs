@@ -1,8 +1,8 @@
 //! The reasons for verdicts on claims: for engineers in English, and for managers in both languages.
 
 use super::quantities::Style;
+use crate::analysis::claims::{About, Answer, Fact, LossFound, Nearest, Truth, Verdict};
 use crate::diagnostic::{Diagnostic, Language, message};
-use crate::runner::analysis::claims::{About, Answer, Fact, LossFound, Nearest, Truth, Verdict};
 use crate::scenario::claims::Binding;
 use crate::scenario::claims::circumstances::Catalogue;
 use crate::scenario::claims::language::{Asked, LossOrder, When};

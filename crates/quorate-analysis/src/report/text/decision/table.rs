@@ -2,6 +2,10 @@
 
 use super::Weight::{self, Decisive, Detail, Plain};
 use super::{Row, label, name};
+use crate::analysis::decision::{
+    Decision, DecisionRule, DesignFigures, FailoverTime, MATERIAL_S, MATERIAL_SHARE, OtherService,
+    TargetStatus,
+};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
@@ -9,10 +13,6 @@ use crate::report::text::forecast::{self, Spread};
 use crate::report::text::layout::listed;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::{digits, disaster};
-use crate::runner::analysis::decision::{
-    Decision, DecisionRule, DesignFigures, FailoverTime, MATERIAL_S, MATERIAL_SHARE, OtherService,
-    TargetStatus,
-};
 use crate::runner::disaster::{DisasterRecovery, Objective};
 use std::collections::BTreeSet;
 

@@ -2,10 +2,10 @@
 
 use super::table::has_step_row;
 use super::{Standing, label, name};
+use crate::analysis::decision::{Decision, DesignFigures, TargetStatus};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::text::layout::listed;
 use crate::report::text::{digits, forecast};
-use crate::runner::analysis::decision::{Decision, DesignFigures, TargetStatus};
 
 /// Two designs whose downtimes differ by less than this share are alike.
 const ALIKE: f64 = 1e-6;

@@ -3,14 +3,14 @@
 pub mod outage;
 pub(crate) mod uncertainty;
 
+use crate::analysis::explain::Explanation;
 use crate::diagnostic::{Language, Wording};
 use crate::estimate::Estimate;
+use crate::experiment::explain::importance::Waited;
 use crate::report::causes::{condition, with_mechanism};
 use crate::report::escape::{csv_cell, markdown_cell};
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::{layout, numbers, risks};
-use crate::runner::analysis::explain::Explanation;
-use crate::runner::analysis::explain::importance::Waited;
 use std::fmt::{self, Write};
 
 /// The maximum number of rows in each table for people.

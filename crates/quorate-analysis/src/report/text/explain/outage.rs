@@ -1,10 +1,11 @@
 //! An [`OutageReport`] as text: the changes from the root cause until the service is back.
 
+use crate::analysis::explain::outage::OutageReport;
 use crate::diagnostic::{Diagnostic, Language, message};
+use crate::experiment::explain::outage::{COMPONENT, OutageWait, RootEvent};
+use crate::experiment::replay::Event;
+use crate::experiment::replay::text::{Lines, node_list, said, signal_value, state};
 use crate::report::text::numbers;
-use crate::report::text::replay::{Lines, node_list, said, signal_value, state};
-use crate::runner::analysis::explain::outage::{COMPONENT, OutageReport, OutageWait, RootEvent};
-use crate::runner::analysis::replay::Event;
 use crate::runner::causes::{root_text, wait_text};
 use crate::scenario::dependency;
 use std::collections::BTreeMap;

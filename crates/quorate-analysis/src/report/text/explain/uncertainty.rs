@@ -1,13 +1,13 @@
 //! What the ranges of the inputs mean for a service, in sentences.
 
+use crate::analysis::explain::Explanation;
+use crate::analysis::explain::uncertainty::{Alternative, TargetSource, Uncertainty};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::settings;
 use crate::report::text::advise::over_ranges::{amount, condition, when_it_helps};
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::target::Meaning;
-use crate::runner::analysis::explain::Explanation;
-use crate::runner::analysis::explain::uncertainty::{Alternative, TargetSource, Uncertainty};
 use crate::runner::forecast::InputShare;
 use crate::runner::main_cause::whole_percent;
 

@@ -1,15 +1,16 @@
 //! Latency percentiles and objectives as text.
 
 use super::narrow;
+use crate::analysis::load::CapacityAnalysis;
 use crate::diagnostic::{Diagnostic, message};
 use crate::engine::load::latency::Percentiles;
 use crate::estimate::Estimate;
+use crate::experiment::load::ServiceRow;
 use crate::report::text::digits;
 use crate::report::text::layout::{folded, plain_table};
 use crate::runner::RunOutcome;
-use crate::runner::analysis::load::{CapacityAnalysis, ServiceRow};
-use crate::runner::analysis::target::TargetStatus;
 use crate::runner::latency::LatencyObjectiveOutcome;
+use crate::runner::target::TargetStatus;
 use std::fmt::Write;
 
 /// A queueing model is never more accurate than this share.

@@ -1,11 +1,11 @@
 //! The capacity in a plan: the target that binds, and what N+1 and N+2 in the busiest hour cost.
 
 use super::{DesignReport, PlanReport};
+use crate::analysis::latency_target::Missed;
+use crate::analysis::plan::TargetKind;
+use crate::analysis::plan::peak::{BusiestHour, SPARES};
 use crate::diagnostic::{Wording, message};
 use crate::report::text::target::{self, LatencyGoal};
-use crate::runner::analysis::latency_target::Missed;
-use crate::runner::analysis::plan::TargetKind;
-use crate::runner::analysis::plan::peak::{BusiestHour, SPARES};
 
 impl PlanReport {
     /// Records the latency objective and the lost nodes with which it had to hold, and draws the

@@ -1,12 +1,12 @@
 //! The forecasts in a plan: which designs get one, and how they are shown.
 
 use super::{DesignReport, Meaning, PlanReport, table};
+use crate::analysis::modification::group_sizes;
+use crate::analysis::plan::probability::CentralRun;
+use crate::analysis::uncertain::{Forecasted, TargetForecast};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
 use crate::report::text::forecast::{self, Spread};
-use crate::runner::analysis::modification::group_sizes;
-use crate::runner::analysis::plan::probability::CentralRun;
-use crate::runner::analysis::uncertain::{Forecasted, TargetForecast};
 use crate::scenario::Scenario;
 use std::sync::Arc;
 

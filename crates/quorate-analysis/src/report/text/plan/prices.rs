@@ -1,7 +1,7 @@
 //! The total costs in a plan whose downtime has a price.
 
 use super::{DesignReport, Meaning, PlanReport};
-use crate::runner::analysis::decision::downtime_cost;
+use crate::analysis::decision::downtime_cost;
 use crate::runner::forecast::Forecast;
 
 impl PlanReport {

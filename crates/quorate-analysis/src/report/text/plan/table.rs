@@ -1,13 +1,13 @@
 //! A plan for people: the recommendation, the designs worth comparing, and notes.
 
 use super::{DEFAULT_SERVICE, DesignReport, Meaning, PlanReport, Verdict};
+use crate::analysis::plan::peak::SPARES;
 use crate::diagnostic::{Diagnosed, Diagnostic, Language, Wording};
 use crate::report::escape::table_row;
 use crate::report::escape::{markdown_cell, shell_word};
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::numbers;
 use crate::report::text::{digits, forecast, layout, summary, target};
-use crate::runner::analysis::plan::peak::SPARES;
 use std::fmt::Write;
 
 /// Designs of the Pareto front that are shown at most.

@@ -1,11 +1,11 @@
 //! The SLOs of a report as one list: for each service its availability, then its latency.
 
+use crate::analysis::latency_target::LatencyTarget;
+use crate::analysis::slo::{BreachRisk, Period, SloReport};
 use crate::diagnostic::{Diagnostic, Language};
 use crate::estimate::Estimate;
 use crate::report::text::forecast::Spread;
 use crate::report::text::numbers::trimmed_percent;
-use crate::runner::analysis::latency_target::LatencyTarget;
-use crate::runner::analysis::slo::{BreachRisk, Period, SloReport};
 use crate::runner::forecast::Forecast;
 
 /// One SLO of one service.

@@ -4,6 +4,7 @@ use super::design::{listed, request_cause};
 use super::digits::money;
 use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone, digits};
+use crate::analysis::advise::over_ranges::Helps;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::advise::over_ranges::{self, when_it_helps};
@@ -11,7 +12,6 @@ use crate::report::text::advise::{AdviceReport, ChangeReport, Now};
 use crate::report::text::forecast;
 use crate::report::text::target::Meaning;
 use crate::report::{causes, changes};
-use crate::runner::analysis::advise::over_ranges::Helps;
 use crate::runner::description::Description;
 
 /// Changes in the table at most.

@@ -3,14 +3,12 @@
 use super::design::shortened;
 use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone, digits};
+use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestService, BacktestVerdict};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::backtest::{causes, length, members, method, some_of, verdict};
 use crate::report::text::forecast::Spread;
-use crate::runner::analysis::backtest::{
-    Backtest, BacktestMethod, BacktestService, BacktestVerdict,
-};
 use crate::runner::description::Description;
 use crate::scenario::Scenario;
 

@@ -2,10 +2,10 @@
 
 use super::targets::{self, LINES};
 use super::{Summary, SummaryTable, Tone};
+use crate::analysis::claims::Verdict;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::report::text::claims::{ClaimReport, ClaimsReport};
 use crate::report::text::layout::{WIDTH, display_width};
-use crate::runner::analysis::claims::Verdict;
 
 /// The verdicts, the most urgent first.
 const ORDER: [Verdict; 5] = [

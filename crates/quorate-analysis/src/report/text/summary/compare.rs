@@ -3,13 +3,13 @@
 use super::claim::{Claim, to_explain};
 use super::design::{self, shortened};
 use super::{Summary, SummaryTable, Tone};
+use crate::analysis::decision::Decision;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::causes;
 use crate::report::ranking::ClaimStatus;
 use crate::report::text::decision::{Document, Row, Standing, Weight, name, sentences};
 use crate::report::text::layout::{all_services, listed};
 use crate::runner::RunOutcome;
-use crate::runner::analysis::decision::Decision;
 use crate::runner::main_service::MAIN;
 use crate::runner::outcome::ServiceOutcome;
 

@@ -2,14 +2,14 @@
 //! sensitive to.
 
 use super::{Summary, SummaryTable, Tone, design, digits};
+use crate::analysis::explain::Explanation;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
+use crate::experiment::explain::sensitivity::Sensitivity;
 use crate::report::text::explain::uncertainty;
 use crate::report::text::numbers::{significant, trimmed_percent};
 use crate::report::text::risks;
 use crate::report::{causes, settings};
-use crate::runner::analysis::explain::Explanation;
-use crate::runner::analysis::explain::sensitivity::Sensitivity;
 use crate::runner::causes::RootCause;
 use crate::runner::main_cause::whole_percent;
 use crate::scenario::dependency::DEPENDENCY;

@@ -3,14 +3,15 @@
 
 use super::timeline::{Labels, MAX_LINES, at_most};
 use super::{Summary, SummaryTable, Tone};
+use crate::analysis::explore::Exploration;
+use crate::analysis::explore::harm::{HarmFinding, HarmKind, HarmSearch};
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::engine::explore::survive::LossOrder;
+use crate::experiment::explore::{CutSequence, DeadEnd, Return};
+use crate::experiment::replay::text::{reason, said};
 use crate::model::measure::Condition;
 use crate::report::text::explore::{select, sets};
 use crate::report::text::harm;
-use crate::report::text::replay::{reason, said};
-use crate::runner::analysis::explore::harm::{HarmFinding, HarmKind, HarmSearch};
-use crate::runner::analysis::explore::{CutSequence, DeadEnd, Exploration, Return};
 
 /// The ways in which nodes fail, as opposed to being shut down or cut off.
 const FAILURES: [LossOrder; 2] = [LossOrder::AtOnce, LossOrder::InSequence];

@@ -3,9 +3,9 @@
 use super::design::shortened;
 use super::targets::LINES;
 use super::{Summary, SummaryTable, Tone};
+use crate::analysis::gate::result::{GateReport, GateVerdict};
 use crate::diagnostic::Wording;
 use crate::report::text::gate::Words;
-use crate::runner::analysis::gate::result::{GateReport, GateVerdict};
 
 pub fn of(report: &GateReport, wording: Wording) -> Summary {
     let words = Words::new(report, wording);

@@ -2,9 +2,9 @@
 
 use super::{Summary, Tone, digits};
 use crate::diagnostic::{Diagnostic, Language, message};
+use crate::experiment::load::{Row, ServiceRow};
 use crate::report::text::load::latency::{self, is_met};
 use crate::runner::RunOutcome;
-use crate::runner::analysis::load::{Row, ServiceRow};
 use crate::runner::latency::LatencyObjectiveOutcome;
 use crate::runner::outcome::DemandOutcome;
 

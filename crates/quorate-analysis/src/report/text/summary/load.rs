@@ -3,12 +3,13 @@
 use super::design::listed;
 use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone, latency};
+use crate::analysis::load::{CapacityAnalysis, OverRange};
+use crate::analysis::planning_year::BusiestDay;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::experiment::load::Row;
+use crate::experiment::load::state::{State, exceeds, first_problem};
 use crate::report::text::digits::exact_percent as percent;
 use crate::report::text::forecast;
-use crate::runner::analysis::load::state::{State, exceeds, first_problem};
-use crate::runner::analysis::load::{CapacityAnalysis, OverRange, Row};
-use crate::runner::analysis::planning_year::BusiestDay;
 use crate::runner::description::Description;
 
 pub(super) fn label(state: State) -> Diagnostic {

@@ -3,9 +3,10 @@
 use super::design::{fitting_columns, listed, shortened};
 use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone, digits, load};
+use crate::analysis::load::CapacityAnalysis;
 use crate::diagnostic::{Diagnostic, Wording, message};
-use crate::runner::analysis::load::state::State;
-use crate::runner::analysis::load::{CapacityAnalysis, Row};
+use crate::experiment::load::Row;
+use crate::experiment::load::state::State;
 
 pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, LINES);

@@ -1,12 +1,12 @@
 //! Predicted and measured outages side by side: the summary, and the details with every row.
 
 use super::{Summary, SummaryTable, Tone};
+use crate::analysis::measured::{
+    Agreement, ComparedOutage, MeasuredReplay, OutageComparison, TOLERANCE,
+};
 use crate::diagnostic::{Diagnostic, Severity, Wording, message};
 use crate::report::text::layout::listed;
 use crate::report::text::numbers;
-use crate::runner::analysis::measured::{
-    Agreement, ComparedOutage, MeasuredReplay, OutageComparison, TOLERANCE,
-};
 
 const MAX_LINES: usize = 30;
 

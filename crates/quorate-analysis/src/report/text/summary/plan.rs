@@ -3,15 +3,15 @@
 use super::design::yearly;
 use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone, digits};
+use crate::analysis::plan::TargetKind;
 use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::experiment::lost::Lost;
 use crate::report::changes;
 use crate::report::text::digits::money;
 use crate::report::text::forecast;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict};
 use crate::report::text::target::{self, LatencyGoal};
-use crate::runner::analysis::capacity::result::Lost;
-use crate::runner::analysis::plan::TargetKind;
 use crate::runner::description::Description;
 
 /// Designs of the Pareto front with changes that are shown beside the featured one.

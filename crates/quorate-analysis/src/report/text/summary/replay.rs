@@ -4,11 +4,12 @@ use super::timeline::{
     self, Entry, Labels, Layout, MAX_LINES, Rank, at_most, lost_writes, split_brains,
 };
 use super::{Summary, SummaryTable, Tone};
+use crate::analysis::replay::Replay;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
-use crate::report::text::replay::{reason, said};
+use crate::experiment::replay::text::{reason, said};
+use crate::experiment::replay::{Course, Event, RuleLine, Timeline, is_selected};
 use crate::report::text::replay_load::{self, Moment};
 use crate::report::text::{assumptions, numbers};
-use crate::runner::analysis::replay::{Course, Event, Replay, RuleLine, Timeline, is_selected};
 use std::collections::BTreeMap;
 
 /// Reasons for services that are still down, before the others are counted.

@@ -1,11 +1,11 @@
 //! The parts of a summary, and their layout on a screen. The report and the lab lay out the same parts.
 
+use crate::analysis::assumptions::Assumed;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::escape;
 use crate::report::text::assumptions;
 use crate::report::text::decision::sentences;
 use crate::report::text::layout::{WIDTH, fit, folded};
-use crate::runner::assumptions::Assumed;
 use anstyle::{AnsiColor, Style};
 use comfy_table::{CellAlignment, Table, TableStyle};
 use serde::Serialize;

@@ -3,16 +3,16 @@
 use super::design::{shortened, simulated};
 use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone, digits};
+use crate::analysis::plan::TargetKind;
+use crate::analysis::slo::SloReport;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::forecast;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::slo::{Line, by_risk};
 use crate::report::text::target::{Meaning, latency};
-use crate::runner::analysis::plan::TargetKind;
-use crate::runner::analysis::slo::SloReport;
-use crate::runner::analysis::target::TargetStatus;
 use crate::runner::description::Description;
+use crate::runner::target::TargetStatus;
 use std::collections::BTreeSet;
 
 /// From this many error budgets on, a multiple is easier to read than a percentage.

@@ -7,7 +7,7 @@ use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::settings;
 use crate::report::text::solve_for::{self, SolveForReport, TriedReport};
-use crate::runner::analysis::target::TargetStatus;
+use crate::runner::target::TargetStatus;
 use crate::scenario::read::settings::LOAD_SCALE;
 
 /// Tried values in the table at most.

@@ -3,12 +3,12 @@
 
 use super::design::{IMPORTANT_NOTES, is_unplaced_demand, listed, short_form};
 use super::{Summary, Tone, digits};
+use crate::analysis::plan::TargetKind;
+use crate::analysis::planning_year::BusiestDay;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::target::{self, LatencyGoal, Meaning};
-use crate::runner::analysis::plan::TargetKind;
-use crate::runner::analysis::planning_year::BusiestDay;
 use crate::runner::description::Description;
 
 /// Lines of each of these summaries at most.

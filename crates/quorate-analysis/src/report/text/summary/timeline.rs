@@ -3,9 +3,9 @@
 use super::{Summary, SummaryTable, Tone};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::engine::chronicle::{Incident, IncidentKind};
+use crate::experiment::replay::text::{incident, incident_kind, reason, said, state};
+use crate::experiment::replay::{ServiceChange, Timeline};
 use crate::report::text::layout::display_width;
-use crate::report::text::replay::{incident, incident_kind, reason, said, state};
-use crate::runner::analysis::replay::{ServiceChange, Timeline};
 use std::collections::BTreeMap;
 
 /// Lines of a summary.

@@ -2,9 +2,9 @@
 
 use super::design::{self, listed, shortened};
 use super::{Summary, SummaryTable, Tone, digits};
+use crate::analysis::verify::{Comparison, EngineReport, Verification};
 use crate::diagnostic::{Diagnostic, Severity, Wording, message};
 use crate::report::text::numbers::trimmed_percent;
-use crate::runner::analysis::verify::{Comparison, EngineReport, Verification};
 
 const MAX_LINES: usize = 30;
 

@@ -1,0 +1,209 @@
+//! The effect of changes over the ranges of the inputs: paired forecasts on the same draws and
+//! random numbers. See docs/explanation/methods.md#decisions-over-ranges.
+
+use super::{Advice, MINUTES, Tried};
+use crate::analysis::uncertain::{DesignForecast, ServiceForecaster, shared_effort};
+use crate::diagnostic::Diagnostic;
+use crate::runner::forecast::{BreakEven, Forecast};
+use crate::runner::forecaster::Design;
+use crate::runner::incidents::Sample;
+use crate::runner::share::Shares;
+use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
+use crate::scenario::Scenario;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// The changes that get a forecast, at most.
+const MAX_CHANGES: usize = 12;
+/// "Every plausible case" allows for this share of exceptions: the tails of a range have no end.
+const EXCEPTIONS: f64 = 0.01;
+
+/// What a change does over the ranges of the inputs, to the measure by which changes are ranked.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ChangeForecast {
+    /// The share of plausible cases in which it helps.
+    pub probability_helps: f64,
+    /// Whether that depends on the inputs.
+    pub helps: Helps,
+    /// Minutes in a year that it saves; negative where it adds some.
+    pub saved_minutes_per_year: SavingRange,
+    /// The forecasts with the change.
+    #[serde(flatten)]
+    pub design: DesignForecast,
+    /// If it depends on the inputs: the values of single inputs at which the effect is reversed.
+    pub break_evens: Vec<BreakEven>,
+    /// Whether it helps at the central values, which `break_evens` reverse.
+    pub(crate) helps_centrally: bool,
+}
+
+/// In which plausible cases a change helps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Helps {
+    /// In over 99%.
+    Always,
+    /// In some; in others it does harm.
+    Depends,
+    /// In under 1%.
+    Never,
+    /// Sampling error could account for the cases on one side.
+    Unclear,
+}
+
+/// The 5th, 50th and 95th percentile of a saving over the uncertain inputs.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct SavingRange {
+    /// The 5th percentile: the smallest saving to expect.
+    pub low: f64,
+    /// The 50th percentile.
+    pub median: f64,
+    /// The 95th percentile.
+    pub high: f64,
+    /// The mean, by which a saving is priced.
+    #[serde(default)]
+    pub mean: f64,
+}
+
+/// The forecasts of the unchanged design and of the changes that matter.
+#[derive(Default)]
+pub struct OverRanges {
+    pub baseline: Option<DesignForecast>,
+    /// By the id of the change.
+    pub changes: Vec<(String, ChangeForecast)>,
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+/// A changed design, with its incidents at the central values if they were sampled.
+type Changed<'a> = (&'a Scenario, Option<Arc<Sample>>);
+
+/// Empty without ranges. `changed` follows `advice.tried`.
+pub(super) fn forecast(
+    advice: &Advice,
+    service: &str,
+    (baseline, changed): (Design<'_>, &[Option<Changed<'_>>]),
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<OverRanges, RunError> {
+    let chosen = that_matter(advice, service, changed);
+    let mut designs = vec![baseline];
+    designs.extend(
+        chosen
+            .iter()
+            .map(|(_, (scenario, _))| (*scenario, baseline.1)),
+    );
+    let spent: u64 = advice.tried.iter().map(|one| one.replications).sum();
+    let config = shared_effort(config, spent + advice.baseline.replications, designs.len());
+    let Some(forecaster) = ServiceForecaster::new(&designs, service, &config, designs.len()) else {
+        return Ok(OverRanges::default());
+    };
+    let shares = Shares::new(progress, 0, designs.len());
+    let paired = |(scenario, incidents): &Changed<'_>| {
+        let share = shares.begin("forecasts");
+        let found = forecaster.paired(scenario, (&advice.baseline, incidents.clone()), &share);
+        share.end();
+        found
+    };
+    let incidents = (advice.baseline.service(service)).and_then(|one| one.incidents.as_ref());
+    // A forecast from incidents pairs as it is; any other would be scaled to its own run.
+    let (before, diagnostics) = match incidents {
+        Some(_) => forecaster.alone(baseline.0, &advice.baseline, &shares.begin("forecasts"))?,
+        None => paired(&(baseline.0, None))?,
+    };
+    let mut changes = Vec::new();
+    if let Some(before) = &before {
+        let all = parallel::try_map(&chosen, |(_, changed)| paired(changed))?;
+        for ((tried, _), (after, _)) in chosen.iter().zip(all) {
+            let effect = |after| ChangeForecast::of(before, after, advice.ranks_by_requests);
+            changes.extend(after.map(|after| (tried.id.clone(), effect(after))));
+        }
+    }
+    Ok(OverRanges {
+        baseline: before,
+        changes,
+        diagnostics,
+    })
+}
+
+/// The changes that help significantly at the central values, then the others with the largest
+/// effect: at other values those may help.
+fn that_matter<'a>(
+    advice: &'a Advice,
+    service: &str,
+    changed: &'a [Option<Changed<'a>>],
+) -> Vec<(&'a Tried, &'a Changed<'a>)> {
+    let with_gain = |(tried, scenario): (&'a Tried, &'a Option<Changed<'a>>)| {
+        let mut services = tried.found.iter().flatten();
+        let gain = match advice.ranks_by_requests {
+            true => tried.requests?.saved_share,
+            false => services.find(|one| one.service == service)?.saved_minutes,
+        };
+        (gain.estimate != 0.0).then_some((gain, tried, scenario.as_ref()?))
+    };
+    let mut all = Vec::from_iter(advice.tried.iter().zip(changed).filter_map(with_gain));
+    all.sort_by(|(a, ..), (b, ..)| {
+        let by_size = b.estimate.abs().total_cmp(&a.estimate.abs());
+        (b.low > 0.0).cmp(&(a.low > 0.0)).then(by_size)
+    });
+    let first = all.into_iter().take(MAX_CHANGES);
+    first.map(|(_, tried, design)| (tried, design)).collect()
+}
+
+impl ChangeForecast {
+    /// Compares two paired forecasts, case by case.
+    pub(crate) fn of(
+        baseline: &DesignForecast,
+        changed: DesignForecast,
+        by_requests: bool,
+    ) -> ChangeForecast {
+        let [before, after] = &baseline.of(by_requests).pair(changed.of(by_requests));
+        let probability = after.probability_better(before);
+        let helps = match probability {
+            p if p > 1.0 - EXCEPTIONS => Helps::Always,
+            p if p < EXCEPTIONS => Helps::Never,
+            _ if cuts_both_ways(before, after) => Helps::Depends,
+            _ => Helps::Unclear,
+        };
+        let saved = |before, after| MINUTES * (before - after);
+        let [low, median, high] = percentiles(before, after, saved, [0.05, 0.5, 0.95]);
+        ChangeForecast {
+            probability_helps: probability,
+            helps,
+            saved_minutes_per_year: SavingRange {
+                low,
+                median,
+                high,
+                mean: saved(before.mean, after.mean),
+            },
+            break_evens: match helps {
+                Helps::Depends => before.break_evens_with(after),
+                _ => Vec::new(),
+            },
+            helps_centrally: after.central() < before.central(),
+            design: changed,
+        }
+    }
+}
+
+/// Whether a change helps in some cases and harms in others, each by more than sampling error.
+fn cuts_both_ways(before: &Forecast, after: &Forecast) -> bool {
+    let tiny = f64::MIN_POSITIVE;
+    let gain = |before: f64, after: f64| libm::log((before + tiny) / (after + tiny));
+    let [worst, best] = percentiles(before, after, gain, [EXCEPTIONS, 1.0 - EXCEPTIONS]);
+    let error = libm::log1p(before.sampling_error().max(after.sampling_error())).max(1e-3);
+    worst < -error && best > error
+}
+
+fn percentiles<const N: usize>(
+    before: &Forecast,
+    after: &Forecast,
+    effect: impl Fn(f64, f64) -> f64,
+    ranks: [f64; N],
+) -> [f64; N] {
+    let cases = before.cases().iter().zip(after.cases());
+    let mut effects = Vec::from_iter(cases.map(|(before, after)| effect(*before, *after)));
+    effects.sort_by(f64::total_cmp);
+    ranks.map(|rank| effects[(rank * effects.len() as f64) as usize])
+}

@@ -1,0 +1,228 @@
+//! The steps of `advise`: choose the service, list the changes that apply, and evaluate each by the
+//! paired comparison of the [parent module](super). See `docs/explanation/methods.md`.
+
+use super::over_ranges::{self, OverRanges};
+use super::requests::{self, Changed};
+use super::{Advice, Candidate, default_service, overload, search_from, timeouts};
+use crate::analysis::modification::{self, Modification, Rejected, Rejection, TUNE};
+use crate::analysis::objective;
+use crate::analysis::uncertain::unless_interrupted;
+use crate::diagnostic::Diagnostic;
+use crate::experiment::error::AnalysisError;
+use crate::runner::requests::ExcessFailures;
+use crate::runner::{ProgressObserver, RunConfig, RunError};
+use crate::scenario::advice::{Catalogue, Costs, Overrides, Variant};
+use crate::scenario::{Files, Scenario};
+
+/// The parameters of `advise`.
+pub struct Question<'a> {
+    pub design: Variant<'a>,
+    /// `design`, already read.
+    pub scenario: &'a Scenario,
+    /// The files of `design`, for threads.
+    pub files: &'a (dyn Files + Sync),
+    /// The service to rank by; `None` for the main one.
+    pub service: Option<&'a str>,
+    /// The ids of the changes to try; empty for all.
+    pub only: &'a [String],
+    /// Whole designs to rank beside the changes.
+    pub others: Vec<&'a Scenario>,
+    pub costs: &'a Costs,
+    pub config: RunConfig,
+    /// See [`super::search`].
+    pub adaptive: bool,
+}
+
+/// The evaluated alternatives.
+pub struct Ranking {
+    pub advice: Advice,
+    pub service: String,
+    pub is_default_service: bool,
+    pub excess_failures: Option<ExcessFailures>,
+    /// Whether the user listed the changes.
+    pub is_selection: bool,
+    pub alternatives: Vec<Alternative>,
+    pub over_ranges: OverRanges,
+}
+
+/// A changed design, or another design, that is compared with the baseline.
+pub struct Alternative {
+    pub id: String,
+    /// The overrides that produce it from the scenario file.
+    pub set: Overrides,
+    /// Where nodes were added or removed.
+    pub placement: Vec<Diagnostic>,
+    text: String,
+    cost_per_year: Option<f64>,
+    /// Whether it may have another number of nodes.
+    resizes: bool,
+    scenario: Result<Scenario, Rejected>,
+}
+
+impl Question<'_> {
+    pub fn rank(&self, progress: &dyn ProgressObserver) -> Result<Ranking, AnalysisError> {
+        let (scenario, files) = (self.scenario, self.design.files);
+        let (config, adaptive) = (&self.config, self.adaptive);
+        let (service, pilot) = match self.service {
+            Some(service) => (service.to_owned(), None),
+            None => {
+                let all = Vec::from_iter(scenario.services.iter().map(|one| one.name.as_str()));
+                default_service((scenario, files), &all, (config, adaptive), progress)?
+            }
+        };
+        let mut alternatives = Vec::new();
+        for change in self.changes(&service, progress)? {
+            alternatives.push(self.alternative(change)?);
+        }
+        alternatives.extend(self.others.iter().copied().map(Alternative::whole));
+        let candidates = Vec::from_iter(alternatives.iter().map(|one| one.candidate(scenario)));
+        let ranked = Some(service.as_str());
+        let (baseline, sampling) = ((scenario, pilot), (config, adaptive));
+        let (mut advice, incidents) =
+            search_from(ranked, baseline, candidates, files, sampling, progress)?;
+        let mut excess_failures = None;
+        if !advice.interrupted && objective::has_demand(scenario, &service) {
+            let changed: Vec<_> = alternatives.iter().map(Alternative::changed).collect();
+            let designs = (scenario, &changed[..]);
+            match requests::add(&mut advice, &service, designs, files, sampling, progress) {
+                Err(RunError::Interrupted) => advice.interrupted = true,
+                other => excess_failures = other?,
+            }
+        }
+        let mut over_ranges = None;
+        if !advice.interrupted {
+            let scenarios = alternatives.iter().map(|one| one.changed().scenario);
+            let changed = scenarios.zip(incidents).map(|(one, own)| Some((one?, own)));
+            let changed = Vec::from_iter(changed);
+            let designs = ((scenario, self.files), &changed[..]);
+            let found = over_ranges::forecast(&advice, &service, designs, config, progress);
+            over_ranges = unless_interrupted(found)?;
+            advice.interrupted = over_ranges.is_none();
+        }
+        Ok(Ranking {
+            over_ranges: over_ranges.unwrap_or_default(),
+            excess_failures,
+            advice,
+            service,
+            is_default_service: self.service.is_none(),
+            is_selection: !self.only.is_empty(),
+            alternatives,
+        })
+    }
+
+    /// The changes that apply to the design and that `only` selects.
+    fn changes(
+        &self,
+        service: &str,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Vec<Modification>, AnalysisError> {
+        let (design, scenario, only) = (&self.design, self.scenario, self.only);
+        let catalogue = Catalogue::built_in()?;
+        let mut changes = modification::from_catalogue(&catalogue, design)?;
+        let set = |change: &Modification| change.apply(design).ok().map(|variant| variant.set);
+        // The catalogue has its own text and price for resizing some groups.
+        let known: Vec<_> = changes.iter().filter(|one| one.resizes).map(set).collect();
+        let resizes = modification::resizes(scenario, self.costs).into_iter();
+        changes.extend(resizes.filter(|one| only.contains(&one.id) || !known.contains(&set(one))));
+        let wants_diagnosis = only.is_empty() || only.iter().any(|id| id.starts_with(TUNE));
+        if wants_diagnosis && !scenario.services.is_empty() {
+            let (base, config) = ((design, scenario), &self.config);
+            modification::add_tuned(&mut changes, &catalogue, base, service, config, progress)?;
+            timeouts::add(&mut changes, &catalogue, base, service, config, progress)?;
+        }
+        let is_unknown = |id: &String| changes.iter().all(|change| change.id != *id);
+        if only.is_empty() || only.iter().any(is_unknown) {
+            let (base, config) = ((design, scenario), &self.config);
+            changes.extend(overload::remedies(
+                &catalogue, base, service, config, progress,
+            )?);
+        }
+        let known: Vec<&str> = changes.iter().map(|change| change.id.as_str()).collect();
+        if let Some(id) = only.iter().find(|id| !known.contains(&id.as_str())) {
+            let unknown = Diagnostic::error("advise-no-such-change").value("id", id);
+            return Err(AnalysisError::Refused(unknown.value("known", known)));
+        }
+        changes.retain(|change| only.is_empty() || only.contains(&change.id));
+        Ok(changes)
+    }
+
+    fn alternative(&self, change: Modification) -> Result<Alternative, RunError> {
+        let variant = change.apply(&self.design);
+        let set = variant.iter().flat_map(|one| one.set.clone()).collect();
+        let scenario = variant.and_then(|variant| modification::accepted(&variant, self.scenario));
+        let placement = |after| modification::placement(self.scenario, after);
+        Ok(Alternative {
+            cost_per_year: Some(
+                self.costs
+                    .per_year(&change.cost)
+                    .map_err(RunError::Effort)?,
+            ),
+            id: change.id,
+            text: change.text,
+            resizes: change.resizes,
+            set,
+            placement: scenario.iter().flat_map(placement).collect(),
+            scenario,
+        })
+    }
+}
+
+impl Alternative {
+    fn whole(scenario: &Scenario) -> Alternative {
+        Alternative {
+            id: scenario.name.clone(),
+            text: scenario.description.clone(),
+            cost_per_year: None,
+            resizes: true,
+            set: Vec::new(),
+            placement: Vec::new(),
+            scenario: Ok(scenario.clone()),
+        }
+    }
+
+    /// The design whose downtime is compared with that of `baseline`.
+    fn candidate(&self, baseline: &Scenario) -> Candidate {
+        let mut scenario = self.scenario.clone().map_err(|rejected| rejected.reason);
+        // Overload counts as downtime only where queues are followed. A change that makes them
+        // followed, such as autoscaling, must not be blamed for overload that was there before.
+        if let Ok(changed) = &mut scenario
+            && self.cost_per_year.is_some()
+            && changed.follows_queues()
+            && !baseline.follows_queues()
+        {
+            changed
+                .traffic
+                .demands
+                .clone_from(&baseline.traffic.demands);
+        }
+        Candidate {
+            id: self.id.clone(),
+            text: self.text.clone(),
+            cost_per_year: self.cost_per_year,
+            scenario,
+        }
+    }
+
+    /// Why it could not be built, where that names an option.
+    pub fn rejection(&self) -> Option<&Diagnostic> {
+        self.scenario.as_ref().err()?.diagnostic.as_ref()
+    }
+
+    fn changed(&self) -> Changed<'_> {
+        Changed {
+            scenario: self.scenario.as_ref().ok(),
+            resizes: self.resizes,
+        }
+    }
+
+    /// Whether it is an error if this has no result. An impossible size or a setting that the
+    /// software refuses is an answer; an ambiguous resize is an error if the advice depends on it.
+    pub fn has_to_run(&self, is_needed: bool) -> bool {
+        match self.scenario.as_ref().map_err(|rejected| rejected.kind) {
+            Ok(_) => true,
+            Err(Rejection::Ambiguous) => is_needed,
+            Err(Rejection::Invalid) => !self.resizes,
+            Err(Rejection::Refused) => false,
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! Proposes a shorter and a longer timeout for each failure detector of a design in which false
+//! failovers occur, because downtime is then not monotonic in the timeout.
+//!
+//! Where much is at stake, a grid search with common random numbers picks the value in each
+//! direction. It has a seed of its own, so that the selection does not bias the reported saving.
+
+use crate::analysis::modification::{self, LONGER, Modification, TUNE, accepted, diagnosis_config};
+use crate::experiment::part::Read;
+use crate::runner::{self, ProgressObserver, RunConfig, RunError};
+use crate::scenario::Scenario;
+use crate::scenario::advice::{Catalogue, Overrides, Tuning, Variant};
+
+/// Two thirds serve daemons that refuse half of their default.
+const SHORTER_BY: [f64; 5] = [0.5, 2.0 / 3.0, 0.25, 0.125, 0.0625];
+const LONGER_BY: [f64; 4] = [2.0, 4.0, 8.0, 16.0];
+/// All factors are searched if gray failures cause this share of the downtime.
+const SIGNIFICANT: f64 = 0.2;
+/// A search ends at a value with this multiple of the least downtime so far.
+const HOPELESS: f64 = 2.0;
+
+/// Adds the changes. A shorter timeout replaces the one that the diagnosis has proposed.
+pub(super) fn add(
+    changes: &mut Vec<Modification>,
+    catalogue: &Catalogue,
+    (design, scenario): (&Variant<'_>, &Scenario),
+    service: &str,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<(), RunError> {
+    if scenario.protocols.is_empty() || !scenario.gray.fools_detectors() {
+        return Ok(());
+    }
+    let part = (Read::downtime_of(service).with_causes()).of(scenario, design.files);
+    let search = Search {
+        design,
+        scenario,
+        service,
+        config: RunConfig {
+            seed: !config.seed,
+            ..diagnosis_config(&part, design.files, config, progress)?
+        },
+        progress,
+    };
+    let is_gray = search.gray_share(&part)? >= SIGNIFICANT;
+    let settings = design.settings(scenario).map_err(RunError::Scenario)?;
+    let mut found = Vec::new();
+    for protocol in &part.protocols {
+        for (prefix, factors, purpose) in [
+            (TUNE, &SHORTER_BY[..], "to detect failures sooner"),
+            (LONGER, &LONGER_BY[..], "to avoid false failovers"),
+        ] {
+            let Some(tuning) = catalogue.tunings.of_detector(protocol, &settings, factors) else {
+                continue;
+            };
+            let id = format!("{prefix}{}", tuning.path);
+            let is_diagnosed = changes.iter().any(|one| one.id == id);
+            if let Some(set) = search.pick(&tuning, is_gray || is_diagnosed)? {
+                changes.retain(|one| one.id != id);
+                found.push(Modification::tuned(id, &tuning, set, purpose));
+            }
+        }
+    }
+    modification::add_new(changes, found, design);
+    Ok(())
+}
+
+struct Search<'a> {
+    design: &'a Variant<'a>,
+    scenario: &'a Scenario,
+    service: &'a str,
+    config: RunConfig,
+    progress: &'a dyn ProgressObserver,
+}
+
+impl Search<'_> {
+    /// The share of the downtime whose root cause is a gray failure.
+    fn gray_share(&self, part: &Scenario) -> Result<f64, RunError> {
+        let run = runner::run(part, self.design.files, &self.config, self.progress)?;
+        let service = run.service(self.service).into_iter();
+        let causes = service.flat_map(|one| &one.causes.root_causes);
+        Ok((causes.filter(|one| one.kind == "gray_failure"))
+            .map(|one| one.share)
+            .sum())
+    }
+
+    /// Infinite for a value that cannot be simulated, as when it exceeds the limit on events.
+    fn unavailability(&self, variant: &Scenario) -> Result<f64, RunError> {
+        let part = Read::downtime_of(self.service).of(variant, self.design.files);
+        let run = match runner::run(&part, self.design.files, &self.config, self.progress) {
+            Err(RunError::Interrupted) => return Err(RunError::Interrupted),
+            other => other.ok(),
+        };
+        let service = run.as_ref().and_then(|run| run.service(self.service));
+        Ok(service.map_or(f64::INFINITY, |one| one.unavailability.estimate))
+    }
+
+    /// The best of the values that the software accepts, or without a search the first.
+    fn pick<'t>(
+        &self,
+        tuning: &'t Tuning,
+        searches: bool,
+    ) -> Result<Option<&'t Overrides>, RunError> {
+        let (mut best, mut least) = (None, f64::INFINITY);
+        for set in &tuning.attempts {
+            let Ok(variant) = accepted(&self.design.with(set), self.scenario) else {
+                continue;
+            };
+            if !searches {
+                return Ok(Some(set));
+            }
+            let down = self.unavailability(&variant)?;
+            if down < least {
+                (best, least) = (Some(set), down);
+            } else if down > HOPELESS * least {
+                break;
+            }
+        }
+        Ok(best)
+    }
+}

@@ -1,0 +1,281 @@
+//! The designs that a schedule can reach: the scenario with more or larger servers.
+
+use super::cluster::Cluster;
+use super::result::{Expansion, ExpansionKind};
+use crate::analysis::modification::{self, Rejected};
+use crate::automaton::MAX_NODES;
+use crate::experiment::capacity_losses::{Losses, Trial};
+use crate::experiment::lost::Lost;
+use crate::runner::RunError;
+use crate::scenario::Scenario;
+use crate::scenario::advice::Variant;
+use crate::world::workload::Workload;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Servers get at most this many times as large as they are today.
+pub(super) const MAX_ENLARGEMENT: u64 = 64;
+/// The largest `size` that a scenario accepts.
+const MAX_SIZE: f64 = 1000.0;
+
+/// Something that raises the capacity.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Lever {
+    /// The `max` of autoscaling: a demand and its tier.
+    Autoscale(usize, usize),
+    /// The number of nodes in a group.
+    Nodes(usize),
+    /// The factor on their size.
+    Size(usize),
+}
+
+/// The value of every lever.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Layout(BTreeMap<Lever, u64>);
+
+impl Layout {
+    pub fn level(&self, lever: Lever) -> u64 {
+        self.0.get(&lever).copied().unwrap_or(1)
+    }
+
+    pub fn with(&self, lever: Lever, level: u64) -> Layout {
+        let mut layout = self.clone();
+        layout.0.insert(lever, level);
+        layout
+    }
+
+    /// The levers whose level differs in `other`.
+    pub fn changes(&self, other: &Layout) -> Vec<Lever> {
+        let levers = other.0.keys().copied();
+        (levers.filter(|one| self.level(*one) != other.level(*one))).collect()
+    }
+}
+
+type Resized = Result<Arc<Scenario>, Rejected>;
+/// Group sizes, a kind of loss, and its outcomes.
+type Simulated = (Vec<u64>, Lost, Arc<Losses>);
+
+/// Reads and simulates each combination of group sizes once.
+pub(super) struct Designs<'a> {
+    design: Variant<'a>,
+    pub today: Arc<Scenario>,
+    /// The work of `today`.
+    pub workload: Workload,
+    pub trial: Trial<'a>,
+    limit: f64,
+    resized: RefCell<BTreeMap<Vec<u64>, Resized>>,
+    losses: RefCell<Vec<Simulated>>,
+    /// For each group that was examined, the parity of its useful sizes if it has a quorum.
+    parities: RefCell<BTreeMap<usize, Option<u64>>>,
+}
+
+impl<'a> Designs<'a> {
+    pub fn new(
+        design: Variant<'a>,
+        scenario: &Scenario,
+        trial: Trial<'a>,
+        limit: f64,
+    ) -> Result<Designs<'a>, RunError> {
+        let today = Arc::new(scenario.clone());
+        let counts = today.groups.iter().map(|one| one.members.len() as u64);
+        Ok(Designs {
+            workload: crate::experiment::capacity_losses::workload(scenario, design.files)?,
+            resized: RefCell::new([(counts.collect(), Ok(today.clone()))].into()),
+            design,
+            today,
+            trial,
+            limit,
+            losses: RefCell::default(),
+            parities: RefCell::default(),
+        })
+    }
+
+    pub fn layout_today(&self) -> Layout {
+        let groups = self.today.groups.iter().enumerate();
+        let counts = groups.map(|(index, one)| (Lever::Nodes(index), one.members.len() as u64));
+        let mut levels: BTreeMap<Lever, u64> = counts.collect();
+        for (index, stream) in self.workload.streams.iter().enumerate() {
+            for (tier, stage) in stream.stages.iter().enumerate() {
+                let max = stage.serving.autoscale.map(|one| u64::from(one.max));
+                let max = max.map(|max| max.max(stage.pool as u64));
+                levels.extend(max.map(|max| (Lever::Autoscale(index, tier), max)));
+            }
+        }
+        Layout(levels)
+    }
+
+    fn counts(&self, layout: &Layout) -> Vec<u64> {
+        let groups = 0..self.today.groups.len();
+        (groups.map(|group| layout.level(Lever::Nodes(group)))).collect()
+    }
+
+    /// The scenario with the group sizes of a layout, or why there is none.
+    pub fn resized(&self, layout: &Layout) -> Resized {
+        let read = |counts: &Vec<u64>| {
+            let set = modification::resize_all(&self.today, counts);
+            modification::accepted(&self.design.with(&set), &self.today).map(Arc::new)
+        };
+        let mut all = self.resized.borrow_mut();
+        (all.entry(self.counts(layout)).or_insert_with_key(read)).clone()
+    }
+
+    /// The number of times that losses were simulated.
+    pub fn effort(&self) -> usize {
+        self.losses.borrow().len()
+    }
+
+    pub fn cluster(&self, layout: &Layout, lost: Lost) -> Result<Cluster, RunError> {
+        self.cluster_with(layout, lost, &self.workload)
+    }
+
+    /// The same with the work of today's design at other values of its uncertain inputs.
+    pub fn cluster_with(
+        &self,
+        layout: &Layout,
+        lost: Lost,
+        drawn: &Workload,
+    ) -> Result<Cluster, RunError> {
+        let scenario = (self.resized(layout)).map_err(|why| RunError::Effort(why.reason))?;
+        let (counts, mut all) = (self.counts(layout), self.losses.borrow_mut());
+        let known = all.iter().find(|one| one.0 == counts && one.1 == lost);
+        let losses = match known {
+            Some((.., losses)) => losses.clone(),
+            None => {
+                let losses = Arc::new(self.trial.losses(&scenario, lost)?);
+                all.push((counts, lost, losses.clone()));
+                losses
+            }
+        };
+        let mut workload = drawn.clone();
+        let groups = scenario.nodes.iter().map(|node| node.group);
+        workload.sizes = groups.map(|one| self.size(layout, one, drawn)).collect();
+        for (index, stream) in workload.streams.iter_mut().enumerate() {
+            for (tier, stage) in stream.stages.iter_mut().enumerate() {
+                stage.pool = losses.workload.streams[index].stages[tier].pool;
+                if let Some(autoscale) = &mut stage.serving.autoscale {
+                    autoscale.max = layout.level(Lever::Autoscale(index, tier)) as u32;
+                }
+            }
+        }
+        Ok(Cluster::new(scenario, losses, workload, self.limit))
+    }
+
+    /// If the nodes of a group are VMs that take memory or cores: the group of their last host.
+    pub fn hosts_of(&self, group: usize) -> Option<usize> {
+        let first = self.today.groups[group].members.first()?;
+        let vms = (self.today.vms.group_of(*first)).filter(|one| one.is_sized())?;
+        Some(self.today.nodes[*vms.hosts.last()?].group)
+    }
+
+    /// Whether a layout is valid, and has room for the loss of a host. Without a loss, it need not
+    /// have more than today's.
+    pub fn has_room(&self, layout: &Layout, lost: Lost) -> bool {
+        let is_tight = |scenario: &Scenario| {
+            (scenario.diagnostics.iter()).any(|one| one.is("design-vms-lack-spare-host"))
+        };
+        let may_be_tight = lost == Lost::Nodes(0) && is_tight(&self.today);
+        (self.resized(layout)).is_ok_and(|one| may_be_tight || !is_tight(&one))
+    }
+
+    fn size(&self, layout: &Layout, group: usize, today: &Workload) -> f64 {
+        let first = self.today.groups[group].members.first();
+        first.map_or(1.0, |node| today.sizes[*node]) * layout.level(Lever::Size(group)) as f64
+    }
+
+    /// The higher levels that a lever can take, in ascending order.
+    pub fn levels(&self, layout: &Layout, lever: Lever) -> Result<Vec<u64>, RunError> {
+        let (now, most) = (layout.level(lever), MAX_NODES as u64);
+        Ok(match lever {
+            Lever::Autoscale(..) => (now + 1..=most).collect(),
+            Lever::Nodes(group) => {
+                let free = most.saturating_sub(self.counts(layout).iter().sum());
+                let parity = self.parity(layout, group)?;
+                let is_useful = |count: &u64| parity.is_none_or(|parity| count % 2 == parity);
+                (now + 1..=now + free).filter(is_useful).collect()
+            }
+            // A larger VM would need room that its hosts may not have.
+            Lever::Size(group) if self.hosts_of(group).is_some() => Vec::new(),
+            Lever::Size(group) => {
+                let size = self.size(&self.layout_today(), group, &self.workload);
+                let most = MAX_ENLARGEMENT.min((MAX_SIZE / size) as u64);
+                let doublings = (1..).map(|doublings| now << doublings);
+                doublings.take_while(|level| *level <= most).collect()
+            }
+        })
+    }
+
+    /// A group has a quorum if only every second node that is added lets it lose one more.
+    pub fn parity(&self, layout: &Layout, group: usize) -> Result<Option<u64>, RunError> {
+        if let Some(known) = self.parities.borrow().get(&group) {
+            return Ok(*known);
+        }
+        // The smallest clusters have rules of their own.
+        let first = layout.level(Lever::Nodes(group)).max(3);
+        let mut tolerances = Vec::new();
+        for count in first..first + 3 {
+            if let Ok(scenario) = self.resized(&layout.with(Lever::Nodes(group), count)) {
+                tolerances.push(self.trial.tolerance(&scenario, group)?);
+            }
+        }
+        let parity = match tolerances[..] {
+            [a, b, c] if c == a + 1 => Some((first + u64::from(b > a)) % 2),
+            _ => None,
+        };
+        self.parities.borrow_mut().insert(group, parity);
+        Ok(parity)
+    }
+
+    /// The node group that a lever belongs to.
+    pub fn group(&self, lever: Lever) -> Result<usize, RunError> {
+        match lever {
+            Lever::Nodes(group) | Lever::Size(group) => Ok(group),
+            Lever::Autoscale(stream, tier) => {
+                let cluster = self.cluster(&self.layout_today(), Lost::Nodes(0))?;
+                let stages = &self.workload.streams[stream].stages[tier..=tier];
+                Ok(cluster.groups_of(stages).first().copied().unwrap_or(0))
+            }
+        }
+    }
+
+    /// Describes the change of one lever.
+    pub fn expansion(
+        &self,
+        lever: Lever,
+        before: &Layout,
+        after: &Layout,
+    ) -> Result<Expansion, RunError> {
+        let index = self.group(lever)?;
+        let group = self.today.groups[index].name.clone();
+        let (level, size) = (after.level(lever), self.size(after, index, &self.workload));
+        let added = level - before.level(lever);
+        let (kind, servers, total, set) = match lever {
+            Lever::Nodes(_) => {
+                let set = format!("node.{group}.count={level}");
+                (ExpansionKind::AddServers, added, level, set)
+            }
+            Lever::Size(_) => {
+                let count = after.level(Lever::Nodes(index));
+                let set = format!("node.{group}.size={size}");
+                (ExpansionKind::LargerServers, count, count, set)
+            }
+            Lever::Autoscale(stream, tier) => {
+                let service = self.today.behaviours().nth(stream).map_or("", |one| one.0);
+                let tier = match &*self.workload.streams[stream].stages[tier].serving.name {
+                    "" => String::new(),
+                    name => format!(".tiers.{name}"),
+                };
+                let set = format!("service.{service}.demand{tier}.autoscale.max={level}");
+                (ExpansionKind::RaiseAutoscaleMax, added, level, set)
+            }
+        };
+        Ok(Expansion {
+            kind,
+            group,
+            servers,
+            total,
+            size,
+            set,
+        })
+    }
+}

@@ -1,0 +1,49 @@
+//! The demand up to which latency objectives hold, for the rows of an N-k analysis.
+
+use super::cluster::Limit;
+use super::designs::Designs;
+use crate::analysis::load::CapacityAnalysis;
+use crate::experiment::capacity_losses::Trial;
+use crate::experiment::load::Question;
+use crate::experiment::lost::Lost;
+use crate::runner::RunError;
+use crate::scenario::Scenario;
+use crate::scenario::advice::Variant;
+use std::sync::atomic::AtomicBool;
+
+/// The search ends within this share below the true limit.
+const RESOLUTION: f64 = 1e-3;
+
+/// Sets the `factor` of each latency objective, in the rows in which all services are up.
+pub fn add_latency_limits(
+    analysis: &mut CapacityAnalysis,
+    (design, scenario): (Variant<'_>, &Scenario),
+    question: &Question,
+    stop: &AtomicBool,
+) -> Result<(), RunError> {
+    if (scenario.behaviours()).all(|(_, one)| one.clients.latency.is_none()) {
+        return Ok(());
+    }
+    let trial = Trial {
+        files: design.files,
+        how: question.how,
+        seed: question.seed,
+        stop,
+    };
+    let designs = Designs::new(design, scenario, trial, analysis.limit)?;
+    for row in &mut analysis.rows {
+        if !row.unserved.is_empty() || !row.capacity.not_up.is_empty() {
+            continue;
+        }
+        let cluster = designs.cluster(&designs.layout_today(), Lost::Nodes(row.lost))?;
+        for (stream, service) in row.services.iter_mut().enumerate() {
+            if let Some(objective) = &mut service.latency_objective
+                && let Some(room) = cluster.room(Limit::Latency(stream))
+            {
+                let is_just_met = objective.holds && room.capacity > 1.0 - RESOLUTION;
+                objective.factor = Some(room.capacity.max(if is_just_met { 1.0 } else { 0.0 }));
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,420 @@
+//! Capacity planning: headroom after the worst loss, the first shortfall under growth, and the
+//! purchases that avoid it. See docs/reference/capacity.md.
+
+mod cautions;
+mod cluster;
+mod designs;
+pub mod latency_limits;
+mod ranges;
+pub mod result;
+mod schedule;
+pub mod trend;
+
+use crate::analysis::assumptions::Assumed;
+use crate::analysis::capacity::trend::{DAYS_PER_YEAR, MAX_YEARS, Trend};
+use crate::diagnostic::Diagnostic;
+use crate::engine::loss::Loss;
+use crate::experiment::capacity_losses::Trial;
+use crate::experiment::error::AnalysisError;
+use crate::experiment::lost::Lost;
+use crate::runner::RunError;
+use crate::runner::description::Description;
+use crate::scenario::Scenario;
+use crate::scenario::advice::{Costs, Variant};
+use cluster::{Cluster, Limit, limited, peak_per_s};
+use designs::{Designs, Layout, Lever};
+use ranges::{Spread, day_range, known};
+use result::{
+    CapacityPlan, Headroom, LatencyHeadroom, LimitedResource, Purchase, RatePoint, ShortfallReason,
+    TierHeadroom,
+};
+use schedule::{Planner, Schedule, Step};
+use std::sync::atomic::AtomicBool;
+
+/// The default horizon, unless the first shortfall is later.
+const USUAL_YEARS: f64 = 3.0;
+/// The line of demand has this many segments, and the corners of so many peaks.
+const SEGMENTS: u32 = 48;
+const MAX_DRAWN_PEAKS: usize = 200;
+/// A moment before or after a peak begins, in days.
+const MOMENT: f64 = 1e-6;
+
+/// The parameters of a capacity plan.
+pub struct Question<'a> {
+    pub lost: Lost,
+    pub how: Loss,
+    pub years: Option<f64>,
+    pub limit: f64,
+    pub seed: u64,
+    /// Each purchase covers the growth of so many days.
+    pub cover_days: f64,
+    /// By node group.
+    pub lead_times_days: Vec<f64>,
+    pub costs: &'a Costs,
+}
+
+/// Plans the capacity of a design; `scenario` is `design`, already read.
+pub fn plan(
+    design: Variant<'_>,
+    scenario: &Scenario,
+    question: &Question<'_>,
+    stop: &AtomicBool,
+) -> Result<CapacityPlan, AnalysisError> {
+    check(scenario, question.lost).map_err(AnalysisError::Refused)?;
+    let trial = Trial {
+        files: design.files,
+        how: question.how,
+        seed: question.seed,
+        stop,
+    };
+    let designs = Designs::new(design, scenario, trial, question.limit)?;
+    let healthy = designs.cluster(&designs.layout_today(), Lost::Nodes(0))?;
+    if healthy.outage().is_none() && healthy.rooms().is_empty() {
+        return Err(AnalysisError::Refused(Diagnostic::error(
+            "capacity-no-work",
+        )));
+    }
+    let (described, costs) = (Description::of(scenario), question.costs);
+    let items = Vec::from_iter(
+        scenario
+            .groups
+            .iter()
+            .map(|group| described.item(&group.name, costs)),
+    );
+    let prices = items
+        .iter()
+        .map(|item| costs.per_year(&[(item.clone(), 1.0)]));
+    let traffic = &scenario.traffic;
+    let planning = Planning {
+        designs: &designs,
+        question,
+        trend: Trend::new(traffic.growth.unwrap_or(1.0), &trend::surges(traffic)),
+        peak_per_s: peak_per_s(&designs.workload),
+        prices: (prices.collect::<Result<_, _>>()).map_err(RunError::Effort)?,
+        items,
+    };
+    Ok(planning.plan(&healthy)?)
+}
+
+fn check(scenario: &Scenario, lost: Lost) -> Result<(), Diagnostic> {
+    if scenario.services.iter().all(|one| one.demand.is_none()) {
+        let service = scenario.services.first().map_or("NAME", |one| &one.name);
+        return Err(Diagnostic::error("capacity-no-demand").value("service", service));
+    }
+    check_area(scenario, lost)
+}
+
+/// It is an error to lose a zone or a region of a design that has none.
+pub fn check_area(scenario: &Scenario, lost: Lost) -> Result<(), Diagnostic> {
+    match lost {
+        Lost::Zone if scenario.zones().is_empty() => Err(Diagnostic::error("capacity-no-zones")),
+        Lost::Region if scenario.regions().is_empty() => {
+            Err(Diagnostic::error("capacity-no-regions"))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// No operator acts, and only the ranges that change the load count.
+fn assumed(scenario: &Scenario, spread: Option<&Spread>) -> Assumed {
+    let mut assumed = Assumed::of_capacity(scenario);
+    let inputs = || spread.iter().flat_map(|spread| &spread.inputs);
+    let is_used = |name: &serde_json::Value| inputs().any(|one| *name == *one.input);
+    assumed.assumptions.retain(|one| match one.code.as_str() {
+        "assumed-operator" | "assumed-central-values" => false,
+        "assumed-range" => one.values.get("name").is_some_and(is_used),
+        _ => true,
+    });
+    assumed
+}
+
+struct Planning<'a> {
+    designs: &'a Designs<'a>,
+    question: &'a Question<'a>,
+    trend: Trend,
+    /// The demand of the busiest hour, without peaks.
+    peak_per_s: f64,
+    /// For each group, the yearly cost of a machine and its item in the price list.
+    prices: Vec<f64>,
+    items: Vec<String>,
+}
+
+impl Planning<'_> {
+    fn plan(&self, healthy: &Cluster) -> Result<CapacityPlan, RunError> {
+        let (designs, lost) = (self.designs, self.question.lost);
+        let (today, scenario) = (designs.layout_today(), &designs.today);
+        let mut kinds = vec![Lost::Nodes(0), Lost::Nodes(1), Lost::Nodes(2)];
+        kinds.retain(|kind| *kind != lost);
+        let own = self.headroom(lost)?;
+        let first = own.shortfall_days;
+        let needed_years = first.map_or(0.0, |days| (days / DAYS_PER_YEAR).floor() + 1.0);
+        let years = (self.question.years).unwrap_or(needed_years.clamp(USUAL_YEARS, MAX_YEARS));
+        let horizon_days = years * DAYS_PER_YEAR;
+        let schedule = self.schedule(lost, &self.trend, horizon_days, self.question.cover_days)?;
+
+        let after = designs.cluster(&today, lost)?;
+        let mut diagnostics = Vec::new();
+        if let Some((days, why)) = &schedule.end {
+            diagnostics.push(why.clone().value("days", days.floor()));
+        }
+        diagnostics.extend(cautions::of_resizing(designs, &schedule.steps));
+        diagnostics.extend(cautions::of_design(designs, [healthy, &after], lost)?);
+        diagnostics.extend(cautions::of_choices(
+            designs,
+            healthy,
+            &schedule.steps,
+            &self.items,
+        )?);
+        let mut layouts = vec![&today];
+        layouts.extend(schedule.steps.iter().map(|step| &step.after));
+        let spread = Spread::of(designs, &layouts, lost, &mut diagnostics)?;
+        let spread = spread.as_ref();
+        let shortfalls = spread.map(|spread| spread.shortfalls(0, |_| true));
+        let within = |days: &Vec<f64>| {
+            days.iter().filter(|day| **day <= horizon_days).count() as f64 / days.len() as f64
+        };
+
+        let losses = kinds.into_iter().map(|kind| self.headroom(kind));
+        let mut losses = losses.collect::<Result<Vec<_>, _>>()?;
+        let place = match lost {
+            Lost::Nodes(count) => count.min(losses.len()),
+            _ => losses.len(),
+        };
+        losses.insert(place, own.clone());
+        let purchases = self.purchases(&schedule.steps, horizon_days, spread)?;
+        let mut plan = CapacityPlan {
+            schema: crate::runner::outcome::SCHEMA,
+            scenario: scenario.name.clone(),
+            lost,
+            years,
+            series_end: scenario.traffic.series_end.clone(),
+            after_days: trend::days(scenario.traffic.after),
+            limit: self.question.limit,
+            peak_per_s: self.peak_per_s * self.trend.at(0.0),
+            growth_per_year: scenario.traffic.growth.map(|factor| factor - 1.0),
+            first_shortfall_days: first.filter(|days| *days <= horizon_days),
+            first_shortfall_reason: self.reason(&own, horizon_days),
+            shortfall_probability: shortfalls.as_ref().map(within),
+            first_shortfall_range_days: shortfalls.map(|days| day_range(days, 0.0)),
+            headroom: own.headroom,
+            bottleneck: own.bottleneck,
+            losses,
+            capacity: self.capacity(&layouts, &purchases, spread)?,
+            purchases,
+            unmet_from_days: schedule.end.map(|(days, _)| days),
+            currency: self.question.costs.currency.clone(),
+            has_assumed_prices: false,
+            retry_storms: cautions::retry_storms(healthy, &after, &self.trend),
+            inputs: spread.map_or_else(Vec::new, |spread| spread.inputs.clone()),
+            demand: self.demand(horizon_days, spread),
+            diagnostics: Vec::new(),
+            design: None,
+            settings: serde_json::Map::new(),
+            assumed: assumed(scenario, spread).for_any_date(),
+        };
+        let ended = diagnostics.drain(..usize::from(plan.unmet_from_days.is_some()));
+        plan.diagnostics = ended.chain(cautions::of_plan(&plan)).collect();
+        for one in diagnostics {
+            if !plan.diagnostics.contains(&one) {
+                plan.diagnostics.push(one);
+            }
+        }
+        Ok(plan)
+    }
+
+    fn schedule(
+        &self,
+        lost: Lost,
+        trend: &Trend,
+        horizon: f64,
+        cover: f64,
+    ) -> Result<Schedule, RunError> {
+        let planner = Planner {
+            designs: self.designs,
+            lost,
+            trend,
+            horizon_days: horizon,
+            cover_days: cover,
+            prices: &self.prices,
+        };
+        planner.schedule()
+    }
+
+    fn reason(&self, row: &Headroom, horizon_days: f64) -> ShortfallReason {
+        let resource = row.bottleneck.as_ref().map(|one| one.resource);
+        let is_beyond = |days: Option<f64>| days.is_none_or(|days| days > horizon_days);
+        match (row.shortfall_days, resource) {
+            _ if !row.down.is_empty() => ShortfallReason::ServiceDown,
+            (days, _) if is_beyond(days) && self.designs.today.traffic.growth.is_none() => {
+                ShortfallReason::UnknownGrowth
+            }
+            (None, _) if !self.trend.grows() => ShortfallReason::NoGrowth,
+            (days, _) if is_beyond(days) => ShortfallReason::BeyondHorizon,
+            (_, Some(LimitedResource::Latency)) => ShortfallReason::Latency,
+            _ => ShortfallReason::Utilisation,
+        }
+    }
+
+    fn headroom(&self, lost: Lost) -> Result<Headroom, RunError> {
+        let cluster = self.designs.cluster(&self.designs.layout_today(), lost)?;
+        // A demand that is exactly at the limit fits today, although it grows.
+        let needs = self.schedule(lost, &self.trend.without_growth(), 0.0, 0.0)?;
+        let expansion =
+            |step: &Step| (self.designs).expansion(step.lever, &step.before, &step.after);
+        let steps = needs.steps.iter().map(expansion);
+        let mut row = Headroom {
+            lost,
+            lost_nodes: Vec::new(),
+            is_sampled: cluster.losses.is_sampled,
+            down: Vec::new(),
+            headroom: None,
+            capacity_per_s: None,
+            bottleneck: None,
+            shortfall_days: None,
+            tiers: Vec::new(),
+            latency: Vec::new(),
+            needs_today: Some(steps.collect::<Result<_, _>>()?).filter(|_| needs.end.is_none()),
+        };
+        if let Some(case) = cluster.outage() {
+            row.lost_nodes = cluster.names(&case.lost);
+            row.down = case.down.iter().map(|one| cluster.service(*one)).collect();
+            row.shortfall_days = Some(0.0);
+            return Ok(row);
+        }
+        let (rooms, today) = (cluster.rooms(), self.trend.at(0.0));
+        if let Some((limit, room)) = rooms.first() {
+            row.lost_nodes = cluster.names(&cluster.losses.cases[room.case].lost);
+            row.headroom = Some(room.capacity / today - 1.0);
+            row.capacity_per_s = Some(room.capacity * self.peak_per_s);
+            row.bottleneck = Some(cluster.bottleneck(*limit, room));
+            row.shortfall_days = known(self.trend.exceeds(room.capacity));
+        }
+        for (index, stream) in cluster.workload.streams.iter().enumerate() {
+            row.tiers.extend(stream.stages.iter().filter_map(|stage| {
+                let room = cluster.tier_room(stage)?;
+                Some(TierHeadroom {
+                    service: cluster.service(index),
+                    tier: cluster.tier_name(stage, room.node),
+                    node: cluster.scenario.nodes[room.node].name.clone(),
+                    resource: limited(room.resource),
+                    utilisation: cluster.utilisation(&room, today),
+                    headroom: room.capacity / today - 1.0,
+                    shortfall_days: known(self.trend.exceeds(room.capacity)),
+                })
+            }));
+            let room = rooms.iter().find(|one| one.0 == Limit::Latency(index));
+            if let Some(((_, room), objective)) = room.zip(stream.clients.latency) {
+                let latency = cluster.route(room.case, index, today).latency();
+                row.latency.push(LatencyHeadroom {
+                    service: cluster.service(index),
+                    share: objective.share,
+                    under_s: objective.under_s,
+                    latency_s: known(latency.percentile(objective.share)),
+                    headroom: room.capacity / today - 1.0,
+                    shortfall_days: known(self.trend.exceeds(room.capacity)),
+                });
+            }
+        }
+        Ok(row)
+    }
+
+    fn purchases(
+        &self,
+        steps: &[Step],
+        horizon_days: f64,
+        spread: Option<&Spread>,
+    ) -> Result<Vec<Purchase>, RunError> {
+        let (mut purchases, mut cumulative_cost) = (Vec::new(), 0.0);
+        for (index, step) in steps.iter().enumerate() {
+            let group = self.designs.group(step.lever)?;
+            let lead_time_days = match step.lever {
+                Lever::Autoscale(..) => 0.0,
+                _ => self.question.lead_times_days[group],
+            };
+            let price = self.price(step);
+            let years = (horizon_days - step.day.max(lead_time_days)).max(0.0) / DAYS_PER_YEAR;
+            let cost = price.map(|(once, per_year)| once + per_year * years);
+            cumulative_cost += cost.unwrap_or(0.0);
+            // The limits of other groups have purchases of their own.
+            let counts = |limit: Limit| {
+                let is_cause = step.cause.as_ref().is_some_and(|cause| cause.0 == limit);
+                is_cause || limit == Limit::Group(group) || matches!(limit, Limit::Latency(_))
+            };
+            let days = spread.map(|spread| match step.cause {
+                Some(_) => spread.shortfalls(index, counts),
+                None => vec![0.0],
+            });
+            purchases.push(Purchase {
+                expansion: (self.designs).expansion(step.lever, &step.before, &step.after)?,
+                bottleneck: step.cause.as_ref().map(|cause| cause.1.clone()),
+                needed_days: step.day,
+                needed_range_days: days.clone().map(|days| day_range(days, 0.0)),
+                lead_time_days,
+                order_days: step.day - lead_time_days,
+                order_range_days: days.map(|days| day_range(days, lead_time_days)),
+                cost_once: price.map(|price| price.0),
+                cost_per_year: price.map(|price| price.1),
+                cost,
+                cumulative_cost,
+            });
+        }
+        Ok(purchases)
+    }
+
+    /// The purchase price and the additional running costs, in proportion to the size of a server.
+    fn price(&self, step: &Step) -> Option<(f64, f64)> {
+        let (Lever::Nodes(group) | Lever::Size(group)) = step.lever else {
+            return None;
+        };
+        let mut prices = self.question.costs.prices.iter();
+        let (_, price) = prices.find(|(name, _)| *name == self.items[group])?;
+        let servers = |all: &Layout| all.level(Lever::Nodes(group)) * all.level(Lever::Size(group));
+        let added = (servers(&step.after) - servers(&step.before)) as f64;
+        let bought = match step.lever {
+            Lever::Size(_) => servers(&step.after) as f64,
+            _ => added,
+        };
+        Some((bought * price.once, added * price.per_year))
+    }
+
+    fn demand(&self, horizon_days: f64, spread: Option<&Spread>) -> Vec<RatePoint> {
+        let changes = self.trend.changes().take(2 * MAX_DRAWN_PEAKS);
+        let changes = changes.take_while(|day| *day + MOMENT < horizon_days);
+        let corners = changes.flat_map(|day| [(day - MOMENT).max(0.0), day + MOMENT]);
+        let even = (0..=SEGMENTS).map(|part| horizon_days * f64::from(part) / f64::from(SEGMENTS));
+        let mut all = Vec::from_iter(even.chain(corners));
+        all.sort_by(f64::total_cmp);
+        let point = |days: f64| RatePoint {
+            days,
+            per_s: self.peak_per_s * self.trend.at(days),
+            range_per_s: spread.map(|all| all.band(|case| case.peak_per_s * case.trend.at(days))),
+        };
+        all.into_iter().map(point).collect()
+    }
+
+    /// A purchase that is ordered too late counts from its delivery.
+    fn capacity(
+        &self,
+        layouts: &[&Layout],
+        purchases: &[Purchase],
+        spread: Option<&Spread>,
+    ) -> Result<Vec<RatePoint>, RunError> {
+        let deliveries = (purchases.iter()).map(|one| one.needed_days.max(one.lead_time_days));
+        let (mut steps, mut days) = (Vec::<RatePoint>::new(), 0f64);
+        for (index, delivery) in std::iter::once(0.0).chain(deliveries).enumerate() {
+            days = days.max(delivery);
+            let cluster = self.designs.cluster(layouts[index], self.question.lost)?;
+            let capacities = (cluster.limits().into_iter()).map(|limit| cluster.capacity(limit));
+            let band = |all: &Spread| all.band(|c| c.peak_per_s * all.capacity(c, index, |_| true));
+            if index > 1 {
+                steps.pop_if(|last| last.days == days);
+            }
+            steps.push(RatePoint {
+                days,
+                per_s: self.peak_per_s * capacities.fold(f64::INFINITY, f64::min),
+                range_per_s: spread.map(band),
+            });
+        }
+        Ok(steps)
+    }
+}

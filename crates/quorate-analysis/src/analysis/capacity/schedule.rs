@@ -1,0 +1,381 @@
+//! Finds the purchases: whenever demand reaches a limit, the smallest change that lifts it.
+//!
+//! Each candidate is the scenario, resized and simulated again, so the search needs no knowledge of
+//! which systems scale with more nodes.
+
+use super::cluster::{Cluster, Limit, Room};
+use super::designs::{Designs, Layout, Lever, MAX_ENLARGEMENT};
+use super::result::Bottleneck;
+use crate::analysis::capacity::trend::{Trend, fits};
+use crate::diagnostic::Diagnostic;
+use crate::experiment::lost::Lost;
+use crate::runner::RunError;
+
+/// More servers help if each brings at least this share of the capacity of an average one.
+const MIN_GAIN: f64 = 1.0 / 3.0;
+/// A purchase raises the capacity by at least this share, so that the schedule moves on.
+const MIN_STEP: f64 = 1e-3;
+/// Costs that differ by a smaller share are equal.
+const MIN_SAVING: f64 = 1e-6;
+/// Where no single group restores a latency objective, groups grow in turn by this factor.
+const NOTCH: f64 = 1.1;
+const MAX_NOTCHES: usize = 40;
+/// The groups that are tried for one purchase.
+const MAX_CANDIDATES: usize = 4;
+const MAX_STEPS: usize = 200;
+/// Combinations of group sizes whose losses are simulated.
+const MAX_EFFORT: usize = 1000;
+
+/// One change of one lever.
+pub(super) struct Step {
+    pub day: f64,
+    pub lever: Lever,
+    pub before: Layout,
+    pub after: Layout,
+    /// What requires it; `None` if it keeps a service up.
+    pub cause: Option<(Limit, Bottleneck)>,
+}
+
+#[derive(Default)]
+pub(super) struct Schedule {
+    pub steps: Vec<Step>,
+    /// The day from which nothing helps, and why.
+    pub end: Option<(f64, Diagnostic)>,
+}
+
+pub(super) struct Planner<'a> {
+    pub designs: &'a Designs<'a>,
+    pub lost: Lost,
+    pub trend: &'a Trend,
+    pub horizon_days: f64,
+    /// Each purchase covers the growth of so many days.
+    pub cover_days: f64,
+    /// The yearly cost of one of today's servers, by group.
+    pub prices: &'a [f64],
+}
+
+impl Planner<'_> {
+    pub fn schedule(&self) -> Result<Schedule, RunError> {
+        let (mut schedule, mut layout) = (Schedule::default(), self.designs.layout_today());
+        if self.cluster(&layout)?.outage().is_some() {
+            let Some(next) = self.keep_up(&layout)? else {
+                schedule.end = Some((0.0, Diagnostic::warning("capacity-unmet-outage")));
+                return Ok(schedule);
+            };
+            schedule.add(0.0, &mut layout, next, None);
+        }
+        loop {
+            let cluster = self.cluster(&layout)?;
+            let rooms = cluster.rooms().into_iter();
+            let dated = rooms.map(|(limit, room)| (self.trend.exceeds(room.capacity), limit, room));
+            // On the same day, what relieves a busy node may also restore the latency.
+            let order = |one: &(f64, Limit, Room)| (one.0, matches!(one.1, Limit::Latency(_)));
+            let first = dated.reduce(|a, b| if order(&b) < order(&a) { b } else { a });
+            let Some((day, limit, room)) = first.filter(|one| one.0 <= self.horizon_days) else {
+                return Ok(schedule);
+            };
+            let day = day.max(schedule.steps.last().map_or(0.0, |step| step.day));
+            if schedule.steps.len() >= MAX_STEPS || self.designs.effort() >= MAX_EFFORT {
+                schedule.end = Some((day, Diagnostic::warning("capacity-unmet-too-long")));
+                return Ok(schedule);
+            }
+            let target = self.trend.highest(day, self.cover_days);
+            let target = target.max(room.capacity * (1.0 + MIN_STEP));
+            let bottleneck = cluster.bottleneck(limit, &room);
+            let (next, otherwise) = match limit {
+                Limit::Group(group) if self.designs.hosts_of(group).is_some() => (
+                    self.relieve(&layout, group, target)?,
+                    Diagnostic::warning("capacity-unmet-vms").value("tier", &bottleneck.tier),
+                ),
+                Limit::Group(group) => (
+                    self.relieve(&layout, group, target)?,
+                    Diagnostic::warning("capacity-unmet-utilisation")
+                        .value("tier", &bottleneck.tier)
+                        .value("times", MAX_ENLARGEMENT),
+                ),
+                Limit::Latency(stream) => (
+                    self.speed_up(&layout, stream, target)?,
+                    Diagnostic::warning("capacity-unmet-latency").service(&bottleneck.service),
+                ),
+            };
+            let Some(next) = next else {
+                schedule.end = Some((day, otherwise));
+                return Ok(schedule);
+            };
+            schedule.add(day, &mut layout, next, Some((limit, bottleneck)));
+        }
+    }
+
+    fn cluster(&self, layout: &Layout) -> Result<Cluster, RunError> {
+        self.designs.cluster(layout, self.lost)
+    }
+
+    /// Enlarges all groups that an outage involves, then takes back what is not needed.
+    fn keep_up(&self, today: &Layout) -> Result<Option<Layout>, RunError> {
+        let cluster = self.cluster(today)?;
+        let outages = (cluster.losses.cases.iter()).filter(|case| !case.down.is_empty());
+        let lost = outages.flat_map(|case| &case.lost);
+        let mut groups = Vec::from_iter(lost.map(|node| cluster.scenario.nodes[*node].group));
+        groups.sort_unstable();
+        groups.dedup();
+        let (mut layout, mut ladders) = (today.clone(), Vec::new());
+        for group in groups {
+            let (lever, mut levels) = (Lever::Nodes(group), Vec::new());
+            // A majority needs two more nodes for each that is lost.
+            let enough = match self.lost {
+                Lost::Nodes(count) => today.level(lever) + 2 * count as u64,
+                _ => 2 * today.level(lever) + self.plateau(),
+            };
+            levels.push(today.level(lever));
+            levels.extend(self.designs.levels(today, lever)?);
+            levels.truncate(levels.partition_point(|level| *level < enough) + 1);
+            let larger = layout.with(lever, levels[levels.len() - 1]);
+            if self.designs.resized(&larger).is_ok() {
+                layout = larger;
+                ladders.push((lever, levels));
+            }
+        }
+        let is_up = |layout: &Layout| {
+            Ok(self.designs.resized(layout).is_ok() && self.cluster(layout)?.outage().is_none())
+        };
+        if !is_up(&layout)? {
+            return Ok(None);
+        }
+        for (lever, levels) in ladders {
+            let least = first_of(0, levels.len() - 1, |i| {
+                is_up(&layout.with(lever, levels[i]))
+            })?;
+            layout = layout.with(lever, levels[least]);
+        }
+        Ok(Some(layout))
+    }
+
+    /// The servers that may have to be added before the capacity rises at all, as when the first
+    /// ones land in the zone that is lost.
+    fn plateau(&self) -> u64 {
+        match self.lost {
+            Lost::Nodes(_) => 2,
+            _ => self.designs.today.zones().len().max(2) as u64,
+        }
+    }
+
+    /// Brings the nodes of a group within the utilisation limit.
+    fn relieve(&self, from: &Layout, group: usize, to: f64) -> Result<Option<Layout>, RunError> {
+        let (cluster, limit) = (self.cluster(from)?, Limit::Group(group));
+        let Some(room) = cluster.room(limit) else {
+            return Ok(None);
+        };
+        let (stream, tier) = cluster.main_tier(limit, &room);
+        let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages[tier..=tier]);
+        groups.sort_by_key(|other| *other != group);
+        let mut levers = autoscaled(&cluster, stream);
+        levers.retain(|lever| *lever == Lever::Autoscale(stream, tier));
+        levers.extend(groups.into_iter().map(Lever::Nodes));
+        match self.cheapest(from, &levers, limit, to)? {
+            None => self.raise(from, Lever::Size(group), limit, to),
+            found => Ok(found),
+        }
+    }
+
+    /// Restores the latency objective of a demand, to which all its tiers contribute.
+    fn speed_up(&self, from: &Layout, stream: usize, to: f64) -> Result<Option<Layout>, RunError> {
+        let (mut layout, limit) = (from.clone(), Limit::Latency(stream));
+        let cluster = self.cluster(from)?;
+        let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages);
+        let capacity = |group: &usize| cluster.capacity(Limit::Group(*group));
+        groups.sort_by(|a, b| capacity(a).total_cmp(&capacity(b)));
+        let mut levers = autoscaled(&cluster, stream);
+        levers.extend(groups.iter().copied().map(Lever::Nodes));
+        if let Some(found) = self.cheapest(from, &levers, limit, to)? {
+            return Ok(Some(found));
+        }
+        let largest = |all: Layout, group: &usize| all.with(Lever::Size(*group), MAX_ENLARGEMENT);
+        let largest = groups.iter().fold(from.clone(), largest);
+        if self.cluster(&largest)?.capacity(limit) == 0.0 {
+            return Ok(None);
+        }
+        for _ in 0..MAX_NOTCHES {
+            let mut best: Option<(f64, usize)> = None;
+            for &group in &groups {
+                let doubled = layout.with(Lever::Size(group), 2 * layout.level(Lever::Size(group)));
+                let capacity = self.cluster(&doubled)?.capacity(limit);
+                if best.is_none_or(|(most, _)| capacity > most) {
+                    best = Some((capacity, group));
+                }
+            }
+            let Some((_, group)) = best else {
+                break;
+            };
+            let now = self.cluster(&layout)?.capacity(Limit::Group(group));
+            let Some(next) = self.relieve(&layout, group, NOTCH * now)? else {
+                break;
+            };
+            layout = next;
+            if fits(to, self.cluster(&layout)?.capacity(limit)) {
+                return Ok(Some(layout));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Of the levers that lift a limit, the one that costs least for the capacity that it adds; among
+    /// equals, the first. Capacity beyond the demand at the end of the horizon does not count.
+    fn cheapest(
+        &self,
+        from: &Layout,
+        levers: &[Lever],
+        limit: Limit,
+        target: f64,
+    ) -> Result<Option<Layout>, RunError> {
+        let before = self.cluster(from)?.capacity(limit);
+        let useful = target.max(self.trend.at(self.horizon_days));
+        let gain = |after: f64| (after.min(useful) - before).max(f64::EPSILON);
+        let price = |lever: Lever| match lever {
+            Lever::Nodes(group) => self.prices[group] * from.level(Lever::Size(group)) as f64,
+            _ => 0.0,
+        };
+        let mut best: Option<(f64, Layout)> = None;
+        for &lever in levers.iter().take(MAX_CANDIDATES) {
+            let is_cheaper = |cost: f64| {
+                best.as_ref()
+                    .is_none_or(|(least, _)| cost < *least * (1.0 - MIN_SAVING))
+            };
+            if !is_cheaper(price(lever) / gain(useful)) {
+                continue;
+            }
+            if let Some(layout) = self.raise(from, lever, limit, target)? {
+                let added = |one: Lever| price(one) * (layout.level(one) - from.level(one)) as f64;
+                let cost: f64 = from.changes(&layout).into_iter().map(added).sum();
+                let cost = cost / gain(self.cluster(&layout)?.capacity(limit));
+                if is_cheaper(cost) {
+                    best = Some((cost, layout));
+                }
+            }
+        }
+        Ok(best.map(|(_, layout)| layout))
+    }
+
+    /// The lowest level of one lever that lifts a limit to `target`, by exponential search. `None`
+    /// if there is none, or if the servers that it takes bring too little.
+    fn raise(
+        &self,
+        from: &Layout,
+        lever: Lever,
+        limit: Limit,
+        target: f64,
+    ) -> Result<Option<Layout>, RunError> {
+        let levels = self.designs.levels(from, lever)?;
+        let (now, before) = (from.level(lever), self.cluster(from)?.capacity(limit));
+        let capacity = |index: usize| -> Result<Option<f64>, RunError> {
+            let layout = self.with_hosts(from, lever, levels[index])?;
+            (layout.map(|layout| Ok(self.cluster(&layout)?.capacity(limit)))).transpose()
+        };
+        let helps = |index: usize, after: f64| {
+            let needed = MIN_GAIN * before * (levels[index] - now) as f64 / now as f64;
+            matches!(lever, Lever::Size(_)) || after - before > needed
+        };
+        let Some(last) = levels.len().checked_sub(1) else {
+            return Ok(None);
+        };
+        let (mut low, mut high) = (0, 0);
+        while let Some(short) = capacity(high)?.filter(|found| !fits(target, *found)) {
+            if high == last || (levels[high] - now >= self.plateau() && !helps(high, short)) {
+                return Ok(None);
+            }
+            (low, high) = (high + 1, (2 * high + 1).min(last));
+        }
+        // A size that is not valid bounds the search like one that is enough.
+        let ends = |index| Ok(capacity(index)?.is_none_or(|found| fits(target, found)));
+        let index = first_of(low, high, ends)?;
+        match capacity(index)?.is_some_and(|after| helps(index, after)) {
+            true => self.with_hosts(from, lever, levels[index]),
+            false => Ok(None),
+        }
+    }
+
+    /// A layout with one lever at this level, and with the fewest hosts that its VMs need. `None`
+    /// if it is not valid.
+    fn with_hosts(
+        &self,
+        from: &Layout,
+        lever: Lever,
+        level: u64,
+    ) -> Result<Option<Layout>, RunError> {
+        let layout = from.with(lever, level);
+        let hosts = match lever {
+            Lever::Nodes(group) => self.designs.hosts_of(group).map(Lever::Nodes),
+            _ => None,
+        };
+        let Some(hosts) = hosts else {
+            return Ok(self.designs.resized(&layout).is_ok().then_some(layout));
+        };
+        let with = |count: usize| layout.with(hosts, count as u64);
+        let fits = |count: usize| self.designs.has_room(&with(count), self.lost);
+        // No added VM needs more than a host of its own, and one more may be the spare.
+        let now = from.level(hosts) as usize;
+        let most = now + (level - from.level(lever)) as usize + 1;
+        let (mut low, mut high) = (now, now);
+        while !fits(high) {
+            if high == most {
+                return Ok(None);
+            }
+            (low, high) = (high + 1, (2 * high - now + 1).min(most));
+        }
+        Ok(Some(with(first_of(low, high, |count| Ok(fits(count)))?)))
+    }
+}
+
+impl Schedule {
+    /// Moves `layout` to `next`. Changes of one lever on the same day become one step.
+    fn add(
+        &mut self,
+        day: f64,
+        layout: &mut Layout,
+        next: Layout,
+        cause: Option<(Limit, Bottleneck)>,
+    ) {
+        for lever in layout.changes(&next) {
+            let (level, before) = (next.level(lever), layout.clone());
+            *layout = layout.with(lever, level);
+            let is_same = |step: &Step| step.day == day && step.lever == lever;
+            let Some(first) = self.steps.iter().position(is_same) else {
+                self.steps.push(Step {
+                    day,
+                    lever,
+                    before,
+                    after: layout.clone(),
+                    cause: cause.clone(),
+                });
+                continue;
+            };
+            for (later, step) in self.steps[first..].iter_mut().enumerate() {
+                step.after = step.after.with(lever, level);
+                if later > 0 {
+                    step.before = step.before.with(lever, level);
+                }
+            }
+        }
+    }
+}
+
+fn autoscaled(cluster: &Cluster, stream: usize) -> Vec<Lever> {
+    let stages = cluster.workload.streams[stream].stages.iter().enumerate();
+    let stages = stages.filter(|(_, stage)| stage.serving.autoscale.is_some());
+    (stages.map(|(tier, _)| Lever::Autoscale(stream, tier))).collect()
+}
+
+/// The first index from `low` for which a monotone condition holds, as it does for `high`.
+fn first_of(
+    mut low: usize,
+    mut high: usize,
+    holds: impl Fn(usize) -> Result<bool, RunError>,
+) -> Result<usize, RunError> {
+    while low < high {
+        let middle = low.midpoint(high);
+        match holds(middle)? {
+            true => high = middle,
+            false => low = middle + 1,
+        }
+    }
+    Ok(low)
+}

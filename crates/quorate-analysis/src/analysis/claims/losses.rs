@@ -1,0 +1,311 @@
+//! N-k contingency analysis: replays the loss of each choice of k nodes, and optionally their
+//! return, and checks the service in the quiescent state.
+//!
+//! Reference: R. Billinton and R. N. Allan, *Reliability Evaluation of Engineering Systems*, 2nd
+//! ed., 1992 (state enumeration).
+
+use super::Design;
+use super::changes::Change;
+use super::finding::{About, Example, Fact, LossFound, Truth};
+use crate::experiment::choices::{self, binomial};
+use crate::experiment::replay_cache::{Course, Observed, ReplayCache, Script, is_served};
+use crate::model::measure::Condition as State;
+use crate::runner::RunError;
+use crate::scenario::claims::language::{Asked, CourseTime, LossOrder};
+use crate::scenario::claims::written;
+use crate::scenario::faults::{self, FaultScript};
+use std::fmt::Write;
+use std::sync::Arc;
+
+/// The time of the first loss, after the cluster has started up.
+const FIRST_LOSS_S: u64 = 3_600;
+/// Each fault is delayed by a random time up to this, to vary its offset from periodic timers.
+const JITTER_S: u64 = 60;
+/// The time allowed after each loss for the cluster to become quiescent.
+const SETTLING_S: u64 = 4 * 3_600;
+/// The maximum number of choices that are enumerated.
+const MAX_CHOICES: usize = 500;
+/// Choices that are tried where there are more than that. They can only refute a claim.
+const SAMPLED_CHOICES: usize = 64;
+
+/// What is asked of a service after a loss.
+pub struct Question<'a> {
+    /// The design, with its index.
+    pub design: (usize, &'a Design<'a>),
+    /// What is asked.
+    pub asked: Asked,
+    /// The service, by its index.
+    pub service: usize,
+    /// The seed of all streams.
+    pub seed: u64,
+    /// Replications for each choice.
+    pub replications: u64,
+    /// A mutation of the scripts; choices that it does not affect are skipped.
+    pub change: Option<&'a Change>,
+}
+
+/// Every choice of `count` nodes, by name.
+pub fn choices(nodes: &[String], count: usize) -> Result<Vec<Vec<String>>, RunError> {
+    if binomial(nodes.len(), count) > MAX_CHOICES as f64 || count > nodes.len() {
+        return Err(RunError::Explore(format!(
+            "there are too many or no choices of {count} of {} nodes (at most {MAX_CHOICES} are \
+             tried): name the nodes that are lost, e.g. {{server1, server2}}",
+            nodes.len()
+        )));
+    }
+    Ok(named(nodes, count, MAX_CHOICES))
+}
+
+/// Every choice of `count` nodes, or a sample if there are too many.
+pub(super) fn choices_or_sample(
+    nodes: &[String],
+    count: usize,
+) -> Result<Vec<Vec<String>>, RunError> {
+    match binomial(nodes.len(), count) > MAX_CHOICES as f64 {
+        true => Ok(named(nodes, count, SAMPLED_CHOICES)),
+        false => choices(nodes, count),
+    }
+}
+
+fn named(nodes: &[String], count: usize, most: usize) -> Vec<Vec<String>> {
+    let named = |choice: Vec<usize>| choice.into_iter().map(|i| nodes[i].clone()).collect();
+    let chosen = choices::of(nodes.len(), count, most);
+    chosen.into_iter().map(named).collect()
+}
+
+/// Tests each choice of lost nodes; `None` if the question's mutation affects none of them.
+pub fn test(
+    question: &Question<'_>,
+    plays: &mut ReplayCache<'_>,
+    how: LossOrder,
+    choices: &[Vec<String>],
+) -> Result<Option<Fact>, RunError> {
+    let played = question.play(plays, how, choices)?;
+    if played.is_empty() {
+        return Ok(None);
+    }
+    let failing = played.iter().position(|found| found.share == 0.0);
+    let doubtful = played.iter().position(|found| found.share < 1.0);
+    let shown = &played[failing.or(doubtful).unwrap_or(0)];
+    let example = Example {
+        design: question.design.0,
+        script: shown.script.clone(),
+        replication: shown.fails.unwrap_or(0),
+        services: vec![question.name().to_owned()],
+    };
+    let shares = played
+        .iter()
+        .map(|found| (found.nodes.clone(), found.share));
+    Ok(Some(Fact {
+        case: String::new(),
+        contrary: false,
+        design: question.design.1.name.clone(),
+        about: About::Loss(LossFound {
+            asked: question.asked,
+            service: question.name().to_owned(),
+            how,
+            nodes: choices.first().map_or(0, Vec::len),
+            choices: shares.collect(),
+        }),
+        truth: match (failing, doubtful) {
+            (Some(_), _) => Truth::No,
+            (None, Some(_)) => Truth::Depends,
+            (None, None) => Truth::Yes,
+        },
+        example: Some(example),
+    }))
+}
+
+/// The trajectories after one choice of nodes is lost, and the script that loses them.
+struct Replayed {
+    nodes: Vec<String>,
+    script: String,
+    courses: Arc<Vec<Course>>,
+}
+
+/// What was found after one choice of nodes was lost.
+struct LossResult {
+    nodes: Vec<String>,
+    script: String,
+    /// The share of replications after which the service is as asked.
+    share: f64,
+    /// The first in which it is not.
+    fails: Option<u64>,
+}
+
+impl Question<'_> {
+    fn name(&self) -> &str {
+        &self.design.1.scenario.services[self.service].name
+    }
+
+    fn play(
+        &self,
+        plays: &mut ReplayCache<'_>,
+        how: LossOrder,
+        choices: &[Vec<String>],
+    ) -> Result<Vec<LossResult>, RunError> {
+        let as_asked = |course: &Course| match self.asked {
+            Asked::Survives | Asked::Returns => is_served(course.at_end()),
+            Asked::Readable => course.at_end() <= State::ReadOnly,
+        };
+        let played = self.courses(plays, how, choices)?.into_iter();
+        let found = played.map(|played| {
+            let Replayed {
+                nodes,
+                script,
+                courses,
+            } = played;
+            let held = courses.iter().filter(|course| as_asked(course)).count();
+            let first = courses.iter().position(|course| !as_asked(course));
+            LossResult {
+                nodes,
+                script,
+                share: held as f64 / courses.len().max(1) as f64,
+                fails: first.map(|index| index as u64),
+            }
+        });
+        Ok(found.collect())
+    }
+
+    /// Replays the loss of each choice of nodes.
+    fn courses(
+        &self,
+        plays: &mut ReplayCache<'_>,
+        how: LossOrder,
+        choices: &[Vec<String>],
+    ) -> Result<Vec<Replayed>, RunError> {
+        let back = self.asked == Asked::Returns;
+        let mut scripts: Vec<(&Vec<String>, String, FaultScript)> = Vec::new();
+        for nodes in choices {
+            let text = script(how, nodes, back);
+            let read = faults::script("loss.toml", &text).map_err(RunError::Scenario)?;
+            match self.change.map(|change| change.apply(&read)) {
+                None => scripts.push((nodes, text, read)),
+                Some(Some(changed)) => {
+                    scripts.push((nodes, written::script(&changed), changed));
+                }
+                Some(None) => {}
+            }
+        }
+        let pairs: Vec<Script<'_>> = scripts
+            .iter()
+            .map(|(_, text, script)| (text.as_str(), script))
+            .collect();
+        let observed = Observed::Service(self.service);
+        let played = plays.play(self.design, &observed, &pairs, self.seed, self.replications)?;
+        let of_choice = |((nodes, script, _), courses): ((&Vec<String>, _, _), _)| Replayed {
+            nodes: nodes.clone(),
+            script,
+            courses,
+        };
+        Ok(scripts.into_iter().zip(played).map(of_choice).collect())
+    }
+
+    /// The smallest simultaneous loss that leaves the service down in the quiescent state. If there
+    /// is none, the loss with the longest interruption.
+    pub fn smallest_failing_loss(
+        &self,
+        plays: &mut ReplayCache<'_>,
+    ) -> Result<Option<Example>, RunError> {
+        let nodes: Vec<String> = self.design.1.nodes();
+        let mut longest: Option<(f64, Example)> = None;
+        for count in 1..=nodes.len() {
+            let Ok(choices) = choices(&nodes, count) else {
+                break;
+            };
+            for played in self.courses(plays, LossOrder::AtOnce, &choices)? {
+                let shows = Example {
+                    design: self.design.0,
+                    script: played.script,
+                    replication: 0,
+                    services: vec![self.name().to_owned()],
+                };
+                let Some(course) = played.courses.first() else {
+                    continue;
+                };
+                if !is_served(course.at_end()) {
+                    return Ok(Some(shows));
+                }
+                let down_s = course.time_s(CourseTime::Interruption);
+                if down_s > longest.as_ref().map_or(0.0, |(most, _)| *most) {
+                    longest = Some((down_s, shows));
+                }
+            }
+        }
+        Ok(longest.map(|(_, shows)| shows))
+    }
+}
+
+/// A fault script that loses these nodes, and brings them back where that is asked.
+pub fn script(how: LossOrder, nodes: &[String], back: bool) -> String {
+    let list = |nodes: &[String]| {
+        let quoted: Vec<String> = nodes.iter().map(|node| format!("\"{node}\"")).collect();
+        format!("[{}]", quoted.join(", "))
+    };
+    let (lose, bring) = match how {
+        LossOrder::AtOnce | LossOrder::InSequence => ("power_off", "start"),
+        LossOrder::Stopped => ("stop", "start"),
+        LossOrder::CutOff => ("cut", "heal"),
+    };
+    let stages: Vec<&[String]> = match how {
+        LossOrder::AtOnce | LossOrder::CutOff => vec![nodes],
+        LossOrder::InSequence | LossOrder::Stopped => nodes.chunks(1).collect(),
+    };
+    let mut text = format!(
+        "name = \"loss of {} {}{}\"\n",
+        nodes.join(", "),
+        how.words(),
+        if back { ", and return" } else { "" }
+    );
+    let losses = stages.len() as u64;
+    let end = FIRST_LOSS_S + JITTER_S + SETTLING_S * (losses + u64::from(back));
+    let _ = writeln!(text, "until = \"{end}s\"");
+    let mut fault = |verb: &str, at: u64, nodes: &[String]| {
+        let late = at + JITTER_S;
+        let _ = write!(
+            text,
+            "\n[[fault]]\nat = [\"{at}s\", \"{late}s\"]\ndo = \"{verb}\"\nnodes = {}\n",
+            list(nodes)
+        );
+    };
+    for (index, stage) in stages.iter().enumerate() {
+        fault(lose, FIRST_LOSS_S + SETTLING_S * index as u64, stage);
+    }
+    if back {
+        fault(bring, FIRST_LOSS_S + SETTLING_S * losses, nodes);
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names(names: &[&str]) -> Vec<String> {
+        names.iter().map(|name| (*name).to_owned()).collect()
+    }
+
+    #[test]
+    fn every_choice_comes_once() {
+        let of_four = choices(&names(&["a", "b", "c", "d"]), 2).expect("few");
+        assert_eq!(of_four.len(), 6);
+        assert_eq!(of_four[5], names(&["c", "d"]));
+        assert!(choices(&names(&["a"]), 2).is_err());
+    }
+
+    #[test]
+    fn scripts_are_read() {
+        for how in [
+            LossOrder::AtOnce,
+            LossOrder::InSequence,
+            LossOrder::Stopped,
+            LossOrder::CutOff,
+        ] {
+            for back in [false, true] {
+                let text = script(how, &names(&["a", "b"]), back);
+                let read = faults::script("loss.toml", &text);
+                assert!(read.is_ok(), "{text}");
+            }
+        }
+    }
+}

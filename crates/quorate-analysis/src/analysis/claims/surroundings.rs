@@ -1,0 +1,450 @@
+//! One-at-a-time robustness analysis of supported claims: each is checked again under one
+//! perturbation after another, the likeliest first, until one breaks it.
+//!
+//! `docs/reference/claims.md` defines which perturbations are ordinary. Reference: A. Saltelli et al.,
+//! *Global Sensitivity Analysis: The Primer*, 2008 (one-at-a-time designs and their limits).
+
+use super::asks::{Dependencies, causes};
+use super::changes::{Change, Moment};
+use super::finding::{Fact, Judged, Nearest, Truth, Verdict};
+use super::{Design, Elsewhere, Judge, Settings, Task};
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, message};
+use crate::experiment::part::Read;
+use crate::runner::{ProgressObserver, RunError};
+use crate::scenario::Scenario;
+use crate::scenario::claims::language::{
+    Compared, CourseTime, LossOrder, Quantity, Relation, Statement, When,
+};
+use crate::scenario::claims::{Binding, Circumstance, ClaimSpec};
+
+/// Replications of each script under an ordinary perturbation, and under any other.
+const REPLICATIONS: [u64; 2] = [4, 1];
+/// How many other nodes are tried as a second loss while the cluster is still reacting.
+const EARLY_LOSSES: usize = 2;
+/// The factor on node failure rates when a claim about numbers is stressed.
+const FAILURE_RATE_FACTOR: f64 = 2.0;
+/// Replications of the first run with raised failure rates.
+const PILOT_REPLICATIONS: u64 = 6;
+
+/// One deviation from the conditions of a claim.
+#[derive(Clone, Debug)]
+pub struct Perturbation {
+    change: Change,
+    setting: Setting,
+    /// Replications of each script.
+    pub plays: u64,
+    /// Whether it has affected any test of the claim.
+    pub matters: bool,
+}
+
+/// The variant of the designs in which a perturbation is tried.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Setting {
+    /// Unchanged.
+    Own,
+    /// With the latent fault of this index.
+    Elsewhere(usize),
+    /// With nodes that fail more often.
+    Degraded,
+}
+
+impl Perturbation {
+    /// A change of the scripts alone that is not ordinary.
+    pub(super) fn once(change: Change) -> Perturbation {
+        Perturbation {
+            change,
+            setting: Setting::Own,
+            plays: REPLICATIONS[1],
+            matters: false,
+        }
+    }
+
+    /// The change of fault scripts, where there is one.
+    pub fn of_scripts(&self) -> Option<&Change> {
+        (self.change != Change::None).then_some(&self.change)
+    }
+
+    /// Whether the designs themselves are changed.
+    pub fn elsewhere(&self) -> bool {
+        self.setting != Setting::Own
+    }
+
+    /// The ways of losing nodes in which it is tried, where the claim names none.
+    pub fn ways(&self) -> &'static [LossOrder] {
+        match &self.change {
+            Change::Another(_, Moment::Later) | Change::Happens(_, Moment::Later) => {
+                &[LossOrder::InSequence]
+            }
+            _ => &[LossOrder::AtOnce],
+        }
+    }
+
+    /// Whether a comparison is independent of fault scripts.
+    pub fn of_values(&self, compared: &Compared) -> bool {
+        !Sources::on(compared).on_scripts
+    }
+
+    fn affects(&self, statement: &Statement) -> bool {
+        match statement {
+            Statement::And(_) | Statement::Or(_) => true,
+            // A negated statement warns of a failure; it stays true even if a perturbation avoids
+            // it.
+            Statement::Not(_) => false,
+            Statement::Loss(test) => {
+                // An unqualified "down" already covers crashes and power loss.
+                let dying = matches!(self.change, Change::Crash | Change::PowerOff);
+                self.setting != Setting::Degraded && (test.how.is_some() || !dying)
+            }
+            Statement::Course(test) => self.setting != Setting::Degraded && test.when != When::Ever,
+            Statement::Compare(compared) => self.affects_values(compared),
+        }
+    }
+
+    fn affects_values(&self, compared: &Compared) -> bool {
+        let sources = Sources::on(compared);
+        match self.setting {
+            Setting::Degraded => sources.on_runs,
+            _ if sources.on_runs => false,
+            _ => {
+                let more_lost = matches!(self.change, Change::Another(_, Moment::Later));
+                let load = sources.on_load && more_lost && compared.relation != Relation::Equal;
+                load || sources.on_scripts && !warns(compared)
+            }
+        }
+    }
+}
+
+/// Whether a comparison is a warning: a lower bound on a time that should be short.
+fn warns(compared: &Compared) -> bool {
+    let mut measures = Vec::new();
+    compared.left.measures(&mut measures);
+    let bad = measures.iter().any(|measure| {
+        use CourseTime::{Interruption, Recovery, TimeTo};
+        let Quantity::Course(which, ..) = measure.what else {
+            return false;
+        };
+        matches!(which, Interruption | Recovery | TimeTo)
+    });
+    bad && matches!(compared.relation, Relation::AtLeast | Relation::MoreThan)
+}
+
+/// The sources of the values in a comparison.
+struct Sources {
+    on_runs: bool,
+    on_scripts: bool,
+    on_load: bool,
+}
+
+impl Sources {
+    fn on(compared: &Compared) -> Sources {
+        let mut measures = Vec::new();
+        compared.left.measures(&mut measures);
+        compared.right.measures(&mut measures);
+        let any = |of: fn(&Quantity) -> bool| measures.iter().any(|m| of(&m.what));
+        Sources {
+            on_runs: any(|what| {
+                matches!(
+                    what,
+                    Quantity::OfService(..) | Quantity::Lengths(..) | Quantity::Tally(_)
+                )
+            }),
+            on_scripts: any(|what| matches!(what, Quantity::Course(..))),
+            on_load: any(|what| matches!(what, Quantity::Load(..))),
+        }
+    }
+}
+
+impl Judge<'_> {
+    /// The cached result of a test that the current perturbation does not affect.
+    pub(super) fn cached_truth(&self, statement: &Statement) -> Option<Truth> {
+        let perturbation = self.perturbation.as_ref()?;
+        let address = std::ptr::from_ref(statement) as usize;
+        let known = || self.known.get(&address).copied().unwrap_or(Truth::Yes);
+        (!perturbation.affects(statement)).then(known)
+    }
+
+    /// The number of nodes that the current perturbation loses in addition.
+    pub(super) fn more_lost(&self) -> usize {
+        let change = self
+            .perturbation
+            .as_ref()
+            .map(|perturbation| &perturbation.change);
+        usize::from(matches!(change, Some(Change::Another(..))))
+    }
+
+    /// Checks a supported claim under a perturbation. Returns `None` if the perturbation does not
+    /// apply or the result is undecided, `Some(None)` if the claim holds, and otherwise the fact
+    /// that breaks it.
+    pub(super) fn attempt(
+        &mut self,
+        claim: &ClaimSpec,
+        perturbation: Perturbation,
+    ) -> Result<Option<Option<Fact>>, RunError> {
+        let Binding::Holds(cases) = &claim.binding else {
+            return Ok(None);
+        };
+        self.perturbation = Some(perturbation);
+        let mut facts = Vec::new();
+        let mut found = Ok(Truth::Yes);
+        for case in cases {
+            let from = facts.len();
+            found = self.statement(case, &case.statement, &mut facts);
+            for fact in &mut facts[from..] {
+                fact.case.clone_from(&case.name);
+            }
+            if !matches!(found, Ok(Truth::Yes)) {
+                break;
+            }
+        }
+        let matters = self
+            .perturbation
+            .take()
+            .is_some_and(|perturbation| perturbation.matters);
+        let truth = match found {
+            Err(RunError::Interrupted) => return Err(RunError::Interrupted),
+            // What cannot happen in this design cannot break the claim.
+            Err(_) => return Ok(None),
+            Ok(truth) => truth,
+        };
+        if !matters || truth == Truth::Unknown {
+            return Ok(None);
+        }
+        let breaks = |fact: &Fact| matches!(fact.supports(), Truth::No | Truth::Depends);
+        Ok(Some(match truth {
+            Truth::Yes => None,
+            _ => facts.into_iter().find(breaks),
+        }))
+    }
+}
+
+/// The designs with raised node failure rates and only a pilot run's replications.
+pub fn degraded<'a>(designs: &[Design<'a>]) -> Vec<Design<'a>> {
+    let degraded = |design: &Design<'a>| {
+        let mut scenario = design.scenario.clone();
+        for node in &mut scenario.nodes {
+            if node.failure.mean().is_finite() {
+                node.failure = node.failure.clone().scaled(1.0 / FAILURE_RATE_FACTOR);
+            }
+        }
+        let run = &mut scenario.run;
+        run.replications = run.replications.min(PILOT_REPLICATIONS);
+        Design {
+            name: design.name.clone(),
+            scenario,
+            files: design.files,
+        }
+    };
+    designs.iter().map(degraded).collect()
+}
+
+/// The overrides that reproduce [`degraded`].
+fn degraded_overrides(scenario: &Scenario) -> Vec<(String, String)> {
+    let fails = |group: &&crate::scenario::Group| {
+        let mut nodes = group.members.iter().map(|&node| &scenario.nodes[node]);
+        nodes.any(|node| node.failure.mean().is_finite() && node.failure_pace.is_empty())
+    };
+    let groups = scenario.groups.iter().filter(fails);
+    let set = |group: &crate::scenario::Group| {
+        let path = format!("node.{}.failure_pace", group.name);
+        (path, FAILURE_RATE_FACTOR.to_string())
+    };
+    groups.map(set).collect()
+}
+
+/// The perturbed designs of a book, each with its own cached evidence.
+pub struct Robustness<'a> {
+    elsewhere: &'a [Elsewhere<'a>],
+    judges: Vec<Judge<'a>>,
+    degraded: Judge<'a>,
+    ordinary: Nanos,
+}
+
+/// A perturbation to try, and whether it is common enough to change the verdict.
+struct Candidate {
+    change: Change,
+    setting: Setting,
+    ordinary: bool,
+}
+
+impl Candidate {
+    /// None for a latent fault, whose words come from its catalogue.
+    fn clause(&self) -> Option<Diagnostic> {
+        match self.setting {
+            Setting::Own => self.change.clause(),
+            Setting::Elsewhere(_) => None,
+            Setting::Degraded => Some(message("evidence-if-more-failures")),
+        }
+    }
+}
+
+impl<'a> Robustness<'a> {
+    /// Prepares the perturbed designs without running them.
+    pub fn new<'b: 'a, 't: 'a>(
+        task: &Task<'t, 'b>,
+        degraded: &'a [Design<'a>],
+        read: &[Read],
+        progress: &'a dyn ProgressObserver,
+    ) -> Robustness<'a> {
+        let elsewhere: &'a [Elsewhere<'a>] = task.elsewhere;
+        let judges = elsewhere.iter();
+        // A replication count from the user applies only to the claims themselves.
+        let settings = Settings {
+            replications: None,
+            ..task.settings
+        };
+        let look = Task { settings, ..*task };
+        Robustness {
+            elsewhere,
+            judges: judges
+                .map(|e| task.judge_for(&e.designs, read, progress))
+                .collect(),
+            degraded: look.judge_for(degraded, read, progress),
+            ordinary: task.book.ordinary,
+        }
+    }
+
+    /// Tries a supported claim under each perturbation until one breaks it.
+    pub fn stress(
+        &mut self,
+        judge: &mut Judge<'_>,
+        claim: &ClaimSpec,
+        mut judged: Judged,
+    ) -> Result<Judged, RunError> {
+        if judged.verdict != Verdict::Supported {
+            return Ok(judged);
+        }
+        for candidate in self.candidates(judge, claim) {
+            let perturbation = Perturbation {
+                change: candidate.change.clone(),
+                setting: candidate.setting,
+                plays: REPLICATIONS[usize::from(!candidate.ordinary)].min(judge.settings.plays),
+                matters: false,
+            };
+            let found = match candidate.setting {
+                Setting::Own => judge.attempt(claim, perturbation)?,
+                Setting::Elsewhere(index) => {
+                    self.judges[index].known.clone_from(&judge.known);
+                    self.judges[index].attempt(claim, perturbation)?
+                }
+                Setting::Degraded => {
+                    self.degraded.known.clone_from(&judge.known);
+                    self.degraded.attempt(claim, perturbation)?
+                }
+            };
+            let words = self.words(&candidate);
+            match found {
+                None => {}
+                Some(None) => judged.withstands.push(words),
+                Some(Some(fact)) => {
+                    if candidate.ordinary {
+                        judged.verdict = Verdict::Depends;
+                    }
+                    judged.nearest = Some(self.nearest(judge, &candidate, words, fact));
+                    break;
+                }
+            }
+        }
+        Ok(judged)
+    }
+
+    fn words(&self, candidate: &Candidate) -> String {
+        match candidate.setting {
+            Setting::Elsewhere(index) => self.elsewhere[index].words.clone(),
+            _ => candidate
+                .clause()
+                .map_or(String::new(), |one| one.to_string()),
+        }
+    }
+
+    fn nearest(
+        &self,
+        judge: &Judge<'_>,
+        candidate: &Candidate,
+        words: String,
+        fact: Fact,
+    ) -> Nearest {
+        let design = judge.designs.iter().position(|d| d.name == fact.design);
+        let design = design.unwrap_or(0);
+        let (elsewhere, set) = match candidate.setting {
+            Setting::Own => (None, Vec::new()),
+            Setting::Elsewhere(index) => (Some(index), self.elsewhere[index].set[design].clone()),
+            Setting::Degraded => (None, degraded_overrides(&judge.designs[design].scenario)),
+        };
+        Nearest {
+            words,
+            clause: candidate.clause(),
+            ordinary: candidate.ordinary,
+            design,
+            fact,
+            elsewhere,
+            set,
+        }
+    }
+
+    /// The perturbations that apply to a claim, the likeliest first.
+    fn candidates(&self, judge: &Judge<'_>, claim: &ClaimSpec) -> Vec<Candidate> {
+        let dependencies = Dependencies::of(judge, claim);
+        let Some(&first) = dependencies.designs.first() else {
+            return Vec::new();
+        };
+        let scenario = &judge.designs[first].scenario;
+        let says_nothing_of = |what| !claim.excludes.contains(&what);
+        let years = self.ordinary.years();
+        let often = dependencies.fails_per_year(scenario) * years >= 1.0;
+        let mut found = Vec::new();
+        let mut add = |change: Change, setting: Setting, ordinary: bool| {
+            found.push(Candidate {
+                change,
+                setting,
+                ordinary,
+            });
+        };
+        if dependencies.scripts {
+            let crash = often && says_nothing_of(Circumstance::Crash);
+            add(Change::Crash, Setting::Own, crash);
+            for (index, elsewhere) in self.elsewhere.iter().enumerate() {
+                if dependencies
+                    .designs
+                    .iter()
+                    .all(|d| elsewhere.set[*d].is_empty())
+                {
+                    continue;
+                }
+                let power = often && says_nothing_of(Circumstance::Power);
+                add(Change::PowerOff, Setting::Own, power);
+                let helper = says_nothing_of(Circumstance::Helper);
+                add(Change::None, Setting::Elsewhere(index), helper);
+            }
+            let second = says_nothing_of(Circumstance::SecondCause);
+            for (change, cause) in causes(scenario) {
+                let joint = dependencies.joint_per_year(scenario, cause);
+                add(change, Setting::Own, second && joint * years >= 1.0);
+            }
+            add(Change::NoOperator, Setting::Own, false);
+        }
+        if dependencies.scripts || dependencies.load {
+            let others = dependencies.others(scenario);
+            for node in &others {
+                let later = Change::Another(node.clone(), Moment::Later);
+                add(later, Setting::Own, false);
+            }
+            for node in others.iter().take(EARLY_LOSSES) {
+                let soon = Change::Another(node.clone(), Moment::Soon);
+                add(soon, Setting::Own, false);
+            }
+        }
+        if dependencies.scripts {
+            add(Change::CutOff, Setting::Own, false);
+            if dependencies.units_only {
+                add(Change::Freeze, Setting::Own, false);
+            }
+        }
+        if dependencies.runs {
+            add(Change::None, Setting::Degraded, false);
+        }
+        // Ordinary perturbations decide the verdict, so they come first. The sort is stable.
+        found.sort_by_key(|candidate| !candidate.ordinary);
+        found
+    }
+}

@@ -1,0 +1,389 @@
+//! Evaluates the values in statements by interval arithmetic on the confidence intervals of runs,
+//! capacity analyses and replays.
+//!
+//! Reference: R. E. Moore, *Interval Analysis*, 1966.
+
+use super::Judge;
+use super::evidence::service;
+use super::finding::Measured;
+use crate::analysis::load::CapacityAnalysis;
+use crate::diagnostic::Diagnostic;
+use crate::estimate::{Estimate, Moments, mean, sample_quantile};
+use crate::experiment::load::Row;
+use crate::experiment::replay_cache::Course;
+use crate::runner::RunError;
+use crate::runner::outcome::{RunOutcome, ServiceOutcome};
+use crate::scenario::claims::Case;
+use crate::scenario::claims::language::{
+    CourseTime, Dimension, Lengths, LoadQuantity, Measure, Number, OfService, Part, Quantity,
+    Value, Word,
+};
+
+impl Judge<'_> {
+    /// Evaluates `1 - value` for an availability, without cancellation where possible.
+    pub(super) fn complement(
+        &mut self,
+        case: &Case,
+        value: &Value,
+        measured: &mut Vec<Measured>,
+    ) -> Result<Estimate, RunError> {
+        match value {
+            Value::Number(number) => Ok(Estimate::exact(complement(number), self.confidence(case))),
+            _ => {
+                let whole = self.value(case, value, measured)?;
+                Ok(match measured.last() {
+                    // The run stores the unavailability at full precision.
+                    Some(_) => self
+                        .unavailability_of_measure(case, value)?
+                        .unwrap_or(whole.complement()),
+                    None => whole.complement(),
+                })
+            }
+        }
+    }
+
+    fn unavailability_of_measure(
+        &mut self,
+        case: &Case,
+        value: &Value,
+    ) -> Result<Option<Estimate>, RunError> {
+        let Value::Measure(Measure {
+            what: Quantity::OfService(OfService::Availability, name),
+            design,
+            ..
+        }) = value
+        else {
+            return Ok(None);
+        };
+        let index = self.design_of(case, design.as_ref());
+        let outcome = self.evidence.run(index, &self.designs[index])?;
+        Ok(service(outcome, &name.text).map(|found| found.unavailability))
+    }
+
+    pub(super) fn value(
+        &mut self,
+        case: &Case,
+        value: &Value,
+        measured: &mut Vec<Measured>,
+    ) -> Result<Estimate, RunError> {
+        let (a, b, combine): (_, _, fn(&Estimate, &Estimate) -> Estimate) = match value {
+            Value::Number(number) => {
+                return Ok(Estimate::exact(number.value, self.confidence(case)));
+            }
+            Value::Measure(measure) => {
+                let found = self.measure(case, measure)?;
+                let estimate = found.value;
+                measured.push(found);
+                return Ok(estimate);
+            }
+            Value::Sum(a, b) => (a, b, sum),
+            Value::Difference(a, b) => (a, b, difference),
+            Value::Product(a, b) => (a, b, product),
+            Value::Ratio(a, b) => (a, b, ratio),
+        };
+        let a = self.value(case, a, measured)?;
+        let b = self.value(case, b, measured)?;
+        Ok(combine(&a, &b))
+    }
+
+    fn measure(&mut self, case: &Case, measure: &Measure) -> Result<Measured, RunError> {
+        let index = self.design_of(case, measure.design.as_ref());
+        let what = case.text.get(measure.span.clone()).unwrap_or_default();
+        let confidence = self.designs[index].scenario.run.confidence;
+        let mut note = None;
+        let (engine, value) = match &measure.what {
+            Quantity::OfService(quantity, name) => {
+                let run = self.evidence.run(index, &self.designs[index])?;
+                note = service(run, &name.text).and_then(|found| overlooked(found, *quantity));
+                (run.engine, of_service(run, *quantity, name)?)
+            }
+            Quantity::Lengths(lengths, name, part) => {
+                let run = self.evidence.run(index, &self.designs[index])?;
+                let found = service(run, &name.text);
+                let value = found.and_then(|found| of_lengths(found, *lengths, *part, confidence));
+                let reason = || none_seen(run, &name.text);
+                ("simulate", value.ok_or_else(reason)?)
+            }
+            Quantity::Tally(name) => {
+                let run = self.evidence.run(index, &self.designs[index])?;
+                let found = run.tally_means.get(&name.text).map(|tally| tally.mean);
+                (run.engine, found.ok_or_else(|| none_seen(run, &name.text))?)
+            }
+            Quantity::Load(quantity, lost) => {
+                let lost = lost + self.more_lost();
+                let survey = self.evidence.survey(index, &self.designs[index])?;
+                let row = survey.rows.iter().find(|row| row.lost == lost);
+                let row = row.ok_or_else(|| {
+                    let most = survey.rows.len().saturating_sub(1);
+                    RunError::Effort(format!(
+                        "{what}: no node is left after the loss of {lost}; at most {most} can be \
+                         lost"
+                    ))
+                })?;
+                note = why_unknown(survey, row, *quantity);
+                let value = note.as_ref().map_or(of_load(row, *quantity), |_| f64::NAN);
+                ("load", Estimate::exact(value, confidence))
+            }
+            Quantity::Course(which, script, subject, part) => {
+                let played = self.course(case, index, *which, script, subject)?;
+                let part = part.unwrap_or(Part::Max);
+                let value = of_courses(&played.courses, *which, part, confidence);
+                ("replay", value)
+            }
+        };
+        Ok(Measured {
+            what: what.trim().to_owned(),
+            quantity: match &measure.what {
+                Quantity::Load(which, lost) => Quantity::Load(*which, lost + self.more_lost()),
+                other => other.clone(),
+            },
+            design: self.designs[index].name.clone(),
+            engine,
+            value,
+            note,
+            seconds: Value::Measure(measure.clone()).dimension() == Dimension::Seconds,
+            is_availability: is_availability(measure),
+            is_replayed: matches!(measure.what, Quantity::Course(..)),
+            names_design: measure.design.is_some(),
+        })
+    }
+
+    pub(super) fn confidence(&self, case: &Case) -> f64 {
+        self.designs[case.design].scenario.run.confidence
+    }
+}
+
+fn none_seen(run: &RunOutcome, name: &str) -> RunError {
+    RunError::Effort(format!(
+        "there is nothing to measure for `{name}` of {}: the event did not occur in {} simulation runs",
+        run.scenario, run.replications
+    ))
+}
+
+/// Whether a value can be compared by its complement.
+pub(super) fn has_complement(value: &Value) -> bool {
+    match value {
+        Value::Number(number) => number.dimension == Dimension::Plain,
+        Value::Measure(measure) => is_availability(measure),
+        _ => false,
+    }
+}
+
+fn is_availability(measure: &Measure) -> bool {
+    matches!(
+        measure.what,
+        Quantity::OfService(OfService::Availability | OfService::RequestAvailability, _)
+    )
+}
+
+/// The complement, rounded to the decimals that were written: 99.999999% gives exactly 1e-8.
+fn complement(number: &Number) -> f64 {
+    let scale = 10f64.powi(number.decimals as i32);
+    ((1.0 - number.value) * scale).round() / scale
+}
+
+fn of_service(run: &RunOutcome, quantity: OfService, name: &Word) -> Result<Estimate, RunError> {
+    let reason = || none_seen(run, &name.text);
+    let found = service(run, &name.text).ok_or_else(reason)?;
+    Ok(match quantity {
+        OfService::Availability => found.availability,
+        OfService::Unavailability => found.unavailability,
+        OfService::RequestAvailability => found.request_availability,
+        OfService::Downtime => found.downtime_s_per_year,
+        OfService::Outages => found.outages_per_year,
+        OfService::Mttf => found.mttf_s,
+        OfService::PlannedDowntime => match &found.planned {
+            Some(planned) => planned.planned_downtime_s_per_year,
+            None => Estimate::exact(0.0, run.confidence),
+        },
+        OfService::FailedRequests => {
+            let load = found.load.as_ref().ok_or_else(|| {
+                RunError::Effort(format!(
+                    "the request rate of `{}` is unknown: give the service a demand",
+                    name.text
+                ))
+            })?;
+            load.failed_requests_per_year
+        }
+    })
+}
+
+fn of_lengths(
+    found: &ServiceOutcome,
+    lengths: Lengths,
+    part: Part,
+    confidence: f64,
+) -> Option<Estimate> {
+    let quantiles = match lengths {
+        Lengths::Failover => found.failover_s.as_ref(),
+        Lengths::Outage => found.outage_s.as_ref(),
+    }?;
+    let within = |estimate: f64, [low, high]: [f64; 2]| Estimate {
+        estimate,
+        low,
+        high,
+        confidence,
+    };
+    let intervals = &quantiles.intervals;
+    let steps = match lengths {
+        Lengths::Failover => &found.failover_steps,
+        Lengths::Outage => &found.outage_steps,
+    };
+    Some(match part {
+        Part::P50 => within(quantiles.p50, intervals.p50),
+        Part::P95 => within(quantiles.p95, intervals.p95),
+        Part::P99 => within(quantiles.p99, intervals.p99),
+        Part::Mean => within(quantiles.mean, intervals.mean),
+        Part::Max => Estimate::exact(quantiles.max, confidence),
+        Part::Min => Estimate::exact(steps.first().map_or(0.0, |(time, _)| *time), confidence),
+    })
+}
+
+/// Failed requests that a measure of time does not show.
+fn overlooked(found: &ServiceOutcome, quantity: OfService) -> Option<Diagnostic> {
+    use OfService::{Availability, Downtime, Unavailability};
+    let note = found.failed_requests_diagnostic()?;
+    matches!(quantity, Availability | Unavailability | Downtime).then(|| {
+        Diagnostic::warning("claims-time-only")
+            .services(&note.services)
+            .value("note", &note)
+    })
+}
+
+/// Why a utilisation or a capacity cannot be compared with a limit.
+fn why_unknown(survey: &CapacityAnalysis, row: &Row, quantity: LoadQuantity) -> Option<Diagnostic> {
+    let (is_idle, keys): (fn(&Row) -> bool, &[&str]) = match quantity {
+        LoadQuantity::Capacity => {
+            let is_unlimited = row.capacity.factor.is_infinite();
+            return is_unlimited.then(|| Diagnostic::warning("claims-capacity-unlimited"));
+        }
+        LoadQuantity::Cpu | LoadQuantity::MeanCpu => {
+            (|row| row.cpu.worst == 0.0, &["`busy`", "`time`"])
+        }
+        LoadQuantity::Memory | LoadQuantity::MeanMemory => {
+            (|row| row.memory.worst == 0.0, &["`memory`"])
+        }
+    };
+    // A choice without a server only lowers the figure, so the work is not all accounted for.
+    if !row.unserved.is_empty() {
+        return Some(Diagnostic::warning("claims-demand-unserved").services(&row.unserved));
+    }
+    (survey.rows.iter().all(is_idle))
+        .then(|| Diagnostic::warning("claims-no-such-load").value("keys", keys))
+}
+
+fn of_load(row: &Row, quantity: LoadQuantity) -> f64 {
+    match quantity {
+        LoadQuantity::Cpu => row.cpu.peak_worst,
+        LoadQuantity::Memory => row.memory.peak_worst,
+        LoadQuantity::MeanCpu => row.cpu.mean,
+        LoadQuantity::MeanMemory => row.memory.mean,
+        LoadQuantity::Capacity => row.capacity.factor,
+    }
+}
+
+fn of_courses(courses: &[Course], which: CourseTime, part: Part, confidence: f64) -> Estimate {
+    let mut times: Vec<f64> = courses.iter().map(|course| course.time_s(which)).collect();
+    times.sort_unstable_by(f64::total_cmp);
+    let exact =
+        |value: Option<&f64>| Estimate::exact(value.copied().unwrap_or(f64::NAN), confidence);
+    match part {
+        Part::Min => exact(times.first()),
+        Part::Max => exact(times.last()),
+        Part::P50 => sample_quantile(&times, 0.50, confidence),
+        Part::P95 => sample_quantile(&times, 0.95, confidence),
+        Part::P99 => sample_quantile(&times, 0.99, confidence),
+        Part::Mean if times.last().is_some_and(|time| time.is_infinite()) => {
+            Estimate::exact(f64::INFINITY, confidence)
+        }
+        Part::Mean => {
+            let mut moments = Moments::default();
+            times.iter().for_each(|time| moments.push(*time));
+            mean(&moments, confidence)
+        }
+    }
+}
+
+fn combined(a: &Estimate, b: &Estimate, estimate: f64, ends: [f64; 4]) -> Estimate {
+    // `min` and `max` skip NaN, which would turn an undefined value into an interval.
+    let ends = match ends.iter().any(|end| end.is_nan()) {
+        true => [f64::NEG_INFINITY, f64::INFINITY, 0.0, 0.0],
+        false => ends,
+    };
+    Estimate {
+        estimate,
+        low: ends.iter().copied().fold(f64::INFINITY, f64::min),
+        high: ends.iter().copied().fold(f64::NEG_INFINITY, f64::max),
+        confidence: a.confidence.min(b.confidence),
+    }
+}
+
+fn sum(a: &Estimate, b: &Estimate) -> Estimate {
+    let (low, high) = (a.low + b.low, a.high + b.high);
+    combined(a, b, a.estimate + b.estimate, [low, low, high, high])
+}
+
+fn difference(a: &Estimate, b: &Estimate) -> Estimate {
+    let (low, high) = (a.low - b.high, a.high - b.low);
+    combined(a, b, a.estimate - b.estimate, [low, low, high, high])
+}
+
+fn product(a: &Estimate, b: &Estimate) -> Estimate {
+    let ends = [
+        a.low * b.low,
+        a.low * b.high,
+        a.high * b.low,
+        a.high * b.high,
+    ];
+    combined(a, b, a.estimate * b.estimate, ends)
+}
+
+fn ratio(a: &Estimate, b: &Estimate) -> Estimate {
+    if b.low <= 0.0 && b.high >= 0.0 {
+        let estimate = a.estimate / b.estimate;
+        let all = [
+            f64::NEG_INFINITY,
+            f64::INFINITY,
+            f64::NEG_INFINITY,
+            f64::INFINITY,
+        ];
+        return combined(a, b, estimate, all);
+    }
+    let ends = [
+        a.low / b.low,
+        a.low / b.high,
+        a.high / b.low,
+        a.high / b.high,
+    ];
+    combined(a, b, a.estimate / b.estimate, ends)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn eight_nines_lack_ten_to_the_minus_eight() {
+        let eight = Number {
+            value: 99.999999 / 100.0,
+            dimension: Dimension::Plain,
+            decimals: 8,
+        };
+        assert_eq!(complement(&eight), 1e-8);
+    }
+
+    #[test]
+    fn a_ratio_by_what_may_be_nothing_is_unknown() {
+        let open = ratio(&about(1.0, 2.0), &about(-1.0, 1.0));
+        assert!(open.low.is_infinite() && open.high.is_infinite());
+    }
+
+    fn about(low: f64, high: f64) -> Estimate {
+        Estimate {
+            estimate: 0.5 * (low + high),
+            low,
+            high,
+            confidence: 0.95,
+        }
+    }
+}

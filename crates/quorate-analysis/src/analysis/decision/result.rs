@@ -1,0 +1,152 @@
+//! The choice among compared designs. Its field names are the JSON keys under `decision`.
+
+use crate::data::words::Text;
+use crate::estimate::Estimate;
+use crate::experiment::load::state::exceeds;
+use crate::runner::disaster::DisasterRecovery;
+pub use crate::runner::failover_time::FailoverTime;
+use crate::runner::target::TargetStatus;
+use serde::{Deserialize, Serialize};
+
+/// Which design to choose, and why.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Decision {
+    /// The name of the design to choose. None if no design meets the targets, fewer than two are
+    /// ranked, the comparison was interrupted, or services disagree and none was named.
+    pub recommended: Option<String>,
+    /// The design that the rule chooses for `service`, whatever the other services prefer.
+    pub best_for_service: Option<String>,
+    /// How it was chosen.
+    pub rule: DecisionRule,
+    /// A design that sampling error alone could make the choice.
+    pub close_rival: Option<String>,
+    /// The service that decides.
+    pub service: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) label: Option<Text>,
+    /// Whether failed requests count as its downtime, as they do with a demand.
+    pub is_by_requests: bool,
+    /// Whether the comparison was stopped before it was complete.
+    pub interrupted: bool,
+    /// The currency of all prices.
+    pub currency: String,
+    /// Whether the prices are the built-in assumptions.
+    pub has_example_prices: bool,
+    /// The price of an hour of downtime, if one was given.
+    pub downtime_cost_per_hour: Option<f64>,
+    /// The designs, in the order in which they were given.
+    pub designs: Vec<DesignFigures>,
+    /// The other services that count.
+    pub other_services: Vec<OtherService>,
+}
+
+/// The rule by which a design is chosen among those that meet the targets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum DecisionRule {
+    /// The lowest sum of its cost and that of its expected downtime.
+    TotalCost,
+    /// The cheapest, given an availability target.
+    Targets,
+    /// The cheapest that is not materially worse than the best.
+    Value,
+}
+
+/// One design in a [`Decision`]. A figure is None where it is unknown or does not apply.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DesignFigures {
+    /// The name of the design.
+    pub name: String,
+    /// Its number of nodes, if nothing else sets it apart.
+    pub size: Option<u64>,
+    /// A group and its number of nodes, if nothing else sets the design apart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group_size: Option<(String, u64)>,
+    /// False for an ideal k-of-n model beside real designs, and without the deciding service.
+    pub is_ranked: bool,
+    /// The cost of its machines.
+    pub cost_per_year: Option<f64>,
+    /// The same with that of its expected downtime.
+    pub total_cost_per_year: Option<f64>,
+    /// The expected downtime: with ranges, the mean over the plausible cases.
+    pub downtime_s_per_year: Option<Estimate>,
+    /// The range of the downtime in 90% of the plausible cases.
+    pub downtime_range_s: Option<[f64; 2]>,
+    /// The expected share of requests that fail, with a demand.
+    pub failed_share: Option<Estimate>,
+    /// How many nodes, whichever they are, may lose power at once.
+    pub failures_tolerated: Option<u64>,
+    /// The same for one loss after another.
+    pub failures_tolerated_in_sequence: Option<u64>,
+    /// Whether these two are lower bounds, because more losses have too many combinations.
+    pub may_tolerate_more: bool,
+    /// Whether it recovers from the crash of any one node, but not from every loss of a node's power.
+    #[serde(default)]
+    pub tolerates_only_crashes: bool,
+    /// The time from the loss of the active node until the service works again.
+    pub failover_s: FailoverTime,
+    /// The utilisation of the busiest node at the peak, with all nodes up.
+    pub utilisation: Option<f64>,
+    /// The same after the worst loss of one node. None also if that stops a service.
+    pub utilisation_one_lost: Option<f64>,
+    /// `utilisation` in the busiest hour of the planning year, with growth and dated peaks.
+    #[serde(default)]
+    pub utilisation_in_planning_year: Option<f64>,
+    /// Without a demand: the factor by which the loss of one node raises each survivor's share.
+    pub load_factor_one_lost: Option<f64>,
+    /// Events that lose acknowledged writes, at the central values.
+    pub lost_writes_per_year: Option<Estimate>,
+    /// RPO, RTO and permanent loss of each data set.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub disaster_recovery: Vec<DisasterRecovery>,
+    /// Whether it meets the targets and limits of its scenario, if that states any.
+    pub targets: Option<TargetStatus>,
+    /// What it gains over the best cheaper design.
+    pub step: Option<Step>,
+}
+
+impl DesignFigures {
+    /// Whether a peak of the planning year exceeds its capacity even with all nodes up.
+    pub(crate) fn is_overloaded(&self) -> bool {
+        (self.utilisation_in_planning_year.or(self.utilisation))
+            .is_some_and(|share| exceeds(share, 1.0))
+    }
+}
+
+/// The step from a cheaper design to a dearer one.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Step {
+    /// The name of the cheaper design.
+    pub from: String,
+    /// The expected downtime that the step saves.
+    pub saved_s_per_year: Estimate,
+    /// The price of an hour of downtime from which it pays. None without a significant saving.
+    pub break_even_per_hour: Option<f64>,
+}
+
+/// A service that does not decide.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct OtherService {
+    /// Its name.
+    pub service: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) label: Option<Text>,
+    /// The design that the rule chooses for it, if that of the deciding service is materially worse.
+    pub prefers: Option<String>,
+    /// Whether its figures are failed requests, as seconds of full outage, because time hides them.
+    pub is_by_requests: bool,
+    /// Its expected downtime in each design.
+    pub downtime_s_per_year: Vec<Option<Estimate>>,
+}
+
+impl Decision {
+    /// The design with this name.
+    pub fn design(&self, name: &str) -> Option<&DesignFigures> {
+        self.designs.iter().find(|one| one.name == name)
+    }
+}

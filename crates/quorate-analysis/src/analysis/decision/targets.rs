@@ -1,0 +1,126 @@
+//! Whether a design meets the targets and limits that its scenario states.
+
+use super::TargetStatus;
+use super::downtime::measured;
+use crate::analysis::latency_target::Missed;
+use crate::analysis::load::year::YearLoad;
+use crate::analysis::planning_year;
+use crate::estimate::Estimate;
+use crate::runner::RunOutcome;
+use crate::runner::description::Description;
+use crate::runner::outcome::ServiceOutcome;
+use crate::scenario::Scenario;
+
+/// What any of the designs asks of one service. It also binds those that state nothing.
+pub(super) struct Required<'a> {
+    service: &'a str,
+    /// The strictest availability target.
+    target: Option<f64>,
+    has_latency_objective: bool,
+}
+
+impl<'a> Required<'a> {
+    pub fn of(
+        service: &'a str,
+        designs: &[Option<&Description>],
+        outcomes: &[RunOutcome],
+    ) -> Required<'a> {
+        let all = designs.iter().zip(outcomes);
+        let targets = all.filter_map(|(design, outcome)| own_target(*design, outcome, service));
+        let mut results = outcomes.iter().filter_map(|one| one.service(service));
+        Required {
+            service,
+            target: targets.reduce(f64::max),
+            has_latency_objective: results.any(|one| Missed::of(one).is_some()),
+        }
+    }
+
+    /// Whether it says how much downtime is acceptable. A latency objective does not: 99% of the
+    /// requests are in time even with three days of it a year.
+    pub fn limits_downtime(&self) -> bool {
+        self.target.is_some()
+    }
+
+    fn status(&self, design: Option<&Description>, outcome: &RunOutcome) -> Option<TargetStatus> {
+        let own = own_target(design, outcome, self.service);
+        let [availability, latency] = match outcome.service(self.service) {
+            Some(service) => statuses(service, own.or(self.target)),
+            None => [self.target.map(|_| TargetStatus::Undecided), None],
+        };
+        let unmeasured = self
+            .has_latency_objective
+            .then_some(TargetStatus::Undecided);
+        availability.max(latency.or(unmeasured))
+    }
+}
+
+fn own_target(design: Option<&Description>, outcome: &RunOutcome, service: &str) -> Option<f64> {
+    design?.targets.get(outcome.own_name(service)).copied()
+}
+
+/// The status of all that is `required` of the services of a design, if anything is.
+pub(super) fn of_services(
+    required: &[Required<'_>],
+    design: Option<&Description>,
+    outcome: &RunOutcome,
+) -> Option<TargetStatus> {
+    required
+        .iter()
+        .filter_map(|one| one.status(design, outcome))
+        .max()
+}
+
+/// The status of the RPO and RTO that any of the designs asks for, if one does.
+pub(super) fn of_data_sets(outcome: &RunOutcome, all: &[RunOutcome]) -> Option<TargetStatus> {
+    let asking = all.iter().flat_map(|one| &one.disaster_recovery);
+    let statuses = asking.flat_map(|asks| {
+        let own = (outcome.disaster_recovery.iter()).find(|one| one.data == asks.data);
+        asks.targets().map(move |(objective, limit_s, _)| {
+            own.map_or(TargetStatus::Undecided, |own| {
+                own.status(objective, own.target_s(objective).unwrap_or(limit_s))
+            })
+        })
+    });
+    statuses.max()
+}
+
+/// That status together with what the planning year adds: a utilisation limit, and growth.
+pub(super) fn in_planning_year(
+    status: Option<TargetStatus>,
+    scenario: &Scenario,
+    year: Option<&YearLoad>,
+) -> Option<TargetStatus> {
+    let limit = planning_year::stated_limit(scenario)
+        .map(|limit| year.map_or(TargetStatus::Undecided, |year| year.status(limit)));
+    let outgrown = year.and_then(|year| year.outgrown.as_ref()).and(status);
+    status
+        .max(limit)
+        .max(outgrown.map(|_| TargetStatus::Undecided))
+}
+
+/// Whether a service meets an availability target.
+pub fn availability_status(service: &ServiceOutcome, target: Option<f64>) -> Option<TargetStatus> {
+    statuses(service, target)[0]
+}
+
+/// The status of the availability target and of the latency objective.
+fn statuses(service: &ServiceOutcome, target: Option<f64>) -> [Option<TargetStatus>; 2] {
+    let (central, forecast) = measured(service, service.load.is_some());
+    let expected = forecast.map_or(central, |one| one.expected(central.confidence));
+    let status = |share: &Estimate, target: f64| match TargetStatus::of(share, target) {
+        // The central values alone do not tell the mean over the ranges.
+        TargetStatus::Met if service.has_ranges && forecast.is_none() => TargetStatus::Undecided,
+        status => status,
+    };
+    // A failed request is also late, and more of them fail in the mean than at the central values.
+    let more = |end: f64| (end - central.estimate).max(0.0) * f64::from(forecast.is_some());
+    let latency = Missed::of(service).map(|Missed { share, target }| {
+        let share = Estimate {
+            low: share.low + more(expected.low),
+            high: share.high + more(expected.high),
+            ..share
+        };
+        status(&share, target.share)
+    });
+    [target.map(|target| status(&expected, target)), latency]
+}

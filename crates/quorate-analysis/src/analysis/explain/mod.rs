@@ -1,0 +1,232 @@
+//! Why a service is down, in three stages:
+//!
+//! 1. estimate its downtime, with root causes;
+//! 2. rank components and minimal cut sequences by their share of it ([`importance`]);
+//! 3. perturb every setting on common random numbers ([`sensitivity`]).
+//!
+//! A design with ranges then gets a forecast, and the inputs on which it depends (`uncertainty`).
+//! `outage` reconstructs one outage instead. Each stage cites its method; docs/explanation/methods.md has an
+//! overview.
+
+pub mod outage;
+pub mod uncertainty;
+
+use super::uncertain::{DesignForecast, unless_interrupted};
+use crate::analysis::assumptions::Assumed;
+use crate::data::words::Text;
+#[cfg(feature = "terminal")]
+use crate::diagnostic::Language;
+use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
+use crate::estimate::Estimate;
+use crate::experiment::error::AnalysisError;
+use crate::experiment::explain::importance::{Cut, Importance, ServiceImportance, Waited};
+use crate::experiment::explain::sensitivity::{Flip, Sensitivity, ServiceSensitivity, Source};
+use crate::experiment::explain::{Subject, importance, sensitivity};
+use crate::experiment::explore::{self, ShortCuts};
+use crate::experiment::part::Read;
+use crate::runner::causes::Causes;
+use crate::runner::incidents::risks::Risk;
+use crate::runner::outcome::{CauseShare, SCHEMA};
+use crate::runner::requests::ExcessFailures;
+use crate::runner::select::{self, Budget};
+use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
+use crate::scenario::{Files, Scenario};
+use serde::Serialize;
+use serde_json::{Map, Value};
+use std::sync::atomic::Ordering;
+use uncertainty::{Question, Uncertainty};
+
+/// Explains the downtime of the service that `subject` selects. If interrupted after the first
+/// stage, it returns what is known by then.
+pub fn run(
+    question: &Question<'_>,
+    source: &Source<'_>,
+    subject: &Subject,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<Explanation, RunError> {
+    let (scenario, files) = (question.design.0, source.around.files);
+    let service = scenario.services[subject.index].name.as_str();
+    let slice = &Read::downtime_of(service).with_causes().of(scenario, files);
+
+    progress.about("1 of 3, downtime and root causes");
+    let is_subject = |name: &str| name == service;
+    let budget = &Budget::ALONE;
+    let mut run = select::estimate(slice, files, config, &is_subject, budget, progress)?;
+    let excess_failures = run.check_failed_requests(scenario, files, service, config, progress)?;
+
+    progress.about("2 of 3, component importance");
+    let cuts = cut_sequences(scenario, files, service, config.seed, progress)?;
+    let importance = importance::run(slice, files, service, &cuts.sequences, config, progress)?;
+
+    progress.about("3 of 3, sensitivity to settings");
+    let sample = run
+        .service(service)
+        .and_then(|one| one.incidents.as_deref());
+    let mut effects = sensitivity::run_from(sample, scenario, source, service, config, progress)?;
+    if let Some(estimate) = run.service(service) {
+        effects.tell_of(estimate.downtime_s_per_year.estimate);
+    }
+
+    let diagnostics = (run.remarks_on(service).into_iter())
+        .chain(subject.note.clone())
+        .chain(std::mem::take(&mut effects.diagnostics))
+        .chain(cuts.left_out);
+    let interrupted = progress.stop().load(Ordering::Relaxed);
+    let mut explanation = Explanation::new(&run, service, importance, effects, interrupted);
+    explanation.excess_failures = excess_failures;
+    explanation.diagnose(diagnostics);
+    if !interrupted {
+        let answered = question.answer(&mut explanation, &run, config, progress);
+        explanation.interrupted = unless_interrupted(answered)?.is_none();
+    }
+    Ok(explanation)
+}
+
+/// The shortest sequences of faults that stop the service. They only add a table, so a search that
+/// is refused or interrupted does not end the explanation.
+fn cut_sequences(
+    scenario: &Scenario,
+    files: &dyn Files,
+    service: &str,
+    seed: u64,
+    progress: &dyn ProgressObserver,
+) -> Result<ShortCuts, RunError> {
+    if progress.stop().load(Ordering::Relaxed) {
+        return Ok(ShortCuts::default());
+    }
+    let warning = Diagnostic::warning("no-cut-sequences").service(service);
+    let warning = match explore::short_cuts(scenario, files, service, seed, progress) {
+        Ok(cuts) => return Ok(cuts),
+        Err(AnalysisError::Refused(reason)) => warning.value("reason", reason),
+        Err(AnalysisError::Run(RunError::Explore(reason))) => warning.value("reason", reason),
+        Err(AnalysisError::Run(RunError::Interrupted)) => return Ok(ShortCuts::default()),
+        Err(AnalysisError::Run(error)) => return Err(error),
+    };
+    progress.diagnostic(&warning);
+    Ok(ShortCuts {
+        sequences: Vec::new(),
+        left_out: vec![warning],
+    })
+}
+
+/// Why a service is down: root causes, component importance and sensitivity to settings.
+#[derive(Clone, Debug, Serialize)]
+pub struct Explanation {
+    /// Version of this format.
+    pub schema: u32,
+    /// Version of the program.
+    pub version: &'static str,
+    /// The name of the scenario.
+    pub scenario: String,
+    /// The engine that estimated the downtime.
+    pub engine: &'static str,
+    /// The seed of all random streams.
+    pub seed: u64,
+    /// Replications of each run.
+    pub replications: u64,
+    /// Simulated years of each run.
+    pub simulated_years: f64,
+    /// Confidence level of all intervals.
+    pub confidence: f64,
+    /// Whether it was interrupted. The lists below are then incomplete.
+    pub interrupted: bool,
+    /// The service.
+    pub service: String,
+    /// Its display name, if the scenario gives one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) label: Option<Text>,
+    /// Its downtime in seconds per year.
+    pub downtime_s_per_year: Option<Estimate>,
+    /// Its forecasts, if the design has ranges.
+    #[serde(flatten)]
+    pub forecast: Option<DesignForecast>,
+    /// The inputs on which those depend.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub uncertainty: Option<Uncertainty>,
+    /// The failed requests that downtime does not explain, if they are most.
+    #[serde(skip)]
+    pub(crate) excess_failures: Option<ExcessFailures>,
+    /// Downtime by root cause and by mechanism.
+    #[serde(flatten)]
+    pub causes: Causes,
+    /// The risk table, largest downtime first; empty unless incidents were sampled.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub risks: Vec<Risk>,
+    /// Downtime by the part of the service's rule that was false, largest share first.
+    pub attribution: Vec<CauseShare>,
+    /// Downtime by what the service waited for, largest share first.
+    pub waited_for: Vec<Waited>,
+    /// The components that were ever down, the most important first.
+    pub importance: Vec<Importance>,
+    /// The shortest sequences of faults that stop the service, largest share of downtime first.
+    pub cut_sequences: Vec<Cut>,
+    /// Continuous parameters with a significant effect, largest elasticity first.
+    pub sensitivity: Vec<Sensitivity>,
+    /// Options and counts with a significant effect, largest difference first.
+    pub flips: Vec<Flip>,
+    /// The number of settings without a statistically significant effect.
+    pub without_effect: usize,
+    /// The English texts of the diagnostics, except warnings from reading the design.
+    pub notes: Vec<String>,
+    /// All notes and warnings.
+    pub diagnostics: Vec<Diagnostic>,
+    /// The inputs and options that produced it.
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    pub settings: Map<String, Value>,
+    /// What the result assumes and leaves out. In JSON its two lists are at the top level.
+    #[serde(flatten)]
+    pub assumed: Assumed,
+}
+
+diagnosed!(Explanation, notes; listed as in RunOutcome);
+
+impl Explanation {
+    /// The display name of the service, or else its identifier.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn label(&self, language: Language) -> &str {
+        (self.label.as_ref()).map_or(&self.service, |label| label.get(language))
+    }
+
+    /// Combines the results of the three stages.
+    #[doc(hidden)]
+    pub fn new(
+        run: &RunOutcome,
+        service: &str,
+        importance: ServiceImportance,
+        effects: ServiceSensitivity,
+        interrupted: bool,
+    ) -> Explanation {
+        let estimate = run.service(service);
+        Explanation {
+            schema: SCHEMA,
+            version: run.version,
+            scenario: run.scenario.clone(),
+            engine: run.engine,
+            seed: run.seed,
+            replications: run.replications,
+            simulated_years: run.simulated_years,
+            confidence: run.confidence,
+            interrupted,
+            service: service.to_owned(),
+            label: estimate.and_then(|service| service.label.clone()),
+            downtime_s_per_year: estimate.map(|service| service.downtime_s_per_year),
+            causes: estimate.map_or_else(Causes::default, |service| service.causes.clone()),
+            attribution: estimate.map_or(Vec::new(), |service| service.attribution.clone()),
+            risks: estimate.map_or(Vec::new(), |service| service.risks.clone()),
+            forecast: None,
+            uncertainty: None,
+            excess_failures: None,
+            waited_for: importance.waited,
+            importance: importance.components,
+            cut_sequences: importance.cuts,
+            sensitivity: effects.sensitivity,
+            flips: effects.flips,
+            without_effect: effects.without_effect,
+            notes: effects.notes,
+            diagnostics: effects.diagnostics,
+            settings: Map::new(),
+            assumed: Assumed::default(),
+        }
+    }
+}

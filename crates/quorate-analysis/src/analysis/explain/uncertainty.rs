@@ -1,0 +1,197 @@
+//! Which uncertain input makes a forecast wide, and the values at which a decision would flip. See
+//! docs/explanation/methods.md#decisions-over-ranges.
+
+use super::Explanation;
+use crate::analysis::advise::over_ranges::ChangeForecast;
+use crate::analysis::uncertain::{DesignForecast, ServiceForecaster};
+use crate::analysis::{modification, objective};
+use crate::diagnostic::Diagnosed;
+use crate::experiment::part::Read;
+use crate::runner::forecast::{BreakEven, Forecast, InputShare};
+use crate::runner::forecaster::Design;
+use crate::runner::incidents::Incidents;
+use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
+use crate::scenario::Scenario;
+use crate::scenario::advice::Variant;
+use serde::Serialize;
+
+/// The design alone, and paired with one node more and one fewer.
+const FORECASTS: usize = 4;
+/// The most nines that stand in for a target.
+const MAX_NINES: f64 = 12.0;
+
+/// What the ranges of the inputs mean for a service.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Uncertainty {
+    /// What the figures are shares of: `requests` if the service has a demand, else `time`.
+    pub measure: &'static str,
+    /// The inputs that contribute to the range of the forecast, the largest share first.
+    pub inputs: Vec<InputShare>,
+    /// The first of them.
+    pub measure_next: Option<String>,
+    /// The forecast if that input were known to have its central value.
+    pub forecast_if_measured: Option<Forecast>,
+    /// Whether the service meets its target, and what would flip that.
+    pub decision: Decision,
+    /// Without a target: the designs with one node more and one fewer.
+    pub alternatives: Vec<Alternative>,
+}
+
+/// An availability target, judged over the ranges.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Decision {
+    /// The availability to reach.
+    pub target: f64,
+    /// Where it comes from.
+    pub target_source: TargetSource,
+    /// The probability that the expected availability meets it.
+    pub target_probability: f64,
+    /// Whether it is met at the central values.
+    pub is_met: bool,
+    /// The values of single inputs at which `is_met` flips, the most probable first.
+    pub break_evens: Vec<BreakEven>,
+}
+
+/// Where a target comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum TargetSource {
+    /// The option `target`.
+    Option,
+    /// The availability that the service claims.
+    Claimed,
+    /// Neither: the whole number of nines that is nearest to the central estimate.
+    Nines,
+}
+
+/// The design with another size of its first node group.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Alternative {
+    /// The node group.
+    pub group: String,
+    /// Its size.
+    pub nodes: u64,
+    /// Its effect, as in `advise`.
+    #[serde(flatten)]
+    pub effect: ChangeForecast,
+}
+
+impl Uncertainty {
+    pub(crate) fn counts_requests(&self) -> bool {
+        self.measure == "requests"
+    }
+}
+
+/// The design, and the target that the user gave.
+pub struct Question<'a> {
+    pub design: Design<'a>,
+    pub variant: Variant<'a>,
+    pub target: Option<f64>,
+}
+
+impl Question<'_> {
+    /// Adds the forecast and what follows from it, if the design has ranges.
+    pub(super) fn answer(
+        &self,
+        explanation: &mut Explanation,
+        central: &RunOutcome,
+        config: &RunConfig,
+        progress: &dyn ProgressObserver,
+    ) -> Result<(), RunError> {
+        let (scenario, service) = (self.design.0, &explanation.service.clone());
+        let spec = scenario.services.iter().find(|one| one.name == *service);
+        let given = self.target.map(|target| (target, TargetSource::Option));
+        let given = given.or_else(|| Some((spec?.claimed?, TargetSource::Claimed)));
+        let count = if given.is_some() { 1 } else { FORECASTS };
+        let Some(forecaster) = ServiceForecaster::new(&[self.design], service, config, count)
+        else {
+            return Ok(());
+        };
+        let (found, diagnostics) = forecaster.alone(scenario, central, progress)?;
+        explanation.diagnose(diagnostics);
+        let Some(found) = found else {
+            return Ok(());
+        };
+        let by_requests = objective::has_demand(scenario, service);
+        let forecast = found.of(by_requests);
+        let (target, target_source) =
+            given.unwrap_or((nearest_nines(forecast.central()), TargetSource::Nines));
+        let inputs = forecast.input_shares();
+        let largest = inputs.first().filter(|_| forecast.has_significant_width());
+        let measure_next = largest.map(|first| first.input.clone());
+        let uncertainty = explanation.uncertainty.insert(Uncertainty {
+            measure: if by_requests { "requests" } else { "time" },
+            forecast_if_measured: measure_next.as_ref().map(|name| forecast.if_known(name)),
+            measure_next,
+            inputs,
+            decision: Decision {
+                target,
+                target_source,
+                target_probability: forecast.probability_within(1.0 - target),
+                is_met: forecast.central() <= 1.0 - target,
+                break_evens: forecast.break_evens(1.0 - target),
+            },
+            alternatives: Vec::new(),
+        });
+        explanation.forecast = Some(found);
+        if given.is_none() {
+            let sample = (central.service(service)).and_then(|one| one.incidents.as_deref());
+            let paired = |design: &Scenario| {
+                let variant = Incidents {
+                    scenario: &Read::downtime_of(service).of(design, self.design.1),
+                    files: self.design.1,
+                    config,
+                    observer: progress,
+                };
+                let all = sample.map(|sample| variant.of_variant((service, sample)));
+                let incidents = all.transpose()?.and_then(|mut all| all.remove(service));
+                Ok(forecaster.paired(design, (central, incidents), progress)?.0)
+            };
+            // A forecast from incidents pairs as it is; any other has been scaled to its own run.
+            let baseline = match sample {
+                Some(_) => explanation.forecast.clone(),
+                None => paired(scenario)?,
+            };
+            if let Some(baseline) = &baseline {
+                uncertainty.alternatives = self.alternatives(baseline, &paired, by_requests)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Sizes that are impossible or ambiguous are left out.
+    fn alternatives(
+        &self,
+        baseline: &DesignForecast,
+        paired: &dyn Fn(&Scenario) -> Result<Option<DesignForecast>, RunError>,
+        by_requests: bool,
+    ) -> Result<Vec<Alternative>, RunError> {
+        let scenario = self.design.0;
+        let Some((group, now)) = modification::group_sizes(scenario).into_iter().next() else {
+            return Ok(Vec::new());
+        };
+        let mut all = Vec::new();
+        for nodes in [now + 1, now - 1].into_iter().filter(|nodes| *nodes > 0) {
+            let variant = self.variant.with(&[modification::resize(&group, nodes)]);
+            let Ok(resized) = modification::accepted(&variant, scenario) else {
+                continue;
+            };
+            all.extend(paired(&resized)?.map(|changed| Alternative {
+                group: group.clone(),
+                nodes,
+                effect: ChangeForecast::of(baseline, changed, by_requests),
+            }));
+        }
+        Ok(all)
+    }
+}
+
+/// The availability of the whole number of nines that is nearest to an unavailability.
+fn nearest_nines(unavailability: f64) -> f64 {
+    let nines = (-libm::log10(unavailability)).round().clamp(1.0, MAX_NINES);
+    1.0 - libm::pow(10.0, -nines)
+}

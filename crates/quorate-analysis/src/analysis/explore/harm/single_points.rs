@@ -1,0 +1,199 @@
+//! Single points of failure: each host, machine, process or path whose loss keeps a service down
+//! until it is repaired or an operator acts.
+
+use super::cases::{Step, step};
+use super::outcome::{FaultKind, HarmKind};
+use super::{BUDGET, REPLICATIONS, unrepaired, words};
+use crate::automaton::KillTarget;
+use crate::data::words::Text;
+use crate::engine::budget::Meter;
+use crate::experiment::harm::{self, Replayer};
+use crate::scenario::error::{Origin, Result};
+use crate::scenario::faults::{Action, Verb};
+use crate::scenario::{CLIENTS, Files, Scenario, document};
+
+/// What is lost, by indices into the scenario.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Loss {
+    /// The services are down without any fault.
+    Nothing,
+    /// A component, with all its nodes.
+    Host(usize),
+    Machine(usize),
+    Process {
+        process: usize,
+        node: usize,
+    },
+    /// Between two nodes, or between a node and the clients.
+    Path(usize, Option<usize>),
+}
+
+pub struct SinglePoint {
+    pub loss: Loss,
+    pub services: Vec<String>,
+    pub reason: Text,
+    /// The part of the model whose rule keeps the first service down.
+    pub part: Option<String>,
+    /// For a machine, its processes whose loss alone stops one of these services.
+    pub processes: Vec<usize>,
+}
+
+pub struct SinglePoints<'a> {
+    scenario: &'a Scenario,
+    replayer: Box<dyn Replayer>,
+    origin: Origin,
+    meter: Meter,
+    pub found: Vec<SinglePoint>,
+    /// The losses that were beyond the budget, or whose replay did not finish.
+    pub untried: usize,
+}
+
+impl<'a> SinglePoints<'a> {
+    /// Finds only the services that are down without any fault.
+    pub fn without_faults(scenario: &'a Scenario, files: &dyn Files) -> Result<Self> {
+        let mut unattended = scenario.clone();
+        unattended.operators.clear();
+        unattended
+            .coverages
+            .iter_mut()
+            .for_each(|one| one.works = 1.0);
+        let mut meter = Meter::default();
+        let replayer = harm::replayer(unattended, files, scenario.run.seed, &mut meter)?;
+        meter.allow(BUDGET as u64);
+        let mut search = SinglePoints {
+            scenario,
+            replayer,
+            origin: document::parse("loss.toml", "")?.origin,
+            meter,
+            found: Vec::new(),
+            untried: 0,
+        };
+        search.lose(Loss::Nothing, &[]);
+        Ok(search)
+    }
+
+    /// Tries every loss. `hosts` are the components that stand for machines.
+    pub fn search(&mut self, hosts: &[usize]) {
+        let scenario = self.scenario;
+        let nodes = 0..scenario.nodes.len();
+        for &host in hosts {
+            self.lose(Loss::Host(host), &[]);
+        }
+        for node in nodes.clone() {
+            self.lose(Loss::Machine(node), &[]);
+        }
+        for (process, spec) in scenario.declared_processes().iter().enumerate() {
+            for &node in &spec.nodes {
+                self.lose(Loss::Process { process, node }, &[node]);
+            }
+        }
+        let host_of = |node: usize| {
+            (hosts.iter()).find(|host| scenario.components[**host].nodes.contains(&node))
+        };
+        for node in nodes.clone().filter(|node| host_of(*node).is_none()) {
+            self.lose(Loss::Path(node, None), &[node]);
+        }
+        for b in nodes {
+            for a in (0..b).filter(|a| host_of(b).is_none() || host_of(*a) != host_of(b)) {
+                self.lose(Loss::Path(a, Some(b)), &[a, b]);
+            }
+        }
+    }
+
+    fn steps(&self, loss: Loss) -> Vec<Step> {
+        let scenario = self.scenario;
+        let named = |name: &str| (name.to_owned(), self.origin.clone());
+        let node = |node: &usize| named(&scenario.nodes[*node].name);
+        let act = |verb, nodes: &[usize], process: Option<usize>| {
+            let nodes = nodes.iter().map(node).collect();
+            let process = process.map(|one| named(&scenario.processes[one].name));
+            step(
+                FaultKind::Crash,
+                Action::Do {
+                    verb,
+                    nodes,
+                    process,
+                },
+                None,
+            )
+        };
+        match loss {
+            Loss::Nothing => Vec::new(),
+            Loss::Host(host) => vec![act(Verb::PowerOff, &scenario.components[host].nodes, None)],
+            Loss::Machine(node) => vec![act(Verb::Crash, &[node], None)],
+            // The stop cancels the automatic restart.
+            Loss::Process { process, node } => [Verb::Kill(KillTarget::All), Verb::Stop]
+                .map(|verb| act(verb, &[node], Some(process)))
+                .into(),
+            Loss::Path(a, b) => {
+                let other = b.as_ref().map_or_else(|| named(CLIENTS), node);
+                vec![step(
+                    FaultKind::Path,
+                    Action::CutLink(node(&a), other),
+                    None,
+                )]
+            }
+        }
+    }
+
+    /// Records the services that a loss stops, unless the loss of one of `machines` does as well.
+    fn lose(&mut self, loss: Loss, machines: &[usize]) {
+        if self.meter.is_exhausted() || self.replay(loss, machines).is_none() {
+            self.untried += 1;
+        }
+    }
+
+    fn replay(&mut self, loss: Loss, machines: &[usize]) -> Option<()> {
+        let script = unrepaired(&self.steps(loss)).script(&self.origin);
+        // Elections are random, so the lost machine is the leader in only some replications.
+        let replications = match loss {
+            Loss::Path(..) => 1,
+            _ => REPLICATIONS,
+        };
+        for replication in 0..replications {
+            let seen = self
+                .replayer
+                .observe(&script, replication, &mut self.meter)?;
+            let outages = (seen.harms.into_keys()).filter(|(kind, _)| *kind == HarmKind::Outage);
+            let mut services = Vec::from_iter(outages.map(|(_, service)| service));
+            self.remove_explained(&mut services, loss, machines);
+            let Some(first) = services.first() else {
+                continue;
+            };
+            let timeline = self.replayer.timeline(&script, replication)?;
+            let rule = timeline.rules(&services[..1]).find(|rule| rule.at_end);
+            self.found.push(SinglePoint {
+                loss,
+                // Without the rule's nodes, so that it holds for a group of losses.
+                reason: match rule {
+                    Some(rule) => Text {
+                        en: rule.says.clone(),
+                        ko: rule.korean.clone(),
+                    },
+                    None => words::reason_for_outage(&timeline, first),
+                },
+                part: rule.map(|rule| rule.part.clone()),
+                services,
+                processes: Vec::new(),
+            });
+        }
+        Some(())
+    }
+
+    fn remove_explained(&mut self, services: &mut Vec<String>, loss: Loss, machines: &[usize]) {
+        for known in &mut self.found {
+            let is_machine = matches!(known.loss, Loss::Machine(node) if machines.contains(&node));
+            let before = services.len();
+            if is_machine || [Loss::Nothing, loss].contains(&known.loss) {
+                services.retain(|service| !known.services.contains(service));
+            }
+            if let Loss::Process { process, .. } = loss
+                && is_machine
+                && services.len() < before
+                && !known.processes.contains(&process)
+            {
+                known.processes.push(process);
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! The design under test and its baseline: their plausible cases, and whether they differ at all.
+
+use super::checks::{adopt_objectives, find};
+use super::result::{GateCheck, GateMeasure};
+use crate::experiment::inspect;
+use crate::experiment::part::{self, Read};
+use crate::runner::forecaster::{Design, Forecaster};
+use crate::runner::{RunConfig, RunError};
+use crate::scenario::{Files, Scenario};
+use std::cell::RefCell;
+
+/// Plausible cases in which designs must agree, besides the central one. A single case shows a
+/// range that differs; the others stand in for those that are not valid.
+const COMPARED_CASES: usize = 4;
+
+/// The design under test, and after it the baseline if there is one.
+pub(super) struct Designs<'a> {
+    pub all: Vec<Design<'a>>,
+    /// None without ranges.
+    pub forecaster: Option<Forecaster<'a>>,
+}
+
+impl<'a> Designs<'a> {
+    /// Checks that the models can be built.
+    pub fn new(all: Vec<Design<'a>>, config: &RunConfig) -> Result<Designs<'a>, RunError> {
+        for (scenario, files) in &all {
+            inspect::check(scenario, *files).map_err(RunError::Scenario)?;
+        }
+        Ok(Designs {
+            forecaster: Forecaster::new(&all, config),
+            all,
+        })
+    }
+
+    pub fn files(&self, side: usize) -> &'a (dyn Files + Sync) {
+        self.all[side].1
+    }
+
+    /// One design in a plausible case, or at its central values, without what no check reads.
+    pub fn at(&self, side: usize, case: Option<usize>) -> Result<Scenario, RunError> {
+        let mut scenario = match self.forecaster.as_ref().zip(case) {
+            Some((forecaster, case)) => forecaster.plausible(self.all[side], case)?,
+            None => self.all[side].0.clone(),
+        };
+        (scenario.counts_data_loss, scenario.traces_causes) = (false, false);
+        scenario.tallies.clear();
+        adopt_objectives(&mut scenario, self.all[0].0);
+        Ok(scenario)
+    }
+
+    /// Whether a check needs the requests of a demand, which only simulation follows.
+    pub fn needs_load(&self, check: &GateCheck) -> bool {
+        let spec = find(self.all[0].0, &check.service);
+        check.measure != GateMeasure::Time && spec.is_some_and(|spec| spec.demand.is_some())
+    }
+
+    /// Whether everything that a check depends on is the same in both designs.
+    pub fn are_identical(&self, check: &GateCheck) -> bool {
+        let agree = |case: Option<usize>| {
+            let [new, old] = [0, 1].map(|side| self.canonical(side, case, check));
+            // Neither design is valid in this case if both are none.
+            (new.is_some() || old.is_some()).then(|| new == old)
+        };
+        if agree(None) != Some(true) {
+            return false;
+        }
+        if self.forecaster.is_none() {
+            return true;
+        }
+        let cases = Vec::from_iter((0..COMPARED_CASES).filter_map(|case| agree(Some(case))));
+        !cases.is_empty() && !cases.contains(&false)
+    }
+
+    /// The slice of a design that a check depends on, and the content of the files that it reads.
+    fn canonical(
+        &self,
+        side: usize,
+        case: Option<usize>,
+        check: &GateCheck,
+    ) -> Option<(String, Vec<Vec<u8>>)> {
+        let read = match self.needs_load(check) {
+            true => Read::default(),
+            false => Read::downtime_of(&check.service),
+        };
+        let mut slice = read.of(&self.at(side, case).ok()?, self.files(side));
+        let files = Recording {
+            files: self.files(side),
+            contents: RefCell::default(),
+        };
+        inspect::check(&slice, &files).ok()?;
+        // These describe a design or say how it is run, and the gate runs both alike.
+        let first = self.all[0].0;
+        (slice.run, slice.rate_sources) = (first.run.clone(), first.rate_sources);
+        (slice.profile, slice.arithmetic) = (None, None);
+        slice.services.iter_mut().for_each(|one| one.claimed = None);
+        Some((part::told(&slice), files.contents.into_inner()))
+    }
+}
+
+/// Keeps what a model reads: two checkouts may have different recorded times under one path.
+struct Recording<'a> {
+    files: &'a dyn Files,
+    contents: RefCell<Vec<Vec<u8>>>,
+}
+
+impl Files for Recording<'_> {
+    fn read(&self, path: &str) -> Result<String, String> {
+        let text = self.files.read(path)?;
+        self.contents.borrow_mut().push(text.clone().into_bytes());
+        Ok(text)
+    }
+
+    fn bytes(&self, path: &str, typed: bool) -> Result<Vec<u8>, String> {
+        let bytes = self.files.bytes(path, typed)?;
+        self.contents.borrow_mut().push(bytes.clone());
+        Ok(bytes)
+    }
+}

@@ -1,0 +1,517 @@
+//! A pass or fail check of a design for continuous integration: against targets, and against a
+//! baseline.
+//!
+//! It is a group-sequential test. The sample size doubles between interim analyses, and the error
+//! probability is divided among all analyses and checks (Bonferroni), so it holds wherever the test
+//! stops. See docs/explanation/methods.md#gate.
+//!
+//! Reference: Jennison and Turnbull, *Group Sequential Methods with Applications to Clinical
+//! Trials*, 2000, chapter 9 (repeated confidence intervals).
+
+mod checks;
+mod designs;
+mod engines;
+mod incidents;
+pub mod result;
+mod rule;
+mod sample;
+
+use crate::analysis::assumptions::{Assumed, Basis};
+use crate::analysis::load::year::YearLoad;
+use crate::diagnostic::{Diagnosed, Diagnostic};
+use crate::estimate::Estimate;
+use crate::experiment::error::AnalysisError;
+use crate::runner::disaster;
+use crate::runner::forecaster::Design;
+use crate::runner::outcome::SCHEMA;
+use crate::runner::{ProgressObserver, RunConfig, RunError, select, target};
+use designs::Designs;
+use engines::Engines;
+use incidents::IncidentSample;
+use result::{
+    GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateTolerance, GateVerdict,
+};
+use rule::{Rule, Series, Unseen};
+use sample::{EVENTS_PER_CASE, RUNS_PER_CASE, Sample};
+
+/// The most runs of each design.
+pub const MAX_RUNS: u64 = 4_000_000;
+/// The most runs times checks, whose values are kept in memory.
+const MAX_VALUES: u64 = 25_000_000;
+/// The Sobol sequence of plausible cases has this many points.
+const MAX_CASES: u64 = 1 << 16;
+/// No analysis has fewer plausible cases, unless the caller has limited the runs.
+const MIN_CASES: u64 = 32;
+/// Plausible cases at each analysis, where every case is solved exactly.
+/// The last two are taken only if the budget allows.
+const SOLVED_CASES: [usize; 5] = [64, 256, 1024, 4096, 16_384];
+/// If a larger share of the plausible cases is invalid, the others say too little.
+const MAX_INVALID: f64 = 0.1;
+/// Runs with importance splitting at the first analysis.
+const FIRST_SPLIT: u64 = 128;
+/// Outages are rare if the sample has less downtime than this many repairs take.
+const RARE: f64 = 100.0;
+
+/// What a gate checks, and what it may spend.
+pub struct Question<'a> {
+    /// Replaces the availability targets of the scenario.
+    pub target: Option<f64>,
+    pub tolerance: GateTolerance,
+    /// With ranges: the share of plausible cases that must meet each target.
+    pub probability: Option<f64>,
+    /// Empty for all.
+    pub services: &'a [String],
+    pub max_runs: u64,
+    pub max_events: Option<u64>,
+    /// The largest chain that is solved. With none, only plain simulation is used.
+    pub states: Option<usize>,
+}
+
+/// Checks a design. `config.replications` is the sample size of the first analysis.
+pub fn run(
+    design: Design<'_>,
+    baseline: Option<Design<'_>>,
+    question: &Question<'_>,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<GateReport, AnalysisError> {
+    target(config, 1, u64::MAX)?;
+    let (scenario, before) = (design.0, baseline.map(|(scenario, _)| scenario));
+    let (checks, mut remarks) = checks::list(scenario, before, question)?;
+    let designs = Designs::new([design].into_iter().chain(baseline).collect(), config)?;
+    let over_ranges = designs.forecaster.is_some();
+    let mut cautions = scenario.latency_cautions();
+    let times = |check: &&GateCheck| check.measure == GateMeasure::Latency;
+    cautions.retain(|one| (checks.iter().filter(times)).any(|check| one.concerns(&check.service)));
+    remarks.extend(cautions);
+    let has_target = (checks.iter()).any(|check| check.kind == GateCheckKind::Target);
+    let probability = question.probability.filter(|_| over_ranges && has_target);
+    if question.probability != probability {
+        remarks.push(Diagnostic::warning("gate-probability-unused"));
+    }
+    let sizes = sample_sizes(
+        config.replications,
+        question,
+        checks.len().max(1),
+        over_ranges,
+    );
+    let confidence = single_confidence(config.confidence, &checks, question, sizes.len());
+    let mut search = Search {
+        engines: Engines {
+            designs: &designs,
+            config: RunConfig {
+                confidence,
+                ..*config
+            },
+            observer: progress,
+        },
+        rule: Rule {
+            tolerance: question.tolerance,
+            confidence,
+        },
+        question,
+        probability,
+        sizes: &sizes,
+        checks,
+        runs: 0,
+        events: 0,
+        remarks,
+    };
+    let year = YearLoad::of((scenario, design.1), config.seed, progress.stop());
+    let interrupted = match search.decide() {
+        Err(AnalysisError::Run(RunError::Interrupted)) => true,
+        other => other.map(|()| false)?,
+    };
+    if let Some(year) = year {
+        let asked = (question, config.confidence);
+        let outgrown = checks::add_planning_year(&mut search.checks, scenario, year, asked);
+        search.remarks.splice(0..0, outgrown);
+    }
+    let recover = |one: Design<'_>| disaster::of((one.0, one.1), config.seed, progress.stop());
+    let is_judged = baseline.is_some() || scenario.has_recovery_targets();
+    let [now, earlier] =
+        [is_judged.then_some(design), baseline].map(|one| one.map(recover).unwrap_or_default());
+    for found in &now {
+        (search.checks).extend(checks::of_recovery(found, config.confidence));
+    }
+    search
+        .remarks
+        .extend(checks::less_protected(&now, &earlier));
+    let verdicts = search.checks.iter().map(|check| check.verdict);
+    let labels = before.into_iter().chain([scenario]);
+    let mut report = GateReport {
+        schema: SCHEMA,
+        version: env!("CARGO_PKG_VERSION"),
+        scenario: scenario.name.clone(),
+        baseline: before.map(|one| one.name.clone()),
+        verdict: verdicts.min().unwrap_or(GateVerdict::Undecided),
+        checks: search.checks,
+        tolerance: before.map(|_| question.tolerance),
+        over_ranges,
+        required_probability: probability,
+        confidence: config.confidence,
+        seed: config.seed,
+        horizon_years: config.horizon.years(),
+        replications: search.runs,
+        max_replications: sizes.last().copied().unwrap_or_default(),
+        events: search.events,
+        max_events: question.max_events,
+        interrupted,
+        notes: Vec::new(),
+        warnings: Vec::new(),
+        diagnostics: Vec::new(),
+        settings: serde_json::Map::new(),
+        assumed: Assumed::of(scenario, Basis::Forecast),
+        labels: labels.flat_map(|one| one.labels.clone()).collect(),
+    };
+    report.diagnose(search.remarks);
+    Ok(report)
+}
+
+/// The number of runs at each analysis.
+fn sample_sizes(first: u64, question: &Question<'_>, checks: usize, over_ranges: bool) -> Vec<u64> {
+    let (mut first, mut most) = (first, question.max_runs.min(MAX_VALUES / checks as u64));
+    if over_ranges {
+        let whole = |runs: u64| runs.div_ceil(RUNS_PER_CASE).min(MAX_CASES) * RUNS_PER_CASE;
+        (first, most) = (whole(first.max(MIN_CASES * RUNS_PER_CASE)), whole(most));
+    }
+    let next = |runs: &u64| (*runs < most).then(|| most.min(2 * runs));
+    std::iter::successors(Some(first.min(most)), next).collect()
+}
+
+/// The confidence level of each interval, such that all hold together at `overall`.
+fn single_confidence(
+    overall: f64,
+    checks: &[GateCheck],
+    question: &Question<'_>,
+    looks: usize,
+) -> f64 {
+    let tests = |check| rule::tests(check, &question.tolerance);
+    // The other engines have analyses of their own.
+    let others = question.states.map_or(0, |_| looks.max(SOLVED_CASES.len()));
+    let intervals = checks.iter().map(tests).sum::<usize>() * (looks + others);
+    (1.0 - (1.0 - overall) / intervals.max(1) as f64).min(1.0 - 1e-12)
+}
+
+/// The state of a gate while it runs.
+struct Search<'a> {
+    engines: Engines<'a>,
+    rule: Rule,
+    question: &'a Question<'a>,
+    probability: Option<f64>,
+    sizes: &'a [u64],
+    checks: Vec<GateCheck>,
+    runs: u64,
+    events: u64,
+    remarks: Vec<Diagnostic>,
+}
+
+/// For each design, the latest estimate of an engine other than plain simulation.
+type Known = [Option<(Estimate, GateMethod)>; 2];
+
+/// A check that needs simulation.
+struct Open {
+    index: usize,
+    known: Known,
+    /// For each design whose outages are rare, see [`Engines::splitting_order`].
+    orders: [Option<usize>; 2],
+}
+
+impl<'a> Search<'a> {
+    fn decide(&mut self) -> Result<(), AnalysisError> {
+        let mut open = Vec::new();
+        for index in 0..self.checks.len() {
+            let mut check = self.checks[index].clone();
+            let known = self.without_sampling(&mut check)?;
+            self.checks[index] = check;
+            open.extend(known.map(|known| Open {
+                index,
+                known,
+                orders: [None; 2],
+            }));
+        }
+        if open.is_empty() {
+            return Ok(());
+        }
+        let checks = open.iter().map(|one| self.checks[one.index].clone());
+        let mut sample = Sample::new(self.engines.designs, checks.collect(), &self.engines.config)?;
+        let (before, mut incidents) = (self.events, None);
+        for (look, size) in self.sizes.iter().enumerate() {
+            self.engines.observer.about(&format!("{size} runs"));
+            let spent = sample.events;
+            sample.extend(*size, self.engines.observer)?;
+            self.events += sample.events - spent;
+            self.runs = *size;
+            self.note_invalid_cases(&sample)?;
+            for (place, one) in open.iter_mut().enumerate() {
+                if self.checks[one.index].verdict == GateVerdict::Undecided {
+                    self.analyse(one, &sample.series(place), look)?;
+                }
+            }
+            self.consult_incidents(&open, &mut incidents, look)?;
+            let is_open = |one: &Open| self.checks[one.index].verdict == GateVerdict::Undecided;
+            // The next analysis costs as much as all before it.
+            if self.has_failed() || !open.iter().any(is_open) || !self.affords(self.events - before)
+            {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn has_failed(&self) -> bool {
+        (self.checks.iter()).any(|check| check.verdict == GateVerdict::Fail)
+    }
+
+    fn affords(&self, events: u64) -> bool {
+        (self.question.max_events).is_none_or(|most| self.events + events <= most)
+    }
+
+    fn required_probability(&self, check: &GateCheck) -> Option<f64> {
+        (self.probability).filter(|_| check.kind == GateCheckKind::Target)
+    }
+
+    /// Tries everything but paired simulation. If that is still needed, returns what is known.
+    fn without_sampling(&mut self, check: &mut GateCheck) -> Result<Option<Known>, RunError> {
+        let designs = self.engines.designs;
+        if check.kind == GateCheckKind::Presence {
+            return Ok(None);
+        }
+        if check.kind == GateCheckKind::Regression && designs.are_identical(check) {
+            (check.verdict, check.method) = (GateVerdict::Pass, Some(GateMethod::Identical));
+            check.change = Some(Estimate::exact(0.0, self.rule.confidence));
+            return Ok(None);
+        }
+        let mut known = [None; 2];
+        if let Some(required) = self.required_probability(check) {
+            return Ok((!self.by_forecast(check, required)?).then_some(known));
+        }
+        let Some(states) = self.question.states else {
+            return Ok(Some(known));
+        };
+        if designs.forecaster.is_some() {
+            return Ok((!self.by_solved_cases(check)?).then_some(known));
+        }
+        for (side, slot) in known.iter_mut().enumerate().take(check.sides()) {
+            let solved = self.engines.solve((side, None), check, states)?;
+            *slot = solved.map(|found| (found, GateMethod::Solve));
+        }
+        let solved = Vec::from_iter(known.iter().flatten().map(|(found, _)| *found));
+        if solved.len() == check.sides() {
+            self.rule.by_estimates(check, &solved, GateMethod::Solve);
+        }
+        Ok((check.verdict == GateVerdict::Undecided).then_some(known))
+    }
+
+    /// Judges a target by the share of a forecast that meets it. False if there is no forecast.
+    fn by_forecast(&mut self, check: &mut GateCheck, required: f64) -> Result<bool, RunError> {
+        let refine = self.question.states.is_some();
+        for size in self.sizes.iter().step_by(2) {
+            let (forecast, events) = self.engines.forecast(0, check, (*size, refine))?;
+            self.events += events;
+            let Some(forecast) = forecast else {
+                break;
+            };
+            self.runs = self.runs.max(*size);
+            check.value = Some(forecast.expected(self.engines.config.confidence));
+            check.method = Some(GateMethod::Forecast);
+            let share = self.engines.share_within(&forecast, rule::allowed(check));
+            rule::by_probability(check, share, required);
+            if check.verdict != GateVerdict::Undecided || !self.affords(4 * events) {
+                break;
+            }
+        }
+        Ok(check.method.is_some())
+    }
+
+    /// Judges a check by the exact solutions of plausible cases. False if there are none.
+    fn by_solved_cases(&mut self, check: &mut GateCheck) -> Result<bool, RunError> {
+        let mut sides = vec![Series::default(); check.sides()];
+        let mut done = 0;
+        for cases in SOLVED_CASES {
+            if !self.engines.solve_cases(done..cases, check, &mut sides)? {
+                return Ok(false);
+            }
+            self.events += EVENTS_PER_CASE * ((cases - done) * sides.len()) as u64;
+            done = cases;
+            self.rule.by_samples(check, &sides, GateMethod::Solve);
+            let next = EVENTS_PER_CASE * (3 * cases * sides.len()) as u64;
+            let is_spent = cases >= SOLVED_CASES[2] && !self.affords(next);
+            if check.verdict != GateVerdict::Undecided || is_spent {
+                break;
+            }
+        }
+        Ok(true)
+    }
+
+    /// One interim analysis of one check.
+    fn analyse(&mut self, open: &mut Open, runs: &[Series], look: usize) -> Result<(), RunError> {
+        let mut check = self.checks[open.index].clone();
+        let per_case = match self.engines.designs.forecaster {
+            Some(_) => RUNS_PER_CASE as usize,
+            None => 1,
+        };
+        let sides = Vec::from_iter(runs.iter().map(|side| side.by_case(per_case)));
+        self.rule
+            .by_samples(&mut check, &sides, GateMethod::Simulate);
+        let required = self.required_probability(&check);
+        if let Some(required) = required {
+            let share = runs[0].share_within(per_case, rule::allowed(&check), self.rule.confidence);
+            rule::by_probability(&mut check, share, required);
+        }
+        self.checks[open.index] = check.clone();
+        let is_settled = check.verdict != GateVerdict::Undecided || required.is_some();
+        if is_settled || self.question.states.is_none() {
+            return Ok(());
+        }
+        for (side, series) in sides.iter().enumerate() {
+            let is_solved = matches!(open.known[side], Some((_, GateMethod::Solve)));
+            if !is_solved && is_rare(series) && !self.has_failed() {
+                self.estimate_rare(open, side, &check, look)?;
+            }
+        }
+        let best = |(side, known): (&Series, &Option<(Estimate, GateMethod)>)| {
+            let simulated = side.mean(self.rule.confidence);
+            let known = known.filter(|(found, _)| found.half_width() < simulated.half_width());
+            (known.map_or(simulated, |one| one.0), known.map(|one| one.1))
+        };
+        let (means, methods): (Vec<_>, Vec<_>) = sides.iter().zip(&open.known).map(best).unzip();
+        // An exact side is not what limits the answer.
+        let methods = methods.into_iter().flatten();
+        let Some(method) = methods.min_by_key(|method| *method == GateMethod::Solve) else {
+            return Ok(());
+        };
+        let mut unpaired = check.clone();
+        self.rule.by_estimates(&mut unpaired, &means, method);
+        let width = |one: &GateCheck| one.change.or(one.value).map(|found| found.half_width());
+        if unpaired.verdict != GateVerdict::Undecided || width(&unpaired) < width(&check) {
+            self.checks[open.index] = unpaired;
+        }
+        Ok(())
+    }
+
+    /// Whether incident sampling could decide a check that is still open.
+    fn suits_incidents(&self, check: &GateCheck) -> bool {
+        let Engines {
+            designs, config, ..
+        } = &self.engines;
+        check.verdict == GateVerdict::Undecided
+            && check.method == Some(GateMethod::Simulate)
+            && self.required_probability(check).is_none()
+            && self.question.states.is_some()
+            && !designs.needs_load(check)
+            && (designs.all.iter()).all(|(scenario, _)| select::takes_incidents(scenario, config))
+    }
+
+    /// Judges the open checks by incidents. Those can miss a rare race in routine maintenance, so
+    /// their verdict counts only if the estimate of plain simulation lies on the same side.
+    fn consult_incidents(
+        &mut self,
+        open: &[Open],
+        sample: &mut Option<IncidentSample<'a>>,
+        look: usize,
+    ) -> Result<(), RunError> {
+        let mut indices = Vec::from_iter(open.iter().map(|one| one.index));
+        indices.retain(|index| self.suits_incidents(&self.checks[*index]) && !self.has_failed());
+        let Engines {
+            designs,
+            config,
+            observer,
+        } = self.engines;
+        // The mean over plausible cases mostly varies with their inputs, which a forecast removes.
+        let is_forecast =
+            |check: &GateCheck| designs.forecaster.is_some() && check.kind == GateCheckKind::Target;
+        let mut checks = Vec::from_iter(indices.iter().map(|index| self.checks[*index].clone()));
+        checks.retain(|check| !is_forecast(check));
+        if !checks.is_empty() {
+            let sample = match sample {
+                Some(sample) => sample,
+                None => sample.insert(IncidentSample::new(designs, checks, &config, observer)?),
+            };
+            let spent = sample.events;
+            sample.extend(self.runs / RUNS_PER_CASE)?;
+            self.events += sample.events - spent;
+        }
+        for index in indices {
+            let mut check = self.checks[index].clone();
+            if let Some(sides) = sample.as_ref().and_then(|sample| sample.series(&check)) {
+                (self.rule).by_samples(&mut check, sides, GateMethod::Incidents);
+            } else if is_forecast(&check) && look == 0 && !self.has_failed() {
+                let (forecast, events) = self.engines.forecast(0, &check, (self.runs, true))?;
+                self.events += events;
+                if let Some(mean) = forecast.map(|one| one.expected(config.confidence)) {
+                    (self.rule).by_estimates(&mut check, &[mean], GateMethod::Forecast);
+                }
+            }
+            if check.verdict == rule::leaning(&self.checks[index]) {
+                self.checks[index] = check;
+            }
+        }
+        Ok(())
+    }
+
+    /// Estimates a design whose outages plain simulation hardly sees.
+    fn estimate_rare(
+        &mut self,
+        open: &mut Open,
+        side: usize,
+        check: &GateCheck,
+        look: usize,
+    ) -> Result<(), RunError> {
+        let engines = &self.engines;
+        let (found, events) = if engines.designs.forecaster.is_some() {
+            if engines.designs.needs_load(check) || look % 2 == 1 {
+                return Ok(());
+            }
+            let (forecast, events) = engines.forecast(side, check, (self.runs, true))?;
+            let mean = forecast.map(|one| {
+                (
+                    one.expected(engines.config.confidence),
+                    GateMethod::Forecast,
+                )
+            });
+            (mean, events)
+        } else {
+            if look == 0 {
+                open.orders[side] = engines.splitting_order(side, check)?;
+            }
+            let Some(order) = open.orders[side] else {
+                return Ok(());
+            };
+            let (found, events) = engines.split((side, order), check, FIRST_SPLIT << look)?;
+            // An engine that has refused once would refuse again.
+            open.orders[side].take_if(|_| events == 0);
+            (found.map(|found| (found, GateMethod::Rare)), events)
+        };
+        self.events += events;
+        open.known[side] = found.or(open.known[side]);
+        Ok(())
+    }
+
+    fn note_invalid_cases(&mut self, sample: &Sample<'_>) -> Result<(), AnalysisError> {
+        let Some(reason) = sample.invalid.first() else {
+            return Ok(());
+        };
+        let share = (sample.invalid.len() as u64 * RUNS_PER_CASE) as f64 / sample.runs as f64;
+        let with_values = |text: Diagnostic| {
+            text.value("share", share)
+                .value("reason", reason.to_string())
+        };
+        if share > MAX_INVALID {
+            let error = Diagnostic::error("gate-cases-invalid");
+            return Err(AnalysisError::Refused(with_values(error)));
+        }
+        self.remarks.retain(|one| !one.is("gate-cases-left-out"));
+        (self.remarks).push(with_values(Diagnostic::warning("gate-cases-left-out")));
+        Ok(())
+    }
+}
+
+fn is_rare(series: &Series) -> bool {
+    let total: f64 = series.values.iter().sum();
+    match series.unseen {
+        Unseen::Share(outage) => total < RARE * outage,
+        Unseen::Unknown => total == 0.0,
+        Unseen::Nothing => false,
+    }
+}

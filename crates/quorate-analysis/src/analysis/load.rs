@@ -1,0 +1,153 @@
+//! N-k capacity analysis, for day 0 and for the busiest day of the planning year.
+
+pub mod year;
+
+use super::assumptions::Assumed;
+use super::planning_year::BusiestDay;
+use crate::diagnostic::Diagnostic;
+use crate::engine::loss::Loss;
+use crate::experiment::load::{self, Question, Reach, RecoveryLimit, Row, state};
+use crate::experiment::loss_scope::LossScope;
+use crate::runner::RunError;
+use crate::runner::description::Description;
+use crate::runner::saved::{self, Word};
+use crate::scenario::{Files, Scenario};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use std::sync::atomic::AtomicBool;
+
+/// The losses on the busiest day of the planning year.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PlanningYear {
+    /// That day.
+    #[serde(flatten)]
+    pub busiest: BusiestDay,
+    /// Their figures for the busiest hour are those of that day.
+    pub rows: Vec<Row>,
+}
+
+/// The result of a capacity analysis.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct CapacityAnalysis {
+    /// Version of this format.
+    pub schema: u32,
+    /// The name of the scenario.
+    pub scenario: String,
+    /// How nodes are lost: `at once` or `in sequence`.
+    #[serde(default, deserialize_with = "saved::word")]
+    pub how: Word,
+    /// The utilisation that should not be exceeded.
+    pub limit: f64,
+    /// Demand of the busiest hour over the mean of the day.
+    pub peak_factor: f64,
+    /// Requests per second of all services, the mean of the day.
+    pub requests_per_s: f64,
+    /// The demand below which an overload ends by itself, with all nodes up.
+    pub recovers_below: Option<RecoveryLimit>,
+    /// One row for each number of lost nodes.
+    pub rows: Vec<Row>,
+    /// The same with growth and dated peaks, if a day of the planning year is busier than day 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub planning_year: Option<PlanningYear>,
+    /// The k of N+k throughout the planning year. None if all nodes together do not suffice.
+    pub spares: Option<usize>,
+    /// All notes and warnings.
+    pub diagnostics: Vec<Diagnostic>,
+    /// Why the latency may be far off.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
+    #[doc(hidden)]
+    pub latency_cautions: Vec<Diagnostic>,
+    /// The utilisation at the ends of each range that affects it, the largest effect first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[doc(hidden)]
+    #[serde(default)]
+    pub over_ranges: Vec<OverRange>,
+    /// The nodes that the capacity analysis loses, where these are not all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub loss_scope: Option<LossScope>,
+    /// The structure and failure model of the design, for reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub design: Option<Description>,
+    /// The inputs and options that produced it.
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    #[serde(default)]
+    pub settings: Map<String, Value>,
+    /// What the result assumes and leaves out. In JSON its two lists are at the top level.
+    #[serde(flatten)]
+    pub assumed: Assumed,
+}
+
+/// The effect of one uncertain input, with all others at their central values.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct OverRange {
+    pub input: String,
+    pub between: [String; 2],
+    /// For each number of lost nodes, the peak utilisation of the busiest node at each end.
+    pub utilisation: Vec<[f64; 2]>,
+}
+
+/// Analyses a scenario. Fails if no service has a demand.
+pub fn survey(
+    scenario: &Scenario,
+    files: &dyn Files,
+    question: &Question,
+) -> Result<CapacityAnalysis, RunError> {
+    survey_unless(scenario, files, question, &AtomicBool::new(false))
+}
+
+/// Like [`survey`], but returns [`RunError::Interrupted`] soon after `stop` is set. There is no
+/// partial result.
+pub fn survey_unless(
+    scenario: &Scenario,
+    files: &dyn Files,
+    question: &Question,
+    stop: &AtomicBool,
+) -> Result<CapacityAnalysis, RunError> {
+    let at = |surge| survey_within((scenario, files), question, Reach::at(surge), stop);
+    let mut analysis = at(1.0)?;
+    if let Some(busiest) = BusiestDay::of(scenario) {
+        let PlanningYear { rows, .. } = analysis.planning_year.insert(PlanningYear {
+            busiest,
+            rows: at(busiest.factor)?.rows,
+        });
+        analysis.spares = state::spares(rows, analysis.limit);
+    }
+    Ok(analysis)
+}
+
+/// The analysis of one day.
+pub(super) fn survey_within(
+    (scenario, files): (&Scenario, &dyn Files),
+    question: &Question,
+    reach: Reach,
+    stop: &AtomicBool,
+) -> Result<CapacityAnalysis, RunError> {
+    let survey = load::run(scenario, files, question, reach, stop)?;
+    let rows = survey.rows;
+    Ok(CapacityAnalysis {
+        schema: crate::runner::outcome::SCHEMA,
+        scenario: scenario.name.clone(),
+        how: match question.how {
+            Loss::AtOnce => "at once",
+            Loss::InSequence => "in sequence",
+        },
+        limit: survey.limit,
+        peak_factor: survey.peak_factor,
+        requests_per_s: survey.requests_per_s,
+        recovers_below: rows[0].recovers_below,
+        planning_year: None,
+        spares: state::spares(&rows, survey.limit),
+        rows,
+        diagnostics: Vec::new(),
+        latency_cautions: scenario.latency_cautions(),
+        loss_scope: None,
+        over_ranges: Vec::new(),
+        design: None,
+        settings: Map::new(),
+        assumed: Assumed::default(),
+    })
+}

@@ -1,0 +1,88 @@
+//! Whether a design carries the load of its planning year with all nodes up.
+
+use super::survey_within;
+use crate::analysis::planning_year::{stated_limit, surge};
+use crate::diagnostic::Diagnostic;
+use crate::experiment::load::state::exceeds;
+use crate::experiment::load::{Question, Reach, Row, ServiceRow};
+use crate::runner::target::TargetStatus;
+use crate::scenario::{Files, Scenario};
+use std::sync::atomic::AtomicBool;
+
+/// The load of the planning year with all nodes up.
+pub struct YearLoad {
+    /// That of the busiest node in the busiest hour. None if some requests find no node.
+    pub utilisation: Option<f64>,
+    /// Set if growth alone overloads the design or breaks a latency objective. Simulations keep the
+    /// demand of day 0 between peaks, so they cannot show then that a target is met.
+    pub outgrown: Option<Diagnostic>,
+}
+
+impl YearLoad {
+    /// None without a demand.
+    pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Option<YearLoad> {
+        Some(YearLoad {
+            utilisation: all_up(design, surge(design.0), seed, stop)?.known_utilisation(),
+            outgrown: YearLoad::outgrown(design, seed, stop),
+        })
+    }
+
+    /// Only that part, which takes no time without growth.
+    pub fn outgrown(
+        design: (&Scenario, &dyn Files),
+        seed: u64,
+        stop: &AtomicBool,
+    ) -> Option<Diagnostic> {
+        let growth = design.0.traffic.growth_in_planning_year();
+        if growth <= 1.0 || !design.0.autoscaled_services().is_empty() {
+            return None;
+        }
+        let at = |surge| all_up(design, surge, seed, stop);
+        outgrown(&at(1.0)?, &at(growth)?)
+    }
+
+    pub fn status(&self, limit: f64) -> TargetStatus {
+        match self.utilisation {
+            Some(share) if exceeds(share, limit) => TargetStatus::Missed,
+            Some(_) => TargetStatus::Met,
+            None => TargetStatus::Undecided,
+        }
+    }
+
+    /// For a result that gives no verdict on them: a missed limit, and an outgrown design.
+    pub fn warnings(self, scenario: &Scenario) -> impl Iterator<Item = Diagnostic> + use<> {
+        let missed =
+            stated_limit(scenario).filter(|limit| self.status(*limit) == TargetStatus::Missed);
+        let warning = |limit: f64| {
+            (Diagnostic::warning("year-above-limit").value("limit", limit))
+                .value("utilisation", self.utilisation)
+        };
+        missed.map(warning).into_iter().chain(self.outgrown)
+    }
+}
+
+/// The load with all nodes up, at a multiple of today's demand; none without a demand.
+fn all_up(
+    design: (&Scenario, &dyn Files),
+    surge: f64,
+    seed: u64,
+    stop: &AtomicBool,
+) -> Option<Row> {
+    design.0.services.iter().find(|one| one.demand.is_some())?;
+    let (question, reach) = (Question::at_once(0, None, seed), Reach::at(surge));
+    survey_within(design, &question, reach, stop)
+        .ok()?
+        .rows
+        .pop()
+}
+
+/// Compares the busiest hours of the first and the last day.
+fn outgrown(first: &Row, last: &Row) -> Option<Diagnostic> {
+    if exceeds(last.busiest(), 1.0) {
+        return Some(Diagnostic::warning("year-overloaded").value("utilisation", last.busiest()));
+    }
+    let holds = |service: &ServiceRow| service.latency_objective.map(|one| one.holds);
+    let mut services = first.services.iter().zip(&last.services);
+    let (slow, _) = services.find(|(before, after)| holds(before) > holds(after))?;
+    Some(Diagnostic::warning("year-too-slow").service(&slow.service))
+}

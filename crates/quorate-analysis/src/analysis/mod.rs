@@ -1,0 +1,29 @@
+//! Analyses that go beyond a single run: each simulates or solves many variants of a scenario. See
+//! `docs/explanation/methods.md`.
+
+pub mod advise;
+pub mod assumptions;
+#[cfg(feature = "history")]
+pub mod backtest;
+pub mod capacity;
+pub mod claims;
+pub mod decision;
+pub mod demand_sizes;
+pub mod explain;
+pub mod explore;
+pub mod gate;
+pub mod latency_target;
+pub mod load;
+#[cfg(feature = "history")]
+pub mod measured;
+pub(crate) mod modification;
+pub mod objective;
+pub mod plan;
+pub mod planning_year;
+pub mod replay;
+mod sizing;
+pub mod slo;
+pub mod solve_for;
+pub mod uncertain;
+pub mod verify;
+mod weigh;

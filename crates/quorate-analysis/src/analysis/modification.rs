@@ -1,0 +1,356 @@
+//! Generates the variants that `advise` and `plan` evaluate: the catalogue's changes, one node more
+//! or fewer in each group, and shorter timers where downtime is attributed to waiting for them. See
+//! `docs/explanation/methods.md` for the attribution.
+
+use crate::diagnostic::Diagnostic;
+use crate::experiment::explain::importance;
+use crate::experiment::inspect;
+use crate::experiment::part::{Read, told};
+use crate::runner::description::Description;
+use crate::runner::{self, ProgressObserver, RunConfig, RunError};
+use crate::scenario::advice::{Catalogue, Costs, Overrides, Proposal, Timer, Tuning, Variant};
+use crate::scenario::error::ScenarioError;
+use crate::scenario::read::settings::ranges;
+use crate::scenario::{Files, Scenario, refused};
+use miette::Diagnostic as _;
+
+/// The ids of changes that come from the diagnosis begin with this.
+pub(crate) const TUNE: &str = "tune-";
+/// Those of them that lengthen a timeout begin with this.
+pub(crate) const LONGER: &str = "tune-longer-";
+/// The ids of changes that add a node to a group begin with this.
+pub(crate) const ONE_MORE: &str = "one-more-node";
+/// The ids of changes that remove a node from a group begin with this.
+pub(crate) const ONE_FEWER: &str = "one-node-fewer";
+/// The largest size of a node group that a search tries.
+pub(crate) const MAX_NODES: u64 = 64;
+
+/// A setting is tuned if its timers may account for this share of the downtime, and are estimated
+/// at half of it or more.
+const SIGNIFICANT: f64 = 0.1;
+/// Replications of the diagnosis at most: those of `explain`.
+const MAX_REPLICATIONS: u64 = 100;
+/// The event budget of the diagnosis, which reduces the replications of a large model.
+const EVENTS: u64 = 1_000_000;
+/// The diagnosis has at least this many replications, whatever the budget.
+const MIN_REPLICATIONS: u64 = 16;
+
+/// A single change of a design.
+pub(crate) struct Modification {
+    pub id: String,
+    pub text: String,
+    /// Items of the price list, and how many of each.
+    pub cost: Vec<(String, f64)>,
+    /// Whether it only changes the size of a node group.
+    pub resizes: bool,
+    edit: Edit,
+}
+
+enum Edit {
+    /// A scenario fragment.
+    Merge(String),
+    Set(Overrides),
+    /// A setting for which no acceptable value was found, and why.
+    Refused(String),
+}
+
+/// Why a variant cannot be evaluated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Rejection {
+    /// The scenario does not say where added nodes go, or which ones are removed.
+    Ambiguous,
+    /// It is no valid scenario.
+    Invalid,
+    /// The real software would refuse its settings.
+    Refused,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Rejected {
+    pub kind: Rejection,
+    pub reason: String,
+    /// `reason` as data, where it names an option.
+    pub diagnostic: Option<Diagnostic>,
+}
+
+impl Rejected {
+    /// A diagnostic with this as its `reason`, so that a front end can spell the options in it.
+    pub fn quoted_in(&self, outer: Diagnostic) -> Diagnostic {
+        match &self.diagnostic {
+            Some(diagnostic) => outer.value("reason", diagnostic),
+            None => outer.value("reason", &self.reason),
+        }
+    }
+
+    fn of(kind: Rejection, error: &ScenarioError) -> Rejected {
+        let reason = match error.help() {
+            Some(help) => format!("{error}; {help}"),
+            None => error.to_string(),
+        };
+        Rejected {
+            kind,
+            reason,
+            diagnostic: error.with_advice(),
+        }
+    }
+}
+
+impl Modification {
+    /// One attempt of a tuning.
+    pub fn tuned(id: String, tuning: &Tuning, set: &Overrides, purpose: &str) -> Modification {
+        let mut values: Vec<String> = set
+            .iter()
+            .map(|(path, to)| format!("{path} = {}", ranges::shown(path, to)))
+            .collect();
+        if !tuning.now.is_empty() {
+            values[0] += &format!(" instead of {}", tuning.now);
+        }
+        Modification {
+            id,
+            text: format!("{}, {purpose}", values.join(", ")),
+            cost: vec![("day".to_owned(), tuning.days)],
+            resizes: false,
+            edit: Edit::Set(set.clone()),
+        }
+    }
+
+    /// The design with this change.
+    pub fn apply<'a>(&self, design: &Variant<'a>) -> Result<Variant<'a>, Rejected> {
+        match &self.edit {
+            Edit::Merge(fragment) => (design.merge(&self.id, fragment))
+                .map_err(|error| Rejected::of(Rejection::Invalid, &error)),
+            Edit::Set(set) => Ok(design.with(set)),
+            Edit::Refused(reason) => Err(Rejected {
+                diagnostic: None,
+                kind: Rejection::Refused,
+                reason: reason.clone(),
+            }),
+        }
+    }
+}
+
+impl From<Proposal> for Modification {
+    fn from(proposal: Proposal) -> Modification {
+        Modification {
+            id: proposal.id,
+            text: proposal.text,
+            cost: proposal.cost,
+            resizes: proposal.resizes,
+            edit: Edit::Merge(proposal.over),
+        }
+    }
+}
+
+/// Reads a variant and checks that its model can be built.
+pub(crate) fn built(variant: &Variant<'_>) -> Result<Scenario, Rejected> {
+    let invalid = |error: Box<ScenarioError>| Rejected::of(Rejection::Invalid, &error);
+    let scenario = variant
+        .scenario()
+        .map_err(|error| match variant.document() {
+            Err(_) => Rejected::of(Rejection::Ambiguous, &error),
+            Ok(_) => invalid(error),
+        })?;
+    inspect::check(&scenario, variant.files).map_err(invalid)?;
+    Ok(scenario)
+}
+
+/// Like [`built`], but also rejects settings that the real software accepts in `before` and would
+/// refuse in the variant.
+pub(crate) fn accepted(variant: &Variant<'_>, before: &Scenario) -> Result<Scenario, Rejected> {
+    let scenario = built(variant)?;
+    match new_refusal(before, &scenario) {
+        Some(reason) => Err(Rejected {
+            diagnostic: None,
+            kind: Rejection::Refused,
+            reason,
+        }),
+        None => Ok(scenario),
+    }
+}
+
+/// What the real software would refuse in `after` and not in `before`.
+pub(crate) fn new_refusal(before: &Scenario, after: &Scenario) -> Option<String> {
+    let known = refused::all(before);
+    let mut refusals = refused::all(after).into_iter();
+    let new = refusals.find(|one| known.iter().all(|old| old.message != one.message))?;
+    Some(format!("{}: {}", new.message, new.says))
+}
+
+/// The changes of the catalogue that suit a design.
+pub(crate) fn from_catalogue(
+    catalogue: &Catalogue,
+    design: &Variant<'_>,
+) -> Result<Vec<Modification>, Box<ScenarioError>> {
+    let proposals = catalogue.proposals_among(&design.document_to_change()?, design.files)?;
+    Ok(proposals.into_iter().map(Modification::from).collect())
+}
+
+/// The name and size of each node group.
+pub(crate) fn group_sizes(scenario: &Scenario) -> Vec<(String, u64)> {
+    let groups = scenario.groups.iter();
+    groups
+        .map(|group| (group.name.clone(), group.members.len() as u64))
+        .collect()
+}
+
+/// The override that resizes a group.
+pub(crate) fn resize(group: &str, count: u64) -> (String, String) {
+    (format!("node.{group}.count"), count.to_string())
+}
+
+/// The overrides that give the groups of a scenario these sizes.
+pub(crate) fn resize_all(scenario: &Scenario, counts: &[u64]) -> Overrides {
+    let groups = group_sizes(scenario).into_iter().zip(counts);
+    groups
+        .filter(|((_, now), count)| now != *count)
+        .map(|((group, _), count)| resize(&group, *count))
+        .collect()
+}
+
+/// Where the nodes are that `after` has more or fewer than `before`.
+pub(crate) fn placement(before: &Scenario, after: &Scenario) -> Vec<Diagnostic> {
+    let is_new = |one: &&Diagnostic| one.is("design-resized") && !before.diagnostics.contains(one);
+    after.diagnostics.iter().filter(is_new).cloned().collect()
+}
+
+/// One server more in each group, and one fewer where two or more are left.
+pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
+    let (mut found, described) = (Vec::new(), Description::of(scenario));
+    let mut groups = group_sizes(scenario);
+    groups.retain(|(name, _)| scenario.has_nodes && !scenario.vms.has_group(name));
+    for (index, (group, now)) in groups.into_iter().enumerate() {
+        let mut add = |id: &str, word: &str, count: u64| {
+            found.push(Modification {
+                id: match index {
+                    0 => id.to_owned(),
+                    _ => format!("{id}-{group}"),
+                },
+                text: format!("one {word} {group} node: {count} instead of {now}"),
+                cost: vec![(described.item(&group, costs), count as f64 - now as f64)],
+                resizes: true,
+                edit: Edit::Set(vec![resize(&group, count)]),
+            });
+        };
+        add(ONE_MORE, "more", now + 1);
+        if now > 2 {
+            add(ONE_FEWER, "fewer", now - 1);
+        }
+    }
+    found
+}
+
+/// A way to shorten timers, and the downtime that is spent waiting for them.
+struct TuningCandidate {
+    tuning: Tuning,
+    /// The longest of these waits, in words.
+    wait: String,
+    share: f64,
+    share_high: f64,
+}
+
+/// The effort of a short simulation that decides which changes are tried.
+pub(super) fn diagnosis_config(
+    part: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<RunConfig, RunError> {
+    let limit = config
+        .replications
+        .clamp(MIN_REPLICATIONS, MAX_REPLICATIONS);
+    let mut config = RunConfig {
+        replications: 1,
+        relative_error: None,
+        ..*config
+    };
+    let events = runner::run(part, files, &config, progress)?.events;
+    config.replications = (EVENTS / events.max(1)).clamp(MIN_REPLICATIONS, limit);
+    Ok(config)
+}
+
+/// Adds changes of the settings whose timers account for a tenth of a service's downtime, by the
+/// attribution of `explain`. Skips those that give the same design as one of `changes`.
+pub(crate) fn add_tuned(
+    changes: &mut Vec<Modification>,
+    catalogue: &Catalogue,
+    (design, scenario): (&Variant<'_>, &Scenario),
+    service: &str,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<(), RunError> {
+    let settings = design.settings(scenario).map_err(RunError::Scenario)?;
+    let part = Read::downtime_of(service).of(scenario, design.files);
+    let config = diagnosis_config(&part, design.files, config, progress)?;
+    let diagnosis = importance::run(&part, design.files, service, &[], &config, progress)?;
+    let mut candidates: Vec<TuningCandidate> = Vec::new();
+    for waited in &diagnosis.waited {
+        let Some(rule) = &waited.rule else {
+            continue;
+        };
+        let timer = Timer {
+            kind: &rule.kind,
+            part: &rule.part,
+            about: &rule.about,
+            name: &rule.timer,
+        };
+        for tuning in catalogue.tunings.of(timer, scenario, &settings) {
+            match candidates.iter_mut().find(|s| s.tuning.path == tuning.path) {
+                Some(known) => {
+                    known.share += waited.share.estimate;
+                    known.share_high += waited.share.high;
+                }
+                None => candidates.push(TuningCandidate {
+                    tuning,
+                    wait: rule.words.clone(),
+                    share: waited.share.estimate,
+                    share_high: waited.share.high,
+                }),
+            }
+        }
+    }
+    candidates.retain(|one| one.share >= SIGNIFICANT / 2.0 && one.share_high >= SIGNIFICANT);
+    let tuned = |candidate: &TuningCandidate| candidate.modification(design, scenario);
+    add_new(changes, candidates.iter().map(tuned).collect(), design);
+    Ok(())
+}
+
+/// Adds the changes in `found` that the catalogue does not have under a name of its own.
+pub(super) fn add_new(
+    changes: &mut Vec<Modification>,
+    mut found: Vec<Modification>,
+    design: &Variant<'_>,
+) {
+    let result = |one: &Modification| Some(told(&one.apply(design).ok()?.scenario().ok()?));
+    if !found.is_empty() {
+        let known: Vec<String> = changes
+            .iter()
+            .filter(|one| !one.resizes)
+            .filter_map(result)
+            .collect();
+        found.retain(|one| result(one).is_none_or(|design| !known.contains(&design)));
+    }
+    changes.extend(found);
+}
+
+impl TuningCandidate {
+    /// The first attempt that the model and the real software accept.
+    fn modification(&self, design: &Variant<'_>, scenario: &Scenario) -> Modification {
+        let path = &self.tuning.path;
+        let id = format!("{TUNE}{path}");
+        let purpose = format!("to shorten the wait for {}", self.wait);
+        let mut reason = String::new();
+        for set in &self.tuning.attempts {
+            match accepted(&design.with(set), scenario) {
+                Err(rejected) => reason = rejected.reason,
+                Ok(_) => return Modification::tuned(id, &self.tuning, set, &purpose),
+            }
+        }
+        Modification {
+            id,
+            text: format!("a lower {path}, {purpose}"),
+            cost: vec![("day".to_owned(), self.tuning.days)],
+            resizes: false,
+            edit: Edit::Refused(reason),
+        }
+    }
+}

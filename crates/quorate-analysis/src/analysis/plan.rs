@@ -1,0 +1,578 @@
+//! Searches for the cheapest design that meets targets: greedy simulation optimisation with common
+//! random numbers.
+//!
+//! Each size is run as it is, then with each change alone. Changes with a statistically significant
+//! effect are combined, the cheapest per minute saved first, until the targets are met or none is
+//! left. The result is the best design tried, not a proven optimum.
+//!
+//! Reference: A. M. Law, *Simulation Modeling and Analysis*, 5th ed., 2015 (simulation-based
+//! optimisation).
+
+mod assessed;
+pub mod peak;
+pub mod probability;
+mod pruning;
+pub mod sizes;
+pub mod tiers;
+mod utilisation;
+mod verdict;
+
+use super::decision::downtime_cost;
+
+use super::objective::{self, Objective};
+use super::weigh::{ChangeEvaluator, Evaluation};
+use crate::diagnostic::Diagnostic;
+use crate::estimate::Estimate;
+use crate::experiment::part::{Read, told};
+use crate::runner::select::{self, Budget, Effort};
+use crate::runner::share::Shares;
+use crate::runner::{
+    InterimAnalysis, ProgressObserver, RunConfig, RunError, RunOutcome, paired, run_until,
+};
+use crate::scenario::{Files, Scenario};
+pub use assessed::{Assessed, Measured, TargetKind, Unknown};
+use peak::PeakGoal;
+use probability::{CentralRun, Requirement};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use verdict::Judgement;
+
+/// The pilot run uses the requested replications divided by this.
+const PILOT_DIVISOR: u64 = 4;
+/// The maximum number of changes in one design.
+const MAX_CHANGES: usize = 4;
+/// The maximum number of designs that get more replications because their interval includes the
+/// target.
+const MAX_EXTENDED: usize = 4;
+/// Less than this fraction of the unavailability is no improvement worth showing.
+pub(crate) const NEGLIGIBLE: f64 = 0.01;
+
+/// What a design has to reach.
+#[derive(Clone, Debug)]
+pub struct Targets {
+    /// The service.
+    pub service: String,
+    /// Its availability, by the low end of the interval: of requests where the service has a
+    /// demand, else of time.
+    pub availability: f64,
+    /// The 99th percentile of failovers in seconds, by the high end of its interval.
+    pub failover_s: Option<f64>,
+    /// The utilisation limit of the busiest node at the daily peak (1 is full capacity), and the
+    /// number of lost nodes.
+    pub utilisation: Option<(f64, usize)>,
+}
+
+/// What a search asks beyond its [`Targets`] and the latency objective of the scenario.
+#[derive(Clone, Copy, Default)]
+pub struct Further<'a> {
+    /// How designs with ranges are judged. Without it, at the central values.
+    pub required: Option<&'a Requirement<'a>>,
+    /// The availability target is only what the latency objective implies.
+    pub is_latency_only: bool,
+    pub peak: PeakGoal,
+    /// The price of an hour of downtime. With it, the lowest expected total cost is sought.
+    pub downtime_cost: Option<f64>,
+}
+
+impl Further<'_> {
+    fn needs_probability(&self) -> bool {
+        self.required
+            .is_some_and(|required| required.probability.is_some())
+    }
+
+    /// What the search minimises: the yearly cost, with that of the downtime if it has a price.
+    fn total_cost(&self, design: &Assessed) -> f64 {
+        let downtime = self
+            .downtime_cost
+            .zip(design.found.as_ref().ok())
+            .map(|(price, found)| {
+                downtime_cost(price, found.expected.unwrap_or(found.judged()).estimate)
+            });
+        design.cost_per_year + downtime.unwrap_or_default()
+    }
+}
+
+/// A change that can be applied to a design.
+#[derive(Clone, Debug)]
+pub struct Change {
+    /// A short name.
+    pub id: String,
+    /// What is different, in words.
+    pub text: String,
+    /// What it costs in a year.
+    pub cost_per_year: f64,
+}
+
+/// Builds the scenario with the changes at these indices, or says why it cannot be built.
+pub type Changed<'a> = dyn Fn(&[usize]) -> Result<Scenario, String> + 'a;
+
+/// One number of nodes, and what may be changed.
+pub struct Size<'a> {
+    /// Nodes of the group that is resized.
+    pub nodes: u64,
+    /// The yearly cost of the nodes.
+    pub cost_per_year: f64,
+    /// The changes that suit it.
+    pub changes: Vec<Change>,
+    /// Builds this size with a selection of its changes.
+    pub scenario: Box<Changed<'a>>,
+}
+
+/// Everything that was tried.
+pub struct Planned {
+    /// The designs, in the order in which they were tried.
+    pub tried: Vec<Assessed>,
+    /// Was it stopped before it was complete?
+    pub interrupted: bool,
+    /// What the search left out.
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+/// Searches with a fixed sample size for every design.
+pub fn plan(
+    sizes: &[Size<'_>],
+    files: &dyn Files,
+    targets: &Targets,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<Planned, RunError> {
+    search(sizes, files, targets, config, false, progress)
+}
+
+/// Like [`plan`]. If `adaptive`, a design stops as soon as its verdict and saving are decided.
+pub fn search(
+    sizes: &[Size<'_>],
+    files: &dyn Files,
+    targets: &Targets,
+    config: &RunConfig,
+    adaptive: bool,
+    progress: &dyn ProgressObserver,
+) -> Result<Planned, RunError> {
+    let expected = sizes.iter().map(|s| s.changes.len() + MAX_CHANGES).sum();
+    let mut search = Search::new(files, targets, config, adaptive, progress, expected);
+    for size in sizes {
+        if let Some(base) = search.assess(size, &[], None) {
+            search.refine(size, &base);
+        }
+    }
+    search.finish(Vec::new())
+}
+
+/// The simulation of a design.
+struct Simulated {
+    /// The model slice that the service depends on, as comparable text.
+    part: String,
+    run: RunOutcome,
+    /// The unavailability that the binding target is about.
+    judged: Estimate,
+    /// Whether that is the latency objective.
+    is_bound_by_latency: bool,
+    /// See [`Measured::shortfall`].
+    shortfall: f64,
+    /// How much of it the changes save.
+    saved: Option<Estimate>,
+    is_overloaded: bool,
+    /// The number of targets that it does not meet.
+    misses: usize,
+    /// The verdict over the ranges, if there are any.
+    judgement: Option<Judgement>,
+}
+
+impl Simulated {
+    fn has_effect(&self, base: Option<&Simulated>) -> bool {
+        base.is_none_or(|base| self.gain(base).is_some())
+    }
+
+    /// The unavailability that the changes of `base` save, if they have an effect; infinite where
+    /// they meet a target that it does not.
+    fn gain(&self, base: &Simulated) -> Option<f64> {
+        if self.misses < base.misses {
+            return Some(f64::INFINITY);
+        }
+        let saved = self.saved.filter(|saved| saved.low > 0.0)?.estimate;
+        (saved >= NEGLIGIBLE * base.judged.estimate).then_some(saved)
+    }
+}
+
+struct Search<'a> {
+    files: &'a dyn Files,
+    targets: &'a Targets,
+    further: Further<'a>,
+    config: &'a RunConfig,
+    adaptive: bool,
+    progress: &'a dyn ProgressObserver,
+    /// The expected number of designs, for the progress bar.
+    expected: usize,
+    /// Designs that may still get more replications.
+    extensions: usize,
+    tried: Vec<Assessed>,
+    /// Whether the first design was slow to simulate, and whether any was left out for that reason.
+    is_slow: bool,
+    has_pruned: bool,
+}
+
+impl<'a> Search<'a> {
+    fn new(
+        files: &'a dyn Files,
+        targets: &'a Targets,
+        config: &'a RunConfig,
+        adaptive: bool,
+        progress: &'a dyn ProgressObserver,
+        expected: usize,
+    ) -> Search<'a> {
+        Search {
+            files,
+            targets,
+            further: Further::default(),
+            config,
+            adaptive,
+            progress,
+            expected,
+            extensions: MAX_EXTENDED,
+            tried: Vec::new(),
+            is_slow: false,
+            has_pruned: false,
+        }
+    }
+
+    fn allowed(&self) -> f64 {
+        1.0 - self.targets.availability
+    }
+
+    /// The failover quantile and a priced downtime need all replications.
+    fn may_stop_early(&self) -> bool {
+        self.targets.failover_s.is_none() && self.further.downtime_cost.is_none()
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.progress.stop().load(Ordering::Relaxed)
+    }
+
+    fn shares(&self) -> Shares<'a> {
+        let done = self.tried.len();
+        Shares::new(self.progress, done, self.expected.max(done + 1))
+    }
+
+    /// The lowest total cost so far of a design that meets the targets.
+    fn best_cost(&self) -> f64 {
+        let meets = |one: &&Assessed| one.found.as_ref().is_ok_and(|f| f.misses.is_empty());
+        let costs = self
+            .tried
+            .iter()
+            .filter(meets)
+            .map(|one| self.further.total_cost(one));
+        costs.fold(f64::INFINITY, f64::min)
+    }
+
+    fn finish(self, mut diagnostics: Vec<Diagnostic>) -> Result<Planned, RunError> {
+        let note = Diagnostic::note("plan-search-pruned");
+        diagnostics.extend(self.has_pruned.then_some(note));
+        let interrupted = self.is_stopped();
+        if interrupted && self.tried.is_empty() {
+            return Err(RunError::Interrupted);
+        }
+        Ok(Planned {
+            tried: self.tried,
+            interrupted,
+            diagnostics,
+        })
+    }
+
+    /// Tries each change of a size by itself, then those with an effect together.
+    fn refine(&mut self, size: &Size<'_>, base: &Simulated) {
+        let mut helpful: Vec<(usize, f64)> = Vec::new();
+        for index in 0..size.changes.len() {
+            let simulated = self.assess(size, &[index], Some(base));
+            helpful.extend(
+                simulated
+                    .and_then(|one| one.gain(base))
+                    .map(|gain| (index, gain)),
+            );
+        }
+        let first = |helpful: &[(usize, f64)], count: usize| {
+            let mut chosen: Vec<usize> = helpful.iter().take(count).map(|one| one.0).collect();
+            chosen.sort_unstable();
+            chosen
+        };
+        helpful.sort_by(|(_, a), (_, b)| b.total_cmp(a));
+        let strongest = first(&helpful, MAX_CHANGES);
+        let for_price =
+            |(index, gain): &(usize, f64)| gain / size.changes[*index].cost_per_year.max(1.0);
+        helpful.sort_by(|a, b| for_price(b).total_cmp(&for_price(a)));
+        let counts = 2..=helpful.len().min(MAX_CHANGES);
+        let mut combinations: Vec<Vec<usize>> = counts.map(|n| first(&helpful, n)).collect();
+        // Many cheap changes must not crowd out an expensive one that is needed.
+        if strongest.len() > 1 && !combinations.contains(&strongest) {
+            combinations.push(strongest);
+        }
+        for chosen in combinations {
+            let simulated = self.assess(size, &chosen, Some(base));
+            let is_priced = self.further.downtime_cost.is_some();
+            if !is_priced && simulated.is_some_and(|simulated| simulated.misses == 0) {
+                break;
+            }
+        }
+    }
+
+    /// Runs one design and records it; none where it could not be run, or the search was stopped.
+    fn assess(
+        &mut self,
+        size: &Size<'_>,
+        chosen: &[usize],
+        base: Option<&Simulated>,
+    ) -> Option<Simulated> {
+        if self.is_stopped() {
+            return None;
+        }
+        let changes: Vec<Change> = chosen.iter().map(|i| size.changes[*i].clone()).collect();
+        let ids: Vec<&str> = changes.iter().map(|change| change.id.as_str()).collect();
+        let what = format!("{} nodes {}", size.nodes, ids.join(" "));
+        let shares = self.shares();
+        let progress = shares.begin(what.trim_end());
+        let extra: f64 = changes.iter().map(|change| change.cost_per_year).sum();
+        let cost_per_year = size.cost_per_year + extra;
+        // Forecasts are too dear to spend on changes that cannot win.
+        if self.further.required.is_some() && base.is_some() && cost_per_year > self.best_cost() {
+            return None;
+        }
+        if base.is_some() && self.prunes(cost_per_year) {
+            return None;
+        }
+        let evaluated = (size.scenario)(chosen).and_then(|scenario| {
+            let (found, simulated) = self.evaluate(&scenario, base, false, &progress)?;
+            let could_win = cost_per_year < self.best_cost() && simulated.has_effect(base);
+            let may_extend =
+                self.adaptive && self.extensions > 0 && self.further.required.is_none();
+            if !(may_extend && could_win && found.needs_more_runs(self.allowed())) {
+                return Ok((found, simulated));
+            }
+            self.extensions -= 1;
+            let (found, extended) = self.evaluate(&scenario, base, true, &progress)?;
+            let saved = simulated.saved;
+            Ok((found, Simulated { saved, ..extended }))
+        });
+        // A run that was stopped half-way says nothing about its design.
+        if self.is_stopped() {
+            return None;
+        }
+        let (found, simulated) = match evaluated {
+            Ok((found, simulated)) => (Ok(found), Some(simulated)),
+            Err(reason) => (Err(reason), None),
+        };
+        if let Some(Simulated { run, .. }) = simulated.as_ref().filter(|_| self.tried.is_empty()) {
+            self.is_slow = self.adaptive && pruning::is_slow(run);
+        }
+        self.tried.push(Assessed {
+            nodes: size.nodes,
+            groups: Vec::new(),
+            set: Vec::new(),
+            placement: Vec::new(),
+            has_effect: simulated.as_ref().is_some_and(|one| one.has_effect(base)),
+            is_error: found.is_err(),
+            cost_per_year,
+            changes,
+            found,
+        });
+        simulated
+    }
+
+    /// Simulates and judges a design; with `extended` until its availability is decided.
+    fn evaluate(
+        &self,
+        scenario: &Scenario,
+        base: Option<&Simulated>,
+        extended: bool,
+        progress: &dyn ProgressObserver,
+    ) -> Result<(Measured, Simulated), String> {
+        let service = &self.targets.service;
+        let by_requests = objective::has_demand(scenario, service);
+        let part = match by_requests {
+            true => objective::with_demands_only(scenario),
+            false => Read::downtime_of(service).of(scenario, self.files),
+        };
+        let slice = told(&part);
+        let before = base.map(|base| &base.run);
+        let same = base.filter(|base| base.part == slice);
+        let evaluation = match same {
+            _ if extended => self.simulate_extended(&part, progress),
+            // A change outside the service's model slice has no effect.
+            Some(base) => Ok(Evaluation {
+                run: base.run.clone(),
+                saved: None,
+            }),
+            None if by_requests => self.simulate_requests(&part, base, progress),
+            None => self.simulate_downtime(&part, before, progress),
+        };
+        let Evaluation { run, saved } = evaluation.map_err(|error| error.to_string())?;
+        let (design, stop) = ((scenario, self.files), self.progress.stop());
+        let judgement = match (same, self.further.required) {
+            (Some(base), _) => base.judgement.clone(),
+            (None, Some(required)) => required
+                .judge(self.targets, (scenario, &run), base.zip(saved), progress)
+                .map(Some)
+                .map_err(|error| error.to_string())?,
+            (None, None) => None,
+        };
+        let runs = (&run, judgement.as_ref());
+        let (goals, seed) = ((self.targets, &self.further), self.config.seed);
+        let mut found = verdict::measure(goals, design, runs, seed, stop)?;
+        // Of designs with changes, only those that could be recommended are worth the analysis.
+        let peak = self.further.peak;
+        if peak.lost.is_some() || peak.is_shown && (base.is_none() || found.misses.is_empty()) {
+            let limit = self.targets.utilisation.map(|(limit, _)| limit);
+            found.add_peak(
+                peak.examine(design, (service, limit), seed, stop),
+                peak.lost,
+            );
+        }
+        let latency = found.binding_latency(self.allowed());
+        found.central = (!scenario.ranges().is_empty()).then(|| {
+            let (scenario, run) = (scenario.clone(), run.clone());
+            Arc::new(CentralRun { scenario, run })
+        });
+        let simulated = Simulated {
+            part: slice,
+            run,
+            judged: latency.map_or(found.judged(), |missed| missed.share),
+            is_bound_by_latency: latency.is_some(),
+            shortfall: found.shortfall(self.allowed(), peak.lost),
+            saved,
+            is_overloaded: found.is_overloaded(self.allowed()),
+            misses: found.misses.len(),
+            judgement,
+        };
+        Ok((found, simulated))
+    }
+
+    /// Estimates a design from incidents, paired with those of `base`. None if that is not the way.
+    fn sample_incidents(
+        &self,
+        part: &Scenario,
+        base: Option<&RunOutcome>,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Option<RunOutcome>, RunError> {
+        let (service, config) = (&self.targets.service, self.config);
+        let sample = base.map(|run| run.service(service)?.incidents.as_ref());
+        if !self.adaptive
+            || !select::takes_incidents(part, config)
+            || sample.is_some_and(|one| one.is_none())
+        {
+            return Ok(None);
+        }
+        let effort = Effort {
+            budget: &Budget::AMONG_MANY,
+            plan: sample.flatten().map(|sample| &sample.plan),
+            with_distributions: base.is_none() || self.targets.failover_s.is_some(),
+        };
+        let asked = &|name: &str| name == service;
+        select::by_incidents(part, self.files, config, asked, effort, progress).map(Some)
+    }
+
+    /// Simulates a design with the budget of a single run.
+    fn simulate_extended(
+        &self,
+        part: &Scenario,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Evaluation, RunError> {
+        let target = Objective {
+            service: &self.targets.service,
+            allowed: self.allowed(),
+            first: Some(2 * self.config.replications),
+            budget: &Budget::ALONE,
+        };
+        let run = target.run(part, self.files, self.config, progress)?;
+        Ok(Evaluation { run, saved: None })
+    }
+
+    /// Simulates a design whose target is about requests.
+    fn simulate_requests(
+        &self,
+        part: &Scenario,
+        base: Option<&Simulated>,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Evaluation, RunError> {
+        let (service, all) = (&self.targets.service, self.config.replications);
+        let may_stop_early = self.may_stop_early() && all / PILOT_DIVISOR >= paired::FEWEST;
+        let target = Objective {
+            service,
+            allowed: self.allowed(),
+            first: self.adaptive.then_some(if may_stop_early {
+                all / PILOT_DIVISOR
+            } else {
+                all
+            }),
+            budget: &Budget::AMONG_MANY,
+        };
+        let (files, config) = (self.files, self.config);
+        let sampled = self.sample_incidents(part, base.map(|base| &base.run), progress)?;
+        let is_refined = sampled.is_some();
+        let mut run = match sampled {
+            Some(run) => run,
+            None => target.simulate(part, files, config, progress)?,
+        };
+        let saved = base.and_then(|base| match base.is_bound_by_latency {
+            true => paired::missed_share(&base.run, &run, service),
+            false => paired::failed_share(&base.run, &run, service),
+        });
+        // Time availability decides nothing here: refining it is wasted on a change without effect.
+        if !is_refined && saved.is_none_or(|saved| saved.low > 0.0) {
+            let asked = &|name: &str| name == service;
+            select::refine(
+                &mut run,
+                part,
+                files,
+                config,
+                asked,
+                target.budget,
+                progress,
+            )?;
+        }
+        Ok(Evaluation { run, saved })
+    }
+
+    /// Simulates a design whose target is about time. A pilot run usually decides both the target
+    /// and the saving over `base`.
+    fn simulate_downtime(
+        &self,
+        part: &Scenario,
+        base: Option<&RunOutcome>,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Evaluation, RunError> {
+        let (service, files, config) = (&self.targets.service, self.files, self.config);
+        if let Some(run) = self.sample_incidents(part, base, progress)? {
+            let saved = base.and_then(|base| paired::unavailability(base, &run, service));
+            return Ok(Evaluation { run, saved });
+        }
+        let adaptive = self.adaptive && self.may_stop_early();
+        let pilot = config.replications / PILOT_DIVISOR;
+        let first = (adaptive && pilot >= paired::FEWEST).then_some(pilot);
+        let allowed = self.allowed();
+        let decides = |down: &Estimate| down.high <= allowed || down.low > allowed;
+        let Some(before) = base else {
+            let is_enough = &|run: &RunOutcome| {
+                let down = run.service(service).map(|found| found.unavailability);
+                paired::is_even(run, service) && down.as_ref().is_some_and(decides)
+            };
+            let looks = first.map(|first| InterimAnalysis {
+                partial: None,
+                first,
+                is_enough,
+            });
+            let mut run = run_until(part, files, config, looks, progress)?.finish();
+            let (budget, asked) = (&Budget::AMONG_MANY, &|name: &str| name == service);
+            select::refine(&mut run, part, files, config, asked, budget, progress)?;
+            return Ok(Evaluation { run, saved: None });
+        };
+        let first = match adaptive && paired::is_even(before, service) {
+            true => Some((pilot / PILOT_DIVISOR).max(paired::GLANCE)),
+            false => first,
+        };
+        let evaluator = ChangeEvaluator {
+            service,
+            before,
+            files,
+            config,
+        };
+        evaluator.evaluate(part, None, first, &decides, progress)
+    }
+}

@@ -1,0 +1,148 @@
+//! What a search knows about one design.
+
+use super::peak::BusiestHour;
+use super::probability::CentralRun;
+use super::{Change, NEGLIGIBLE};
+use crate::analysis::latency_target::{self, Missed};
+use crate::analysis::uncertain::TargetForecast;
+use crate::diagnostic::Diagnostic;
+use crate::estimate::Estimate;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::sync::Arc;
+
+/// What was found about one design.
+#[derive(Clone, Debug)]
+pub struct Assessed {
+    /// Nodes of the first group.
+    pub nodes: u64,
+    /// The size of every group.
+    pub groups: Vec<(String, u64)>,
+    /// The overrides that produce this design from the scenario file.
+    pub set: Vec<(String, String)>,
+    /// Where nodes were added or removed, in sentences.
+    pub placement: Vec<String>,
+    /// False where its changes neither lower the unavailability nor meet another target.
+    pub has_effect: bool,
+    /// Whether it failed to build or run although it should have. An impossible size, or a setting
+    /// that the real software refuses, is no error.
+    pub is_error: bool,
+    /// The changes that it has.
+    pub changes: Vec<Change>,
+    /// What it costs in a year.
+    pub cost_per_year: f64,
+    /// What was found, or why it could not be run.
+    pub found: Result<Measured, String>,
+}
+
+/// The numbers that targets are about.
+#[derive(Clone, Debug)]
+pub struct Measured {
+    /// Share of time in which the service is not up.
+    pub unavailability: Estimate,
+    /// Share of requests that fail, where the service has a demand.
+    pub failed_share: Option<Estimate>,
+    /// The 99th percentile of failovers in seconds with its high end, where there were any.
+    pub failover_s: Option<(f64, f64)>,
+    /// What a reader should know about these numbers.
+    pub remarks: Vec<String>,
+    /// `remarks` as data.
+    pub diagnostics: Vec<Diagnostic>,
+    /// The busiest node in the busiest hour after the losses; none where that is unknown.
+    pub utilisation: Option<f64>,
+    /// The targets that it does not meet, in words, including the unknown ones.
+    pub misses: Vec<String>,
+    /// `misses` without the reasons of unknown targets.
+    pub(crate) brief_misses: Vec<String>,
+    /// The targets that it is known to miss.
+    pub(crate) missed: Vec<TargetKind>,
+    /// The targets that could not be evaluated.
+    pub unknown: Vec<Unknown>,
+    /// Its forecast, if the search needed one.
+    pub(crate) forecast: Option<TargetForecast>,
+    /// The share that the availability target is about; with ranges its mean, if that is known.
+    pub(crate) expected: Option<Estimate>,
+    /// The requests that miss the latency objective, if there is one.
+    pub(crate) latency: Option<Missed>,
+    /// The 99th percentile of the latency in seconds, if the busiest hour is shown.
+    pub(crate) latency_p99_s: Option<f64>,
+    /// The busiest hour by the number of lost nodes, if it was examined.
+    pub(crate) peak: Vec<BusiestHour>,
+    /// What a later forecast needs, if the design has ranges.
+    pub(crate) central: Option<Arc<CentralRun>>,
+}
+
+impl Measured {
+    /// The unavailability that the target is about.
+    pub(super) fn judged(&self) -> Estimate {
+        self.failed_share.unwrap_or(self.unavailability)
+    }
+
+    /// The requests that miss the latency objective, if that is nearer to its limit than the
+    /// availability is to `allowed`.
+    pub(super) fn binding_latency(&self, allowed: f64) -> Option<Missed> {
+        (self.latency).filter(|missed| missed.binds(&self.judged(), allowed))
+    }
+
+    /// How far it is from all its targets for requests, as one unavailability.
+    pub(super) fn shortfall(&self, allowed: f64, lost: Option<usize>) -> f64 {
+        let at_peak = lost.zip(self.latency).map_or(0.0, |(lost, latency)| {
+            let missed = self.peak.get(lost).and_then(|hour| hour.missed_share);
+            missed.unwrap_or(1.0) * allowed / latency.target.allowed()
+        });
+        (latency_target::joint(self.judged(), allowed, self.latency).estimate).max(at_peak)
+    }
+
+    /// Whether only sampling error keeps it from meeting the targets.
+    pub(super) fn needs_more_runs(&self, allowed: f64) -> bool {
+        let is_open = |one: &Unknown| one.diagnostic.is("plan-interval-includes-target");
+        let judged = latency_target::joint(self.judged(), allowed, self.latency);
+        let open = self.unknown.iter().filter(|one| is_open(one)).count();
+        open > 0 && open == self.misses.len() && judged.relative_half_width() >= NEGLIGIBLE
+    }
+}
+
+/// The quantity that a target limits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum TargetKind {
+    /// The share of time in which the service is up.
+    Availability,
+    /// The share of requests that succeed.
+    #[serde(rename = "request availability")]
+    RequestAvailability,
+    /// The 99th percentile of failover times.
+    Failover,
+    /// The utilisation of the busiest node after a loss of nodes.
+    Utilisation,
+    /// The share of requests that succeed within the time of the latency objective.
+    Latency,
+    /// The same in the busiest hour, after a loss of nodes.
+    #[serde(rename = "peak latency")]
+    PeakLatency,
+    /// The writes that a disaster destroys.
+    #[serde(rename = "RPO")]
+    Rpo,
+    /// The time to recover from one.
+    #[serde(rename = "RTO")]
+    Rto,
+}
+
+impl fmt::Display for TargetKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}
+
+/// A target that could not be evaluated.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Unknown {
+    /// The target.
+    pub target: TargetKind,
+    /// Why not, in English.
+    pub reason: String,
+    /// `reason` as data.
+    pub diagnostic: Diagnostic,
+}

@@ -1,0 +1,140 @@
+//! The busiest hour of a design with nodes lost, which a share over the whole year can hide.
+
+use super::verdict::{MAX_CHOICES_TO_CONFIRM, Verdict};
+use super::{Measured, TargetKind};
+use crate::analysis::latency_target::LatencyTarget;
+use crate::analysis::load::survey_within;
+use crate::analysis::planning_year;
+use crate::diagnostic::Diagnostic;
+use crate::experiment::load::state::{State, exceeds};
+use crate::experiment::load::{self, Question, Reach, Row};
+use crate::experiment::lost::Lost;
+use crate::runner::saved;
+use crate::scenario::{Files, Scenario};
+use serde::{Deserialize, Serialize};
+use std::sync::atomic::AtomicBool;
+
+/// The busiest hour is examined with up to this many nodes lost, unless a target needs more.
+pub(crate) const SPARES: usize = 2;
+
+/// The busiest hour of the planning year after the worst loss of some serving nodes, once the failover is over.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct BusiestHour {
+    /// The number of lost nodes.
+    pub lost: usize,
+    /// Whether the service is up after every such loss.
+    pub is_up: bool,
+    /// The utilisation of the busiest node.
+    #[serde(deserialize_with = "saved::unbounded")]
+    pub utilisation: f64,
+    /// The 99th percentile of the latency in seconds; infinite (`null`) if it has no bound.
+    pub latency_p99_s: Option<f64>,
+    /// The share of requests that miss the latency objective, if there is one.
+    pub missed_share: Option<f64>,
+    /// Whether the latency objective holds; without one, the utilisation limit. None if it held in
+    /// all the losses that were tried, but those were a sample.
+    pub holds: Option<bool>,
+    /// Whether it counts for N+k: all services are up, within the utilisation limit and the latency objectives.
+    pub has_capacity: bool,
+}
+
+/// What a plan has to find out about the busiest hour.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct PeakGoal {
+    /// Whether the busiest hour is part of the result.
+    pub is_shown: bool,
+    /// The number of lost nodes with which the latency objective has to hold in it.
+    pub lost: Option<usize>,
+    /// A zone or a region, without which the utilisation limit and that objective have to hold.
+    pub area: Option<Lost>,
+}
+
+impl PeakGoal {
+    /// One entry for each number of lost nodes that leaves a node; none if the analysis fails.
+    pub(super) fn examine(
+        &self,
+        (scenario, files): (&Scenario, &dyn Files),
+        (service, limit): (&str, Option<f64>),
+        seed: u64,
+        stop: &AtomicBool,
+    ) -> Vec<BusiestHour> {
+        let target = LatencyTarget::of(scenario, service);
+        let survey = |most, choices| {
+            let reach = Reach {
+                choices,
+                ..Reach::at(planning_year::surge(scenario))
+            };
+            let question = Question::at_once(most, limit, seed);
+            let found = survey_within((scenario, files), &question, reach, stop).ok()?;
+            let hour = |row| BusiestHour::of(row, service, target, found.limit);
+            found.rows.iter().map(hour).collect::<Option<Vec<_>>>()
+        };
+        let most = self.lost.unwrap_or_default().max(SPARES);
+        let mut hours = survey(most, load::MAX_CHOICES).unwrap_or_default();
+        let is_open = |lost: &usize| hours.get(*lost).is_some_and(|hour| hour.holds.is_none());
+        let lost = self.lost.filter(is_open);
+        if let Some(confirmed) = lost.and_then(|lost| survey(lost, MAX_CHOICES_TO_CONFIRM)) {
+            hours.splice(..confirmed.len(), confirmed);
+        }
+        hours
+    }
+}
+
+impl BusiestHour {
+    pub(super) fn of(
+        row: &Row,
+        service: &str,
+        target: Option<LatencyTarget>,
+        limit: f64,
+    ) -> Option<Self> {
+        let own = row.services.iter().find(|one| one.service == service)?;
+        let is_up = own.up == row.choices && row.unserved.iter().all(|name| name != service);
+        let utilisation = row.busiest();
+        let missed_share = own
+            .latency_objective
+            .map(|found| if is_up { found.peak_missed_share } else { 1.0 });
+        let fits = match target.zip(missed_share) {
+            Some((target, missed)) => missed <= target.allowed(),
+            None => is_up && !exceeds(utilisation, limit),
+        };
+        Some(BusiestHour {
+            lost: row.lost,
+            is_up,
+            utilisation,
+            latency_p99_s: own.peak_latency_s.filter(|_| is_up).map(|found| found.p99),
+            missed_share,
+            holds: (!fits || !row.is_sample()).then_some(fits),
+            has_capacity: matches!(row.state(limit), State::WithinLimit | State::NoWork),
+        })
+    }
+}
+
+/// The k of N+k: the most nodes that may be lost. None if the busiest hour is too much as it is.
+pub(crate) fn spares(hours: &[BusiestHour]) -> Option<usize> {
+    let holding = hours.iter().take_while(|hour| hour.has_capacity);
+    holding.count().checked_sub(1)
+}
+
+impl Measured {
+    /// Adds the busiest hour, in which the latency objective has to hold with `lost` nodes lost.
+    pub(super) fn add_peak(&mut self, hours: Vec<BusiestHour>, lost: Option<usize>) {
+        if let Some(lost) = lost {
+            let missed = format!("peak latency with {lost} lost");
+            self.record(TargetKind::PeakLatency, missed, verdict(&hours, lost));
+        }
+        self.peak = hours;
+    }
+}
+
+/// The verdict on the latency objective with `lost` nodes lost.
+fn verdict(hours: &[BusiestHour], lost: usize) -> Verdict {
+    match hours.get(lost).map(|hour| hour.holds) {
+        _ if hours.is_empty() => Verdict::Unknown(Diagnostic::warning("plan-peak-failed")),
+        Some(Some(true)) => Verdict::Met,
+        Some(None) => {
+            Verdict::Unknown(Diagnostic::warning("plan-peak-sampled").value("lost", lost))
+        }
+        Some(Some(false)) | None => Verdict::Missed,
+    }
+}

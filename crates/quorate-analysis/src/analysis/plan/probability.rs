@@ -1,0 +1,100 @@
+//! Judges the availability of a design over the ranges of the inputs: by its expected value, or by
+//! the probability that it meets the target. See docs/explanation/methods.md#decisions-over-ranges.
+
+use super::verdict::{Judgement, Verdict};
+use super::{NEGLIGIBLE, Simulated, Targets};
+use crate::analysis::latency_target::{self, Missed};
+use crate::analysis::objective;
+use crate::analysis::uncertain::ServiceForecaster;
+use crate::diagnostic::Diagnostic;
+use crate::estimate::Estimate;
+use crate::runner::{ProgressObserver, RunError, RunOutcome};
+use crate::scenario::Scenario;
+
+/// A design that misses the target at the central values does not meet it with this probability.
+/// Downtime is close to a sum of power laws, so the inputs that meet a target form a convex set,
+/// and a convex set without the centre has a probability below one half. For the same reason the
+/// mean lies above the central value.
+const BEYOND_CENTRAL: f64 = 0.6;
+
+/// How a design with ranges has to meet the availability target.
+pub struct Requirement<'a> {
+    /// Without it, the mean over the plausible cases has to meet it.
+    pub probability: Option<f64>,
+    pub forecaster: ServiceForecaster<'a>,
+}
+
+/// A design at its central values, kept so that it can be forecast after the search.
+#[derive(Debug)]
+pub struct CentralRun {
+    pub scenario: Scenario,
+    pub run: RunOutcome,
+}
+
+impl CentralRun {
+    pub(crate) fn is_slow(&self) -> bool {
+        super::pruning::is_slow(&self.run)
+    }
+}
+
+impl Requirement<'_> {
+    /// `change` is the same size without changes, and what the changes save of its unavailability.
+    pub(super) fn judge(
+        &self,
+        targets: &Targets,
+        (scenario, run): (&Scenario, &RunOutcome),
+        change: Option<(&Simulated, Estimate)>,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Judgement, RunError> {
+        let central = run.service(&targets.service);
+        let allowed = 1.0 - targets.availability;
+        let misses_centrally = central.is_some_and(|found| {
+            let down = objective::failed_share(found).unwrap_or(found.unavailability);
+            latency_target::joint(down, allowed, Missed::of(found)).low > allowed
+        });
+        if misses_centrally && self.probability.is_none_or(|least| least >= BEYOND_CENTRAL) {
+            return Ok(Judgement::without_forecast(Verdict::Missed));
+        }
+        // A second forecast of practically the same design could pass by sampling error alone.
+        let has_one_target = targets.failover_s.is_none() && targets.utilisation.is_none();
+        if let Some((base, saved)) = change
+            && let Some(before) = &base.judgement
+            && has_one_target
+            && (saved.low <= 0.0 || saved.estimate < NEGLIGIBLE * base.judged.estimate)
+            && (before.verdict != Verdict::Met || saved.high >= 0.0 || allowed == 1.0)
+        {
+            return Ok(Judgement::without_forecast(before.verdict.clone()));
+        }
+        let (forecast, diagnostics) =
+            (self.forecaster).against(targets.availability, (scenario, run), progress)?;
+        let verdict = match (&forecast, self.probability) {
+            (Some(found), Some(least)) if found.target_probability >= least => Verdict::Met,
+            (Some(_), Some(_)) => Verdict::Missed,
+            (Some(found), None) => {
+                let by_requests = objective::has_demand(scenario, &targets.service);
+                let down = found.design.of(by_requests).expected(run.confidence);
+                let late = found.design.latency_forecast.as_ref();
+                let missed = central
+                    .and_then(Missed::of)
+                    .zip(late)
+                    .map(|(missed, late)| Missed {
+                        share: late.missed_share.expected(run.confidence),
+                        ..missed
+                    });
+                Verdict::of(
+                    &latency_target::joint(down, allowed, missed),
+                    targets.availability,
+                )
+            }
+            (None, _) => {
+                let reason = diagnostics.last().cloned();
+                Verdict::Unknown(reason.unwrap_or(Diagnostic::warning("forecast-without-outages")))
+            }
+        };
+        Ok(Judgement {
+            verdict,
+            forecast,
+            diagnostics,
+        })
+    }
+}

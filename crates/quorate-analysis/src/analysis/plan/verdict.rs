@@ -1,0 +1,234 @@
+//! Judges a design against its targets by the conservative end of each confidence interval. A
+//! target is met, missed or unknown, and unknown never counts as met. See `docs/explanation/methods.md` for the
+//! intervals.
+
+use super::{Further, Measured, TargetKind, Targets, Unknown};
+use crate::analysis::latency_target::{self, Missed};
+use crate::analysis::load::year::YearLoad;
+use crate::analysis::objective;
+use crate::analysis::uncertain::TargetForecast;
+use crate::diagnostic::Diagnostic;
+use crate::estimate::{Estimate, encloses_p99, sample_quantile};
+use crate::runner::disaster::{self, Objective};
+use crate::runner::target::TargetStatus;
+use crate::runner::{RunOutcome, failover};
+use crate::scenario::{Files, Scenario};
+use std::sync::atomic::AtomicBool;
+
+/// Enough for every way to lose 3 of 64 nodes.
+pub(super) const MAX_CHOICES_TO_CONFIRM: usize = 42_000;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Verdict {
+    Met,
+    Missed,
+    Unknown(Diagnostic),
+}
+
+impl Measured {
+    fn add_recovery(&mut self, design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) {
+        for found in disaster::of(design, seed, stop) {
+            for (objective, _, status) in found.targets() {
+                let kind = match objective {
+                    Objective::Rpo => TargetKind::Rpo,
+                    Objective::Rto => TargetKind::Rto,
+                };
+                let verdict = match status {
+                    TargetStatus::Met => Verdict::Met,
+                    TargetStatus::Missed => Verdict::Missed,
+                    TargetStatus::Undecided => {
+                        Verdict::Unknown(Diagnostic::warning("plan-recovery-unknown"))
+                    }
+                };
+                self.record(kind, format!("{kind} of {}", found.data), verdict);
+            }
+        }
+    }
+
+    /// `missed` is the text for a target that is known to be missed.
+    pub(super) fn record(&mut self, target: TargetKind, missed: String, verdict: Verdict) {
+        match verdict {
+            Verdict::Met => {}
+            Verdict::Missed => {
+                self.brief_misses.push(missed.clone());
+                self.misses.push(missed);
+                self.missed.push(target);
+            }
+            Verdict::Unknown(diagnostic) => {
+                let reason = diagnostic.to_string();
+                self.brief_misses.push(format!("{target} is unknown"));
+                self.misses.push(format!("{target} is unknown ({reason})"));
+                self.unknown.push(Unknown {
+                    target,
+                    reason,
+                    diagnostic,
+                });
+            }
+        }
+    }
+}
+
+/// Judges a design by its run and, for a utilisation limit, by a capacity analysis. A judgement
+/// over the ranges takes the place of the run's verdicts on availability and latency.
+pub(super) fn measure(
+    (targets, further): (&Targets, &Further<'_>),
+    (scenario, files): (&Scenario, &dyn Files),
+    (run, judgement): (&RunOutcome, Option<&Judgement>),
+    seed: u64,
+    stop: &AtomicBool,
+) -> Result<Measured, String> {
+    let Some(service) = run.service(&targets.service) else {
+        return Err(format!("it has no service `{}`", targets.service));
+    };
+    let failovers = service.failover_s.as_ref();
+    let mut diagnostics = run.remarks_on(&targets.service);
+    diagnostics.extend(judgement.iter().flat_map(|one| one.diagnostics.clone()));
+    let mut found = Measured {
+        unavailability: service.unavailability,
+        failed_share: objective::failed_share(service),
+        failover_s: failovers.map(|q| (q.p99, q.intervals.p99[1])),
+        remarks: diagnostics.iter().map(ToString::to_string).collect(),
+        diagnostics,
+        brief_misses: Vec::new(),
+        missed: Vec::new(),
+        utilisation: None,
+        misses: Vec::new(),
+        unknown: Vec::new(),
+        forecast: judgement.and_then(|one| one.forecast.clone()),
+        latency: Missed::of(service),
+        latency_p99_s: (further.peak.is_shown)
+            .then(|| latency_target::p99_s(service))
+            .flatten(),
+        peak: Vec::new(),
+        central: None,
+        expected: None,
+    };
+    let by_requests = found.failed_share.is_some();
+    found.expected = match &found.forecast {
+        Some(forecast) => Some(forecast.design.of(by_requests).expected(run.confidence)),
+        None => scenario.ranges().is_empty().then(|| found.judged()),
+    };
+    let kind = match found.failed_share {
+        Some(_) => TargetKind::RequestAvailability,
+        None => TargetKind::Availability,
+    };
+    let allowed = 1.0 - targets.availability;
+    let verdicts = match judgement {
+        Some(judgement) => {
+            let is_latency = further.is_latency_only || found.binding_latency(allowed).is_some();
+            let kind = if is_latency {
+                TargetKind::Latency
+            } else {
+                kind
+            };
+            [Some((kind, judgement.verdict.clone())), None]
+        }
+        None => [
+            (!further.is_latency_only)
+                .then(|| (kind, Verdict::of(&found.judged(), targets.availability))),
+            (found.latency).map(|one| {
+                (
+                    TargetKind::Latency,
+                    Verdict::of(&one.share, one.target.share),
+                )
+            }),
+        ],
+    };
+    let outgrown =
+        (found.failed_share).and_then(|_| YearLoad::outgrown((scenario, files), seed, stop));
+    for (kind, verdict) in verdicts.into_iter().flatten() {
+        let verdict = match (verdict, &outgrown) {
+            (Verdict::Met, Some(reason)) => Verdict::Unknown(reason.clone()),
+            (verdict, _) => verdict,
+        };
+        found.record(kind, kind.to_string(), verdict);
+    }
+    if let Some(limit_s) = targets.failover_s {
+        let crashes = failover::of_services((scenario, files), seed, stop).remove(&targets.service);
+        let times_s = crashes.map(|one| one.times_s);
+        let p99 = (times_s.as_ref().filter(|times| !times.is_empty()))
+            .map(|times| sample_quantile(times, 0.99, run.confidence));
+        found.failover_s = p99.map(|p99| (p99.estimate, p99.high));
+        let verdict = match times_s {
+            Some(times_s) => p99_within(&times_s, limit_s, run.confidence),
+            None => Verdict::Unknown(Diagnostic::warning("plan-no-failover")),
+        };
+        found.record(
+            TargetKind::Failover,
+            TargetKind::Failover.to_string(),
+            verdict,
+        );
+    }
+    if let Some(limit) = targets.utilisation {
+        found.add_utilisation(
+            (&targets.service, limit, further.peak.area),
+            (scenario, files),
+            seed,
+            stop,
+        );
+    }
+    if scenario.has_recovery_targets() {
+        found.add_recovery((scenario, files), seed, stop);
+    }
+    Ok(found)
+}
+
+impl Verdict {
+    /// For a bad share and the good share that is required.
+    pub(super) fn of(share: &Estimate, target: f64) -> Verdict {
+        match TargetStatus::of(share, target) {
+            TargetStatus::Met => Verdict::Met,
+            TargetStatus::Undecided => {
+                Verdict::Unknown(Diagnostic::warning("plan-interval-includes-target"))
+            }
+            TargetStatus::Missed => Verdict::Missed,
+        }
+    }
+}
+
+/// For ascending failover times. A design that never fails over misses every limit.
+fn p99_within(times_s: &[f64], limit_s: f64, confidence: f64) -> Verdict {
+    if times_s.is_empty() || sample_quantile(times_s, 0.99, confidence).high > limit_s {
+        Verdict::Missed
+    } else if encloses_p99(times_s.len() as u64, confidence) {
+        Verdict::Met
+    } else {
+        Verdict::Unknown(Diagnostic::warning("plan-few-failovers"))
+    }
+}
+
+/// The verdict over the ranges, with the forecast if it took one.
+#[derive(Clone)]
+pub(super) struct Judgement {
+    pub verdict: Verdict,
+    pub forecast: Option<TargetForecast>,
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+impl Judgement {
+    pub fn without_forecast(verdict: Verdict) -> Judgement {
+        Judgement {
+            verdict,
+            forecast: None,
+            diagnostics: Vec::new(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn lengths(count: u32, longest_s: f64) -> Vec<f64> {
+        Vec::from_iter((1..=count).map(|rank| longest_s * f64::from(rank) / f64::from(count)))
+    }
+
+    #[test]
+    fn failovers_are_in_time_where_enough_of_them_were() {
+        assert_eq!(p99_within(&lengths(1000, 7.0), 5.0, 0.95), Verdict::Missed);
+        assert_eq!(p99_within(&lengths(1000, 4.0), 5.0, 0.95), Verdict::Met);
+        assert_eq!(p99_within(&[], 5.0, 0.95), Verdict::Missed);
+        let pilot = p99_within(&lengths(20, 4.0), 5.0, 0.95);
+        assert!(matches!(pilot, Verdict::Unknown(_)));
+    }
+}

@@ -1,0 +1,153 @@
+//! Objectives over the ranges of the inputs: the probability that the expected availability meets
+//! one, and the predictive probability that a single period breaches it.
+//!
+//! The second mixes simulations of plausible designs, so it includes both the uncertainty of the
+//! inputs and chance. See docs/explanation/methods.md#decisions-over-ranges.
+
+use super::{Months, SloReport, downtimes, whole_months};
+use crate::analysis::uncertain::{DesignForecast, TargetForecast};
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnosed, Diagnostic};
+use crate::engine::record::MONTHS;
+use crate::estimate::{Estimate, Moments, rare_total};
+use crate::runner::forecaster::{Design, Forecaster};
+use crate::runner::share::Shares;
+use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome, parallel};
+use serde::{Deserialize, Serialize};
+
+/// The plausible designs that are simulated, at least and at most.
+const POINTS: (u64, u64) = (32, 128);
+/// They get the replications of the plain run divided by this.
+const DIVISOR: u64 = 2;
+/// A month, a quarter and a year, in months.
+const PERIODS: [usize; 3] = [1, 3, MONTHS];
+
+/// One service and its objective, over the ranges of the inputs.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ObjectiveForecast {
+    /// The expected unavailability; none if the service was never seen down.
+    #[serde(flatten)]
+    pub expected: Option<TargetForecast>,
+    /// The risk of a single period.
+    pub over_ranges: BreachRisk,
+}
+
+/// The probability that one period exceeds its error budget, whatever the inputs turn out to be.
+/// None for a period that is longer than the horizon.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct BreachRisk {
+    /// Of a month.
+    pub month_breach_probability: Option<Estimate>,
+    /// Of a quarter.
+    pub quarter_breach_probability: Option<Estimate>,
+    /// Of a year.
+    pub year_breach_probability: Option<Estimate>,
+}
+
+/// For each period, the share of them that were breached, and how many were simulated.
+type Breaches = [Option<(f64, usize)>; 3];
+
+/// Adds the forecasts to the report of the run `central`, if the design has ranges.
+pub(super) fn add(
+    report: &mut SloReport,
+    design: Design<'_>,
+    central: &RunOutcome,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<(), RunError> {
+    let Some(forecaster) = Forecaster::new(&[design], config) else {
+        return Ok(());
+    };
+    let names = Vec::from_iter(report.services.iter().map(|(name, _)| name.clone()));
+    let mut forecasts = forecaster.forecast(design, &names, Some(central), progress)?;
+    let replications = central.replications / DIVISOR;
+    // A power of two of Sobol points covers the inputs evenly.
+    let points = 1 << replications.clamp(POINTS.0, POINTS.1).ilog2();
+    let shares = Shares::new(progress, 0, points);
+    let simulate = |point: usize| {
+        let mut scenario = forecaster.plausible(design, point)?;
+        (scenario.counts_data_loss, scenario.traces_causes) = (false, false);
+        let config = RunConfig {
+            replications: (replications / points as u64).max(1),
+            relative_error: None,
+            seed: config.seed.wrapping_add(1 + point as u64),
+            ..*config
+        };
+        let share = shares.begin("single months and years");
+        let run = runner::run(&scenario, design.1, &config, &share)?;
+        if run.interrupted {
+            return Err(RunError::Interrupted);
+        }
+        let of_availability = report.services.iter().map(|(name, objective)| {
+            let found = run.service(name);
+            let months = found.map(|it| it.load.as_ref().map_or(&it.months, |load| &load.months));
+            breaches(&run, months, objective.target)
+        });
+        let of_latency = report.latency.iter().map(|(name, budget)| {
+            let found = run
+                .service(name)
+                .and_then(|it| it.load.as_ref()?.latency_objective.as_ref());
+            breaches(&run, found.map(|it| &it.months), budget.target.share)
+        });
+        Ok(Vec::from_iter(of_availability.chain(of_latency)))
+    };
+    let results = parallel::try_count(points, &|point| match simulate(point) {
+        Err(RunError::Interrupted) => Err(RunError::Interrupted),
+        result => Ok(result),
+    })?;
+    let mut mixed: Vec<&Vec<Breaches>> = results.iter().flatten().collect();
+    if let Some(reason) = results.iter().find_map(|one| one.as_ref().err()) {
+        let share = 1.0 - mixed.len() as f64 / points as f64;
+        let warning = Diagnostic::warning("slo-cases-left-out").value("share", share);
+        (forecasts.diagnostics).push(warning.value("reason", reason.to_string()));
+        if share >= 0.5 {
+            mixed.clear();
+        }
+    }
+    let risk = |index: usize| {
+        let [month, quarter, year] = [0, 1, 2].map(|period| {
+            let points = mixed.iter().filter_map(|point| point[index][period]);
+            mixture(points, config.confidence)
+        });
+        BreachRisk {
+            month_breach_probability: month,
+            quarter_breach_probability: quarter,
+            year_breach_probability: year,
+        }
+    };
+    for (index, (_, budget)) in report.latency.iter_mut().enumerate() {
+        budget.over_ranges = Some(risk(report.services.len() + index));
+    }
+    for (index, (name, objective)) in report.services.iter().enumerate() {
+        let expected = DesignForecast::take(&mut forecasts, name);
+        let forecast = ObjectiveForecast {
+            expected: expected.map(|it| it.against(objective.target, objective.counts_requests())),
+            over_ranges: risk(index),
+        };
+        report.forecasts.push((name.clone(), forecast));
+    }
+    report.diagnose(forecasts.diagnostics);
+    Ok(())
+}
+
+fn breaches(run: &RunOutcome, months: Option<&Months>, target: f64) -> Breaches {
+    PERIODS.map(|length| {
+        let periods = downtimes(months?, whole_months(run), length).concat();
+        let length_s = Nanos::SECONDS_PER_YEAR / (MONTHS / length) as f64;
+        let budget_s = (1.0 - target) * length_s;
+        let breached = periods.iter().filter(|down| **down > budget_s).count();
+        (!periods.is_empty()).then(|| (breached as f64 / periods.len() as f64, periods.len()))
+    })
+}
+
+/// The mean over the points. Its interval treats them as independent, which is conservative.
+fn mixture(points: impl Iterator<Item = (f64, usize)>, confidence: f64) -> Option<Estimate> {
+    let (mut shares, mut periods) = (Moments::new(), None);
+    for (share, count) in points {
+        shares.push(share);
+        periods = Some(count);
+    }
+    Some(rare_total(&shares, 1.0 / periods? as f64, confidence).clamped(0.0, 1.0))
+}

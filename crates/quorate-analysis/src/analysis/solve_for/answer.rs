@@ -1,0 +1,407 @@
+//! Runs the [root finding](super) of `solve-for` on a scenario, then confirms with a full run that
+//! the rounded value meets the target. See `docs/explanation/methods.md` for the intervals.
+
+use super::demand::HighestDemand;
+use super::variable::{NODES, Variable};
+use super::{Solved, count, factor, meets, threshold};
+use crate::analysis::demand_sizes::{Needed, Sizer};
+use crate::analysis::latency_target::{self, Missed};
+use crate::analysis::modification::{self, MAX_NODES, Rejected, Rejection};
+use crate::analysis::objective::{self, Objective};
+use crate::analysis::sizing::{self, Score};
+use crate::diagnostic::Diagnostic;
+use crate::estimate::Estimate;
+use crate::experiment::error::AnalysisError;
+use crate::runner::select::{self, Budget};
+use crate::runner::{ProgressObserver, RunConfig, RunError};
+use crate::scenario::Scenario;
+use crate::scenario::advice::{Overrides, Variant};
+use crate::scenario::read::settings::Setting;
+use std::sync::atomic::Ordering;
+
+/// Attempts to find a written value that meets the target.
+const CONFIRMATIONS: usize = 12;
+/// The smallest step towards the safe side, in ln(factor). Written values have three digits.
+const MIN_STEP: f64 = 0.001;
+/// The largest such step.
+const MAX_STEP: f64 = 0.7;
+/// Bounds the relative error of the break-even factor from values written with three digits: 0.5%
+/// in the nearest run, and as much again through the slope that is extrapolated from it.
+const WRITING_ERROR: f64 = 0.01;
+
+/// The steps to the safe side where a full run does not confirm a number of the load, in ln(factor).
+const RETREATS: [f64; 8] = [0.0, 0.005, 0.015, 0.03, 0.06, 0.12, 0.25, 0.5];
+
+/// The result of one set of values.
+#[derive(Clone)]
+pub struct Trial {
+    /// The factor or the count; of the first group where several are resized.
+    pub at: f64,
+    pub set: Overrides,
+    pub unavailability: Estimate,
+    /// Where the service has a demand.
+    pub failed_share: Option<Estimate>,
+    /// Where it has a latency objective.
+    pub missed: Option<Missed>,
+    /// What a user of these values should know.
+    pub remarks: Vec<Diagnostic>,
+}
+
+impl Trial {
+    /// The unavailability that the availability target is about.
+    pub fn down(&self) -> Estimate {
+        self.failed_share.unwrap_or(self.unavailability)
+    }
+
+    /// One unavailability for that target and the latency objective.
+    pub fn judged(&self, allowed: f64) -> Estimate {
+        latency_target::joint(self.down(), allowed, self.missed)
+    }
+}
+
+#[derive(Default)]
+pub struct Answer {
+    pub solved: Solved,
+    /// The paths that are varied, with their present values.
+    pub settings: Overrides,
+    /// The values that meet the target.
+    pub chosen: Option<Trial>,
+    pub trials: Vec<Trial>,
+    /// The answer for the demand.
+    pub demand: Option<HighestDemand>,
+    pub notes: Vec<Diagnostic>,
+    /// Why the search was abandoned.
+    refusal: Option<Diagnostic>,
+}
+
+/// The question of `solve-for`.
+pub struct Question<'a> {
+    pub design: Variant<'a>,
+    /// The design as it is.
+    pub scenario: &'a Scenario,
+    pub service: &'a str,
+    /// The unavailability that the target allows.
+    pub allowed: f64,
+    /// The configuration of each run of the search; `full_config` is that of the confirming runs.
+    pub config: &'a RunConfig,
+    pub full_config: &'a RunConfig,
+    /// Whether a run may go on while it leaves a target for requests undecided.
+    pub may_extend: bool,
+    pub progress: &'a dyn ProgressObserver,
+}
+
+impl Question<'_> {
+    pub fn answer(&self, variable: &Variable) -> Result<Answer, AnalysisError> {
+        let mut answer = Answer::default();
+        let sizer = self.sizer();
+        let unreachable = sizer.unreachable_objective();
+        if let Some(reason) = unreachable.filter(|_| !variable.may_change_service_time()) {
+            answer.notes.push(reason);
+            return Ok(answer);
+        }
+        let searched = match variable {
+            Variable::Demand(scale) => self.highest_demand(scale, &mut answer),
+            Variable::OfLoad(settings) => self.bisect(settings, None, &mut answer),
+            Variable::Count { path, now } => self.least_count(path, *now, &mut answer),
+            Variable::Tiers => self.fewest_nodes(&mut answer),
+            Variable::Values(settings) => self.scale(settings, &mut answer),
+        };
+        if let Some(reason) = answer.refusal.take() {
+            let error = Diagnostic::error("request-not-feasible");
+            return Err(AnalysisError::Refused(error.value("reason", reason)));
+        }
+        searched?;
+        Ok(answer)
+    }
+
+    fn sizer(&self) -> Sizer<'_, '_> {
+        Sizer {
+            design: &self.design,
+            scenario: self.scenario,
+            service: self.service,
+            surge: 1.0,
+            seed: self.config.seed,
+            stop: self.progress.stop(),
+        }
+    }
+
+    /// The sizes that the demand needs. Below them all designs fail alike, so no search would move.
+    fn needed(&self, answer: &mut Answer) -> Option<Needed> {
+        let mut needed = self.sizer().needed(1.0)?;
+        answer.notes.append(&mut needed.diagnostics);
+        Some(needed)
+    }
+
+    fn least_count(&self, path: &str, now: u64, answer: &mut Answer) -> Result<(), RunError> {
+        answer.settings = vec![(path.to_owned(), now.to_string())];
+        let groups = modification::group_sizes(self.scenario);
+        let group =
+            (groups.iter()).position(|(group, n)| modification::resize(group, *n).0 == path);
+        let group = group.or((path == NODES).then_some(0));
+        let needed = group.and_then(|group| self.needed(answer)?.counts[group]);
+        let from = now.max(needed.unwrap_or_default());
+        let solved = count(self.allowed, from, MAX_NODES, &mut |at| {
+            self.record(at, vec![(path.to_owned(), at.to_string())], answer)
+        })?;
+        let is_it = |trial: &&Trial| solved.at.is_some_and(|at| at.estimate == trial.at);
+        answer.chosen = answer.trials.iter().find(is_it).cloned();
+        answer.solved = solved;
+        Ok(())
+    }
+
+    fn fewest_nodes(&self, answer: &mut Answer) -> Result<(), RunError> {
+        let (groups, now): (Vec<String>, Vec<u64>) =
+            modification::group_sizes(self.scenario).into_iter().unzip();
+        let sizes = groups.iter().zip(&now);
+        answer.settings = sizes
+            .map(|(group, n)| modification::resize(group, *n))
+            .collect();
+        let allowed: Vec<Vec<u64>> = now
+            .iter()
+            .map(|n| (1..=MAX_NODES.max(*n)).collect())
+            .collect();
+        let mut starts = vec![now.clone()];
+        if let Some(needed) = self.needed(answer).filter(|needed| needed.exceeds(&now, 0)) {
+            starts.extend([0, 1].map(|spares| needed.with_spares(spares, &now)));
+        }
+        let found = sizing::search(&allowed, starts, &mut |counts| {
+            let set = modification::resize_all(self.scenario, counts);
+            let down = self.record(counts[0] as f64, set, answer)?;
+            Ok(down.map(|down| Score {
+                misses: usize::from(!meets(&down, self.allowed)),
+                unavailability: down.estimate,
+                cost: counts.iter().sum::<u64>() as f64,
+            }))
+        })?;
+        answer.notes.push(match found.is_over_budget {
+            true => Diagnostic::note("solve-for-over-budget"),
+            false => Diagnostic::note("solve-for-groups-searched"),
+        });
+        if let Some((counts, _)) = found.best.filter(|(_, score)| score.misses == 0) {
+            let set = modification::resize_all(self.scenario, &counts);
+            answer.chosen = answer.trials.iter().find(|trial| trial.set == set).cloned();
+            answer.solved.at = Some(Estimate::exact(counts[0] as f64, self.config.confidence));
+        }
+        Ok(())
+    }
+
+    fn scale(&self, settings: &[Setting], answer: &mut Answer) -> Result<(), RunError> {
+        let now = settings
+            .iter()
+            .map(|one| (one.path.clone(), one.value.clone()));
+        answer.settings = now.collect();
+        let written = |at: f64| -> Overrides {
+            let value = |one: &Setting| Some((one.path.clone(), one.written(at)?));
+            settings.iter().filter_map(value).collect()
+        };
+        let mut solved = factor(self.allowed, &mut |at| self.record(at, written(at), answer))?;
+        if let (Some(at), Some(grows)) = (solved.at, solved.grows) {
+            let slope = solved.slope().abs();
+            answer.chosen =
+                self.confirm(at.estimate, if grows { -slope } else { slope }, &written)?;
+        }
+        // The runs used written values, which differ from the factors that the search asked for.
+        if let Some(at) = &mut solved.at {
+            at.low /= 1.0 + WRITING_ERROR;
+            at.high *= 1.0 + WRITING_ERROR;
+        }
+        answer.solved = solved;
+        Ok(())
+    }
+
+    fn highest_demand(&self, scale: &Setting, answer: &mut Answer) -> Result<(), RunError> {
+        self.bisect(std::slice::from_ref(scale), Some(true), answer)?;
+        let factor = answer.chosen.as_ref().map(|chosen| chosen.at);
+        answer.demand = factor.and_then(|at| HighestDemand::of(self.scenario, self.service, at));
+        Ok(())
+    }
+
+    /// Searches numbers of the load: one whole number, or a factor on all of `settings`.
+    fn bisect(
+        &self,
+        settings: &[Setting],
+        grows: Option<bool>,
+        answer: &mut Answer,
+    ) -> Result<(), RunError> {
+        let now = settings
+            .iter()
+            .map(|one| (one.path.clone(), one.value.clone()));
+        answer.settings = now.collect();
+        let whole = settings[0].count();
+        let written = |factor: f64| -> (f64, Overrides) {
+            let count = whole.map(|now| (now.max(1) as f64 * factor).round().max(1.0));
+            let value = |one: &Setting| {
+                let value = count
+                    .map(|count| count.to_string())
+                    .or(one.written(factor))?;
+                Some((one.path.clone(), value))
+            };
+            let at = count.unwrap_or_else(|| settings[0].written_factor(factor));
+            (at, settings.iter().filter_map(value).collect())
+        };
+        let bracket = threshold::search(self.allowed, grows, &mut |factor| {
+            let (at, set) = written(factor);
+            match answer.trials.iter().find(|known| known.set == set) {
+                Some(known) => Ok(Some(known.judged(self.allowed))),
+                None => self.record(at, set, answer),
+            }
+        })?;
+        let Some(bracket) = bracket else {
+            return Ok(());
+        };
+        let to_safety = (bracket.met - bracket.not_met).signum();
+        let mut values =
+            Vec::from(RETREATS.map(|step| written(bracket.met * libm::exp(to_safety * step))));
+        values.dedup();
+        for (at, set) in values {
+            match self.run(at, set, self.full_config, &Budget::ALONE)? {
+                Ok(trial) if meets(&trial.judged(self.allowed), self.allowed) => {
+                    answer.chosen = Some(trial);
+                    break;
+                }
+                Ok(_) => {}
+                Err(_) => break,
+            }
+        }
+        let Some(at) = answer.chosen.as_ref().map(|chosen| chosen.at) else {
+            return Ok(());
+        };
+        // The break-even point lies between the answer and the nearest value that clearly misses.
+        let misses = |trial: &&Trial| {
+            (at - trial.at) * to_safety > 0.0 && trial.judged(self.allowed).low > self.allowed
+        };
+        let missed = answer.trials.iter().filter(misses).map(|trial| trial.at);
+        let nearest = missed.min_by(|a, b| (a - at).abs().total_cmp(&(b - at).abs()));
+        let other = match whole {
+            Some(_) => at,
+            None => nearest.unwrap_or(written(bracket.not_met).0),
+        };
+        answer.solved.grows = Some(to_safety < 0.0);
+        answer.solved.at = Some(Estimate {
+            low: at.min(other),
+            high: at.max(other),
+            ..Estimate::exact(at, self.config.confidence)
+        });
+        Ok(())
+    }
+
+    /// Moves from the break-even factor to the safe side until the value, as it is written, meets
+    /// the target with its whole interval. `gain` is -d ln(unavailability) / d ln(factor).
+    fn confirm(
+        &self,
+        mut at: f64,
+        gain: f64,
+        written: &dyn Fn(f64) -> Overrides,
+    ) -> Result<Option<Trial>, RunError> {
+        for _ in 0..CONFIRMATIONS {
+            let set = written(at);
+            let trial = self.run(at, set.clone(), self.full_config, &Budget::ALONE)?;
+            let Ok(trial) = trial else {
+                return Ok(None);
+            };
+            let down = trial.judged(self.allowed);
+            if meets(&down, self.allowed) {
+                return Ok(Some(trial));
+            }
+            let step = ((down.high / self.allowed).ln() / gain.abs()).clamp(MIN_STEP, MAX_STEP);
+            // Far enough for another written value; ten of the least steps reach the third digit.
+            let next = (1..=16).map(|steps| at * (gain.signum() * step * f64::from(steps)).exp());
+            match next.into_iter().find(|next| written(*next) != set) {
+                Some(next) => at = next,
+                None => break,
+            }
+        }
+        Ok(None)
+    }
+
+    /// Runs a set of values for the search; none where the scenario does not take them.
+    fn record(
+        &self,
+        at: f64,
+        set: Overrides,
+        answer: &mut Answer,
+    ) -> Result<Option<Estimate>, RunError> {
+        let words = in_words(&set);
+        match self.run(at, set, self.config, &Budget::AMONG_MANY)? {
+            Ok(trial) => {
+                let down = trial.judged(self.allowed);
+                answer.trials.push(trial);
+                Ok(Some(down))
+            }
+            Err(rejected) if rejected.kind == Rejection::Ambiguous => {
+                let error = Diagnostic::error("solve-for-cannot-try").value("values", words);
+                answer.refusal = Some(rejected.quoted_in(error));
+                Err(RunError::Effort(rejected.reason))
+            }
+            Err(rejected) => {
+                let note = Diagnostic::note("solve-for-value-impossible").value("values", words);
+                answer.notes.push(rejected.quoted_in(note));
+                Ok(None)
+            }
+        }
+    }
+
+    /// The result of a set of values, or why the scenario does not take them.
+    fn run(
+        &self,
+        at: f64,
+        set: Overrides,
+        config: &RunConfig,
+        budget: &Budget,
+    ) -> Result<Result<Trial, Rejected>, RunError> {
+        if self.progress.stop().load(Ordering::Relaxed) {
+            return Err(RunError::Interrupted);
+        }
+        let scenario = match modification::built(&self.design.with(&set)) {
+            Ok(scenario) => scenario,
+            Err(rejected) => return Ok(Err(rejected)),
+        };
+        let (service, files, progress) = (self.service, self.design.files, self.progress);
+        let run = if objective::has_demand(&scenario, service) {
+            let target = Objective {
+                service,
+                allowed: self.allowed,
+                first: self.may_extend.then_some(config.replications),
+                budget,
+            };
+            target.run(
+                &objective::with_demands_only(&scenario),
+                files,
+                config,
+                progress,
+            )?
+        } else {
+            let asked = |name: &str| name == service;
+            select::estimate(&scenario, files, config, &asked, budget, progress)?
+        };
+        let Some(found) = run.service(service) else {
+            return Ok(Err(Rejected {
+                kind: Rejection::Invalid,
+                reason: format!("it has no service `{service}`"),
+                diagnostic: None,
+            }));
+        };
+        // Wrapped, because a result does not list the diagnostics of a design among its notes.
+        let placed = |one| Diagnostic::note("solve-for-placement").value("placement", one);
+        let refused = |why| Diagnostic::warning("solve-for-value-refused").value("reason", why);
+        let placement = modification::placement(self.scenario, &scenario);
+        let mut remarks: Vec<Diagnostic> = placement.into_iter().map(placed).collect();
+        remarks.extend(modification::new_refusal(self.scenario, &scenario).map(refused));
+        Ok(Ok(Trial {
+            at,
+            set,
+            unavailability: found.unavailability,
+            failed_share: objective::failed_share(found),
+            missed: Missed::of(found),
+            remarks,
+        }))
+    }
+}
+
+fn in_words(set: &Overrides) -> String {
+    let values: Vec<String> = set
+        .iter()
+        .map(|(path, to)| format!("{path}={to}"))
+        .collect();
+    values.join(", ")
+}

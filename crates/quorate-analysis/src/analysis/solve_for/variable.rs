@@ -1,0 +1,155 @@
+//! Resolves the name that `solve-for` is given to the settings that it varies. See
+//! `docs/explanation/methods.md` for the search.
+
+use crate::analysis::{modification, objective};
+use crate::diagnostic::Diagnostic;
+use crate::experiment::error::AnalysisError;
+use crate::scenario::Scenario;
+use crate::scenario::advice::Variant;
+use crate::scenario::dependency;
+use crate::scenario::mean_times::{self, MTBF, MTTR};
+use crate::scenario::nearest::suggestion;
+use crate::scenario::read::settings::{self, LOAD_SCALE, Setting};
+
+/// The override path of the number of nodes.
+pub(super) const NODES: &str = "nodes";
+/// The names of the factor on all demands.
+const DEMAND: [&str; 3] = ["demand", "load", LOAD_SCALE];
+/// These names mean the settings of nodes, although other components have such settings too.
+const OF_NODES: [&str; 3] = ["failure", "repair", "boot"];
+
+/// The unknown of a search.
+pub enum Variable {
+    /// A whole number, by its path.
+    Count { path: String, now: u64 },
+    /// The sizes of several node groups.
+    Tiers,
+    /// Times and quantities, which are all scaled by one factor.
+    Values(Vec<Setting>),
+    /// The factor on all demands.
+    Demand(Setting),
+    /// Other numbers of the load, which are all scaled by one factor.
+    OfLoad(Vec<Setting>),
+}
+
+impl Variable {
+    /// The variable that `name` stands for. `scenario` is `design`, already read.
+    pub fn named(
+        name: &str,
+        design: &Variant<'_>,
+        scenario: &Scenario,
+        service: &str,
+    ) -> Result<Variable, AnalysisError> {
+        if let Some(size) = Variable::group_size(name, scenario) {
+            return Ok(size);
+        }
+        if dependency::of_signal(name).is_some() {
+            let error = Diagnostic::error("solve-for-dependency").value("path", name);
+            return Err(AnalysisError::Refused(error));
+        }
+        let of_load = match objective::has_demand(scenario, service) {
+            true => settings::of_load(&design.document()?, scenario, design.files),
+            false => Vec::new(),
+        };
+        if Variable::is_demand(name) {
+            let scale = of_load.into_iter().find(|one| one.path == LOAD_SCALE);
+            let error = Diagnostic::error("solve-for-no-demand").service(service);
+            return scale
+                .map(Variable::Demand)
+                .ok_or(AnalysisError::Refused(error));
+        }
+        let all = design.settings(scenario)?;
+        let path = mean_times::expanded_path(name);
+        let is_named = |setting: &&Setting| {
+            let is_last = setting.path.ends_with(&format!(".{path}"));
+            let of_nodes = !OF_NODES.contains(&&*path) || setting.path.starts_with("node.");
+            setting.path == path || is_last && of_nodes
+        };
+        let chosen: Vec<Setting> = all.iter().filter(is_named).cloned().collect();
+        match &chosen[..] {
+            [] => Variable::of_load(name, service, &of_load)
+                .unwrap_or_else(|| Err(unknown(name, &[all, of_load].concat())))
+                .map_err(AnalysisError::Refused),
+            [one] if one.count().is_some() => Ok(Variable::Count {
+                path: one.path.clone(),
+                now: one.count().unwrap_or_default(),
+            }),
+            some if some.iter().all(Setting::is_continuous) => Ok(Variable::Values(chosen)),
+            [one, ..] => Err(AnalysisError::Refused(
+                Diagnostic::error("solve-for-not-numeric").value("path", &one.path),
+            )),
+        }
+    }
+
+    pub fn is_demand(name: &str) -> bool {
+        DEMAND.contains(&name)
+    }
+
+    /// A name means the numbers of `service` before those of other services. A table, such as the
+    /// percentiles of `time`, is scaled as a whole.
+    fn of_load(name: &str, service: &str, all: &[Setting]) -> Option<Result<Variable, Diagnostic>> {
+        let (suffix, own) = (format!(".{name}"), format!("service.{service}."));
+        let is_named = |one: &&Setting| {
+            let path = format!(".{}", one.path);
+            let table = path.rsplit_once('.').map(|(table, _)| table);
+            let table = table.filter(|table| table.ends_with(".time"));
+            path.ends_with(&suffix) || table.is_some_and(|table| table.ends_with(&suffix))
+        };
+        let mut chosen: Vec<Setting> = all.iter().filter(is_named).cloned().collect();
+        if chosen.iter().any(|one| one.path.starts_with(&own)) {
+            chosen.retain(|one| one.path.starts_with(&own));
+        }
+        Some(match &chosen[..] {
+            [] => return None,
+            [one] if one.path == LOAD_SCALE => Ok(Variable::Demand(one.clone())),
+            [one] if one.count().is_some() => Ok(Variable::OfLoad(chosen)),
+            some if some.iter().all(Setting::is_continuous) => Ok(Variable::OfLoad(chosen)),
+            [one, ..] => Err(Diagnostic::error("solve-for-not-numeric").value("path", &one.path)),
+        })
+    }
+
+    /// Whether it can change the latency of an idle system.
+    pub fn may_change_service_time(&self) -> bool {
+        match self {
+            Variable::Values(settings) => settings.iter().any(|one| one.path.ends_with(".size")),
+            Variable::Count { path, .. } => path.ends_with(".size"),
+            Variable::OfLoad(_) => true,
+            Variable::Tiers | Variable::Demand(_) => false,
+        }
+    }
+
+    /// Sizes are looked up separately, because a group without a `count` has no setting.
+    fn group_size(name: &str, scenario: &Scenario) -> Option<Variable> {
+        let groups = modification::group_sizes(scenario);
+        let is_named = |(group, now): &&(String, u64)| modification::resize(group, *now).0 == name;
+        let (_, now) = match &groups[..] {
+            [only] if name == NODES => only,
+            _ if name == NODES => return Some(Variable::Tiers),
+            _ => groups.iter().find(is_named)?,
+        };
+        Some(Variable::Count {
+            path: name.to_owned(),
+            now: *now,
+        })
+    }
+}
+
+fn unknown(name: &str, all: &[Setting]) -> Diagnostic {
+    let known = all.iter().filter(|one| one.is_continuous());
+    let last = |one: &Setting| one.path.rsplit('.').next().map(str::to_owned);
+    let mut names: Vec<String> = known.filter_map(last).chain([NODES.to_owned()]).collect();
+    if all.iter().any(|one| one.path == LOAD_SCALE) {
+        names.push(DEMAND[0].to_owned());
+    }
+    for time in [MTBF, MTTR] {
+        if names.iter().any(|known| known == time.expands_to) {
+            names.push(time.key.to_owned());
+        }
+    }
+    let error = match suggestion(name, names) {
+        Some(help) => Diagnostic::error("solve-for-no-such-parameter").value("help", help),
+        None => Diagnostic::error("solve-for-parameter-not-set")
+            .value("example", format!("{name}=VALUE")),
+    };
+    error.value("name", name)
+}

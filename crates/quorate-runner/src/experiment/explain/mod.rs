@@ -1,0 +1,18 @@
+//! The experiments that explain the downtime of a service.
+
+mod baseline;
+pub mod importance;
+mod incident_baseline;
+pub mod outage;
+pub mod sensitivity;
+pub mod typical;
+
+use crate::diagnostic::Diagnostic;
+
+/// The service to explain.
+pub struct Subject {
+    /// Its index among the services of the scenario.
+    pub index: usize,
+    /// Names the service if it was chosen by default among several.
+    pub note: Option<Diagnostic>,
+}

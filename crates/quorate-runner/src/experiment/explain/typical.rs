@@ -1,0 +1,124 @@
+//! Finds a typical outage for a row of the risk table, among the row's first incidents in plain
+//! simulation: half of their downtime lies in shorter outages, and half in longer ones.
+
+use crate::automaton::Nanos;
+use crate::diagnostic::Diagnostic;
+use crate::engine::EventLoop;
+use crate::engine::causes::Sources;
+use crate::engine::incidents::Classifier;
+use crate::engine::outage_timeline::{self, Outage, Replication};
+use crate::experiment::error::AnalysisError;
+use crate::experiment::part::Read;
+use crate::model::{build, with_width};
+use crate::runner::incidents::risks::Risk;
+use crate::runner::select::{self, Budget};
+use crate::runner::{ProgressObserver, RunConfig, RunError};
+use crate::scenario::{Files, Scenario};
+use std::sync::atomic::Ordering;
+
+/// The search ends with this many candidates; or with any after these events; or after the most.
+const CANDIDATES: usize = 25;
+const ENOUGH_EVENTS: u64 = 2_000_000;
+const MAX_EVENTS: u64 = 10_000_000;
+
+/// An outage of plain simulation.
+#[derive(Clone, Copy)]
+pub struct Typical {
+    /// Counted from 1 through the replications.
+    pub number: u64,
+    pub replication: u64,
+    length: Nanos,
+}
+
+/// `row` counts from 1 in the table that `explain` shows with this configuration. Also returns a note
+/// that names the row.
+pub fn outage(
+    (scenario, files): (&Scenario, &dyn Files),
+    service: &str,
+    row: u64,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<(Typical, Diagnostic), AnalysisError> {
+    let slice = &Read::downtime_of(service).with_causes().of(scenario, files);
+    let is_subject = |name: &str| name == service;
+    let run = select::estimate(slice, files, config, &is_subject, &Budget::ALONE, progress)?;
+    let risks = run.service(service).map_or(&[][..], |one| &one.risks);
+    let harmful = risks.partition_point(|risk| risk.downtime_s_per_year.estimate > 0.0);
+    let refusal = |code| Diagnostic::error(code).service(service).value("row", row);
+    let Some(risk) = risks[..harmful].get((row as usize).wrapping_sub(1)) else {
+        return Err(AnalysisError::Refused(match harmful {
+            0 => refusal("no-risk-table"),
+            rows => refusal("no-such-risk").value("rows", rows),
+        }));
+    };
+    let mut found =
+        with_width!(slice, W => candidates::<W>((slice, files), service, risk, config, progress))?;
+    found.sort_by_key(|one| one.length);
+    let mut left = found.iter().map(|one| one.length.0 / 2).sum::<u64>();
+    let middle = found.into_iter().find(|one| {
+        left = left.saturating_sub(one.length.0);
+        left == 0
+    });
+    let too_rare = || AnalysisError::Refused(refusal("risk-too-rare").value("cause", risk.text()));
+    let note = (Diagnostic::note("outage-typical-of-risk").value("row", row))
+        .value("cause", risk.text())
+        .value("each_s", risk.downtime_s_each);
+    Ok((middle.ok_or_else(too_rare)?, note))
+}
+
+/// The longest outage of each of the risk's first incidents that have one.
+fn candidates<const W: usize>(
+    (scenario, files): (&Scenario, &dyn Files),
+    service: &str,
+    risk: &Risk,
+    config: &RunConfig,
+    progress: &dyn ProgressObserver,
+) -> Result<Vec<Typical>, RunError> {
+    let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
+    let service = scenario.services.iter().position(|one| one.name == service);
+    let sources = Sources::new(&model, scenario);
+    let mut classifier = Classifier::new(&model, &sources, config.max_events);
+    let mut event_loop = EventLoop::new(&model, true, config.max_events);
+    let (mut found, mut earlier, mut events) = (Vec::new(), 0, 0);
+    for number in 0.. {
+        if progress.stop().load(Ordering::Relaxed) {
+            return Err(RunError::Interrupted);
+        }
+        let failed = |error| RunError::of_replication(number, error);
+        let replication = Replication {
+            seed: config.seed,
+            number,
+            warm_up: Nanos::ZERO,
+            end: config.horizon,
+        };
+        let outages = outage_timeline::outages(&mut event_loop, service.unwrap_or(0), &replication);
+        let outages = outages.map_err(failed)?;
+        let incidents = classifier.incidents(config.seed, number, config.horizon);
+        let (incidents, spent) = incidents.map_err(failed)?;
+        for incident in incidents
+            .iter()
+            .filter(|one| risk.strata.contains(&one.stratum))
+        {
+            let is_within =
+                |(_, one): &(u64, &Outage)| (incident.began..incident.ended).contains(&one.began);
+            let within = (earlier + 1..).zip(&outages).filter(is_within);
+            let typical = within.map(|(count, outage)| Typical {
+                number: count,
+                replication: number,
+                length: outage.ended.since(outage.began),
+            });
+            found.extend(typical.max_by_key(|one| one.length));
+        }
+        earlier += outages.len() as u64;
+        events += spent.max(1);
+        let limit = if found.is_empty() {
+            MAX_EVENTS
+        } else {
+            ENOUGH_EVENTS
+        };
+        if found.len() >= CANDIDATES || events >= limit {
+            break;
+        }
+    }
+    Ok(found)
+}

@@ -1,0 +1,493 @@
+//! N-k capacity analysis: the utilisation of the surviving nodes after the loss of k nodes, and the
+//! largest demand that stays below a utilisation limit.
+//!
+//! Each set of lost nodes is simulated to a quiescent state. Utilisation then follows from the
+//! utilisation law, and waiting times from queueing formulas.
+//!
+//! Reference: E. D. Lazowska et al., *Quantitative System Performance*, 1984, chapter 3
+//! (operational laws).
+
+pub mod state;
+
+use super::loss_scope;
+use crate::automaton::{Node, NodeSet};
+use crate::engine::budget;
+use crate::engine::load::latency::{Percentiles, Route};
+use crate::engine::load::recovery::{self, Recovery};
+use crate::engine::load::steady::{Network, Steady};
+use crate::engine::loss::{self, Loss};
+use crate::experiment::choices::{self, binomial};
+use crate::experiment::load_latency::{LatencyAfterLoss, Worst};
+use crate::experiment::lost::Lost;
+use crate::model::measure::Reading;
+use crate::model::{Model, build, with_width};
+use crate::runner::RunError;
+use crate::runner::parallel;
+use crate::runner::saved::{self, Word};
+use crate::scenario::{Files, Group, Scenario};
+use crate::world::load::{Burden, Load, Resource};
+use serde::{Deserialize, Serialize};
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// Maximum number of sets of lost nodes that are simulated for one row.
+pub const MAX_CHOICES: usize = 1000;
+
+/// The parameters of a capacity analysis.
+#[derive(Clone, Copy, Debug)]
+pub struct Question {
+    /// The maximum number of lost nodes.
+    pub most: usize,
+    /// How nodes are lost.
+    pub how: Loss,
+    /// The utilisation that should not be exceeded; without it the scenario's.
+    pub limit: Option<f64>,
+    /// The seed of the timer offsets of heartbeats and checks.
+    pub seed: u64,
+}
+
+impl Question {
+    #[doc(hidden)]
+    pub fn at_once(most: usize, limit: Option<f64>, seed: u64) -> Question {
+        Question {
+            most,
+            how: Loss::AtOnce,
+            limit,
+            seed,
+        }
+    }
+}
+
+/// What a survey covers beyond its [`Question`].
+#[derive(Clone, Copy)]
+pub struct Reach {
+    /// The most sets of lost nodes for one row.
+    pub choices: usize,
+    /// A factor on the demand of the busiest hour.
+    pub surge: f64,
+    /// With a zone or a region, there is one row, for the loss of each of them.
+    pub area: Option<Lost>,
+}
+
+impl Reach {
+    pub fn at(surge: f64) -> Reach {
+        Reach {
+            choices: MAX_CHOICES,
+            surge,
+            area: None,
+        }
+    }
+}
+
+/// The load after the loss of a given number of nodes.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Row {
+    /// How many nodes are lost.
+    pub lost: usize,
+    /// The number of sets of lost nodes that were simulated.
+    pub choices: usize,
+    /// The number of such sets that exist.
+    pub of_choices: f64,
+    /// Processors.
+    pub cpu: Busy,
+    /// Memory.
+    pub memory: Busy,
+    /// What happens to the requests of each service that has a demand.
+    pub services: Vec<ServiceRow>,
+    /// The largest demand below the limit.
+    pub capacity: Capacity,
+    /// The demand below which an overload ends by itself after every loss. None if load shedding
+    /// ends every overload, or some loss stops a service.
+    pub recovers_below: Option<RecoveryLimit>,
+    /// Services whose requests no node takes after some choice. Their work is then missing from
+    /// the utilisation, which must not be compared with a limit.
+    pub unserved: Vec<String>,
+}
+
+/// The highest demand from which the system recovers without an operator.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RecoveryLimit {
+    /// As a multiple of the demand in the busiest hour.
+    pub factor: f64,
+    /// Requests per second of all services.
+    pub requests_per_s: f64,
+    /// Whether retries or a cold cache sustain an overload below the capacity.
+    pub is_metastable: bool,
+}
+
+/// Utilisation of the nodes that are left.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Busy {
+    /// Mean over the nodes that run and over the choices, at the mean demand.
+    #[serde(deserialize_with = "saved::unbounded")]
+    pub mean: f64,
+    /// The worst node in the worst choice, at the mean demand.
+    #[serde(deserialize_with = "saved::unbounded")]
+    pub worst: f64,
+    /// Mean over the nodes, in the busiest hour.
+    #[serde(deserialize_with = "saved::unbounded")]
+    pub peak_mean: f64,
+    /// The worst node, in the busiest hour.
+    #[serde(deserialize_with = "saved::unbounded")]
+    pub peak_worst: f64,
+    /// The utilisation that the scenario documents for this row, for comparison.
+    pub documented: Option<f64>,
+}
+
+/// One service after a loss.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ServiceRow {
+    /// Its name.
+    pub service: String,
+    /// Choices after which it is up (degraded counts as up).
+    pub up: usize,
+    /// Mean wait in seconds over the choices in which it is up, at the mean demand; none where
+    /// it never is, infinite (`null`) where a backlog grows without end.
+    pub wait_s: Option<f64>,
+    /// The longest mean wait, in the busiest hour.
+    pub peak_wait_s: Option<f64>,
+    /// Share of requests that fail or exceed the capacity, over a day, mean over the choices.
+    pub failed_share: f64,
+    /// The response time of served requests at the mean demand, after the worst choice; none where
+    /// no request is served, or requests make no work.
+    pub latency_s: Option<Percentiles>,
+    /// Likewise in the busiest hour.
+    pub peak_latency_s: Option<Percentiles>,
+    /// The latency objective of the demand, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub latency_objective: Option<LatencyAfterLoss>,
+}
+
+/// The demand that the surviving nodes can serve.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Capacity {
+    /// The largest demand, as a multiple of the scenario's, that keeps every node below the limit
+    /// in the busiest hour after every loss. It is 0 if some loss leaves a service without a
+    /// serving node.
+    #[serde(deserialize_with = "saved::unbounded")]
+    pub factor: f64,
+    /// The node that is the first to reach the limit.
+    pub node: Option<String>,
+    /// `cpu` or `memory`, whichever it is.
+    #[serde(deserialize_with = "saved::optional_word")]
+    pub resource: Option<Word>,
+    /// Services with a demand that are not up after some choice.
+    pub not_up: Vec<String>,
+}
+
+/// The losses of one day.
+pub struct Survey {
+    pub rows: Vec<Row>,
+    /// The utilisation that should not be exceeded.
+    pub limit: f64,
+    /// Demand of the busiest hour over the mean of the day.
+    pub peak_factor: f64,
+    /// Requests per second of all services, the mean of the day.
+    pub requests_per_s: f64,
+}
+
+/// Fails if no service has a demand.
+pub fn run(
+    scenario: &Scenario,
+    files: &dyn Files,
+    question: &Question,
+    reach: Reach,
+    stop: &AtomicBool,
+) -> Result<Survey, RunError> {
+    with_width!(scenario, W => survey_with_width::<W>(scenario, files, question, reach, stop))
+}
+
+fn survey_with_width<const W: usize>(
+    scenario: &Scenario,
+    files: &dyn Files,
+    question: &Question,
+    reach: Reach,
+    stop: &AtomicBool,
+) -> Result<Survey, RunError> {
+    let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let Some(load) = model.load() else {
+        return Err(RunError::Effort(format!(
+            "no service of `{}` has a demand: add one, e.g. \
+             demand = {{ rate = \"50/s\", busy = \"25% of one node\" }}",
+            scenario.name
+        )));
+    };
+    let bearers = Vec::from_iter(loss_scope::machines_with_load(scenario, load));
+    let most = question.most.min(bearers.len().saturating_sub(1));
+    let context = Context {
+        model: &model,
+        load,
+        question,
+        most_choices: reach.choices,
+        stop,
+        limit: question.limit.unwrap_or(scenario.load.limit),
+        peak: scenario.load.peak_factor() * reach.surge,
+    };
+    let rows: Vec<Row> = match reach.area {
+        Some(Lost::Zone) => vec![context.row_of_areas(scenario, &scenario.zones())?],
+        Some(Lost::Region) => vec![context.row_of_areas(scenario, &scenario.regions())?],
+        _ => (0..=most)
+            .map(|lost| context.row_of_nodes(scenario, &bearers, lost))
+            .collect::<Result<_, _>>()?,
+    };
+    Ok(Survey {
+        rows,
+        limit: context.limit,
+        peak_factor: context.peak,
+        requests_per_s: load.demands.iter().map(|demand| demand.rate_per_s).sum(),
+    })
+}
+
+struct Context<'a, const W: usize> {
+    model: &'a Model<W>,
+    load: &'a Load<W>,
+    question: &'a Question,
+    most_choices: usize,
+    stop: &'a AtomicBool,
+    limit: f64,
+    peak: f64,
+}
+
+/// The load after the loss of one set of nodes.
+struct LossLoad {
+    /// For processors and memory: mean and worst at the mean demand, mean and worst in the
+    /// busiest hour.
+    busy: [[f64; 4]; 2],
+    /// For each demand: whether it is up, mean wait, mean wait in the busiest hour, failed share.
+    services: Vec<(bool, f64, f64, f64)>,
+    /// For each demand: at the mean demand, and in the busiest hour.
+    routes: Vec<[Route; 2]>,
+    room: Option<(f64, usize, Resource)>,
+    recovery: Recovery,
+    /// For each demand: whether any node serves it.
+    is_served: Vec<bool>,
+}
+
+impl<const W: usize> Context<'_, W> {
+    fn row_of_nodes(
+        &self,
+        scenario: &Scenario,
+        bearers: &[Node],
+        lost: usize,
+    ) -> Result<Row, RunError> {
+        let choices = choices::of(bearers.len(), lost, self.most_choices).into_iter();
+        let sets = choices.map(|choice| choice.iter().map(|place| bearers[*place]).collect());
+        self.row(
+            scenario,
+            &Vec::from_iter(sets),
+            (lost, binomial(bearers.len(), lost)),
+        )
+    }
+
+    /// It counts the nodes of the largest area as lost.
+    fn row_of_areas(&self, scenario: &Scenario, areas: &[Group]) -> Result<Row, RunError> {
+        let nodes = |area: &Group| area.members.iter().map(|node| Node(*node as u16)).collect();
+        let lost = areas
+            .iter()
+            .map(|area| area.members.len())
+            .max()
+            .unwrap_or_default();
+        self.row(
+            scenario,
+            &Vec::from_iter(areas.iter().map(nodes)),
+            (lost, areas.len() as f64),
+        )
+    }
+
+    fn row(
+        &self,
+        scenario: &Scenario,
+        sets: &[NodeSet<W>],
+        (lost, of_choices): (usize, f64),
+    ) -> Result<Row, RunError> {
+        let found = self.sample(sets)?;
+        let documented = &scenario.load.documented;
+        let services = self.services(&found);
+        Ok(Row {
+            lost,
+            choices: found.len(),
+            of_choices,
+            cpu: busy(&found, 0, documented.cpu.get(lost).copied()),
+            memory: busy(&found, 1, documented.memory.get(lost).copied()),
+            capacity: self.capacity(&found, &services),
+            services,
+            recovers_below: self.recovery_limit(&found),
+            unserved: self.unserved(&found),
+        })
+    }
+
+    /// The load after as many of these losses as one work budget covers.
+    fn sample(&self, sets: &[NodeSet<W>]) -> Result<Vec<LossLoad>, RunError> {
+        // In bit-reversed order every prefix is spread over the whole list.
+        let mut order: Vec<usize> = (0..sets.len()).collect();
+        order.sort_by_key(|number| number.reverse_bits());
+        let mut found = parallel::try_within(budget::of_model(self.model), order.len(), &|at| {
+            let (load, work) = self.after(sets[order[at]])?;
+            Ok::<_, RunError>(((order[at], load), work))
+        })?;
+        found.sort_by_key(|(number, _)| *number);
+        Ok(found.into_iter().map(|(_, load)| load).collect())
+    }
+
+    /// The load after one choice, and the work that it took.
+    fn after(&self, lost: NodeSet<W>) -> Result<(LossLoad, u64), RunError> {
+        // One loss takes fewer events than the event loop's polling interval, so check here.
+        if self.stop.load(Ordering::Relaxed) {
+            return Err(RunError::Interrupted);
+        }
+        let (how, seed) = (self.question.how, self.question.seed);
+        let (state, work) = loss::after_with_work(self.model, lost, how, seed, self.stop)
+            .map_err(|error| RunError::of_replication(0, error))?;
+        let mut places = Vec::new();
+        self.load.places(&state, &mut places);
+        let burden = self.load.burden(&places);
+        let running = state.set(self.model.node_up()) & self.load.bearers();
+        let (workload, members) = (self.load.workload(), Load::members(&places));
+        let services = self.model.services();
+        let demands = self.load.demands.iter();
+        let readings: Vec<Reading> = demands
+            .map(|one| services[one.service].read(&state))
+            .collect();
+        let regime = workload.at_rest();
+        let network = Network::new(workload, &members, &readings, &regime);
+        let (mean, peak) = (network.solve(1.0), network.solve(self.peak));
+        let (factors, hours) = self.load.settings.distinct_factors();
+        let levels: Vec<Steady<'_>> = factors.iter().map(|one| network.solve(*one)).collect();
+        let services = readings.iter().enumerate().map(|(index, reading)| {
+            // Busy hours have more requests, and fail a larger share of them.
+            let served = hours.iter().map(|level| {
+                let demand = &levels[*level].demands[index];
+                factors[*level] * demand.success * (1.0 - demand.flow.unserved())
+            });
+            let failed = 1.0 - served.sum::<f64>() / self.load.settings.day.iter().sum::<f64>();
+            let [wait, peak_wait] = [&mean, &peak].map(|one| one.demands[index].flow.wait());
+            (!reading.is_down(), wait, peak_wait, failed.max(0.0))
+        });
+        let services = services.collect();
+        let is_served = workload.streams.iter().map(|stream| {
+            let mut stages = stream.stages.iter();
+            stream.rate_per_s == 0.0 || stages.all(|stage| !members[stage.on].is_empty())
+        });
+        let is_served = is_served.collect();
+        let routes = |index: usize| {
+            let mut routes = [&mean, &peak].map(|one| Route::of(one, index));
+            if readings[index].is_down() {
+                routes.iter_mut().for_each(|route| route.failed = 1.0);
+            }
+            routes
+        };
+        let load = LossLoad {
+            busy: [Resource::Cpu, Resource::Memory]
+                .map(|resource| self.utilisations(&burden, running, resource)),
+            services,
+            routes: (0..readings.len()).map(routes).collect(),
+            room: burden.room(self.limit),
+            recovery: recovery::recovers_below(workload, &members, &readings),
+            is_served,
+        };
+        Ok((load, work))
+    }
+
+    fn utilisations(&self, burden: &Burden, running: NodeSet<W>, resource: Resource) -> [f64; 4] {
+        let at = |factor: f64| {
+            let nodes = running.iter();
+            let each: Vec<f64> = nodes
+                .map(|node| burden.utilisation(node.index(), resource, factor))
+                .collect();
+            let mean = each.iter().sum::<f64>() / each.len().max(1) as f64;
+            (mean, each.into_iter().fold(0.0, f64::max))
+        };
+        let ((mean, worst), (peak_mean, peak_worst)) = (at(1.0), at(self.peak));
+        [mean, worst, peak_mean, peak_worst]
+    }
+
+    fn services(&self, found: &[LossLoad]) -> Vec<ServiceRow> {
+        let demands = self.load.demands.iter().enumerate();
+        demands
+            .map(|(index, demand)| {
+                let all = || found.iter().map(|one| one.services[index]);
+                let up = all().filter(|(is_up, ..)| *is_up).count();
+                let waits = all().filter(|(is_up, ..)| *is_up);
+                let objective = self.load.workload().streams[index].clients.latency;
+                let [mean, peak] = [0, 1].map(|level| {
+                    Worst::of(found.iter().map(|one| &one.routes[index][level]), objective)
+                });
+                ServiceRow {
+                    latency_s: mean.percentiles,
+                    peak_latency_s: peak.percentiles,
+                    latency_objective: objective
+                        .map(|one| LatencyAfterLoss::new(one, &mean, &peak)),
+                    service: self.model.services()[demand.service].name.clone(),
+                    up,
+                    wait_s: (up > 0).then(|| waits.clone().map(|s| s.1).sum::<f64>() / up as f64),
+                    peak_wait_s: (up > 0).then(|| waits.map(|s| s.2).fold(0.0, f64::max)),
+                    failed_share: all().map(|s| s.3).sum::<f64>() / found.len() as f64,
+                }
+            })
+            .collect()
+    }
+
+    fn recovery_limit(&self, found: &[LossLoad]) -> Option<RecoveryLimit> {
+        let serves_all = |one: &LossLoad| {
+            !one.is_served.contains(&false) && one.services.iter().all(|(is_up, ..)| *is_up)
+        };
+        let all = found.iter().map(|one| one.recovery);
+        let least = all.min_by(|a, b| a.factor.total_cmp(&b.factor))?;
+        let mean_per_s: f64 = self.load.demands.iter().map(|one| one.rate_per_s).sum();
+        (least.factor.is_finite() && found.iter().all(serves_all)).then(|| RecoveryLimit {
+            factor: least.factor / self.peak,
+            requests_per_s: least.factor * mean_per_s,
+            is_metastable: least.is_metastable,
+        })
+    }
+
+    fn unserved(&self, found: &[LossLoad]) -> Vec<String> {
+        let demands = self.load.demands.iter().enumerate();
+        demands
+            .filter(|(index, _)| found.iter().any(|one| !one.is_served[*index]))
+            .map(|(_, demand)| self.model.services()[demand.service].name.clone())
+            .collect()
+    }
+
+    fn capacity(&self, found: &[LossLoad], services: &[ServiceRow]) -> Capacity {
+        let tightest = found
+            .iter()
+            .filter_map(|one| one.room)
+            .min_by(|a, b| a.0.total_cmp(&b.0));
+        let not_up = services
+            .iter()
+            .filter(|service| service.up < found.len())
+            .map(|service| service.service.clone())
+            .collect();
+        let is_served = self.unserved(found).is_empty();
+        Capacity {
+            factor: match tightest {
+                Some((room, ..)) if is_served => room / self.peak,
+                Some(_) | None if !is_served => 0.0,
+                _ => f64::INFINITY,
+            },
+            node: tightest.map(|(_, node, _)| {
+                let blueprint = self.model.blueprint();
+                blueprint.node_name(Node(node as u16)).to_owned()
+            }),
+            resource: tightest.map(|(_, _, resource)| match resource {
+                Resource::Cpu => "cpu",
+                Resource::Memory => "memory",
+            }),
+            not_up,
+        }
+    }
+}
+
+fn busy(found: &[LossLoad], resource: usize, documented: Option<f64>) -> Busy {
+    let all = || found.iter().map(|one| one.busy[resource]);
+    let mean = |column: usize| all().map(|b| b[column]).sum::<f64>() / found.len() as f64;
+    let worst = |column: usize| all().map(|b| b[column]).fold(0.0, f64::max);
+    Busy {
+        mean: mean(0),
+        worst: worst(1),
+        peak_mean: mean(2),
+        peak_worst: worst(3),
+        documented,
+    }
+}

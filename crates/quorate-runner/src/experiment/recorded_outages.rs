@@ -1,0 +1,60 @@
+//! Replays recorded node outages through a design.
+
+use crate::automaton::Nanos;
+use crate::engine::backtest::{Interval, NodeOutage, TraceReplay};
+use crate::model::{Model, build, with_width};
+use crate::runner::RunError;
+use crate::scenario::error::ScenarioError;
+use crate::scenario::{Files, Scenario};
+use std::sync::atomic::AtomicBool;
+
+/// A model of either width, which threads can share.
+pub trait OutageModel: Sync {
+    /// An event loop for one thread. Setting `stop` cancels its replay.
+    fn player<'a>(&'a self, max_events: u64, stop: &'a AtomicBool) -> Box<dyn OutagePlayer + 'a>;
+}
+
+/// An event loop that is reused between replays.
+pub trait OutagePlayer {
+    /// Returns the outages of each service.
+    fn replay(
+        &mut self,
+        outages: &[NodeOutage],
+        until: Nanos,
+        seed: u64,
+        run: u64,
+    ) -> Result<Vec<Vec<Interval>>, RunError>;
+
+    /// Events of the last replay, without the recorded ones.
+    fn events(&self) -> u64;
+}
+
+pub fn model(
+    scenario: &Scenario,
+    files: &dyn Files,
+) -> Result<Box<dyn OutageModel>, Box<ScenarioError>> {
+    with_width!(scenario, W => Ok(Box::new(build::model::<W>(scenario, files)?)))
+}
+
+impl<const W: usize> OutageModel for Model<W> {
+    fn player<'a>(&'a self, max_events: u64, stop: &'a AtomicBool) -> Box<dyn OutagePlayer + 'a> {
+        Box::new(TraceReplay::new(self, max_events, stop))
+    }
+}
+
+impl<const W: usize> OutagePlayer for TraceReplay<'_, W> {
+    fn replay(
+        &mut self,
+        outages: &[NodeOutage],
+        until: Nanos,
+        seed: u64,
+        run: u64,
+    ) -> Result<Vec<Vec<Interval>>, RunError> {
+        let played = self.run(outages, until, (seed, run));
+        played.map_err(|error| RunError::of_replication(run, error))
+    }
+
+    fn events(&self) -> u64 {
+        TraceReplay::events(self)
+    }
+}

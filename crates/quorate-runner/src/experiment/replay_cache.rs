@@ -1,0 +1,250 @@
+//! Replays fault scripts by discrete-event simulation and records the trajectory of one service or
+//! condition. Models and trajectories are memoised. See `docs/explanation/methods.md`.
+
+use crate::diagnostic::Diagnostic;
+use crate::engine::event_loop::EventLoop;
+use crate::engine::replay::Plan;
+use crate::experiment::trajectory;
+pub use crate::experiment::trajectory::{Course, is_served};
+use crate::model::{Model, build, with_width};
+use crate::runner::RunError;
+use crate::runner::parallel;
+use crate::runner::pool::Pool;
+use crate::scenario::error::Origin;
+use crate::scenario::expression::Condition;
+use crate::scenario::faults::FaultScript;
+use crate::scenario::gray::warnings;
+use crate::scenario::{Files, Scenario, ServiceSpec};
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// A design that claims refer to, ready to run.
+pub struct Design<'a> {
+    /// Its name in the claims.
+    pub name: String,
+    /// Its scenario.
+    pub scenario: Scenario,
+    /// Where the scenario finds its files.
+    pub files: &'a dyn Files,
+}
+
+impl Design<'_> {
+    /// Its nodes by name.
+    #[doc(hidden)]
+    pub fn nodes(&self) -> Vec<String> {
+        let nodes = self.scenario.nodes.iter();
+        nodes.map(|node| node.name.clone()).collect()
+    }
+}
+
+/// The subject of a replay.
+pub enum Observed<'a> {
+    /// A service of the scenario, by its index.
+    Service(usize),
+    /// A condition, and where it is written.
+    Condition(&'a Condition, Origin),
+}
+
+impl Observed<'_> {
+    /// A cache key that does not depend on where a condition is written.
+    fn key(&self) -> String {
+        match self {
+            Observed::Service(index) => format!("service {index}"),
+            Observed::Condition(_, origin) => origin.written().to_owned(),
+        }
+    }
+}
+
+/// A fault script with its text.
+pub type Script<'s> = (&'s str, &'s FaultScript);
+
+/// The design index, the subject, the script text and the number of replications.
+type Key = (usize, String, String, u64);
+
+/// The trajectories of a script, and the warnings about its gray failures.
+type Played = (Arc<Vec<Course>>, Vec<Diagnostic>);
+
+/// Sliced models by design index and subject.
+type Models<const W: usize> = HashMap<(usize, String), SlicedModel<W>>;
+
+/// Cached trajectories and models. The claims of a book repeat many replays, and perturbations run
+/// other scripts on the same models.
+pub struct ReplayCache<'a> {
+    /// The warnings about all scripts that were asked for since it was last cleared.
+    pub warnings: Vec<Diagnostic>,
+    known: HashMap<Key, Played>,
+    small: Models<1>,
+    large: Models<16>,
+    stop: &'a AtomicBool,
+}
+
+impl<'a> ReplayCache<'a> {
+    /// An empty cache. Setting `stop` cancels a replay.
+    pub fn new(stop: &'a AtomicBool) -> ReplayCache<'a> {
+        ReplayCache {
+            warnings: Vec::new(),
+            known: HashMap::new(),
+            small: HashMap::new(),
+            large: HashMap::new(),
+            stop,
+        }
+    }
+
+    /// Returns the trajectories of `observed` for each script, replaying those not yet cached.
+    pub fn play(
+        &mut self,
+        (index, design): (usize, &Design<'_>),
+        observed: &Observed<'_>,
+        scripts: &[Script<'_>],
+        seed: u64,
+        replications: u64,
+    ) -> Result<Vec<Arc<Vec<Course>>>, RunError> {
+        let key = |script: &Script<'_>| (index, observed.key(), script.0.to_owned(), replications);
+        let new: Vec<Script<'_>> = scripts
+            .iter()
+            .filter(|script| !self.known.contains_key(&key(script)))
+            .copied()
+            .collect();
+        if !new.is_empty() {
+            let only: Vec<&FaultScript> = new.iter().map(|(_, script)| *script).collect();
+            let task = Task {
+                seed,
+                replications,
+                stop: self.stop,
+            };
+            let played = with_width!(
+                &design.scenario,
+                narrow => task.play(&mut self.small, (index, design), observed, &only),
+                wide => task.play(&mut self.large, (index, design), observed, &only),
+            )?;
+            self.known.extend(new.iter().map(key).zip(played));
+        }
+        let played = scripts.iter().map(|script| &self.known[&key(script)]);
+        self.warnings
+            .extend(played.clone().flat_map(|(_, warnings)| warnings.clone()));
+        Ok(played.map(|(courses, _)| courses.clone()).collect())
+    }
+}
+
+/// A model restricted to the components that one subject depends on.
+struct SlicedModel<const W: usize> {
+    scenario: Scenario,
+    model: Model<W>,
+}
+
+impl<const W: usize> SlicedModel<W> {
+    fn new(
+        design: &Design<'_>,
+        observed: &Observed<'_>,
+        scripts: &[&FaultScript],
+    ) -> Result<SlicedModel<W>, RunError> {
+        let mut scenario = observing(&design.scenario, observed);
+        for script in scripts {
+            scenario.add_script(script).map_err(RunError::Scenario)?;
+        }
+        let model = build::model(&scenario, design.files).map_err(RunError::Scenario)?;
+        let needed = model.needed_by(0);
+        Ok(SlicedModel {
+            model: model.restricted_to(needed),
+            scenario,
+        })
+    }
+
+    /// The warnings about a script's gray failures, except for systems outside the slice.
+    fn warnings(&self, script: &FaultScript) -> Vec<Diagnostic> {
+        let injections = script.faults.iter().filter_map(|one| one.action.gray());
+        let faults = Vec::from_iter(injections.filter_map(|one| one.fault(&self.scenario).ok()?));
+        let mut all = warnings::all(&Vec::from_iter(&faults), &self.scenario);
+        all.retain(|warning| {
+            let system = warning.values.get("system").and_then(|name| name.as_str());
+            system.is_none_or(|name| self.model.automata().any(|one| one.name() == name))
+        });
+        all
+    }
+}
+
+fn sliced_model<'s, const W: usize>(
+    models: &'s mut Models<W>,
+    (index, design): (usize, &Design<'_>),
+    observed: &Observed<'_>,
+) -> Result<&'s SlicedModel<W>, RunError> {
+    match models.entry((index, observed.key())) {
+        Entry::Occupied(known) => Ok(known.into_mut()),
+        Entry::Vacant(new) => Ok(new.insert(SlicedModel::new(design, observed, &[])?)),
+    }
+}
+
+/// The settings of a batch of replays.
+struct Task<'t> {
+    seed: u64,
+    replications: u64,
+    stop: &'t AtomicBool,
+}
+
+impl Task<'_> {
+    fn play<const W: usize>(
+        &self,
+        models: &mut Models<W>,
+        (index, design): (usize, &Design<'_>),
+        observed: &Observed<'_>,
+        scripts: &[&FaultScript],
+    ) -> Result<Vec<Played>, RunError> {
+        // Gray failures are part of a model, so scripts with any get one of their own.
+        let mut faults = scripts.iter().flat_map(|script| &script.faults);
+        let sliced = match faults.any(|one| one.action.gray().is_some()) {
+            true => &SlicedModel::new(design, observed, scripts)?,
+            false => sliced_model(models, (index, design), observed)?,
+        };
+        let SlicedModel { scenario, model } = sliced;
+        let plans = scripts
+            .iter()
+            .map(|script| Plan::new(script, model, scenario));
+        let plans: Vec<Plan<W>> = plans
+            .collect::<Result<_, _>>()
+            .map_err(RunError::Scenario)?;
+        let idle =
+            Pool::new(|| EventLoop::new(model, false, scenario.run.max_events).remembering());
+        let courses = parallel::try_map(&plans, |plan| {
+            parallel::try_count(self.replications as usize, &|number| {
+                idle.with(|player| self.play_once(player, plan, number as u64))
+            })
+        })?;
+        let warnings = scripts.iter().map(|script| sliced.warnings(script));
+        Ok(courses.into_iter().map(Arc::new).zip(warnings).collect())
+    }
+
+    fn play_once<const W: usize>(
+        &self,
+        player: &mut EventLoop<'_, W>,
+        plan: &Plan<W>,
+        replication: u64,
+    ) -> Result<Course, RunError> {
+        if self.stop.load(Ordering::Relaxed) {
+            return Err(RunError::Interrupted);
+        }
+        Ok(trajectory::play(player, plan, self.seed, replication)?.swap_remove(0))
+    }
+}
+
+/// The scenario with `observed` as its only service.
+fn observing(scenario: &Scenario, observed: &Observed<'_>) -> Scenario {
+    let mut changed = scenario.clone();
+    changed.tallies.clear();
+    let mut service = match observed {
+        Observed::Service(index) => scenario.services[*index].clone(),
+        Observed::Condition(condition, origin) => ServiceSpec {
+            name: "condition".to_owned(),
+            up: (*condition).clone(),
+            up_origin: origin.clone(),
+            read_only: None,
+            success: None,
+            demand: None,
+            claimed: None,
+        },
+    };
+    service.demand = None;
+    changed.services = vec![service];
+    changed
+}

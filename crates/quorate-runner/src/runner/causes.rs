@@ -1,0 +1,363 @@
+//! Cause attribution: names the root causes of downtime and the mechanisms that prolong it, and
+//! computes their shares. `engine::causes` defines both.
+//!
+//! See docs/explanation/methods.md#cause-attribution.
+
+use crate::automaton::{Timer, TimerClass};
+use crate::data::words::{self, Text};
+use crate::engine::causes::{CauseTimes, Kind, Manner, Mechanism, Root, Source, Sources};
+use crate::model::Model;
+use crate::protocol::SOMEBODY;
+use crate::runner::saved::{self, Word};
+use crate::runner::waits::Rule;
+use crate::scenario::Scenario;
+use crate::scenario::waits::WaitWords;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::OnceLock;
+
+/// The `kind` of a root cause or a mechanism that is not known.
+pub const UNKNOWN: &str = "unknown";
+
+/// If crashes of servers without a role cost this fraction of what crashes of the primary or active
+/// server cost, the role is not reported.
+const ANY_SERVER: f64 = 0.5;
+
+/// Overlapping crashes count as a cause if they cost this many times what coincidence explains.
+const BEYOND_COINCIDENCE: f64 = 2.0;
+
+/// Why a service is down.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Causes {
+    /// The largest root cause as a sentence, with the condition that fails and the mechanism.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub main_cause: Option<Text>,
+    /// Downtime by the external event that began the outage, largest share first. Empty where
+    /// there was no downtime.
+    pub root_causes: Vec<RootCause>,
+    /// Downtime by what the service waited for, largest share first.
+    pub mechanisms: Vec<MechanismShare>,
+}
+
+/// A root cause and its share of the downtime.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RootCause {
+    /// In words, e.g. `failure of rack1`.
+    pub cause: String,
+    /// What happened, e.g. `component` or `primary_crash`; docs/explanation/causes.md lists them.
+    #[serde(deserialize_with = "saved::word")]
+    pub kind: Word,
+    /// The name in the scenario of what failed or acted; may be empty.
+    pub subject: String,
+    /// Its share of the downtime, 0 to 1.
+    pub share: f64,
+    /// What its outages waited for. The shares are of all downtime, and add up to `share`.
+    pub mechanisms: Vec<MechanismShare>,
+}
+
+/// What a service waited for, and for which share of its downtime.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MechanismShare {
+    /// Completes "waiting for", e.g. `a node to boot`.
+    pub mechanism: String,
+    /// The part of the model whose timer ran, e.g. `database`.
+    pub part: String,
+    /// The kind of that part, e.g. `node` or a kind of protocol.
+    pub kind: String,
+    /// The process, component or operator that the timer is about; may be empty.
+    pub about: String,
+    /// The timer, e.g. `boot`.
+    pub timer: String,
+    /// Its share of the downtime, 0 to 1.
+    pub share: f64,
+}
+
+/// A root cause by name: kind and subject.
+pub(crate) type RootName = (&'static str, String);
+
+/// Downtime in any unit by root cause and by the rule waited for.
+type Named = BTreeMap<RootName, BTreeMap<Option<Rule>, f64>>;
+
+/// The names behind the numbers of one model's root causes and mechanisms.
+pub(crate) struct Names {
+    sources: Vec<Source>,
+    /// See [`Sources::coincidence_odds`].
+    coincidence: Vec<f64>,
+    /// The rule of each row of timers, and whether it waits for a repair or a person.
+    rules: BTreeMap<Timer, (Rule, bool)>,
+}
+
+fn time_of(times: &CauseTimes, root: Root) -> f64 {
+    let cells = times.0.iter().filter(|((other, _), _)| *other == root);
+    cells.map(|(_, time)| time).sum()
+}
+
+impl Names {
+    pub fn new<const W: usize>(
+        model: &Model<W>,
+        scenario: &Scenario,
+        sources: &Sources<W>,
+    ) -> Names {
+        static WORDS: OnceLock<WaitWords> = OnceLock::new();
+        let words =
+            WORDS.get_or_init(|| WaitWords::built_in().expect("they are part of the program"));
+        let blueprint = model.blueprint();
+        let mut rules = BTreeMap::new();
+        for &timer in sources.rows() {
+            let rule = Rule::of(model, scenario, words, timer);
+            let is_repair =
+                blueprint.timer_info(timer).class == TimerClass::Chance || rule.timer == SOMEBODY;
+            rules.insert(timer, (rule, is_repair));
+        }
+        Names {
+            sources: sources.list().to_vec(),
+            coincidence: sources.coincidence_odds(scenario),
+            rules,
+        }
+    }
+
+    /// Converts downtime by cause into named shares.
+    pub fn causes(&self, times: &CauseTimes) -> Causes {
+        let mut named = Named::new();
+        self.add(times, &mut named);
+        Causes::of(named)
+    }
+
+    fn add(&self, times: &CauseTimes, named: &mut Named) {
+        let rule = |mechanism: &Mechanism| match mechanism {
+            Mechanism::Timer(timer) => self.rules.get(timer),
+            Mechanism::Unknown => None,
+        };
+        let mut merged = CauseTimes::default();
+        for cells in times.0.chunk_by(|(a, _), (b, _)| a.0 == b.0) {
+            // A failover takes as long whether or not some other server is down: failures overlap in
+            // a way that matters only where the outages mostly wait for something to come back, or
+            // outweigh those of all single failures.
+            let balance = cells.iter().map(|((_, mechanism), time)| {
+                match rule(mechanism).is_none_or(|(_, is_repair)| *is_repair) {
+                    true => *time,
+                    false => -*time,
+                }
+            });
+            let mut root = cells[0].0.0;
+            let [alone, overlapping] =
+                [false, true].map(|overlaps| time_of(times, Root { overlaps, ..root }));
+            let is_coincidence =
+                overlapping < BEYOND_COINCIDENCE * self.coincidence[root.source as usize] * alone;
+            root.overlaps &= (balance.sum::<f64>() > 0.0 || overlapping > alone) && !is_coincidence;
+            for ((_, mechanism), time) in cells {
+                merged.add((root, *mechanism), *time);
+            }
+        }
+        for cells in merged.0.chunk_by(|(a, _), (b, _)| a.0.source == b.0.source) {
+            let time_in = |manners: &[Manner]| -> f64 {
+                let meant = cells
+                    .iter()
+                    .filter(|((root, _), _)| !root.overlaps && manners.contains(&root.manner));
+                meant.map(|(_, time)| time).sum()
+            };
+            let roles = [Manner::Primary, Manner::Active];
+            let is_any_server = time_in(&[Manner::Plain]) >= ANY_SERVER * time_in(&roles);
+            for &((mut root, mechanism), time) in cells {
+                if is_any_server && roles.contains(&root.manner) {
+                    root.manner = Manner::Plain;
+                }
+                let rule = rule(&mechanism).map(|(rule, _)| rule.clone());
+                let of_root = named.entry(self.root(root)).or_default();
+                *of_root.entry(rule).or_default() += time;
+            }
+        }
+    }
+
+    pub fn root(&self, root: Root) -> RootName {
+        let source = &self.sources[root.source as usize];
+        let kind = match (source.kind, root.manner) {
+            (Kind::Node, _) if root.overlaps => "overlapping_crashes",
+            (Kind::Node, Manner::Primary) => "primary_crash",
+            (Kind::Node, Manner::Active) => "active_crash",
+            (Kind::Node, Manner::Return) => "server_return",
+            (Kind::Node, _) => "server_crash",
+            (Kind::Maintenance, Manner::BadRelease) => "bad_release",
+            (Kind::Maintenance, _) => "maintenance",
+            (Kind::Component, _) => "component",
+            (Kind::Dependency, _) => "dependency",
+            (Kind::Shock, _) => "shock",
+            (Kind::Partition, _) => "partition",
+            (Kind::Process, _) => "process_crash",
+            (Kind::Gray, _) => "gray_failure",
+            (Kind::Hang, _) => "process_hang",
+            (Kind::HumanError, _) => "human_error",
+            (Kind::Transition, _) => "transition",
+            (Kind::Load, _) => "load",
+            (Kind::Protocol, _) => "protocol_fault",
+            (Kind::Start, _) => "start",
+            (Kind::Unknown, _) => UNKNOWN,
+        };
+        // A role passes from node to node: it is one cause, whichever node had it.
+        match source.is_single && kind != "server_crash" {
+            true => (kind, String::new()),
+            false => (kind, source.subject.clone()),
+        }
+    }
+}
+
+/// A root cause in English.
+pub(crate) fn words((kind, subject): &RootName) -> String {
+    root_text(kind, subject).map_or_else(|| (*kind).to_owned(), |text| text.en)
+}
+
+/// A root cause in words; none for a kind that this release does not know.
+pub fn root_text(kind: &str, subject: &str) -> Option<Text> {
+    Some(with_subject(words::common().causes.get(kind)?, subject))
+}
+
+/// Puts the subject of a root cause into its text, or else appends it.
+pub(super) fn with_subject(text: &Text, subject: &str) -> Text {
+    match subject.is_empty() || text.en.contains("{subject}") {
+        true => text.with(&[("subject", &Text::same(subject))]),
+        false => text.named(subject),
+    }
+}
+
+/// What a service waits for while a timer runs; none if the timer has no words.
+pub fn wait_text(kind: &str, timer: &str, about: &str) -> Option<Text> {
+    match kind {
+        UNKNOWN => Some(words::phrase("unknown_wait", &[])),
+        _ => Some(
+            words::wait(kind, timer)?
+                .text
+                .with(&[("about", &Text::same(about))]),
+        ),
+    }
+}
+
+impl RootCause {
+    /// The cause in both languages.
+    #[doc(hidden)]
+    pub fn text(&self) -> Text {
+        root_text(self.kind, &self.subject).unwrap_or_else(|| Text::same(&self.cause))
+    }
+}
+
+impl MechanismShare {
+    /// The mechanism in both languages.
+    #[doc(hidden)]
+    pub fn text(&self) -> Text {
+        let text = wait_text(&self.kind, &self.timer, &self.about);
+        text.unwrap_or_else(|| Text::same(&self.mechanism))
+    }
+}
+
+impl Causes {
+    /// All downtime attributed to an unknown cause.
+    pub(crate) fn unknown() -> Causes {
+        let mechanisms = BTreeMap::from([(None, 1.0)]);
+        Causes::of(Named::from([((UNKNOWN, String::new()), mechanisms)]))
+    }
+
+    fn of(named: Named) -> Causes {
+        let total: f64 = named.values().flat_map(BTreeMap::values).sum();
+        let mut all = BTreeMap::new();
+        let mut root_causes = Vec::new();
+        for (name, waits) in named.into_iter().filter(|_| total > 0.0) {
+            for (rule, time) in &waits {
+                *all.entry(rule.clone()).or_default() += time;
+            }
+            root_causes.push(RootCause {
+                cause: words(&name),
+                kind: name.0,
+                subject: name.1,
+                share: waits.values().sum::<f64>() / total,
+                mechanisms: shares(waits, total),
+            });
+        }
+        root_causes.sort_by(|a, b| b.share.total_cmp(&a.share));
+        Causes {
+            main_cause: None,
+            root_causes,
+            mechanisms: shares(all, total),
+        }
+    }
+}
+
+fn shares(waits: BTreeMap<Option<Rule>, f64>, total: f64) -> Vec<MechanismShare> {
+    let share = |(rule, time): (Option<Rule>, f64)| {
+        let rule = rule.unwrap_or_else(|| Rule {
+            part: String::new(),
+            kind: UNKNOWN.to_owned(),
+            about: String::new(),
+            timer: String::new(),
+            words: "an unknown event".to_owned(),
+        });
+        MechanismShare {
+            mechanism: rule.words,
+            part: rule.part,
+            kind: rule.kind,
+            about: rule.about,
+            timer: rule.timer,
+            share: time / total,
+        }
+    };
+    let mut shares: Vec<_> = waits.into_iter().map(share).collect();
+    shares.sort_by(|a, b| b.share.total_cmp(&a.share));
+    shares
+}
+
+/// The times of one service over replications, which may come from several models of a design.
+#[derive(Default)]
+pub(super) struct CauseSum {
+    /// Downtime from earlier models, kept by name because their indices differ.
+    earlier: Named,
+    pub times: CauseTimes,
+    /// The times of the first replications, which also stand for those that were not traced.
+    sample: CauseTimes,
+    untraced_s: f64,
+}
+
+impl CauseSum {
+    /// Adds a replication with this downtime; `times` is empty if it was not traced.
+    pub fn add(&mut self, times: &CauseTimes, down_s: f64) {
+        match times.0.is_empty() {
+            true => self.untraced_s += down_s,
+            false => self.times.add_all(times),
+        }
+    }
+
+    /// From now on only unusual replications are traced.
+    pub fn end_sample(&mut self) {
+        self.sample = self.times.clone();
+    }
+
+    /// The traced times, and the rest of the downtime in the proportions of the sample.
+    fn all_times(&self) -> CauseTimes {
+        let sampled_s: f64 = self.sample.0.iter().map(|(_, time)| time).sum();
+        let mut all = self.times.clone();
+        for (key, time) in &self.sample.0 {
+            all.add(*key, time * self.untraced_s / sampled_s);
+        }
+        all
+    }
+
+    /// Later replications come from another model; `names` are those of the model so far.
+    pub fn leave_model(&mut self, names: &Names) {
+        names.add(&self.all_times(), &mut self.earlier);
+        *self = CauseSum {
+            earlier: std::mem::take(&mut self.earlier),
+            ..CauseSum::default()
+        };
+    }
+
+    /// The shares; unknown where there was downtime that was not traced.
+    pub fn causes(&self, names: &Names, was_down: bool) -> Causes {
+        let mut named = self.earlier.clone();
+        names.add(&self.all_times(), &mut named);
+        match was_down && named.is_empty() {
+            true => Causes::unknown(),
+            false => Causes::of(named),
+        }
+    }
+}

@@ -1,0 +1,322 @@
+//! Disaster recovery: for each data set, what is lost and for how long when replicas are destroyed.
+//!
+//! Rates and restores are calculated by [`crate::scenario::data_set`]. The loss of a site that leaves
+//! a replica is simulated here. See docs/explanation/methods.md#disaster-recovery.
+
+use super::data_loss::systems_of;
+use super::without_causes;
+use crate::automaton::{Distribution, Nanos};
+use crate::diagnostic::Diagnostic;
+use crate::diagnostic::message;
+use crate::engine::simulate::Simulator;
+use crate::estimate::sample_quantile;
+use crate::model::{Model, build, with_width};
+use crate::runner::target::TargetStatus;
+use crate::scenario::ages::Ages;
+use crate::scenario::data_set::{COVERED, DataSet, Hazard, HazardKind};
+use crate::scenario::{Component, ComponentKind, Files, Scenario};
+use serde::{Deserialize, Serialize};
+use std::sync::atomic::AtomicBool;
+
+/// A cause that is rarer than this, per year, does not decide the RPO and the RTO.
+pub(crate) const NEGLIGIBLE_PER_YEAR: f64 = 1e-4;
+/// Smaller changes are within the error of the drills and the formulas.
+const MATERIAL_FACTOR: f64 = 1.25;
+/// The simulated losses of each site.
+const DRILLS: u64 = 100;
+/// The time before that loss, in which the cluster settles.
+const BEFORE_S: f64 = 3600.0;
+
+/// The recovery of one data set. Its field names are JSON keys.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DisasterRecovery {
+    /// The name of the data set.
+    pub data: String,
+    /// The RPO of the worst cause. None if that is unknown, or restores fail too often.
+    pub rpo_s: Option<f64>,
+    /// The same for the RTO.
+    pub rto_s: Option<f64>,
+    /// The RPO that the scenario asks for.
+    pub rpo_target_s: Option<f64>,
+    /// The RTO that it asks for.
+    pub rto_target_s: Option<f64>,
+    /// The probability that it is lost for good within a year.
+    pub permanent_loss_per_year: f64,
+    /// What destroys replicas.
+    pub causes: Vec<DisasterCause>,
+}
+
+/// One cause in a [`DisasterRecovery`]. RPO and RTO hold in nine of ten such events.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DisasterCause {
+    /// Which cause it is.
+    pub cause: DisasterKind,
+    /// The lost site, if it has a name.
+    pub site: Option<String>,
+    /// How often it happens.
+    pub per_year: f64,
+    /// Whether it destroys all replicas, so that a backup is needed.
+    pub needs_backup: bool,
+    /// The age of the newest writes that are left.
+    pub rpo_s: Option<f64>,
+    /// The time until the services work again.
+    pub rto_s: Option<f64>,
+    /// The mean length of the lost writes.
+    pub mean_loss_s: Option<f64>,
+    /// The probability that nothing is left to restore.
+    pub permanent_loss: f64,
+}
+
+pub fn cause_name(cause: &DisasterCause) -> Diagnostic {
+    match (cause.cause, &cause.site) {
+        (DisasterKind::Mistake, _) => message("disaster-mistake"),
+        (DisasterKind::NodeFailures, _) => message("disaster-node-failures"),
+        (DisasterKind::SiteLoss, None) => message("disaster-only-site"),
+        (DisasterKind::SiteLoss, Some(site)) => message("disaster-site").value("site", site),
+    }
+}
+
+/// What destroys replicas.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum DisasterKind {
+    /// An operator destroys all of them.
+    Mistake,
+    /// Failures destroy all copies before one is rebuilt.
+    NodeFailures,
+    /// A site is destroyed.
+    SiteLoss,
+}
+
+/// The two recovery objectives.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Objective {
+    Rpo,
+    Rto,
+}
+
+impl Objective {
+    pub const BOTH: [Objective; 2] = [Objective::Rpo, Objective::Rto];
+
+    pub fn of(self, cause: &DisasterCause) -> Option<f64> {
+        [cause.rpo_s, cause.rto_s][self as usize]
+    }
+}
+
+impl DisasterCause {
+    /// Whether restores fail too often for any RPO or RTO to hold.
+    #[doc(hidden)]
+    pub fn is_unprotected(&self) -> bool {
+        self.needs_backup && self.rpo_s.is_none()
+    }
+}
+
+impl DisasterRecovery {
+    /// The causes that are frequent enough to count.
+    fn deciding(&self) -> impl Iterator<Item = &DisasterCause> {
+        (self.causes.iter()).filter(|one| one.per_year >= NEGLIGIBLE_PER_YEAR)
+    }
+
+    /// The cause that sets an objective: an unprotected one, an unknown one, or the longest.
+    #[doc(hidden)]
+    pub fn worst(&self, objective: Objective) -> Option<&DisasterCause> {
+        let rank = |cause: &DisasterCause| match objective.of(cause) {
+            _ if cause.is_unprotected() => f64::INFINITY,
+            found => found.unwrap_or(f64::MAX),
+        };
+        self.deciding().min_by(|a, b| rank(b).total_cmp(&rank(a)))
+    }
+
+    #[doc(hidden)]
+    pub fn value_s(&self, objective: Objective) -> Option<f64> {
+        [self.rpo_s, self.rto_s][objective as usize]
+    }
+
+    #[doc(hidden)]
+    pub fn target_s(&self, objective: Objective) -> Option<f64> {
+        [self.rpo_target_s, self.rto_target_s][objective as usize]
+    }
+
+    #[doc(hidden)]
+    pub fn status(&self, objective: Objective, target_s: f64) -> TargetStatus {
+        let status = |cause: &DisasterCause| match objective.of(cause) {
+            Some(seconds) if seconds <= target_s => TargetStatus::Met,
+            None if !cause.is_unprotected() => TargetStatus::Undecided,
+            _ => TargetStatus::Missed,
+        };
+        (self.deciding().map(status).max()).unwrap_or(TargetStatus::Met)
+    }
+
+    /// Whether it protects its data less than an earlier design did.
+    #[doc(hidden)]
+    pub fn is_worse_than(&self, before: &DisasterRecovery) -> bool {
+        let exceeds = |now: f64, before: f64| now > MATERIAL_FACTOR * before;
+        let is_longer = |objective: Objective| {
+            let [now, before] = [self, before].map(|one| one.value_s(objective));
+            before.is_some_and(|before| now.is_none_or(|now| exceeds(now, before)))
+        };
+        exceeds(self.permanent_loss_per_year, before.permanent_loss_per_year)
+            || Objective::BOTH.into_iter().any(is_longer)
+    }
+
+    /// Each objective that has a target, with that target and its status.
+    #[doc(hidden)]
+    pub fn targets(&self) -> impl Iterator<Item = (Objective, f64, TargetStatus)> {
+        Objective::BOTH.into_iter().filter_map(|objective| {
+            let target_s = self.target_s(objective)?;
+            Some((objective, target_s, self.status(objective, target_s)))
+        })
+    }
+}
+
+/// The recovery of each data set, at the central values of all ranges.
+pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Vec<DisasterRecovery> {
+    let of_data = |data: &DataSet| {
+        let causes = data.hazards.iter();
+        let causes = Vec::from_iter(causes.map(|one| cause(design, data, one, (seed, stop))));
+        let rate: f64 = (causes.iter().map(|one| one.per_year * one.permanent_loss)).sum();
+        let mut found = DisasterRecovery {
+            data: data.name.clone(),
+            rpo_s: None,
+            rto_s: None,
+            rpo_target_s: data.rpo_target_s,
+            rto_target_s: data.rto_target_s,
+            permanent_loss_per_year: -libm::expm1(-rate),
+            causes,
+        };
+        [found.rpo_s, found.rto_s] = Objective::BOTH.map(|objective| {
+            found
+                .worst(objective)
+                .map_or(Some(0.0), |one| objective.of(one))
+        });
+        found
+    };
+    design.0.data_sets.iter().map(of_data).collect()
+}
+
+/// For `advise`: a warning for each data set that does not meet its targets.
+pub fn missed_targets(
+    design: (&Scenario, &dyn Files),
+    seed: u64,
+    stop: &AtomicBool,
+) -> Vec<Diagnostic> {
+    let warning = |found: DisasterRecovery| {
+        let open = found.targets().filter(|one| one.2 != TargetStatus::Met);
+        let names = Vec::from_iter(open.map(|one| ["RPO", "RTO"][one.0 as usize]));
+        let warning = Diagnostic::warning("advise-recovery-missed").value("data", &found.data);
+        (!names.is_empty()).then(|| warning.value("objectives", names))
+    };
+    let all = design
+        .0
+        .has_recovery_targets()
+        .then(|| of(design, seed, stop));
+    all.into_iter().flatten().filter_map(warning).collect()
+}
+
+fn cause(
+    design: (&Scenario, &dyn Files),
+    data: &DataSet,
+    hazard: &Hazard,
+    sampling: (u64, &AtomicBool),
+) -> DisasterCause {
+    let (kind, site) = match &hazard.kind {
+        HazardKind::Mistake => (DisasterKind::Mistake, None),
+        HazardKind::NodeFailures => (DisasterKind::NodeFailures, None),
+        HazardKind::SiteLoss(site) => (DisasterKind::SiteLoss, Some(site)),
+    };
+    let mut found = DisasterCause {
+        cause: kind,
+        site: site
+            .map(|one| one.name.clone())
+            .filter(|name| !name.is_empty()),
+        per_year: hazard.rate_per_s * Nanos::SECONDS_PER_YEAR,
+        needs_backup: hazard.restore.is_some(),
+        rpo_s: None,
+        rto_s: None,
+        mean_loss_s: None,
+        permanent_loss: 0.0,
+    };
+    if let Some(restore) = &hazard.restore {
+        [found.rpo_s, found.rto_s] = restore.objectives_s().map_or([None; 2], |s| s.map(Some));
+        (found.mean_loss_s, found.permanent_loss) = (restore.mean_loss_s(), restore.permanent);
+    } else if let Some(site) = site {
+        let drills = lose_site(design, data, &site.members, sampling).unwrap_or_default();
+        let lost_s = Vec::from_iter(drills.iter().filter_map(|one| one.lost_s));
+        found.mean_loss_s =
+            covered(&lost_s).map(|_| lost_s.iter().sum::<f64>() / lost_s.len() as f64);
+        found.rpo_s = covered(&lost_s);
+        found.rto_s = covered(&Vec::from_iter(drills.iter().map(|one| one.down_s)));
+    }
+    found
+}
+
+/// The time that [`COVERED`] of these do not exceed.
+fn covered(times_s: &[f64]) -> Option<f64> {
+    let mut sorted = times_s.to_vec();
+    sorted.sort_by(f64::total_cmp);
+    (!sorted.is_empty()).then(|| sample_quantile(&sorted, COVERED, 0.95).estimate)
+}
+
+/// One simulated loss of a site.
+struct Drill {
+    /// The downtime of the worst service, until the site is replaced at the latest.
+    down_s: f64,
+    /// The lost writes. Those of a replicated system are known only once it takes writes again.
+    lost_s: Option<f64>,
+}
+
+/// Destroys a site while nothing else fails. Failovers and operators work as usual.
+fn lose_site(
+    (scenario, files): (&Scenario, &dyn Files),
+    data: &DataSet,
+    nodes: &[usize],
+    sampling: (u64, &AtomicBool),
+) -> Option<Vec<Drill>> {
+    let mut drilled = scenario.clone();
+    let transitions = without_causes::spontaneous_transitions(scenario, files).ok()?;
+    without_causes::remove(&mut drilled, &transitions);
+    drilled.counts_data_loss = true;
+    drilled.components.push(Component {
+        name: "lost site".to_owned(),
+        kind: ComponentKind::Site,
+        nodes: nodes.to_vec(),
+        failure: Distribution::Deterministic { value: BEFORE_S },
+        ages: Some(Ages::New),
+        repair: Distribution::Never,
+        battery: None,
+        redundancy: None,
+    });
+    with_width!(&drilled, W => drills::<W>((&drilled, files), data, sampling))
+}
+
+fn drills<const W: usize>(
+    (scenario, files): (&Scenario, &dyn Files),
+    data: &DataSet,
+    (seed, stop): (u64, &AtomicBool),
+) -> Option<Vec<Drill>> {
+    let model: Model<W> = build::model(scenario, files).ok()?;
+    let needs_data = |service: &usize| data.services.contains(&model.services()[*service].name);
+    let services = Vec::from_iter((0..model.services().len()).filter(needs_data));
+    let systems = Vec::from_iter(services.iter().flat_map(|one| systems_of(&model, *one)));
+    let horizon = Nanos::from_seconds(BEFORE_S + data.replace_site_s);
+    let mut simulator =
+        Simulator::new(&model, seed, Nanos::ZERO, horizon, scenario.run.max_events).heeding(stop);
+    let drill = |trial: u64| {
+        let record = simulator.replicate(trial).ok()?;
+        let records = || services.iter().map(|one| &record.services[*one]);
+        let down = Nanos(records().map(|one| one.down_ns).max()?);
+        let lost = |system: &usize| {
+            let losses = record.ledgers[*system].losses.iter();
+            losses.map(|loss| loss.lost.seconds()).sum::<f64>()
+        };
+        let is_known = systems.is_empty() || records().all(|one| one.up_at_end);
+        Some(Drill {
+            down_s: down.seconds().min(data.replace_site_s),
+            lost_s: is_known.then(|| systems.iter().map(lost).fold(0.0, f64::max)),
+        })
+    };
+    (0..DRILLS).map(drill).collect()
+}

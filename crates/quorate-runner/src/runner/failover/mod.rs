@@ -1,0 +1,167 @@
+//! Failover time: from the crash of the active node of a healthy cluster until the service works
+//! again. Crashes are injected, so the result does not depend on the engine or on failure rates. A
+//! power loss could also take the fence device, which is why nodes crash instead.
+//!
+//! See docs/explanation/methods.md.
+
+mod active;
+mod phases;
+
+use super::RunOutcome;
+use super::failover_time::{Crashes, FailoverTime};
+use super::outcome::ServiceOutcome;
+use crate::automaton::Node;
+use crate::engine::loss::{Injector, Recovery};
+use crate::estimate::{sample_quantile, supports};
+use crate::model::{Model, build, with_width};
+use crate::scenario::{Files, Scenario};
+use active::{PILOT, Pilot};
+use std::collections::btree_map::{BTreeMap, Entry};
+use std::sync::atomic::AtomicBool;
+
+/// The failovers that are timed: enough for the 99th percentile.
+const FAILOVERS: usize = 400;
+/// The most crashes of the active node, however few end in a failover.
+const MAX_CRASHES: u64 = 2_000;
+/// Larger designs get no failover time.
+const MAX_NODES: usize = 400;
+/// The work after which no further trial begins: in finding the active nodes, and again in timing.
+const MAX_WORK: u64 = 300_000_000;
+
+impl ServiceOutcome {
+    /// The time from the crash of the active node until the service works again, as `run` and
+    /// `compare` measure it. None if the design is too large for that or the run was interrupted.
+    pub fn failover_time(&self) -> Option<FailoverTime> {
+        Some(self.crashes.as_ref()?.failover)
+    }
+
+    /// Each failover time in seconds with the share of the failovers up to it.
+    #[doc(hidden)]
+    pub fn failover_time_steps(&self) -> Vec<(f64, f64)> {
+        let times = self.crashes.as_ref().map_or(&[][..], |one| &one.times_s);
+        let shares = (1..).map(|rank| f64::from(rank) / times.len() as f64);
+        times.iter().copied().zip(shares).collect()
+    }
+}
+
+/// Adds the failover time of each service, unless the design cannot be examined.
+pub fn add(
+    outcome: &mut RunOutcome,
+    (scenario, files): (&Scenario, &dyn Files),
+    stop: &AtomicBool,
+) {
+    let mut found = of_services((scenario, files), outcome.seed, stop);
+    for (name, service) in &mut outcome.services {
+        service.crashes = found.remove(name);
+    }
+}
+
+/// By service; empty if the design cannot be examined.
+pub fn of_services(
+    (scenario, files): (&Scenario, &dyn Files),
+    seed: u64,
+    stop: &AtomicBool,
+) -> BTreeMap<String, Crashes> {
+    with_width!(scenario, W => measure::<W>((scenario, files), seed, stop)).unwrap_or_default()
+}
+
+fn measure<const W: usize>(
+    (scenario, files): (&Scenario, &dyn Files),
+    seed: u64,
+    stop: &AtomicBool,
+) -> Option<BTreeMap<String, Crashes>> {
+    let machines = &scenario.nodes[..scenario.machines()];
+    let groups = Vec::from_iter(machines.iter().map(|node| node.group));
+    (groups.len() <= MAX_NODES && !scenario.services.is_empty()).then_some(())?;
+    let model: Model<W> = build::model(scenario, files).ok()?;
+    let mut reliable = Injector::new(&model, seed, stop);
+    let pilots = pilots(&mut reliable, groups.len(), model.services().len())?;
+    let mut samples = Vec::from_iter(pilots.iter().map(|pilots| Sample {
+        active: active::nodes(pilots, &groups),
+        is_any_fatal: pilots.iter().flatten().any(Option::is_none),
+        ..Sample::default()
+    }));
+    let mut fallible = Injector::new(&model, seed, stop).with_failed_failovers();
+    for trial in 0..MAX_CRASHES {
+        if fallible.work() > MAX_WORK {
+            break;
+        }
+        // Services that have the same active node share its crash.
+        let mut crashed = BTreeMap::new();
+        for (service, sample) in samples.iter_mut().enumerate() {
+            if sample.active.is_empty() || sample.recoveries.len() == FAILOVERS {
+                continue;
+            }
+            let mut longest = Some(Recovery::default());
+            for &node in &sample.active {
+                let node = Node(node as u16);
+                let recoveries = match crashed.entry(node.0) {
+                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Vacant(new) => new.insert(fallible.crash(node, trial).ok()?),
+                };
+                let found = recoveries[service].take();
+                if found.is_none() && !sample.is_any_fatal {
+                    sample.is_any_fatal = reliable.crash(node, trial).ok()?[service].is_none();
+                }
+                let both = longest.zip(found);
+                longest = both.map(|(a, b)| std::cmp::max_by_key(a, b, |one| one.time));
+            }
+            sample.crashes += 1;
+            sample.recoveries.extend(longest);
+        }
+    }
+    let names = model.services().iter().map(|one| one.name.clone());
+    let crashes = samples.iter().map(|one| one.summary(&model, scenario));
+    Some(names.zip(crashes).collect())
+}
+
+/// The pilot of each service and node.
+fn pilots<const W: usize>(
+    injector: &mut Injector<'_, W>,
+    nodes: usize,
+    services: usize,
+) -> Option<Vec<Vec<Pilot>>> {
+    let mut pilots = vec![vec![[None; PILOT]; nodes]; services];
+    for node in 0..nodes {
+        for trial in 0..PILOT {
+            (injector.work() <= MAX_WORK).then_some(())?;
+            let recoveries = injector.crash(Node(node as u16), trial as u64).ok()?;
+            for (pilots, recovery) in pilots.iter_mut().zip(recoveries) {
+                pilots[node][trial] = recovery.map(|one| one.time.seconds());
+            }
+        }
+    }
+    Some(pilots)
+}
+
+/// The trials of one service.
+#[derive(Default)]
+struct Sample {
+    active: Vec<usize>,
+    crashes: u64,
+    recoveries: Vec<Recovery>,
+    is_any_fatal: bool,
+}
+
+impl Sample {
+    fn summary<const W: usize>(&self, model: &Model<W>, scenario: &Scenario) -> Crashes {
+        let mut times_s = Vec::from_iter(self.recoveries.iter().map(|one| one.time.seconds()));
+        times_s.sort_by(f64::total_cmp);
+        let count = times_s.len() as u64;
+        let quantile = |rank| sample_quantile(&times_s, rank, 0.95).estimate;
+        let failover = (count > 0).then(|| FailoverTime {
+            p50: Some(quantile(0.5)),
+            p99: supports(count, 0.99).then(|| quantile(0.99)),
+            count,
+            mean: Some(times_s.iter().sum::<f64>() / count as f64),
+            phases: Some(phases::mean(&self.recoveries, model, scenario)),
+            success_rate: Some(count as f64 / self.crashes as f64),
+        });
+        Crashes {
+            failover: failover.unwrap_or_default(),
+            count: self.crashes,
+            is_any_fatal: self.is_any_fatal,
+            times_s,
+        }
+    }
+}

@@ -1,0 +1,186 @@
+//! Turns the replications of incident sampling into estimates, and merges them into a plain run.
+
+use super::plan::Plan;
+use super::replications::Replications;
+use super::risks::{self, Risk};
+use super::sample::Sample;
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnosed, Diagnostic, message};
+use crate::engine::causes::Sources;
+use crate::engine::incidents::IncidentTotals;
+use crate::engine::rare::ServiceTotals;
+use crate::estimate::Estimate;
+use crate::model::Model;
+use crate::runner::causes::{Causes, Names};
+use crate::runner::data_loss::{self, LostWrites};
+use crate::runner::outcome::{
+    CauseShare, NodesDown, PlannedOutcome, RunOutcome, ServiceOutcome, restrict_warnings,
+};
+use crate::runner::rare::{attribution, nodes_down};
+use crate::runner::{RunConfig, requests};
+use crate::scenario::Scenario;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// A plain run contradicts the incidents if its interval would lie above theirs even when it
+/// reached further down by this fraction.
+const CONTRADICTION: f64 = 0.5;
+
+/// The means of all services of a design.
+pub struct Estimates {
+    pub services: Vec<(String, Means)>,
+    /// For each replicated system.
+    losses: Vec<LostWrites>,
+    pub incidents: u64,
+    events: u64,
+}
+
+pub struct Means {
+    pub unavailability: Estimate,
+    failed: Estimate,
+    read_only: Estimate,
+    pub outages_per_year: Estimate,
+    planned: PlannedOutcome,
+    lost_writes: Option<LostWrites>,
+    causes: Causes,
+    attribution: Vec<CauseShare>,
+    nodes_down: Vec<NodesDown>,
+    risks: Vec<Risk>,
+    pub sample: Arc<Sample>,
+}
+
+impl Estimates {
+    pub(super) fn of<const W: usize>(
+        (scenario, model, sources): (&Scenario, &Model<W>, &Sources<W>),
+        config: &RunConfig,
+        plan: Arc<Plan>,
+        all: &[IncidentTotals],
+    ) -> Estimates {
+        let (runs, names) = (
+            Replications { all, config },
+            Names::new(model, scenario, sources),
+        );
+        let means = |service: usize| {
+            let largest_s = runs.largest(|one| one.failed[service].largest);
+            let largest = runs.largest(|one| one.outages[service]);
+            let per_year = |of: fn(&ServiceTotals) -> f64, largest| {
+                runs.per_year(&|one| of(&one.services[service]), largest)
+            };
+            let share = |of| {
+                let seconds = per_year(of, largest_s);
+                (seconds.scaled(1.0 / Nanos::SECONDS_PER_YEAR)).clamped(0.0, 1.0)
+            };
+            let mut sum = ServiceTotals::default();
+            runs.strata()
+                .for_each(|one| sum.add(&one.services[service], 1.0));
+            let systems = data_loss::systems_of(model, service);
+            let sample = Sample::of(runs, service, share(|one| one.down_s), plan.clone());
+            Means {
+                unavailability: sample.mean,
+                failed: share(|one| one.failed_s),
+                read_only: share(|one| one.read_only_s),
+                outages_per_year: per_year(|one| one.outages, largest),
+                planned: PlannedOutcome {
+                    planned_downtime_s_per_year: per_year(|one| one.planned_s, largest_s),
+                    unplanned_downtime_s_per_year: per_year(
+                        |one| one.down_s - one.planned_s,
+                        largest_s,
+                    ),
+                    planned_outages_per_year: per_year(|one| one.planned_outages, largest),
+                    unplanned_outages_per_year: per_year(
+                        |one| one.outages - one.planned_outages,
+                        largest,
+                    ),
+                },
+                lost_writes: (!systems.is_empty()).then(|| runs.lost_writes(&systems)),
+                causes: match sum.root_causes.0.is_empty() && sum.down_s > 0.0 {
+                    true => Causes::unknown(),
+                    false => names.causes(&sum.root_causes),
+                },
+                attribution: attribution(model.services()[service].blame.causes(), &sum.cause_s),
+                nodes_down: nodes_down(&sum.lost_s),
+                risks: risks::table(runs, service, (scenario, &names)),
+                sample: Arc::new(sample),
+            }
+        };
+        let services = scenario.services.iter().enumerate();
+        Estimates {
+            services: (services.map(|(index, spec)| (spec.name.clone(), means(index)))).collect(),
+            losses: Vec::from_iter((0..model.replicated().len()).map(|at| runs.lost_writes(&[at]))),
+            incidents: runs.strata().map(|one| u64::from(one.samples)).sum(),
+            events: all.iter().map(|one| one.events).sum(),
+        }
+    }
+
+    /// Replaces the means of a plain run's services, where these are the more precise, and says so.
+    pub fn refine(self, outcome: &mut RunOutcome) {
+        let (mut refined, mut remarks) = (Vec::new(), Vec::new());
+        let horizon_s = outcome.horizon_years * Nanos::SECONDS_PER_YEAR;
+        for (name, mut means) in self.services {
+            let Some(service) = outcome.service_mut(&name) else {
+                continue;
+            };
+            let (own, plain) = (&mut means.unavailability, service.unavailability);
+            if own.estimate <= 0.0 || own.half_width() > plain.half_width() {
+                let reason = message("incidents-less-precise");
+                let note = Diagnostic::note("incidents-not-used").value("reason", reason);
+                remarks.push(note.service(&name));
+                continue;
+            }
+            // Routine incidents get few samples, so the plain run may have seen what these miss.
+            if plain.low - own.high > CONTRADICTION * (plain.estimate - plain.low) {
+                own.high = plain.high;
+                let warning = Diagnostic::warning("incidents-below-simulation").service(&name);
+                let seconds = plain.estimate * Nanos::SECONDS_PER_YEAR;
+                remarks.push(warning.value("simulated_s_per_year", seconds));
+            }
+            requests::correct_for_downtime(service, means.unavailability, horizon_s);
+            means.replace_in(service);
+            refined.push(name);
+        }
+        if refined.is_empty() {
+            return outcome.diagnose(remarks);
+        }
+        for ((_, system), losses) in outcome.data_loss.iter_mut().zip(self.losses) {
+            system.per_year = with_observed(losses, system.per_year);
+        }
+        outcome.edit_diagnostics(|all| restrict_warnings(all, |name| !refined.contains(name)));
+        let note = Diagnostic::note("refined-by-incidents").services(&refined);
+        let note = (note.value("incidents", self.incidents)).value("events", self.events);
+        outcome.diagnose([note].into_iter().chain(remarks));
+    }
+
+    /// The replications of each service.
+    pub(super) fn samples(self) -> BTreeMap<String, Arc<Sample>> {
+        let services = self.services.into_iter();
+        services.map(|(name, means)| (name, means.sample)).collect()
+    }
+}
+
+impl Means {
+    fn replace_in(self, service: &mut ServiceOutcome) {
+        service.put_downtime(self.unavailability);
+        if service.load.is_none() {
+            service.request_availability = self.failed.complement();
+        }
+        service.read_only = service.read_only.and(Some(self.read_only));
+        service.outages_per_year = self.outages_per_year;
+        service.planned = service.planned.take().and(Some(self.planned));
+        if let Some((own, plain)) = self.lost_writes.zip(service.lost_writes) {
+            service.lost_writes = Some(with_observed(own, plain));
+        }
+        service.causes = self.causes;
+        service.attribution = self.attribution;
+        service.nodes_down = self.nodes_down;
+        service.risks = self.risks;
+        service.incidents = Some(self.sample);
+    }
+}
+
+/// Incidents without any loss bound nothing, so the plain run's figures then remain.
+fn with_observed(own: LostWrites, plain: LostWrites) -> LostWrites {
+    match own.data_loss_events.estimate > 0.0 && own.lost_seconds.estimate > 0.0 {
+        true => own,
+        false => plain,
+    }
+}

@@ -1,0 +1,212 @@
+//! Runs the stratified simulation of incidents: a pilot, the allocation that follows from it, and
+//! the replications. [`select`](super::select) decides when.
+//!
+//! See docs/explanation/methods.md#incident-sampling.
+
+mod estimates;
+mod plan;
+mod replications;
+pub mod risks;
+pub(crate) mod sample;
+
+use super::pool::Pool;
+use super::{ProgressObserver, RunConfig, RunError, parallel};
+use crate::automaton::Nanos;
+use crate::diagnostic::{Diagnostic, message};
+use crate::engine::SimulationError;
+use crate::engine::causes::Sources;
+use crate::engine::incidents::{Allocation, IncidentSampler, IncidentTotals};
+use crate::model::{Model, build, with_width};
+use crate::scenario::{Files, Scenario};
+pub(crate) use estimates::Estimates;
+pub(crate) use plan::Plan;
+pub use sample::Sample;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// Replications of the pilot, and incidents of each stratum in one of them.
+const PILOT: (u64, u32) = (6, 8);
+/// Fewer configured replications than this ask for a rough answer, whose pilot is smaller.
+const FEW_RUNS: u64 = 16;
+const SMALL_PILOT: (u64, u32) = (3, 2);
+/// The first replication of the pilot and of a forecast, which are independent of the estimate.
+const FIRST_PILOT: u64 = 1 << 48;
+const FIRST_POINT: u64 = 2 << 48;
+/// An incident that is open for this share of the horizon is taken to be permanent.
+const PERMANENT: f64 = 0.1;
+/// The method is given up if a replication has more events.
+const MAX_EVENTS: u64 = 20_000_000;
+
+/// The result, or why the method does not apply.
+pub(crate) type Applied<T> = Result<Result<T, Diagnostic>, RunError>;
+
+/// Whether incidents are worth a try. A realistic profile makes most events routine; without one,
+/// the other engines do as well. Queues and a warm-up carry over from one incident to the next.
+pub fn suits(scenario: &Scenario, config: &RunConfig) -> bool {
+    !scenario.environment.applied.is_empty()
+        && !scenario.services.is_empty()
+        && !scenario.follows_queues()
+        && config.warm_up == Nanos::ZERO
+}
+
+/// One design, ready to be sampled.
+pub struct Incidents<'a> {
+    pub scenario: &'a Scenario,
+    pub files: &'a dyn Files,
+    pub config: &'a RunConfig,
+    pub observer: &'a dyn ProgressObserver,
+}
+
+impl Incidents<'_> {
+    /// Follows the plan of another design if given, or else that of a pilot.
+    pub fn estimate(&self, plan: Option<&Arc<Plan>>) -> Applied<Estimates> {
+        with_width!(self.scenario, W => self.estimate_with_width::<W>(plan))
+    }
+
+    /// Samples a variant in the incidents of another design, until their difference in `service` is
+    /// precise enough. Empty if the method does not apply to the variant.
+    pub fn of_variant(
+        &self,
+        (service, baseline): (&str, &Sample),
+    ) -> Result<BTreeMap<String, Arc<Sample>>, RunError> {
+        let sample = |plan| {
+            let estimates = self.estimate(Some(plan))?;
+            Ok(estimates.map(Estimates::samples).unwrap_or_default())
+        };
+        let plan = baseline.plan.first_look();
+        let first = sample(&plan)?;
+        match first.get(service) {
+            Some(own) if !baseline.tells_difference(own) => sample(&baseline.plan),
+            _ => Ok(first),
+        }
+    }
+
+    fn estimate_with_width<const W: usize>(&self, plan: Option<&Arc<Plan>>) -> Applied<Estimates> {
+        let (model, sources) = self.model::<W>()?;
+        let (config, stop) = (self.config, self.observer.stop());
+        let traces = self.scenario.traces_causes;
+        let pool = Pool::new(|| sampler(&model, &sources, config, traces).heeding(stop));
+        let (done, observer) = (AtomicU64::new(0), self.observer);
+        let replicate = |first: u64, count: u64, allocation: &Allocation| {
+            done.store(0, Ordering::Relaxed);
+            let all = parallel::try_count(count as usize, &|index| {
+                let number = first + index as u64;
+                let result = pool.with(|sampler| sampler.replicate(number, allocation));
+                observer.progress(done.fetch_add(1, Ordering::Relaxed) + 1, count);
+                checked(result, number)
+            })?;
+            Ok::<_, RunError>(all.into_iter().collect::<Result<Vec<_>, Diagnostic>>())
+        };
+        let mut all = Vec::new();
+        let run = |(allocation, count): &(Allocation, u64), all: &mut Vec<IncidentTotals>| {
+            let stage = replicate(all.len() as u64, *count, allocation)?;
+            Ok::<_, RunError>(stage.map(|stage| all.extend(stage)).err())
+        };
+        let plan = match plan {
+            Some(plan) => plan.clone(),
+            None => {
+                let (count, allocation) = self.pilot_size();
+                let pilot = replicate(FIRST_PILOT, count, &allocation)?;
+                let mut plan = match pilot.and_then(|pilot| suitable(pilot, config)) {
+                    Ok(pilot) => Plan::new(pilot, config),
+                    Err(reason) => return Ok(Err(reason)),
+                };
+                if let Some(reason) = run(&plan.stages[0], &mut all)? {
+                    return Ok(Err(reason));
+                }
+                plan.extend(&all, config);
+                Arc::new(plan)
+            }
+        };
+        for stage in &plan.stages[usize::from(!all.is_empty())..] {
+            if let Some(reason) = run(stage, &mut all)? {
+                return Ok(Err(reason));
+            }
+        }
+        let design = (self.scenario, &model, &*sources);
+        Ok(Ok(Estimates::of(design, config, plan, &all)))
+    }
+
+    fn pilot_size(&self) -> (u64, Allocation) {
+        let (count, each) = match self.config.replications < FEW_RUNS {
+            true => SMALL_PILOT,
+            false => PILOT,
+        };
+        (count, Allocation::even(each))
+    }
+
+    /// The plan that a pilot gives, without any estimate.
+    pub fn pilot(&self) -> Applied<Plan> {
+        let (count, allocation) = self.pilot_size();
+        let mut pilot = Vec::new();
+        for number in FIRST_PILOT..FIRST_PILOT + count {
+            match self.replicate(number, &allocation)? {
+                Ok(totals) => pilot.push(totals),
+                Err(reason) => return Ok(Err(reason)),
+            }
+        }
+        Ok(suitable(pilot, self.config).map(|pilot| Plan::new(pilot, self.config)))
+    }
+
+    /// One replication with root causes, for a plausible case.
+    pub fn replicate(&self, replication: u64, allocation: &Allocation) -> Applied<IncidentTotals> {
+        with_width!(self.scenario, W => {
+            let (model, sources) = self.model::<W>()?;
+            let mut sampler = sampler(&model, &sources, self.config, true).heeding(self.observer.stop());
+            checked(sampler.replicate(FIRST_POINT + replication, allocation), replication)
+        })
+    }
+
+    fn model<const W: usize>(&self) -> Result<(Model<W>, Arc<Sources<W>>), RunError> {
+        let model: Model<W> =
+            build::model(self.scenario, self.files).map_err(RunError::Scenario)?;
+        let model = model.without_load().for_measures();
+        let sources = Arc::new(Sources::new(&model, self.scenario));
+        Ok((model, sources))
+    }
+}
+
+pub(crate) fn sampler<'m, const W: usize>(
+    model: &'m Model<W>,
+    sources: &Arc<Sources<W>>,
+    config: &RunConfig,
+    traces: bool,
+) -> IncidentSampler<'m, W> {
+    let (seed, horizon) = (config.seed, config.horizon);
+    let limit = config.max_events.min(MAX_EVENTS);
+    let sampler = IncidentSampler::new(model, sources.clone(), seed, horizon, limit);
+    match traces {
+        true => sampler.tracing(),
+        false => sampler,
+    }
+}
+
+/// Leaves a design that fails here to plain simulation, which reports the error if it meets it.
+fn checked(
+    result: Result<Option<IncidentTotals>, SimulationError>,
+    replication: u64,
+) -> Applied<IncidentTotals> {
+    match result {
+        Ok(totals) => Ok(totals.ok_or_else(|| message("incidents-rarely-healthy"))),
+        Err(SimulationError::Stopped) => Err(RunError::Interrupted),
+        Err(SimulationError::TooManyEvents { .. }) => Ok(Err(message("incidents-too-long"))),
+        Err(error) => {
+            let reason = RunError::of_replication(replication, error).to_string();
+            Ok(Err(message("incidents-failed").value("reason", reason)))
+        }
+    }
+}
+
+/// The pilot, unless it shows an incident that never ends.
+fn suitable(
+    pilot: Vec<IncidentTotals>,
+    config: &RunConfig,
+) -> Result<Vec<IncidentTotals>, Diagnostic> {
+    let is_permanent =
+        |one: &IncidentTotals| one.longest_open.seconds() > PERMANENT * config.horizon.seconds();
+    match pilot.iter().any(is_permanent) {
+        true => Err(message("incidents-permanent")),
+        false => Ok(pilot),
+    }
+}

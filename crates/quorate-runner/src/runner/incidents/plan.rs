@@ -1,0 +1,102 @@
+//! The effort of incident sampling, and its division into stages.
+
+use super::replications::Replications;
+use crate::engine::incidents::{Allocation, IncidentTotals};
+use crate::runner::RunConfig;
+use std::sync::Arc;
+
+/// The fewest and most replications. Few large ones stratify better, but an interval needs some.
+const REPLICATIONS: (u64, u64) = (8, 128);
+/// Incidents get this share of the events of the configured plain replications, and at least this
+/// many times the square root of their number.
+const RELATIVE_EVENTS: f64 = 0.15;
+const MIN_EVENTS: f64 = 25_000.0;
+/// The relative half width that is aimed at, times the square root of the configured replications:
+/// 2.5% for the 300 of a template.
+const ERROR: f64 = 0.43;
+/// The least and most work of a second stage, relative to the first.
+const SECOND_STAGE: (f64, f64) = (0.5, 3.0);
+/// A first look at a variant has the replications of the first stage divided by this.
+const FIRST_LOOK: u64 = 3;
+
+/// How the work of an estimate is divided. Variants of a design share one, which pairs their
+/// incidents.
+#[derive(Debug)]
+pub struct Plan {
+    pilot: Arc<[IncidentTotals]>,
+    /// Events of the incidents of the first stage.
+    events: f64,
+    /// The allocation and the replications of each stage.
+    pub(super) stages: Vec<(Allocation, u64)>,
+    /// Whether it is the beginning of another plan.
+    pub(super) is_first_look: bool,
+}
+
+impl Plan {
+    /// The configured number of plain replications sets the effort.
+    pub(super) fn new(pilot: Vec<IncidentTotals>, config: &RunConfig) -> Plan {
+        let runs = config.replications as f64;
+        let mut plan = Plan {
+            pilot: pilot.into(),
+            is_first_look: false,
+            events: MIN_EVENTS * runs.sqrt(),
+            stages: Vec::new(),
+        };
+        plan.events = (plan.events).max(RELATIVE_EVENTS * runs * plan.plain_events());
+        let count = (runs.sqrt() as u64 * 3 / 2).clamp(REPLICATIONS.0, REPLICATIONS.1);
+        let allocation = Allocation::neyman(&plan.pilot, plan.events / count as f64);
+        plan.stages.push((allocation, count));
+        plan
+    }
+
+    /// Adds a second stage if the `first` is imprecise, mostly because it met an outage that the
+    /// pilot lacked. The first stage is then the pilot of the second, and stays in the estimate.
+    pub(super) fn extend(&mut self, first: &[IncidentTotals], config: &RunConfig) {
+        let runs = Replications { all: first, config };
+        let services = first
+            .iter()
+            .flat_map(|one| &one.strata)
+            .map(|one| one.services.len());
+        let errors = (0..services.max().unwrap_or(0)).map(|service| runs.relative_error(service));
+        let wanted = ERROR / (config.replications as f64).sqrt();
+        let excess = errors.fold(0.0, f64::max) / wanted;
+        if excess > 1.0 {
+            let count = first.len() as f64;
+            let allocation = Allocation::neyman(first, self.events / count);
+            let more = count * (excess * excess - 1.0).clamp(SECOND_STAGE.0, SECOND_STAGE.1);
+            self.stages.push((allocation, more as u64));
+        }
+    }
+
+    /// The first replications, which mostly suffice for a paired difference.
+    pub fn first_look(&self) -> Arc<Plan> {
+        let (allocation, count) = &self.stages[0];
+        Arc::new(Plan {
+            pilot: self.pilot.clone(),
+            events: self.events,
+            stages: vec![(allocation.clone(), (count / FIRST_LOOK).max(REPLICATIONS.0))],
+            is_first_look: true,
+        })
+    }
+
+    /// The events of a plain replication.
+    pub fn plain_events(&self) -> f64 {
+        let all = self.pilot.iter().map(|one| one.plain_events);
+        all.sum::<u64>() as f64 / self.pilot.len() as f64
+    }
+
+    /// For one of many small replications, which gets this share of the plan's events.
+    pub fn for_points(&self, share: f64) -> Allocation {
+        self.for_events(share * self.events)
+    }
+
+    /// The same for a point of a forecast.
+    pub fn over_ranges(&self, share: f64) -> Allocation {
+        Allocation::over_ranges(&self.pilot, share * self.events)
+    }
+
+    /// For a small replication of this many events.
+    pub fn for_events(&self, events: f64) -> Allocation {
+        Allocation::small(&self.pilot, events)
+    }
+}

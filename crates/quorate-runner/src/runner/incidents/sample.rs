@@ -1,0 +1,87 @@
+//! What a result keeps of its incidents, for paired differences and forecasts.
+
+use super::plan::Plan;
+use super::replications::Replications;
+use crate::engine::incidents::StratumTotals;
+use crate::estimate::{Estimate, independent_difference, open_difference};
+use crate::runner::RunConfig;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// A difference allows for an unobserved incident of this fraction of the largest one. Most of an
+/// incident is the same in both designs.
+const UNPAIRED: f64 = 0.1;
+/// A difference is precise enough within this fraction of itself, or this fraction of the downtime.
+const PRECISE: (f64, f64) = (0.2, 0.005);
+
+/// The replications behind a service's means, as shares of the time.
+#[derive(Debug)]
+pub struct Sample {
+    pub plan: Arc<Plan>,
+    pub mean: Estimate,
+    down: Vec<f64>,
+    /// The same by the name of the stratum.
+    pub by_stratum: BTreeMap<String, Vec<f64>>,
+    pub incidents_per_s: BTreeMap<String, f64>,
+    /// The largest contribution of one incident, in seconds.
+    largest_s: f64,
+    config: RunConfig,
+}
+
+impl Sample {
+    pub(super) fn of(
+        runs: Replications<'_>,
+        service: usize,
+        mean: Estimate,
+        plan: Arc<Plan>,
+    ) -> Sample {
+        let horizon_s = runs.config.horizon.seconds();
+        let down = |one: &StratumTotals| one.services[service].down_s / horizon_s;
+        let incidents = runs
+            .by_stratum(&|one| one.incidents / horizon_s)
+            .into_iter();
+        let average = |all: Vec<f64>| all.iter().sum::<f64>() / all.len() as f64;
+        Sample {
+            incidents_per_s: incidents.map(|(name, all)| (name, average(all))).collect(),
+            plan,
+            mean,
+            down: runs.totals(&down).collect(),
+            by_stratum: runs.by_stratum(&down),
+            largest_s: runs.largest(|one| one.failed[service].largest),
+            config: *runs.config,
+        }
+    }
+
+    /// This unavailability minus the other's, replication by replication.
+    pub fn minus(&self, other: &Sample) -> Estimate {
+        let is_first_look = self.plan.is_first_look || other.plan.is_first_look;
+        if self.down.len() != other.down.len() && !is_first_look {
+            return independent_difference(&self.mean, &other.mean);
+        }
+        let paired = self.down.iter().zip(&other.down).map(|(a, b)| a - b);
+        let unobserved_s = self.unobserved_s().max(other.unobserved_s());
+        let unobserved = unobserved_s / self.config.horizon.seconds();
+        open_difference(paired, unobserved, self.config.confidence).clamped(-1.0, 1.0)
+    }
+
+    /// Whether the difference from a `variant` needs no more replications.
+    pub fn tells_difference(&self, variant: &Sample) -> bool {
+        let difference = self.minus(variant);
+        let allowed = (PRECISE.0 * difference.estimate.abs()).max(PRECISE.1 * self.mean.estimate);
+        difference.half_width() <= allowed
+    }
+
+    /// The unavailability of a `variant`: its own, or this one plus their difference if that is more
+    /// precise.
+    pub fn mean_of(&self, variant: &Sample) -> Estimate {
+        let shifted = independent_difference(&self.mean, &self.minus(variant));
+        match shifted.low > 0.0 && shifted.half_width() < variant.mean.half_width() {
+            true => shifted,
+            false => variant.mean,
+        }
+    }
+
+    pub fn unobserved_s(&self) -> f64 {
+        UNPAIRED * self.largest_s
+    }
+}

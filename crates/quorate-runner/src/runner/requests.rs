@@ -1,0 +1,267 @@
+//! Request availability of services with a demand. Only simulation models load, so the results of
+//! other engines are completed from a simulation.
+//!
+//! See docs/explanation/methods.md#load.
+
+use super::forecast::Forecast;
+use super::months::Months;
+use super::outcome::ServiceOutcome;
+use super::{ProgressObserver, RunConfig, RunError, RunOutcome};
+use crate::diagnostic::{Diagnosed, Diagnostic};
+use crate::estimate::{Estimate, independent_difference, open_difference};
+use crate::scenario::{Files, Scenario};
+
+/// A request availability that was not computed.
+pub(super) fn unknown(confidence: f64) -> Estimate {
+    Estimate {
+        estimate: f64::NAN,
+        low: 0.0,
+        high: 1.0,
+        confidence,
+    }
+}
+
+/// Withdraws the request availability of every service with a demand: without queues it would
+/// ignore overload.
+pub(super) fn withdrawn(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutcome {
+    for (name, service) in &mut outcome.services {
+        let mut specs = scenario.services.iter();
+        if specs.any(|spec| spec.name == *name && spec.demand.is_some()) {
+            service.request_availability = unknown(outcome.confidence);
+        }
+    }
+    outcome
+}
+
+/// Completes a result of `solve` or `rare` with simulated requests and utilisation.
+pub(super) fn simulated(
+    mut outcome: RunOutcome,
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    if outcome.interrupted || !scenario.services.iter().any(|s| s.demand.is_some()) {
+        return Ok(outcome);
+    }
+    // The requested precision applies to the downtime only.
+    let config = RunConfig {
+        replications: config.replications.min(scenario.run.replications),
+        relative_error: None,
+        ..*config
+    };
+    let found = match super::run(scenario, files, &config, observer) {
+        Err(RunError::Interrupted) => {
+            outcome.interrupted = true;
+            return Ok(outcome);
+        }
+        found => found?,
+    };
+    for (name, service) in &mut outcome.services {
+        if let Some(simulated) = found.service(name).filter(|one| one.load.is_some()) {
+            service.request_availability = simulated.request_availability;
+            service.load.clone_from(&simulated.load);
+        }
+    }
+    outcome.load = found.load;
+    outcome.interrupted = found.interrupted;
+    let note = Diagnostic::note("requests-simulated").value("replications", found.replications);
+    outcome.diagnose([note.value("engine", outcome.engine)]);
+    Ok(outcome)
+}
+
+/// Corrects the simulated failed requests of a service for a better estimate of its downtime, with
+/// the simulated downtime as a control variate.
+pub(super) fn correct_for_downtime(
+    service: &mut ServiceOutcome,
+    downtime: Estimate,
+    horizon_s: f64,
+) {
+    let Some(load) = &mut service.load else {
+        return;
+    };
+    let shares = |months: &Months| {
+        Vec::from_iter(
+            months
+                .replications()
+                .map(|run| run.iter().sum::<f64>() / horizon_s),
+        )
+    };
+    let (down, failed) = (shares(&service.months), shares(&load.months));
+    let mean = down.iter().sum::<f64>() / down.len() as f64;
+    let moment = |values: &[f64]| -> f64 {
+        let pairs = down.iter().zip(values);
+        pairs.map(|(down, value)| (down - mean) * value).sum()
+    };
+    let slope = moment(&failed) / moment(&down);
+    if down.len() != failed.len() || !(slope > 0.0 && slope.is_finite()) {
+        return;
+    }
+    let rest = failed
+        .iter()
+        .zip(&down)
+        .map(|(failed, down)| failed - slope * down);
+    let rest = open_difference(rest, f64::MIN_POSITIVE, downtime.confidence);
+    let share = independent_difference(&rest, &downtime.scaled(-slope)).clamped(0.0, 1.0);
+    if share.estimate > 0.0 && share.half_width() < load.failed_share.half_width() {
+        let per_year = load.failed_requests_per_year.estimate / load.failed_share.estimate;
+        load.failed_requests_per_year = share.scaled(per_year);
+        load.failed_share = share;
+        service.request_availability = share.complement();
+    }
+}
+
+impl ServiceOutcome {
+    /// The share of requests that fail. It comes from plain simulation, so where that has missed
+    /// outages which another engine has found, it is raised to the downtime.
+    #[doc(hidden)]
+    pub fn failed_share_with_outages(&self) -> Estimate {
+        let failed = self.load.as_ref().map(|load| load.failed_share);
+        let failed = failed.unwrap_or(self.request_availability.complement());
+        let down = self.unavailability;
+        if failed.estimate >= down.estimate
+            || failed.relative_half_width() <= 1.0
+            || failed.estimate.is_nan()
+        {
+            return failed;
+        }
+        Estimate {
+            estimate: down.estimate,
+            high: failed.high.max(down.high),
+            ..failed
+        }
+    }
+}
+
+/// The failed requests of a service that its downtime does not explain.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct ExcessFailures {
+    /// Their share of all its failed requests.
+    pub share: f64,
+    /// Whether overload accounts for them.
+    pub is_overload: bool,
+}
+
+impl RunOutcome {
+    /// `None` unless clearly more requests of `service` fail than its downtime explains.
+    /// Overload is only recognised after [`Self::put_into_words`].
+    #[doc(hidden)]
+    pub fn excess_failures(&self, service: &str) -> Option<ExcessFailures> {
+        let service = self.service(service)?;
+        let failed = service.failures_beyond_downtime()?.estimate;
+        let excess = failed - service.unavailability.estimate;
+        let overloaded = self
+            .load
+            .as_ref()
+            .map_or(0.0, |nodes| nodes.overload.estimate);
+        // Servers in a load balancer's pool also fail requests until they are detected.
+        let undetected = service.load.as_ref()?.failed_while_up;
+        Some(ExcessFailures {
+            share: excess / failed,
+            // Queues also lose requests below capacity, so overload must last long enough.
+            is_overload: service.fails_only_by_load
+                && overloaded >= excess
+                && undetected < 0.1 * excess,
+        })
+    }
+
+    /// For a result that was computed without load: adds a warning if a short simulation with
+    /// load shows that many more requests of `service` fail than its downtime explains.
+    pub fn warn_of_failed_requests(
+        &mut self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        service: &str,
+        config: &RunConfig,
+        observer: &dyn ProgressObserver,
+    ) -> Result<(), RunError> {
+        self.check_failed_requests(scenario, files, service, config, observer)
+            .map(drop)
+    }
+
+    /// Like [`Self::warn_of_failed_requests`], and returns what it warns of.
+    #[doc(hidden)]
+    pub fn check_failed_requests(
+        &mut self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        service: &str,
+        config: &RunConfig,
+        observer: &dyn ProgressObserver,
+    ) -> Result<Option<ExcessFailures>, RunError> {
+        /// Enough for an overload that matters, and little beside the command's own work.
+        const REPLICATIONS: u64 = 16;
+        let mut specs = scenario.services.iter();
+        if self.interrupted || !specs.any(|spec| spec.name == service && spec.demand.is_some()) {
+            return Ok(None);
+        }
+        let config = RunConfig {
+            replications: config.replications.min(REPLICATIONS),
+            relative_error: None,
+            ..*config
+        };
+        let mut found = match super::run(scenario, files, &config, observer) {
+            // The caller keeps what it has.
+            Err(RunError::Interrupted) => return Ok(None),
+            found => found?,
+        };
+        let finding = (found.service(service)).and_then(ServiceOutcome::failed_requests_diagnostic);
+        let warning = Diagnostic::warning("requests-fail-beyond-downtime").service(service);
+        self.diagnose(finding.map(|finding| warning.value("finding", finding)));
+        found.put_into_words(scenario);
+        Ok(found.excess_failures(service))
+    }
+}
+
+impl ServiceOutcome {
+    /// Whether the share of failed requests is significantly above the unavailability, and at least
+    /// twice as large.
+    #[doc(hidden)]
+    pub fn exceeds_downtime(failed: &Estimate, down: &Estimate) -> bool {
+        // Rounding error of a share that was stored as its complement.
+        const ROUNDING: f64 = 1e-15;
+        // A run in which nothing fails has no bound on its downtime.
+        let most = if down.high < 1.0 {
+            down.high
+        } else {
+            down.estimate
+        };
+        failed.low > most + ROUNDING && failed.estimate > 2.0 * down.estimate
+    }
+
+    /// The forecast of failed requests, if more of them may fail than downtime explains.
+    #[doc(hidden)]
+    pub fn forecast_beyond_downtime(&self) -> Option<&Forecast> {
+        let (failed, down) = (self.request_forecast.as_ref()?, self.forecast.as_ref()?);
+        let [at_worst, down] = [failed.high, down.high].map(|end| Estimate::exact(end, 0.95));
+        let exceeds = ServiceOutcome::exceeds_downtime(&at_worst, &down);
+        (exceeds || self.failures_beyond_downtime().is_some()).then_some(failed)
+    }
+
+    /// Whether downtime alone would mislead, at the central values or in the forecast.
+    #[doc(hidden)]
+    pub fn hides_failures(&self) -> bool {
+        self.failures_beyond_downtime().is_some() || self.forecast_beyond_downtime().is_some()
+    }
+
+    /// The forecast of what users see, which decides a claim.
+    #[doc(hidden)]
+    pub fn experienced_forecast(&self) -> Option<&Forecast> {
+        self.forecast_beyond_downtime().or(self.forecast.as_ref())
+    }
+
+    /// A note if many more requests fail than the downtime explains.
+    #[doc(hidden)]
+    pub fn failed_requests_diagnostic(&self) -> Option<Diagnostic> {
+        let failed = self.failures_beyond_downtime()?.estimate;
+        Some(Diagnostic::note("requests-fail").value("failed_percent", 100.0 * failed))
+    }
+
+    /// The share of failed requests, where it is clearly more than downtime explains: the time
+    /// availability alone would then mislead.
+    #[doc(hidden)]
+    pub fn failures_beyond_downtime(&self) -> Option<Estimate> {
+        let failed = self.load.as_ref()?.failed_share;
+        ServiceOutcome::exceeds_downtime(&failed, &self.unavailability).then_some(failed)
+    }
+}

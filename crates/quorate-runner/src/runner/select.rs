@@ -1,0 +1,606 @@
+//! Engine selection: the only place that decides which engine computes a number.
+//!
+//! For a whole run, [`auto`] takes the first of these that applies:
+//!
+//! 1. the exact solution of a small continuous-time Markov chain (CTMC);
+//! 2. importance splitting, if a pilot run shows that simulation cannot reach the requested
+//!    precision in reasonable time;
+//! 3. plain discrete-event simulation.
+//!
+//! A simulated mean often rests on a few long outages. [`refine`] therefore replaces the mean of
+//! each service by the first of these that has an answer:
+//!
+//! 1. the exact solution, if the CTMC of that service is small;
+//! 2. incident sampling, under a realistic profile;
+//! 3. the simulation itself, if its interval is narrow enough;
+//! 4. importance splitting, if no single event takes the service down;
+//! 5. many more replications of that service alone.
+//!
+//! Where incidents give the means, the simulation only supplies distributions, and
+//! [`by_incidents`] cuts it short.
+//!
+//! See docs/explanation/methods.md#engine-selection.
+
+use super::incidents::{self, Plan};
+use super::outcome::{EngineKind, ServiceOutcome};
+use super::rare::{self, Method};
+use super::refine::{Refiner, with_exact_means};
+use super::solve::{self, SolveError};
+use super::{
+    InterimAnalysis, ProgressObserver, RunConfig, RunError, RunOutcome, requests, run_until,
+};
+use crate::diagnostic::{Diagnosed, Diagnostic};
+use crate::engine::solve::Limits;
+use crate::estimate::Estimate;
+use crate::model::with_width;
+use crate::scenario::{Files, Scenario};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+/// Default limit on the replications of a run that aims at a precision.
+pub const PRECISION_LIMIT: u64 = 10_000_000;
+/// Default minimum of replications of such a run with [`Engine::Rare`].
+pub const RARE_REPLICATIONS: u64 = 32;
+
+/// Largest state space that [`auto`] solves; it takes about a second.
+const AUTO_STATES: usize = 20_000;
+/// Memory limit of that state space, in bytes.
+const AUTO_BYTES: usize = 256 << 20;
+/// Replications of the pilot run that measures how rare outages are.
+const PILOT_REPLICATIONS: u64 = 256;
+/// Splitting is chosen if simulation would need this many times the replications of the pilot run.
+const MAX_PILOT_MULTIPLE: f64 = 200.0;
+
+/// A service with a larger unavailability would keep incidents from ending. Plain simulation
+/// measures it well.
+const MOSTLY_UP: f64 = 0.05;
+/// The fewest replications of a simulation beside incident sampling.
+const FEW_REPLICATIONS: u64 = 8;
+/// Its replications double until it has this many events for each that was configured.
+const SHORT_EVENTS: u64 = 1_500;
+
+/// A mean needs no refinement if its interval extends at most this fraction of it to each side.
+const PRECISE_ENOUGH: f64 = 0.2;
+/// More replications aim at an upper interval end that is this fraction above the mean.
+const TARGET_EXCESS: f64 = 0.1;
+/// Refinement may always spend this many events. Beyond that it spends no more than the first
+/// simulation did.
+const FREE_EVENTS: u64 = 200_000;
+/// Splitting needs this many replications to estimate its own variance.
+const MIN_SPLIT_REPLICATIONS: u64 = 32;
+
+/// The engine that the user asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Engine {
+    /// Chosen by [`auto`].
+    Auto,
+    /// Discrete-event simulation.
+    Simulate,
+    /// Rare-event simulation.
+    Rare(Method),
+    /// Numerical solution of a Markov or semi-Markov chain.
+    Solve {
+        /// See [`Limits::states`].
+        states: usize,
+    },
+}
+
+/// The selected engine. If the user fixed the sample size, `auto` runs plain simulation of that size.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct EngineChoice {
+    /// The engine.
+    pub engine: Engine,
+    /// Whether the sample size is fixed, as a number of replications or years.
+    pub counted: bool,
+}
+
+/// The cost limits of [`refine`]. They count events, not seconds, so that results do not depend on
+/// the machine.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Budget {
+    /// Largest state space that is solved.
+    pub states: usize,
+    /// Most replications with importance splitting.
+    pub split: u64,
+    /// Most events of splitting, clones not counted, and again of more replications.
+    pub events: u64,
+}
+
+impl Budget {
+    /// For a single design.
+    pub const ALONE: Budget = Budget {
+        states: 20_000,
+        split: 1_000,
+        events: 8_000_000,
+    };
+    /// For one of many designs that are compared.
+    pub const AMONG_MANY: Budget = Budget {
+        states: 1_000,
+        split: 128,
+        events: 1_500_000,
+    };
+
+    /// The replications that its events pay for, at the cost per replication of `first`.
+    fn replications(&self, first: &RunOutcome) -> u64 {
+        let events_each = first.events / first.replications;
+        self.events.min(first.events.max(FREE_EVENTS)) / events_each.max(1)
+    }
+}
+
+impl EngineChoice {
+    /// Runs a single design.
+    pub fn alone(
+        self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        config: &RunConfig,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        let outcome = match self.engine {
+            Engine::Auto => auto_refined(scenario, files, config, self.counted, observer),
+            _ => self.run(scenario, files, config, true, observer),
+        };
+        Ok(with_design_diagnostics(outcome?, scenario))
+    }
+
+    /// Runs one of several designs that are compared. `auto` simulates, so that all designs share
+    /// common random numbers, and then [refines](refine) imprecise means.
+    pub fn among_many(
+        self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        config: &RunConfig,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        let mut run = self.run(scenario, files, config, false, observer)?;
+        if self.engine == Engine::Auto && !self.counted && config.relative_error.is_none() {
+            let (budget, all) = (&Budget::AMONG_MANY, |_: &str| true);
+            refine(&mut run, scenario, files, config, &all, budget, observer)?;
+        }
+        Ok(with_design_diagnostics(run, scenario))
+    }
+
+    /// [`Self::among_many`] for a caller that does not need all configured replications.
+    #[doc(hidden)]
+    pub fn side_by_side(
+        self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        config: &RunConfig,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        if self.engine != Engine::Auto || self.counted || !takes_incidents(scenario, config) {
+            return self.among_many(scenario, files, config, observer);
+        }
+        let effort = Effort::new(&Budget::AMONG_MANY);
+        let run = by_incidents(scenario, files, config, &|_| true, effort, observer)?;
+        Ok(with_design_diagnostics(run, scenario))
+    }
+
+    /// Runs the named engine. With `years`, solve also computes the distribution of yearly
+    /// downtime, which is too slow for many designs.
+    fn run(
+        self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        config: &RunConfig,
+        years: bool,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        let outcome = match self.engine {
+            Engine::Auto | Engine::Simulate => {
+                return super::run(scenario, files, config, observer);
+            }
+            Engine::Rare(method) => {
+                if let Some(component) = scenario.fails_by_calendar().next() {
+                    // An answer with a warning is more useful than a refusal.
+                    let warning = Diagnostic::warning("simulated-instead-of-rare");
+                    let mut outcome = super::run(scenario, files, config, observer)?;
+                    outcome.diagnose_first(warning.value("component", component));
+                    return Ok(outcome);
+                }
+                rare::run(scenario, files, config, method, observer)?
+            }
+            Engine::Solve { states } => {
+                let limits = Limits {
+                    states,
+                    years,
+                    ..Limits::default()
+                };
+                solve::run(scenario, files, config, &limits, observer)?
+            }
+        };
+        requests::simulated(outcome, scenario, files, config, observer)
+    }
+}
+
+fn with_design_diagnostics(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutcome {
+    outcome.diagnose(scenario.diagnostics.iter().cloned());
+    outcome.put_into_words(scenario);
+    outcome.of(scenario)
+}
+
+/// [`auto`], followed by [`refine`] unless the user fixed the sample size or the precision.
+pub fn auto_refined(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    fixed_sample_size: bool,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    // The chain of a design without maintenance may be small enough to solve.
+    if !fixed_sample_size
+        && takes_incidents(scenario, config)
+        && solve::omission(scenario).is_some()
+    {
+        let effort = Effort::new(&Budget::ALONE);
+        return by_incidents(scenario, files, config, &|_| true, effort, observer);
+    }
+    let mut run = auto(scenario, files, config, fixed_sample_size, observer)?;
+    if !fixed_sample_size && config.relative_error.is_none() {
+        let (budget, all) = (&Budget::ALONE, |_: &str| true);
+        refine(&mut run, scenario, files, config, &all, budget, observer)?;
+    }
+    Ok(run)
+}
+
+/// Runs a scenario with the engine that suits it, and adds a note that says which and why.
+pub fn auto(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    fixed_sample_size: bool,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    let simulate = || super::run(scenario, files, config, observer);
+    if fixed_sample_size {
+        return simulate();
+    }
+    let reason = match solve_exactly(scenario, files, config, observer) {
+        Ok(exact) => {
+            // The chain gives means only; the lengths of outages need a simulation.
+            let simulates = config.relative_error.is_none();
+            let mut outcome = match simulates {
+                true => with_exact_means(simulate()?, exact),
+                false => exact,
+            };
+            let note = Diagnostic::note("auto-took-solve").value("lengths_simulated", simulates);
+            outcome.diagnose_first(note);
+            return Ok(outcome);
+        }
+        Err(SolveError::Refused(refusal)) => refusal.reason,
+        Err(SolveError::Failed(error)) => return Err(error),
+    };
+    let too_slow = match pilot_run(scenario, files, config, observer)? {
+        Some(pilot) if pilot.interrupted => return Ok(pilot),
+        pilot => pilot.and_then(|pilot| why_simulation_is_too_slow(&pilot, config)),
+    };
+    if let Some(too_slow) = too_slow
+        && let Ok(mut outcome) = rare::run(scenario, files, config, Method::Splitting, observer)
+    {
+        let note = Diagnostic::note("auto-took-rare").value("reason", reason);
+        outcome.diagnose_first(note.value("simulation", too_slow));
+        return requests::simulated(outcome, scenario, files, config, observer);
+    }
+    let mut outcome = simulate()?;
+    outcome.diagnose_first(Diagnostic::note("auto-took-simulate").value("reason", reason));
+    Ok(outcome)
+}
+
+/// The exact solution, if the chain is small and tells all that a simulation would.
+fn solve_exactly(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, SolveError> {
+    if let Some(omission) = solve::omission(scenario) {
+        return Err(SolveError::refused(omission));
+    }
+    let limits = Limits {
+        states: AUTO_STATES,
+        // States of large clusters are large, whereas simulating them needs a few megabytes.
+        bytes: with_width!(scenario, narrow => AUTO_BYTES, wide => AUTO_BYTES / 64),
+        exact: true,
+        years: true,
+        ..Limits::default()
+    };
+    solve::try_run(scenario, files, config, &limits, observer)
+}
+
+/// A short simulation, if a precision is requested and splitting might reach it sooner.
+fn pilot_run(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    observer: &dyn ProgressObserver,
+) -> Result<Option<RunOutcome>, RunError> {
+    if config.relative_error.is_none() || !can_split(scenario) {
+        return Ok(None);
+    }
+    let short = RunConfig {
+        replications: config.replications.min(PILOT_REPLICATIONS),
+        relative_error: None,
+        ..*config
+    };
+    super::run(scenario, files, &short, observer).map(Some)
+}
+
+pub fn can_split(scenario: &Scenario) -> bool {
+    !scenario.services.is_empty()
+        && scenario.fails_by_calendar().next().is_none()
+        && !scenario.follows_queues()
+}
+
+/// None if simulation can reach the requested precision within its limit.
+fn why_simulation_is_too_slow(pilot: &RunOutcome, config: &RunConfig) -> Option<Diagnostic> {
+    let (done, error) = (pilot.replications as f64, pilot.worst_relative_error());
+    let needed = done * (error / config.relative_error?).powi(2);
+    let too_many = needed > (config.limit as f64).min(MAX_PILOT_MULTIPLE * done);
+    too_many.then(|| match error.is_finite() {
+        true => Diagnostic::note("pilot-too-imprecise").value("replications", needed.round()),
+        false => Diagnostic::note("pilot-saw-no-outage").value("replications", pilot.replications),
+    })
+}
+
+/// Simulates a scenario and [refines](refine) the means of the `wanted` services.
+pub fn simulate_refined(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    wanted: &dyn Fn(&str) -> bool,
+    budget: &Budget,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    let mut run = super::run(scenario, files, config, observer)?;
+    if run.replications == 0 {
+        return Err(RunError::Interrupted);
+    }
+    refine(&mut run, scenario, files, config, wanted, budget, observer)?;
+    run.put_into_words(scenario);
+    Ok(run)
+}
+
+/// The fewest simulation runs, with their means from incidents: a first answer, whose interval may
+/// be wide. None if incidents do not suit the scenario.
+#[doc(hidden)]
+pub fn at_a_glance(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    observer: &dyn ProgressObserver,
+) -> Result<Option<RunOutcome>, RunError> {
+    if !takes_incidents(scenario, config) {
+        return Ok(None);
+    }
+    let mut run = super::run(scenario, files, config, observer)?;
+    let names = mostly_up(&run, &|_| true);
+    let refiner = Refiner::new(scenario, files, config, observer);
+    if !names.is_empty()
+        && let Some(estimates) = refiner.incidents(&mut run, &names, None)?
+    {
+        estimates.refine(&mut run);
+    }
+    Ok(Some(run))
+}
+
+/// [`simulate_refined`] for a caller that does not need all configured replications.
+pub fn estimate(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    wanted: &dyn Fn(&str) -> bool,
+    budget: &Budget,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    if !takes_incidents(scenario, config) {
+        return simulate_refined(scenario, files, config, wanted, budget, observer);
+    }
+    let mut run = by_incidents(
+        scenario,
+        files,
+        config,
+        wanted,
+        Effort::new(budget),
+        observer,
+    )?;
+    run.put_into_words(scenario);
+    Ok(run)
+}
+
+/// Whether the means of a scenario come from incidents. A fixed sample size or precision asks for
+/// plain simulation.
+pub fn takes_incidents(scenario: &Scenario, config: &RunConfig) -> bool {
+    config.relative_error.is_none()
+        && config.limit >= PRECISION_LIMIT
+        && incidents::suits(scenario, config)
+}
+
+/// The work of [`by_incidents`].
+#[derive(Clone, Copy)]
+pub struct Effort<'a> {
+    /// For services whose means do not come from incidents.
+    pub budget: &'a Budget,
+    /// The plan of the design that this one is compared with.
+    pub plan: Option<&'a Arc<Plan>>,
+    /// Whether distributions are read, such as that of failover times.
+    pub with_distributions: bool,
+}
+
+impl<'a> Effort<'a> {
+    pub fn new(budget: &'a Budget) -> Effort<'a> {
+        Effort {
+            budget,
+            plan: None,
+            with_distributions: true,
+        }
+    }
+}
+
+/// A short simulation with the means of the `wanted` services from incident sampling. If that does
+/// not give them all, the result is that of [`simulate_refined`].
+pub fn by_incidents(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    wanted: &dyn Fn(&str) -> bool,
+    effort: Effort<'_>,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    let events = SHORT_EVENTS * config.replications * u64::from(effort.with_distributions);
+    let simulate = |partial, first, is_enough: &dyn Fn(&RunOutcome) -> bool| {
+        let looks = InterimAnalysis {
+            partial,
+            first,
+            is_enough,
+        };
+        run_until(scenario, files, config, Some(looks), observer)
+    };
+    let short = simulate(None, FEW_REPLICATIONS, &|run| run.events >= events)?;
+    let mut run = short.in_full();
+    let refiner = Refiner::new(scenario, files, config, observer);
+    let names = mostly_up(&run, wanted);
+    let estimates = match names.is_empty() || run.interrupted {
+        true => None,
+        false => refiner.incidents(&mut run, &names, effort.plan)?,
+    };
+    let is_sampled = |name: &String| {
+        let mut all = estimates.iter().flat_map(|estimates| &estimates.services);
+        all.any(|(known, means)| {
+            known == name && means.unavailability.estimate > 0.0 && is_narrow(&means.unavailability)
+        })
+    };
+    let is_complete = service_names(&run, |name, _| wanted(name))
+        .iter()
+        .all(is_sampled);
+    if !is_complete && !run.interrupted && !observer.stop().load(Ordering::Relaxed) {
+        let notes = Vec::from_iter(
+            run.diagnostics
+                .into_iter()
+                .filter(|one| one.is("incidents-not-used")),
+        );
+        run = simulate(Some(short), config.replications, &|_| false)?.finish();
+        run.diagnose(notes);
+    }
+    if let Some(estimates) = estimates {
+        estimates.refine(&mut run);
+    }
+    refine_others(
+        &mut run,
+        (&refiner, scenario),
+        wanted,
+        effort.budget,
+        observer,
+    )?;
+    Ok(run)
+}
+
+/// The `wanted` services whose incidents can be sampled.
+fn mostly_up(run: &RunOutcome, wanted: &dyn Fn(&str) -> bool) -> Vec<String> {
+    service_names(run, |name, service| {
+        wanted(name) && service.unavailability.estimate < MOSTLY_UP
+    })
+}
+
+/// Replaces the simulated means of the `wanted` services by the best estimates within the budget.
+/// Outage lengths, months, load and the rows of replications remain those of the simulation. If it
+/// is interrupted, it keeps what it has and marks the outcome.
+pub fn refine(
+    outcome: &mut RunOutcome,
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    wanted: &dyn Fn(&str) -> bool,
+    budget: &Budget,
+    observer: &dyn ProgressObserver,
+) -> Result<(), RunError> {
+    let is_simulated = outcome.engine_kind() == EngineKind::Simulate;
+    if !is_simulated || outcome.interrupted || outcome.replications == 0 {
+        return Ok(());
+    }
+    let refiner = Refiner::new(scenario, files, config, observer);
+    let is_stopped = || observer.stop().load(Ordering::Relaxed);
+    let all = service_names(outcome, |name, _| wanted(name));
+    let is_solved = !all.is_empty()
+        && !is_stopped()
+        && solve::omission(&refiner.restricted_to(&all)).is_none()
+        && refiner.solve(outcome, &all, budget.states)?;
+    let names = mostly_up(outcome, wanted);
+    if !(is_solved || names.is_empty() || is_stopped())
+        && takes_incidents(scenario, config)
+        && let Some(estimates) = refiner.incidents(outcome, &names, None)?
+    {
+        estimates.refine(outcome);
+    }
+    refine_others(outcome, (&refiner, scenario), wanted, budget, observer)
+}
+
+/// Refines the means that are still imprecise, by splitting or by more replications.
+fn refine_others(
+    outcome: &mut RunOutcome,
+    (refiner, scenario): (&Refiner<'_>, &Scenario),
+    wanted: &dyn Fn(&str) -> bool,
+    budget: &Budget,
+    observer: &dyn ProgressObserver,
+) -> Result<(), RunError> {
+    if outcome.interrupted {
+        return Ok(());
+    }
+    let is_stopped = || observer.stop().load(Ordering::Relaxed);
+    let is_worth_starting = |services: &[String]| !services.is_empty() && !is_stopped();
+    let is_imprecise = |name: &str, service: &ServiceOutcome| {
+        wanted(name) && !is_precise(service) && service.incidents.is_none()
+    };
+    let affordable = budget.replications(outcome);
+
+    let mut imprecise = service_names(outcome, is_imprecise);
+    let replications = budget.split.min(affordable);
+    if is_worth_starting(&imprecise)
+        && can_split(scenario)
+        && replications >= MIN_SPLIT_REPLICATIONS
+    {
+        let mut candidates = refiner.shortest_cuts(outcome, &imprecise)?;
+        // If one event takes a service down, splitting makes no clones and is a slow simulation.
+        candidates.retain(|service| service.order > 1);
+        if !candidates.is_empty() && refiner.split(outcome, &candidates, replications)? {
+            imprecise.retain(|name| candidates.iter().all(|split| split.service != *name));
+        }
+    }
+
+    let replications = replications_needed(outcome, &imprecise).min(affordable);
+    if is_worth_starting(&imprecise) && replications >= 2 * outcome.replications {
+        refiner.simulate(outcome, &imprecise, replications)?;
+    }
+
+    if is_stopped() {
+        outcome.interrupted = true;
+        outcome.diagnose_first(Diagnostic::warning("refinement-interrupted"));
+    }
+    Ok(())
+}
+
+fn service_names(run: &RunOutcome, keep: impl Fn(&str, &ServiceOutcome) -> bool) -> Vec<String> {
+    let kept = (run.services.iter()).filter(|(name, service)| keep(name, service));
+    kept.map(|(name, _)| name.clone()).collect()
+}
+
+pub(super) fn is_precise(service: &ServiceOutcome) -> bool {
+    is_narrow(&service.unavailability)
+}
+
+fn is_narrow(down: &Estimate) -> bool {
+    let extent = (down.high - down.estimate).max(down.estimate - down.low);
+    extent <= PRECISE_ENOUGH * down.estimate || down.high <= solve::SMALLEST
+}
+
+/// Replications that bring the upper end of each service's interval within [`TARGET_EXCESS`] of its
+/// mean. That end is mostly the allowance for unobserved outages, which shrinks as 1/n.
+fn replications_needed(run: &RunOutcome, services: &[String]) -> u64 {
+    let needed = |service: &ServiceOutcome| {
+        let down = &service.unavailability;
+        let excess = (down.high - down.estimate) / down.estimate.max(f64::MIN_POSITIVE);
+        run.replications as f64 * (excess / TARGET_EXCESS).min(1e9)
+    };
+    let services = services.iter().filter_map(|name| run.service(name));
+    services.map(needed).fold(0.0, f64::max) as u64
+}

@@ -1,0 +1,214 @@
+//! Converts the solution of a chain into estimates for services and tallies.
+//!
+//! See docs/explanation/methods.md#markov-chain-solution.
+
+use super::{Solution, Solver};
+use crate::automaton::Nanos;
+use crate::diagnostic::Diagnostic;
+use crate::engine::solve::Limits;
+use crate::engine::solve::measures::{ServiceAnswer, Shares, TallyAnswer};
+use crate::estimate::Estimate;
+use crate::runner::causes::Causes;
+use crate::runner::outcome::{CauseShare, ServiceOutcome, TallyLevel, TallyMean};
+use crate::scenario::ServiceSpec;
+
+/// If the mean over the horizon differs from the steady state by more than this fraction, the
+/// former is reported.
+pub(super) const START_MATTERS: f64 = 0.01;
+/// Smaller probabilities and yearly rates lose their digits in a float, and become an upper bound.
+pub const SMALLEST: f64 = 1e-300;
+
+impl<const W: usize> Solver<'_, W> {
+    /// A value with an interval for its relative `error` and for the truncated probability
+    /// `beyond`.
+    fn estimate(&self, value: f64, error: f64, beyond: f64) -> Estimate {
+        Estimate {
+            estimate: value,
+            // Avoids infinity times zero.
+            low: if error < 1.0 {
+                value * (1.0 - error)
+            } else {
+                0.0
+            },
+            high: value * (1.0 + error) + beyond,
+            confidence: self.config.confidence,
+        }
+    }
+
+    pub(super) fn service(
+        &self,
+        (index, spec): (usize, &ServiceSpec),
+        answer: &ServiceAnswer,
+        part: &Solution,
+        causes: &[String],
+        notes: &mut Vec<Diagnostic>,
+    ) -> ServiceOutcome {
+        let matters = |span: &&Shares| start_matters(span.down, answer.steady.down, 1.0);
+        let span = span_of(answer, self.limits);
+        if span.as_ref().is_some_and(matters) {
+            let note = Diagnostic::note("start-matters").service(&spec.name);
+            notes.push(note.value("steady_state_unavailability", answer.steady.down));
+        }
+        let shares: &Shares = span.unwrap_or(&answer.steady);
+        let error = part.error + self.start_share(span.is_some());
+        let share = |value: f64| self.estimate(value, error, answer.beyond).clamped(0.0, 1.0);
+        let plain = |value: f64| self.estimate(value, error, 0.0);
+        // Outages in truncated states are assumed to be as long as the others.
+        let unseen = shares.outages_per_s * answer.beyond / shares.down.max(f64::MIN_POSITIVE);
+        let outages_per_s = self.estimate(shares.outages_per_s, error, unseen);
+        let underflows = shares.down < SMALLEST && part.can_fail.contains(&index);
+        let bounded = |found: Estimate, bound: f64| match underflows {
+            true => Estimate {
+                estimate: 0.0,
+                low: 0.0,
+                high: found.high.max(bound),
+                ..found
+            },
+            false => found,
+        };
+        let unavailability = bounded(share(shares.down), SMALLEST);
+        if underflows {
+            let note = Diagnostic::note("unavailability-underflows").service(&spec.name);
+            notes.push(note.value("bound", SMALLEST));
+        }
+        let failed = share(shares.failed);
+        let mut attribution: Vec<CauseShare> = causes
+            .iter()
+            .zip(&shares.causes)
+            .filter(|(_, time)| **time > 0.0)
+            .map(|(cause, time)| CauseShare {
+                cause: cause.clone(),
+                share: time / shares.down,
+                text: None,
+            })
+            .collect();
+        attribution.sort_by(|a, b| b.share.total_cmp(&a.share));
+        let mean = |time: f64| {
+            let mean_s = time / shares.outages_per_s;
+            (shares.outages_per_s > 0.0).then(|| self.estimate(mean_s, error, 0.0))
+        };
+        let causes = match part.causes.get(&index) {
+            Some(causes) => causes.clone(),
+            None if attribution.is_empty() => Causes::default(),
+            None => {
+                notes.push(crate::runner::chain_causes::unknown_note(&spec.name));
+                Causes::unknown()
+            }
+        };
+        ServiceOutcome {
+            availability: unavailability.complement(),
+            unavailability,
+            forecast: None,
+            request_forecast: None,
+            claim_probability: None,
+            has_ranges: false,
+            forecast_basis: None,
+            risks: Vec::new(),
+            incidents: None,
+            request_availability: failed.complement(),
+            read_only: spec.read_only.is_some().then(|| share(shares.read_only)),
+            downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),
+            outages_per_year: bounded(outages_per_s.scaled(Nanos::SECONDS_PER_YEAR), SMALLEST),
+            up_at_end: share(answer.up_at_end.map_or(answer.steady.down, |up| 1.0 - up))
+                .complement(),
+            mttf_s: plain(answer.mttf_s),
+            mttf_assumes_constant_rate: false,
+            no_outage: answer
+                .no_outage
+                .map_or(self.unknown_share(), |value| plain(value).clamped(0.0, 1.0)),
+            mean_outage_s: mean(shares.down),
+            mean_time_between_outages_s: mean(1.0 - shares.down),
+            outage_s: None,
+            crashes: None,
+            failover_s: None,
+            outages_after_fault: None,
+            causes,
+            attribution,
+            nodes_down: Vec::new(),
+            planned: None,
+            lost_writes: None,
+            load: None,
+            claimed: spec.claimed,
+            label: None,
+            fails_only_by_load: false,
+            failover_steps: Vec::new(),
+            outage_steps: Vec::new(),
+            year: part.years.get(&index).copied(),
+            yearly_downtime_s: Vec::new(),
+            months: crate::runner::months::Months::default(),
+        }
+    }
+
+    /// Relative error of a steady-state mean that is compared with means over the horizon: the
+    /// initial transient lasts about one repair.
+    fn start_share(&self, has_span: bool) -> f64 {
+        let repair = self.whole.slowest_repair().seconds();
+        match self.limits.compared && !has_span {
+            true => (repair / self.config.horizon.seconds()).min(1.0),
+            false => 0.0,
+        }
+    }
+
+    /// A probability that could not be computed: anything is possible.
+    fn unknown_share(&self) -> Estimate {
+        Estimate {
+            estimate: f64::NAN,
+            low: 0.0,
+            high: 1.0,
+            confidence: self.config.confidence,
+        }
+    }
+
+    pub(super) fn tally(
+        &self,
+        answer: &TallyAnswer,
+        part: &Solution,
+        flow_per_s: Option<f64>,
+    ) -> (Vec<TallyLevel>, TallyMean) {
+        let mean_of = |levels: &[f64]| -> f64 {
+            levels
+                .iter()
+                .enumerate()
+                .map(|(value, share)| value as f64 * share)
+                .sum()
+        };
+        let most = answer.steady.len().saturating_sub(1) as f64;
+        let span = answer.span.as_ref().filter(|span| {
+            self.limits.compared || start_matters(mean_of(span), mean_of(&answer.steady), most)
+        });
+        let levels = span.unwrap_or(&answer.steady);
+        let error = part.error + self.start_share(span.is_some());
+        // Truncated states may have any value of the tally.
+        let unlisted = part.beyond.unwrap_or(0.0);
+        let somewhere = |found: Estimate, most: f64| Estimate {
+            low: (found.low - unlisted * most).max(0.0),
+            high: found.high + unlisted * most,
+            ..found
+        };
+        let highest = levels.len().saturating_sub(1) as f64;
+        let mean = somewhere(self.estimate(mean_of(levels), error, 0.0), highest);
+        let shares = levels
+            .iter()
+            .enumerate()
+            .map(|(value, share)| TallyLevel {
+                value: value as u64,
+                share: somewhere(self.estimate(*share, error, 0.0), 1.0).clamped(0.0, 1.0),
+            })
+            .collect();
+        let mean_time_s = flow_per_s.map(|flow| mean.scaled(1.0 / flow));
+        (shares, TallyMean { mean, mean_time_s })
+    }
+}
+
+/// The means over the horizon, where they are reported instead of the long run.
+pub(super) fn span_of<'a>(answer: &'a ServiceAnswer, limits: &Limits) -> Option<&'a Shares> {
+    let span = answer.span.as_ref();
+    span.filter(|span| limits.compared || start_matters(span.down, answer.steady.down, 1.0))
+}
+
+/// Whether two means between 0 and `most` differ. Their complements are compared too, because
+/// absorption can make the uptime the small quantity.
+fn start_matters(span: f64, steady: f64, most: f64) -> bool {
+    let differ = |a: f64, b: f64| (a - b).abs() > START_MATTERS * a.max(b);
+    differ(span, steady) || differ(most - span, most - steady)
+}

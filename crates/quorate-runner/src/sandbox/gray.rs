@@ -1,0 +1,69 @@
+//! Gray failures in the form that the board draws.
+
+use crate::automaton::{Blueprint, SetId};
+use crate::scenario::gray::{Direction, Disk, Effect, GrayFault, Peer, ProcessFault};
+use crate::scenario::{CLIENTS, Scenario};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// The table and key of a frame under which each private set appears.
+pub(super) type Entries = BTreeMap<SetId, (&'static str, String)>;
+
+/// `gray` has the nodes of each fault, and `wired` the network without its gray failures, so that
+/// the board can tell a cut cable from one that is too lossy to use.
+pub(super) fn entries<const W: usize>(blueprint: &Blueprint<W>, scenario: &Scenario) -> Entries {
+    let sets = || (0..blueprint.set_count() as u32).map(SetId);
+    let name = |id: &SetId| blueprint.set_info(*id).name.as_str();
+    let mut entries = Entries::new();
+    let begun = sets().filter(|id| name(id).starts_with("gray.") && name(id).ends_with(".begun"));
+    for (index, (fault, begun)) in scenario.gray.faults.iter().zip(begun).enumerate() {
+        // A flapping link stays marked while it is up. A staged fault marks only the nodes that it
+        // has reached, which the next set holds.
+        let id = SetId(begun.0 + u32::from(fault.effect.cycle().is_none()));
+        entries.insert(id, ("gray", index.to_string()));
+    }
+    let reach = sets().filter(|id| name(id) == "net.wired_reach");
+    for (node, id) in reach.enumerate() {
+        entries.insert(id, ("wired", node.to_string()));
+    }
+    let clients = sets().find(|id| name(id) == "net.wired_clients");
+    entries.extend(clients.map(|id| (id, ("wired", CLIENTS.to_owned()))));
+    entries
+}
+
+pub fn describe(fault: &GrayFault) -> Value {
+    let mut json = match fault.effect {
+        Effect::Cut(_) => json!({ "kind": "cut" }),
+        Effect::Degrade { loss, delay_s, .. } => {
+            json!({ "kind": "degrade", "loss": loss, "delay_s": delay_s })
+        }
+        Effect::Flap { .. } => json!({ "kind": "flap" }),
+        Effect::Disk(Disk::Slow { latency_s }) => {
+            json!({ "kind": "disk_slow", "delay_s": latency_s })
+        }
+        Effect::Disk(Disk::Stalled) => json!({ "kind": "disk_stalled" }),
+        Effect::Disk(Disk::Full) => json!({ "kind": "disk_full" }),
+        Effect::Pause { cycle: None, .. } => json!({ "kind": "pause" }),
+        Effect::Pause { .. } => json!({ "kind": "pauses" }),
+        Effect::Process { fault, .. } => json!({ "kind": match fault {
+            ProcessFault::FailsToStart => "fail_start",
+            ProcessFault::CrashLoop => "crash_loop",
+            ProcessFault::Refuses => "refuse",
+            ProcessFault::ExpiredCertificate => "expire",
+            ProcessFault::BadConfiguration => "misconfigure",
+        } }),
+    };
+    json["nodes"] = json!(fault.nodes);
+    json["process"] = json!(fault.effect.process());
+    json["direction"] = json!(fault.effect.direction().map(|way| match way {
+        Direction::Both => "both",
+        Direction::Outgoing => "outgoing",
+        Direction::Incoming => "incoming",
+    }));
+    json["peer"] = match fault.peer {
+        Peer::All => Value::Null,
+        Peer::Node(node) => node.into(),
+        Peer::Clients => CLIENTS.into(),
+    };
+    json
+}

@@ -1,0 +1,226 @@
+//! A fault script for one row of the risk table. Of the ways in which its
+//! cause can strike, it takes the one that keeps the service down longest.
+
+use super::SandboxError;
+use crate::automaton::{Nanos, Timer, TimerClass};
+use crate::engine::EventLoop;
+use crate::engine::causes::{Kind, Sources};
+use crate::engine::replay::{self, Plan, Witness};
+use crate::model::{Model, build, with_width};
+use crate::scenario::{Files, Hits, Scenario, faults};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+/// More candidates for one fault would take too long in a large design.
+const MAX_CANDIDATES: usize = 16;
+const FIRST_S: f64 = 10.0;
+/// A second fault must come before a crashed process has restarted.
+const SECOND_S: f64 = FIRST_S + 0.5;
+/// Long enough for a round of maintenance to reach several nodes.
+const WATCH_S: f64 = 3600.0;
+
+/// A row of the risk table, as `estimate` gives it.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Risk {
+    service: String,
+    kind: String,
+    subject: String,
+    with_second_fault: bool,
+}
+
+/// None if no script shows the risk.
+pub fn script(
+    scenario: &Scenario,
+    files: &dyn Files,
+    risk: &Risk,
+) -> Result<Option<String>, SandboxError> {
+    with_width!(scenario, W => {
+        let model = build::model::<W>(scenario, files)?;
+        let service = model.services().iter().position(|service| service.name == risk.service);
+        Ok(service.and_then(|service| Search { model: &model, scenario, service }.script(risk)))
+    })
+}
+
+/// Values are written in TOML as in JSON.
+fn fault(at_s: f64, fields: Value) -> String {
+    let fields = fields.as_object().into_iter().flatten();
+    let lines = String::from_iter(fields.map(|(key, value)| format!("{key} = {value}\n")));
+    format!("[[fault]]\nat = \"{at_s}s\"\n{lines}\n")
+}
+
+struct Search<'a, const W: usize> {
+    model: &'a Model<W>,
+    scenario: &'a Scenario,
+    service: usize,
+}
+
+impl<const W: usize> Search<'_, W> {
+    fn script(&self, risk: &Risk) -> Option<String> {
+        let first = self.worst(self.first_faults(risk))?;
+        let second = match risk.kind.as_str() {
+            "wrong_node" | "human_error" => "stop",
+            _ if risk.with_second_fault => "crash",
+            _ => return Some(first),
+        };
+        let seconds = self.on_each_node(SECOND_S, second, "");
+        self.worst(
+            seconds
+                .into_iter()
+                .map(|second| first.clone() + &second)
+                .collect(),
+        )
+    }
+
+    fn first_faults(&self, Risk { kind, subject, .. }: &Risk) -> Vec<String> {
+        let once = |fields| vec![fault(FIRST_S, fields)];
+        match kind.as_str() {
+            "server_crash" => self.on_each_node(FIRST_S, "crash", subject),
+            "human_error" => self.on_each_node(FIRST_S, "crash", ""),
+            "wrong_node" => self.on_each_node(FIRST_S, "stop", ""),
+            "maintenance" => once(json!({ "do": "maintain", "name": subject })),
+            "bad_release" | "failed_maintenance" => {
+                once(json!({ "do": "maintain", "name": subject, "bad": true }))
+            }
+            "dependency" => once(json!({ "do": "stop", "dependency": subject })),
+            "failed_failover" => {
+                let able = self
+                    .model
+                    .automata()
+                    .filter(|one| one.actions().contains(&"fail_next"));
+                let arming = able.map(|one| {
+                    fault(
+                        FIRST_S - 1.0,
+                        json!({ "do": "operator", "protocol": one.name(), "action": "fail_next" }),
+                    )
+                });
+                let arming = String::from_iter(arming);
+                let crashes = self.on_each_node(FIRST_S, "crash", "").into_iter();
+                crashes
+                    .filter(|_| !arming.is_empty())
+                    .map(|crash| arming.clone() + &crash)
+                    .collect()
+            }
+            "component" => self.events(Kind::Component, subject),
+            "shock" => self.shocks(subject),
+            "partition" => self.events(Kind::Partition, subject),
+            "gray_failure" => self.events(Kind::Gray, subject),
+            "process_crash" => self.events(Kind::Process, subject),
+            "process_hang" => self.events(Kind::Hang, subject),
+            "protocol_fault" => self.events(Kind::Protocol, subject),
+            "transition" => self.events(Kind::Transition, subject),
+            // The queues of the sandbox show it without a fault.
+            "load" => vec![String::new()],
+            _ => Vec::new(),
+        }
+    }
+
+    /// An action on each node of a group, or on every node if there is no such group.
+    fn on_each_node(&self, at_s: f64, action: &str, group: &str) -> Vec<String> {
+        let group = self.scenario.groups.iter().find(|one| one.name == group);
+        let nodes = self.scenario.nodes.iter().enumerate();
+        let nodes =
+            nodes.filter(|(index, _)| group.is_none_or(|group| group.members.contains(index)));
+        nodes
+            .map(|(_, node)| fault(at_s, json!({ "do": action, "nodes": [node.name] })))
+            .collect()
+    }
+
+    /// A shock picks nodes at random. If this draw does no harm, it hits as much of one group as it can.
+    fn shocks(&self, name: &str) -> Vec<String> {
+        let drawn = self.events(Kind::Shock, name);
+        let does_harm = |script: &String| self.downtime(script) > Some(Nanos::ZERO);
+        let shock = self.scenario.shocks.iter().find(|one| one.name == name);
+        let Some(shock) = shock.filter(|_| !drawn.iter().any(does_harm)) else {
+            return drawn;
+        };
+        let most = match &shock.hits {
+            Hits::Each(_) => shock.nodes.len(),
+            Hits::Sizes(sizes) => sizes.iter().map(|(size, _)| *size).max().unwrap_or(0),
+        };
+        let crashes = self.scenario.groups.iter().map(|group| {
+            let hit = group.members.iter().filter(|at| shock.nodes.contains(at));
+            let names = Vec::from_iter(hit.take(most).map(|at| &self.scenario.nodes[*at].name));
+            fault(FIRST_S, json!({ "do": "crash", "nodes": names }))
+        });
+        drawn.iter().cloned().chain(crashes).collect()
+    }
+
+    /// The random events of a cause.
+    fn events(&self, kind: Kind, subject: &str) -> Vec<String> {
+        let (blueprint, sources) = (
+            self.model.blueprint(),
+            Sources::new(self.model, self.scenario),
+        );
+        let mut at_rest = EventLoop::new(self.model, true, self.scenario.run.max_events);
+        let has_begun = at_rest.begin(self.scenario.run.seed, 0).is_ok();
+        let is_meant = |timer: &Timer| {
+            let source = &sources.list()[sources.source_of(*timer) as usize];
+            let can_happen = blueprint.timer_info(*timer).class == TimerClass::Chance
+                && at_rest.time_of(*timer).is_some();
+            has_begun && can_happen && source.kind == kind && source.subject == subject
+        };
+        let timers = (0..blueprint.timer_count() as u32)
+            .map(Timer)
+            .filter(is_meant);
+        timers
+            .map(|timer| {
+                fault(
+                    FIRST_S,
+                    json!({ "do": "happen", "event": blueprint.timer_info(timer).name }),
+                )
+            })
+            .collect()
+    }
+
+    /// The first of the valid scripts with the most downtime.
+    fn worst(&self, scripts: Vec<String>) -> Option<String> {
+        let tried = scripts
+            .into_iter()
+            .take(MAX_CANDIDATES)
+            .filter_map(|script| Some((self.downtime(&script)?, script)));
+        tried
+            .reduce(|worst, next| if next.0 > worst.0 { next } else { worst })
+            .map(|(_, script)| script)
+    }
+
+    fn downtime(&self, text: &str) -> Option<Nanos> {
+        let mut script = match text {
+            "" => faults::calm(),
+            _ => faults::script("the incident", text).ok()?,
+        };
+        script.until = Nanos::from_seconds(WATCH_S);
+        let plan = Plan::new(&script, self.model, self.scenario).ok()?;
+        let mut event_loop = EventLoop::new(self.model, false, self.scenario.run.max_events);
+        event_loop.begin(self.scenario.run.seed, 0).ok()?;
+        let mut watch = Downtime {
+            service: self.service,
+            since: None,
+            total: Nanos::ZERO,
+        };
+        replay::play(&mut event_loop, &plan, &mut watch).ok()?;
+        Some(watch.total + script.until.since(watch.since.unwrap_or(script.until)))
+    }
+}
+
+struct Downtime {
+    service: usize,
+    /// The start of the current outage.
+    since: Option<Nanos>,
+    total: Nanos,
+}
+
+impl<const W: usize> Witness<W> for Downtime {
+    fn fault(&mut self, event_loop: &EventLoop<'_, W>, _: usize, _: bool) {
+        self.event(event_loop, None);
+    }
+
+    fn event(&mut self, event_loop: &EventLoop<'_, W>, _: Option<(Timer, u64)>) {
+        let (now, service) = (
+            event_loop.now(),
+            &event_loop.model().services()[self.service],
+        );
+        self.total = self.total + now.since(self.since.unwrap_or(now));
+        self.since = service.read(event_loop.state()).is_down().then_some(now);
+    }
+}

@@ -1,0 +1,80 @@
+//! The load that the page draws: the utilisation of each node, and each demand over time.
+
+use super::SandboxError;
+use super::rounding::rounded_json;
+use crate::automaton::State;
+use crate::engine::replay::{self, Plan};
+use crate::engine::{EventLoop, SimulationError};
+use crate::model::{Model, build, with_width};
+use crate::scenario::{Files, Scenario};
+use crate::world::load::Resource;
+use serde_json::{Value, json};
+
+const HOURS_PER_DAY: usize = 24;
+
+/// The CPU utilisation of each node at `factor` times the mean demand; empty without a demand.
+pub(super) fn utilisations<const W: usize>(
+    model: &Model<W>,
+    state: &State<W>,
+    factor: f64,
+) -> Vec<f64> {
+    let Some(load) = model.load() else {
+        return Vec::new();
+    };
+    let mut places = Vec::new();
+    load.places(state, &mut places);
+    let burden = load.burden(&places);
+    let of_node = |node| burden.utilisation(node, Resource::Cpu, factor);
+    (0..load.nodes()).map(of_node).collect()
+}
+
+/// The utilisation of each node in today's busiest hour, with all nodes up.
+pub fn at_peak(scenario: &Scenario, files: &dyn Files) -> Result<Vec<f64>, SandboxError> {
+    if scenario.services.iter().all(|one| one.demand.is_none()) {
+        return Ok(Vec::new());
+    }
+    with_width!(scenario, W => {
+        let model = build::model::<W>(scenario, files)?;
+        let mut event_loop = EventLoop::new(&model, false, scenario.run.max_events);
+        event_loop.begin(scenario.run.seed, 0)?;
+        Ok(utilisations(&model, event_loop.state(), scenario.load.peak_factor()))
+    })
+}
+
+/// The samples of `quorate replay`, by service.
+pub(super) fn over_time<const W: usize>(
+    model: &Model<W>,
+    scenario: &Scenario,
+    plan: &Plan<W>,
+) -> Result<Value, SimulationError> {
+    let recording = replay::record(model, plan, scenario.run.seed, 0, scenario.run.max_events)?;
+    let demands = model.load().into_iter().flat_map(|load| &load.demands);
+    let services = demands.map(|demand| model.services()[demand.service].name.clone());
+    let samples = recording.load.iter().map(|samples| {
+        let all = samples.iter().map(|one| {
+            json!({
+                "t_s": one.t_s, "requests_per_s": one.requests_per_s, "goodput_per_s": one.goodput_per_s,
+                "utilisation": one.utilisation, "queue": one.queue,
+            })
+        });
+        all.collect::<Value>()
+    });
+    Ok(rounded_json(services.zip(samples).collect()))
+}
+
+/// The override with which the busiest hour comes first. None if the demand is constant.
+pub fn busiest_hour_first(scenario: &Scenario) -> Option<(&'static str, String)> {
+    let (mut hours, peak) = (scenario.load.day.clone(), scenario.load.peak_factor());
+    let busiest = hours
+        .iter()
+        .position(|hour| *hour == peak)
+        .filter(|hour| *hour > 0)?;
+    hours.rotate_left(busiest);
+    let path = if hours.len() == HOURS_PER_DAY {
+        "load.day"
+    } else {
+        "load.week"
+    };
+    let weights = Vec::from_iter(hours.iter().map(|hour| format!("{hour:.3}")));
+    Some((path, format!("[{}]", weights.join(","))))
+}

@@ -1,0 +1,106 @@
+//! Reads from a model what the lab draws: the parts of a cluster, and their states over time.
+
+mod frames;
+pub mod gray;
+pub mod incident;
+pub mod load;
+pub mod rounding;
+pub mod scene;
+pub mod text;
+pub mod year;
+
+use crate::diagnostic::Language;
+use crate::engine::SimulationError;
+use crate::engine::replay::Plan;
+use crate::model::{build, with_width};
+use crate::scenario::error::ScenarioError;
+use crate::scenario::fault_words::FaultWords;
+use crate::scenario::faults::FaultScript;
+use crate::scenario::waits::WaitWords;
+use crate::scenario::{Files, Scenario};
+use scene::{Scene, numbers};
+use serde_json::{Value, json};
+
+/// Why there is nothing to draw.
+#[derive(Debug, thiserror::Error)]
+pub enum SandboxError {
+    #[error(transparent)]
+    Scenario(#[from] Box<ScenarioError>),
+    #[error(transparent)]
+    Simulation(#[from] SimulationError),
+}
+
+/// The parts of a cluster that only its model knows.
+pub struct Parts {
+    /// For each protocol of the scenario, the actions of an operator.
+    pub actions: Vec<Vec<String>>,
+    /// The name of each signal, and of the automaton that owns it.
+    pub signals: Vec<(String, String)>,
+    /// The processes that protocols manage.
+    pub processes: Vec<Value>,
+    pub daemons: Value,
+    pub quorums: Value,
+}
+
+pub fn parts(
+    scenario: &Scenario,
+    files: &dyn Files,
+    language: Language,
+) -> Result<Parts, SandboxError> {
+    with_width!(scenario, W => {
+        let model = build::model::<W>(scenario, files)?;
+        let blueprint = model.blueprint();
+        let actions = scenario.protocols.iter().map(|spec| {
+            let automaton = model.automata().find(|automaton| automaton.name() == spec.name);
+            let actions = automaton.map_or(&[][..], |automaton| automaton.actions());
+            actions.iter().map(ToString::to_string).collect()
+        });
+        let signals = blueprint.signals().map(|(name, id)| {
+            let owner = model.automata().nth(blueprint.set_info(id).owner.0 as usize);
+            (name.to_owned(), owner.map_or("", |owner| owner.name()).to_owned())
+        });
+        let processes = model.automata().flat_map(|automaton| automaton.processes());
+        let processes = processes.map(|(name, nodes)| json!({ "name": name, "nodes": numbers(nodes) }));
+        let scene = Scene::new(&model, scenario, language);
+        Ok(Parts {
+            actions: actions.collect(),
+            signals: signals.collect(),
+            processes: processes.collect(),
+            daemons: scene.daemons(),
+            quorums: scene.quorums(),
+        })
+    })
+}
+
+/// One simulation of a fault script.
+pub struct Playback {
+    pub until_s: f64,
+    pub faults: Vec<FaultWords>,
+    pub frames: Vec<Value>,
+    pub waits: Vec<Value>,
+    /// None without a demand.
+    pub load: Option<Value>,
+}
+
+/// `scenario` must come from [`Scenario::for_script`].
+pub fn play(
+    scenario: &Scenario,
+    files: &dyn Files,
+    script: &FaultScript,
+    language: Language,
+    wait_words: &WaitWords,
+) -> Result<Playback, SandboxError> {
+    with_width!(scenario, W => {
+        let model = build::model::<W>(scenario, files)?;
+        let plan = Plan::new(script, &model, scenario)?;
+        let (frames, waits) = frames::play(&model, scenario, &plan, language, wait_words)?;
+        let load = model.load().map(|_| load::over_time(&model, scenario, &plan));
+        Ok(Playback {
+            until_s: plan.until().seconds(),
+            faults: (0..plan.faults()).map(|index| plan.fault_words(index).clone()).collect(),
+            frames,
+            waits,
+            load: load.transpose()?,
+        })
+    })
+}

@@ -1,0 +1,327 @@
+//! The daemons of a design with their roles and messages, from `[[daemons]]` in `words.toml`.
+
+use crate::automaton::{Node, NodeSet, SetId, Step};
+use crate::data::words::{self, Role};
+use crate::diagnostic::Language;
+use crate::model::Model;
+use crate::scenario::{ProtocolSpec, Scenario};
+
+/// One condition on a node.
+enum Term<const W: usize> {
+    In(SetId),
+    Fixed(NodeSet<W>),
+    /// A role that the protocol at this place reports for the instances of a process.
+    Instance(usize, &'static str, SetId),
+}
+
+/// Terms that must all hold, each with whether it is negated.
+type Selector<const W: usize> = Vec<(bool, Term<W>)>;
+
+/// One row of the nodes' cards.
+pub(super) struct Daemon<'a, const W: usize> {
+    pub name: String,
+    pub nodes: NodeSet<W>,
+    pub protocol: Option<&'a ProtocolSpec>,
+    pub process: Option<String>,
+    /// The states in which it does nothing, and then its roles. The first match wins.
+    roles: Vec<(Selector<W>, &'static Role)>,
+    idle_states: usize,
+    /// Senders and receivers of heartbeats, and of vote requests.
+    messages: [Option<[Selector<W>; 2]>; 2],
+}
+
+/// Resolves the selectors of one row.
+struct Scope<'a, const W: usize> {
+    model: &'a Model<W>,
+    protocol: Option<&'a ProtocolSpec>,
+    prefix: String,
+    /// The path of a resource's parameters.
+    table: String,
+    process: Option<SetId>,
+}
+
+impl<'a, const W: usize> Scope<'a, W> {
+    fn new(model: &'a Model<W>, protocol: Option<&'a ProtocolSpec>, prefix: &str) -> Self {
+        Scope {
+            model,
+            protocol,
+            prefix: prefix.to_owned(),
+            table: String::new(),
+            process: None,
+        }
+    }
+
+    fn set(&self, name: &str) -> Option<SetId> {
+        let blueprint = self.model.blueprint();
+        let name = match name {
+            "self" => self.prefix.clone(),
+            _ => format!("{}.{name}", self.prefix),
+        };
+        let mut all = (0..blueprint.set_count() as u32).map(SetId);
+        let found = (blueprint.signal_named(&name))
+            .or_else(|| all.find(|id| blueprint.set_info(*id).name == name));
+        debug_assert!(found.is_some(), "words.toml names the unknown set {name}");
+        found
+    }
+
+    fn term(&self, text: &'static str) -> Option<Term<W>> {
+        let blueprint = self.model.blueprint();
+        let domain = |id| Term::Fixed(blueprint.set_info(id).domain);
+        Some(match text.split_at_checked(1)? {
+            ("~", name) => domain(self.set(name)?),
+            ("$", path) => {
+                domain(blueprint.signal_named(self.protocol?.parameters.text_if_any(path)?)?)
+            }
+            ("?", flag) => {
+                let path = format!("{}.{flag}", self.table);
+                let is_set = self.protocol?.parameters.flag(&path).ok()?;
+                Term::Fixed(blueprint.all_nodes().when(is_set))
+            }
+            ("@", role) => {
+                Term::Instance(place_of(self.model, self.protocol?)?, role, self.process?)
+            }
+            _ if text == "members" => Term::Fixed(set_of(&self.protocol?.nodes)),
+            _ => Term::In(self.set(text)?),
+        })
+    }
+
+    fn selector(&self, text: &'static str) -> Selector<W> {
+        let mut terms = Vec::new();
+        for word in text.split_whitespace() {
+            let term = self.term(word.trim_start_matches('!'));
+            terms.push((
+                word.starts_with('!'),
+                term.unwrap_or(Term::Fixed(NodeSet::EMPTY)),
+            ));
+        }
+        terms
+    }
+
+    fn add_roles(&self, roles: &'static [Role], to: &mut Vec<(Selector<W>, &'static Role)>) {
+        for role in roles {
+            to.push((self.selector(&role.when), role));
+        }
+    }
+
+    /// The row that `entry` describes, for a process of the scenario or for none.
+    fn daemon(
+        mut self,
+        entry: &'static words::Daemon,
+        name: &str,
+        process: Option<&str>,
+    ) -> Daemon<'a, W> {
+        let (blueprint, common) = (self.model.blueprint(), words::common());
+        let (mut nodes, mut roles) = (blueprint.all_nodes(), Vec::new());
+        Scope::new(self.model, None, "node").add_roles(&common.node_states, &mut roles);
+        if let Some(process) = process {
+            let scope = Scope::new(self.model, None, &format!("proc.{process}"));
+            scope.add_roles(&common.process_states, &mut roles);
+            self.process = scope.set("self");
+            nodes = self
+                .process
+                .map_or(nodes, |id| blueprint.set_info(id).domain);
+        }
+        for (negated, term) in self.selector(&entry.on) {
+            if let Term::Fixed(fixed) = term {
+                nodes = if negated {
+                    nodes - fixed
+                } else {
+                    nodes & fixed
+                };
+            }
+        }
+        let idle_states = roles.len();
+        self.add_roles(&entry.roles, &mut roles);
+        let ends = |ends: &'static [String]| match ends {
+            [from, to] => Some([self.selector(from), self.selector(to)]),
+            _ => None,
+        };
+        Daemon {
+            name: name.to_owned(),
+            nodes,
+            protocol: self.protocol,
+            process: process.map(str::to_owned),
+            roles,
+            idle_states,
+            messages: [ends(&entry.heartbeats), ends(&entry.vote_requests)],
+        }
+    }
+}
+
+/// The rows of all protocols, and then those of the processes that no protocol describes.
+pub(super) fn all<'a, const W: usize>(
+    model: &'a Model<W>,
+    scenario: &'a Scenario,
+    language: Language,
+) -> Vec<Daemon<'a, W>> {
+    let mut rows = Vec::new();
+    for spec in &scenario.protocols {
+        for entry in &words::of(&spec.kind).daemons {
+            let name = name_of(entry, spec, language);
+            if !entry.resources.is_empty() {
+                add_resources(model, spec, entry, &mut rows);
+            } else if entry.process.is_empty() {
+                rows.push(Scope::new(model, Some(spec), &spec.name).daemon(entry, &name, None));
+            } else {
+                let processes = processes_of(model, scenario, spec, &entry.process);
+                for &process in &processes {
+                    let name = if name.is_empty() || processes.len() > 1 {
+                        process
+                    } else {
+                        name.as_str()
+                    };
+                    rows.push(Scope::new(model, Some(spec), &spec.name).daemon(
+                        entry,
+                        name,
+                        Some(process),
+                    ));
+                }
+            }
+        }
+    }
+    let is_ambiguous = |one: &Daemon<'a, W>| {
+        let namesakes = rows
+            .iter()
+            .filter(|other| other.name == one.name && other.nodes.intersects(one.nodes));
+        namesakes.count() > 1
+    };
+    let ambiguous: Vec<bool> = rows.iter().map(is_ambiguous).collect();
+    for (row, is_ambiguous) in rows.iter_mut().zip(ambiguous) {
+        if is_ambiguous && let Some(spec) = row.protocol {
+            row.name = format!("{} ({})", row.name, spec.name);
+        }
+    }
+    for process in scenario.declared_processes() {
+        for entry in &words::common().daemons {
+            let mut row =
+                Scope::new(model, None, "").daemon(entry, &process.name, Some(&process.name));
+            for other in rows.iter().filter(|other| other.process == row.process) {
+                row.nodes -= other.nodes;
+            }
+            rows.push(row);
+        }
+    }
+    rows.retain(|row| !row.nodes.is_empty());
+    rows
+}
+
+/// The processes that a parameter names. For a list, those that the protocol reads.
+fn processes_of<'a, const W: usize>(
+    model: &Model<W>,
+    scenario: &'a Scenario,
+    spec: &ProtocolSpec,
+    path: &str,
+) -> Vec<&'a str> {
+    let automaton = model.automata().find(|one| one.name() == spec.name);
+    let reads = automaton.map(|one| one.reads()).unwrap_or_default();
+    let is_meant = |name: &&str| match spec.parameters.text(path) {
+        Ok(text) => text.trim_start_matches("proc.") == *name,
+        Err(_) => (model.blueprint().signal_named(&format!("proc.{name}")))
+            .is_some_and(|id| reads.contains(&id)),
+    };
+    scenario
+        .processes
+        .iter()
+        .map(|one| one.name.as_str())
+        .filter(is_meant)
+        .collect()
+}
+
+fn add_resources<'a, const W: usize>(
+    model: &'a Model<W>,
+    spec: &'a ProtocolSpec,
+    entry: &'static words::Daemon,
+    rows: &mut Vec<Daemon<'a, W>>,
+) {
+    let automaton = model.automata().find(|one| one.name() == spec.name);
+    let killable = automaton.map(|one| one.processes()).unwrap_or_default();
+    for name in spec.parameters.names(&entry.resources) {
+        let mut scope = Scope::new(model, Some(spec), &format!("{}.{name}", spec.name));
+        scope.table = format!("{}.{name}", entry.resources);
+        let mut row = scope.daemon(entry, name, None);
+        row.process = killable
+            .iter()
+            .any(|one| one.0 == *name)
+            .then(|| name.clone());
+        rows.push(row);
+    }
+}
+
+/// The name of a daemon; empty if it is that of its process.
+pub(super) fn name_of(entry: &words::Daemon, spec: &ProtocolSpec, language: Language) -> String {
+    let (names, preset) = (&words::of(&spec.kind).names, spec.parameters.preset());
+    // Without a preset, the process may still tell the product.
+    let process = spec
+        .parameters
+        .text_if_any("process")
+        .filter(|_| preset == spec.kind);
+    let system = process
+        .and_then(|name| names.get(name))
+        .or(names.get(preset));
+    let system = system.map_or(spec.name.as_str(), |text| text.get(language));
+    entry.name.replace("{system}", system)
+}
+
+/// The place of a protocol among the automata.
+fn place_of<const W: usize>(model: &Model<W>, spec: &ProtocolSpec) -> Option<usize> {
+    model.automata().position(|one| one.name() == spec.name)
+}
+
+fn set_of<const W: usize>(nodes: &[usize]) -> NodeSet<W> {
+    nodes.iter().map(|node| Node(*node as u16)).collect()
+}
+
+fn select<const W: usize>(
+    selector: &Selector<W>,
+    mut nodes: NodeSet<W>,
+    model: &Model<W>,
+    step: &Step<'_, W>,
+) -> NodeSet<W> {
+    for (negated, term) in selector {
+        let value = match term {
+            Term::In(id) => step.state().set(*id),
+            Term::Fixed(fixed) => *fixed,
+            Term::Instance(place, role, process) => {
+                let voting = model.automata().nth(*place).and_then(|one| one.voting());
+                voting.map_or(NodeSet::EMPTY, |one| one.hosts_with(role, *process, step))
+            }
+        };
+        nodes = if *negated {
+            nodes - value
+        } else {
+            nodes & value
+        };
+    }
+    nodes
+}
+
+/// What a daemon does at one instant.
+#[derive(PartialEq)]
+pub(super) struct Activity<const W: usize> {
+    pub roles: Vec<(NodeSet<W>, &'static Role)>,
+    /// Senders and receivers of heartbeats, and of vote requests.
+    pub messages: [[NodeSet<W>; 2]; 2],
+}
+
+impl<const W: usize> Daemon<'_, W> {
+    pub fn activity(&self, model: &Model<W>, step: &Step<'_, W>) -> Activity<W> {
+        let (mut rest, mut working, mut roles) = (self.nodes, self.nodes, Vec::new());
+        for (place, (selector, role)) in self.roles.iter().enumerate() {
+            let nodes = select(selector, rest, model, step);
+            rest -= nodes;
+            working -= nodes.when(place < self.idle_states);
+            if !nodes.is_empty() {
+                roles.push((nodes, *role));
+            }
+        }
+        let mut messages = [[NodeSet::EMPTY; 2]; 2];
+        for (ends, selectors) in messages.iter_mut().zip(&self.messages) {
+            if let Some([from, to]) = selectors {
+                let from = select(from, working, model, step);
+                let all = model.blueprint().all_nodes().when(!from.is_empty());
+                *ends = [from, select(to, all, model, step)];
+            }
+        }
+        Activity { roles, messages }
+    }
+}

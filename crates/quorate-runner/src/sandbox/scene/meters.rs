@@ -1,0 +1,197 @@
+//! Vote meters: one for each protocol with a quorum, and for each service that is a plain majority.
+
+use super::daemons::name_of;
+use crate::automaton::evaluate::Test;
+use crate::automaton::voting::{Ballot, Voting};
+use crate::automaton::{Node, NodeSet, SetId, Step};
+use crate::data::words;
+use crate::diagnostic::Language;
+use crate::model::Model;
+use crate::sandbox::text;
+use crate::scenario::expression::Condition;
+use crate::scenario::{ProtocolSpec, Scenario};
+use serde_json::{Value, json};
+
+/// The nodes that count the same votes.
+#[derive(PartialEq)]
+struct Side {
+    nodes: Vec<u16>,
+    ballot: Ballot,
+}
+
+enum Source<'a, const W: usize> {
+    Protocol(&'a dyn Voting<W>),
+    /// A majority of a signal, with the weight of each node.
+    Signal(SetId, Vec<u64>),
+}
+
+pub(super) struct Meter<'a, const W: usize> {
+    pub name: String,
+    pub protocol: Option<&'a ProtocolSpec>,
+    source: Source<'a, W>,
+    /// The strongest first.
+    sides: Vec<Side>,
+}
+
+pub(super) fn all<'a, const W: usize>(
+    model: &'a Model<W>,
+    scenario: &'a Scenario,
+    language: Language,
+) -> Vec<Meter<'a, W>> {
+    let mut meters = Vec::new();
+    for spec in &scenario.protocols {
+        let automaton = model.automata().find(|one| one.name() == spec.name);
+        let Some(voting) = automaton.and_then(|one| one.voting()) else {
+            continue;
+        };
+        let entry = words::of(&spec.kind).daemons.iter().find(|one| one.votes);
+        let is_alike =
+            |other: &&ProtocolSpec| other.parameters.preset() == spec.parameters.preset();
+        let is_unique = scenario.protocols.iter().filter(is_alike).count() == 1;
+        let name = entry
+            .filter(|_| is_unique)
+            .map_or_else(|| spec.name.clone(), |entry| name_of(entry, spec, language));
+        meters.push(Meter {
+            name,
+            protocol: Some(spec),
+            source: Source::Protocol(voting),
+            sides: Vec::new(),
+        });
+    }
+    for (spec, service) in scenario.services.iter().zip(model.services()) {
+        if matches!(spec.up, Condition::Majority(_) | Condition::MostVotes(_))
+            && let Some(source) = majority(&service.up, model)
+        {
+            let name = text::service(scenario, &spec.name, language).to_owned();
+            meters.push(Meter {
+                name,
+                protocol: None,
+                source,
+                sides: Vec::new(),
+            });
+        }
+    }
+    meters
+}
+
+/// The weights in a majority of one signal: what each node contributes when it is alone.
+fn majority<'a, const W: usize>(test: &Test<W>, model: &Model<W>) -> Option<Source<'a, W>> {
+    let (blueprint, mut signals) = (model.blueprint(), Vec::new());
+    test.signals(&mut signals);
+    signals.dedup();
+    let [signal] = signals[..] else { return None };
+    let mut state = blueprint.blank_state();
+    let mut votes = |nodes: NodeSet<W>| {
+        state.replace_set(signal, nodes & blueprint.set_info(signal).domain);
+        match test {
+            Test::AtLeast(set, _) => Some(set.value(&state).len() as u64),
+            Test::Compare(count, ..) => Some(count.value(&state)),
+            _ => None,
+        }
+    };
+    // A set that grows as the signal shrinks is no vote of the signal's members.
+    votes(NodeSet::EMPTY).filter(|votes| *votes == 0)?;
+    let mut weights = Vec::new();
+    for node in blueprint.all_nodes() {
+        weights.push(votes(NodeSet::single(node))?);
+    }
+    Some(Source::Signal(signal, weights))
+}
+
+impl<const W: usize> Meter<'_, W> {
+    /// Counts again, and returns the sides if they have changed.
+    pub fn update(&mut self, step: &Step<'_, W>, language: Language) -> Option<Value> {
+        let mut sides = Vec::new();
+        match &self.source {
+            Source::Protocol(voting) => {
+                for observer in voting.observers(step) {
+                    join(
+                        &mut sides,
+                        voting.host(observer),
+                        voting.ballot(observer, step),
+                    );
+                }
+            }
+            Source::Signal(signal, weights) => {
+                let weight = |node: Node| weights[node.index()];
+                let voters = NodeSet::first_n(weights.len()).filter(|node| weight(node) > 0);
+                let here = step.state().set(*signal) & voters;
+                let nodes = here.iter().map(|node| node.0).collect();
+                sides.push(Side {
+                    nodes,
+                    ballot: Ballot::weighted(voters, here, &weight),
+                });
+            }
+        }
+        if sides.is_empty() {
+            sides.push(deserted(self.sides.first()));
+        }
+        if sides == self.sides {
+            return None;
+        }
+        self.sides = sides;
+        Some(describe(
+            &self.sides,
+            self.protocol.map_or("", |spec| &spec.kind),
+            language,
+        ))
+    }
+}
+
+/// Adds a node to the side that counts as it does.
+fn join(sides: &mut Vec<Side>, node: Node, ballot: Ballot) {
+    if let Some(side) = sides.iter_mut().find(|side| side.ballot == ballot) {
+        if let Err(place) = side.nodes.binary_search(&node.0) {
+            side.nodes.insert(place, node.0);
+        }
+        return;
+    }
+    let strength = |ballot: &Ballot| (ballot.quorate, ballot.votes());
+    let place = sides.partition_point(|side| strength(&side.ballot) >= strength(&ballot));
+    sides.insert(
+        place,
+        Side {
+            nodes: vec![node.0],
+            ballot,
+        },
+    );
+}
+
+/// When no member counts any more, the last configuration is shown without votes.
+fn deserted(last: Option<&Side>) -> Side {
+    let mut ballot = last.map(|side| side.ballot.clone()).unwrap_or_default();
+    for voter in &mut ballot.voters {
+        voter.counts = false;
+    }
+    ballot.note = Some("deserted");
+    let needed = ballot.needed.max(1);
+    Side {
+        nodes: Vec::new(),
+        ballot: ballot.needing(needed),
+    }
+}
+
+fn describe(sides: &[Side], kind: &str, language: Language) -> Value {
+    let text = |key: &str| {
+        let found = (words::common().votes.get(key)).or_else(|| words::of(kind).votes.get(key));
+        debug_assert!(
+            found.is_some(),
+            "models/{kind}/words.toml lacks votes.{key}"
+        );
+        found.map(|text| text.get(language))
+    };
+    let side = |Side { nodes, ballot }: &Side| {
+        let voters = ballot.voters.iter().map(|one| {
+            json!({
+                "node": one.node.map(|node| node.0), "says": one.kind.and_then(text),
+                "votes": one.votes, "counts": one.counts,
+            })
+        });
+        json!({
+            "nodes": nodes, "voters": voters.collect::<Value>(),
+            "votes": ballot.votes(), "total": ballot.total(), "needed": ballot.needed,
+            "quorate": ballot.quorate, "note": ballot.note.and_then(text),
+        })
+    };
+    sides.iter().map(side).collect()
+}

@@ -1,0 +1,271 @@
+//! What the board shows besides signals: roles, votes, messages, the nodes that serve clients,
+//! their utilisation, and harm to data. All of it is read from the model's state.
+
+mod daemons;
+mod meters;
+mod route;
+
+use super::load;
+use super::rounding::rounded_json;
+use crate::automaton::evaluate::Test;
+use crate::automaton::{Blueprint, Nanos, NodeSet, State, Step};
+use crate::diagnostic::Language;
+use crate::engine::chronicle::Chronicle;
+use crate::engine::load::chart::HOUR;
+use crate::engine::replication_lag::RunningLoss;
+use crate::model::Model;
+use crate::scenario::Scenario;
+use daemons::{Activity, Daemon};
+use meters::Meter;
+use serde_json::{Value, json};
+
+/// Messages between more pairs of nodes are left out: no board could show them.
+const MOST_PAIRS: usize = 1024;
+
+/// Follows one simulation.
+pub(super) struct Scene<'a, const W: usize> {
+    model: &'a Model<W>,
+    scenario: &'a Scenario,
+    language: Language,
+    daemons: Vec<Daemon<'a, W>>,
+    meters: Vec<Meter<'a, W>>,
+    activities: Vec<Activity<W>>,
+    /// By service: the nodes of each step of a request.
+    routes: Vec<Option<Vec<NodeSet<W>>>>,
+    utilisations: Vec<f64>,
+    harm: Option<(Vec<RunningLoss>, Option<bool>)>,
+}
+
+impl<'a, const W: usize> Scene<'a, W> {
+    pub fn new(model: &'a Model<W>, scenario: &'a Scenario, language: Language) -> Self {
+        Scene {
+            model,
+            scenario,
+            language,
+            daemons: daemons::all(model, scenario, language),
+            meters: meters::all(model, scenario, language),
+            activities: Vec::new(),
+            routes: vec![None; model.services().len()],
+            utilisations: Vec::new(),
+            harm: None,
+        }
+    }
+
+    /// The rows of the nodes' cards.
+    pub fn daemons(&self) -> Value {
+        let row = |one: &Daemon<'a, W>| {
+            json!({
+                "name": one.name, "nodes": numbers(one.nodes),
+                "protocol": one.protocol.map(|spec| &spec.name), "process": one.process,
+            })
+        };
+        self.daemons.iter().map(row).collect()
+    }
+
+    /// The vote meters.
+    pub fn quorums(&self) -> Value {
+        let meter = |one: &Meter<'a, W>| json!({ "name": one.name, "protocol": one.protocol.map(|spec| &spec.name) });
+        self.meters.iter().map(meter).collect()
+    }
+
+    /// Writes what has changed since the last call into `frame`.
+    pub fn update(
+        &mut self,
+        step: &Step<'_, W>,
+        chronicle: &Chronicle<'_, W>,
+        now: Nanos,
+        frame: &mut Value,
+    ) {
+        self.update_daemons(step, frame);
+        for (index, meter) in self.meters.iter_mut().enumerate() {
+            if let Some(sides) = meter.update(step, self.language) {
+                frame["votes"][index.to_string()] = sides;
+            }
+        }
+        let (state, blueprint) = (step.state(), self.model.blueprint());
+        for (service, last) in self.model.services().iter().zip(&mut self.routes) {
+            let reads = service
+                .read_only
+                .as_ref()
+                .filter(|_| !service.up.holds(state));
+            let test = reads.unwrap_or(&service.up);
+            let route = route::of(&service.name, test, state, blueprint);
+            let steps = route.as_ref().map_or_else(
+                || vec![serving(test, state, blueprint)],
+                |route| route.steps.clone(),
+            );
+            if last.as_ref() != Some(&steps) {
+                frame["serving"][&service.name] = numbers(steps[0]);
+                if let Some(route) = route {
+                    frame["calls"][&service.name] = json!(route.calls());
+                }
+                *last = Some(steps);
+            }
+        }
+        let day = &self.scenario.load.day;
+        let factor = day[(now.0 / HOUR.0) as usize % day.len()];
+        let utilisations = load::utilisations(self.model, state, factor);
+        if utilisations != self.utilisations {
+            frame["utilisation"] = rounded_json(json!(utilisations));
+            self.utilisations = utilisations;
+        }
+        let mut roles = self.activities.iter().flat_map(|one| &one.roles);
+        let is_split = chronicle.has_split_brain() || roles.any(|(_, role)| role.split_brain);
+        let harm = (
+            chronicle.running_losses(),
+            (is_split || self.detects_split_brain()).then_some(is_split),
+        );
+        if self.harm.as_ref() != Some(&harm) {
+            frame["harm"] = describe_harm(&harm.0, harm.1, now);
+            self.harm = Some(harm);
+        }
+    }
+
+    fn detects_split_brain(&self) -> bool {
+        let is_protocol = |name: &str| self.scenario.protocols.iter().any(|spec| spec.name == name);
+        !self.model.replicated().is_empty()
+            || (self.model.automata())
+                .any(|one| one.narrator().is_some() && is_protocol(one.name()))
+    }
+
+    fn update_daemons(&mut self, step: &Step<'_, W>, frame: &mut Value) {
+        let now = self
+            .daemons
+            .iter()
+            .map(|one| one.activity(self.model, step))
+            .collect();
+        let before = std::mem::replace(&mut self.activities, now);
+        for (index, activity) in self.activities.iter().enumerate() {
+            if before
+                .get(index)
+                .is_none_or(|old| old.roles != activity.roles)
+            {
+                let row = &mut frame["roles"][index.to_string()];
+                for (nodes, role) in &activity.roles {
+                    let says = if self.language == Language::Korean {
+                        &role.ko
+                    } else {
+                        &role.en
+                    };
+                    for node in *nodes {
+                        row[node.0.to_string()] =
+                            json!({ "says": says, "tone": role.tone, "leads": role.leads });
+                    }
+                }
+            }
+            if before
+                .get(index)
+                .is_none_or(|old| old.messages != activity.messages)
+                && let Some(spec) = self.daemons[index].protocol
+            {
+                let [heartbeats, requests] = [0, 1].map(|kind| self.pairs(&spec.name, kind));
+                frame["messages"][&spec.name] =
+                    json!({ "heartbeats": heartbeats, "vote_requests": requests });
+            }
+        }
+    }
+
+    /// Senders and receivers of one kind of a protocol's messages.
+    fn pairs(&self, protocol: &str, kind: usize) -> Vec<[u16; 2]> {
+        let mut pairs = Vec::new();
+        for (daemon, activity) in self.daemons.iter().zip(&self.activities) {
+            let [senders, receivers] = activity.messages[kind];
+            let is_own = daemon.protocol.is_some_and(|spec| spec.name == protocol);
+            for from in senders.when(is_own && senders.len() * receivers.len() <= MOST_PAIRS) {
+                for to in receivers.without(from) {
+                    if let Err(place) = pairs.binary_search(&[from.0, to.0]) {
+                        pairs.insert(place, [from.0, to.0]);
+                    }
+                }
+            }
+        }
+        pairs
+    }
+}
+
+/// The nodes that make a service's condition true. Of several requirements, the one that asks for
+/// a path to the clients is their entry point.
+fn serving<const W: usize>(
+    test: &Test<W>,
+    state: &State<W>,
+    blueprint: &Blueprint<W>,
+) -> NodeSet<W> {
+    let of = |part: &Test<W>| serving(part, state, blueprint);
+    let signals = |part: &Test<W>| {
+        let mut found = Vec::new();
+        part.signals(&mut found);
+        found
+    };
+    match test {
+        _ if !test.holds(state) => NodeSet::EMPTY,
+        Test::Any(set) | Test::AtLeast(set, _) | Test::Holds(set, _) => {
+            set.value(state).when(!set.is_external(blueprint))
+        }
+        Test::And(parts) | Test::Or(parts) => {
+            let clients = blueprint
+                .signal_named("net.clients")
+                .filter(|_| matches!(test, Test::And(_)));
+            let entry =
+                clients.and_then(|id| parts.iter().find(|part| signals(part).contains(&id)));
+            entry.map_or_else(
+                || {
+                    parts
+                        .iter()
+                        .fold(NodeSet::EMPTY, |all, part| all | of(part))
+                },
+                of,
+            )
+        }
+        Test::Compare(_, comparison, _) if comparison.sign().starts_with('>') => {
+            let sets = signals(test)
+                .into_iter()
+                .filter(|id| blueprint.level_behind(*id).is_none());
+            sets.map(|id| state.set(id))
+                .reduce(|a, b| a & b)
+                .unwrap_or_default()
+        }
+        _ => NodeSet::EMPTY,
+    }
+}
+
+fn describe_harm(systems: &[RunningLoss], split_brain: Option<bool>, now: Nanos) -> Value {
+    let (mut losses, mut lost, mut rate) = (0, 0.0, 0.0);
+    for one in systems {
+        losses += one.count;
+        lost += one.lost.seconds() + one.rate * now.since(one.since).seconds();
+        rate += one.rate;
+    }
+    let is_known = !systems.is_empty();
+    json!({
+        "losses": is_known.then_some(losses), "lost_s": is_known.then_some(lost),
+        "losing": rate, "split_brain": split_brain,
+    })
+}
+
+/// The groups of nodes that fail together and are no components.
+pub fn domains(scenario: &Scenario) -> Value {
+    let mut found = Vec::new();
+    let mut add = |kind: &str, name: &str, nodes: &[usize]| {
+        let is_component = scenario.components.iter().any(|one| one.name == name);
+        if !is_component && (1..scenario.nodes.len()).contains(&nodes.len()) {
+            found.push(json!({ "name": name, "kind": kind, "nodes": nodes }));
+        }
+    };
+    for (kind, groups) in [
+        ("region", &scenario.placement.regions),
+        ("zone", &scenario.placement.zones),
+    ] {
+        for group in groups {
+            add(kind, &group.name, &group.members);
+        }
+    }
+    for shock in &scenario.shocks {
+        add("shock", &shock.name, &shock.nodes);
+    }
+    found.into()
+}
+
+/// Nodes by their indices.
+pub(super) fn numbers<const W: usize>(nodes: NodeSet<W>) -> Value {
+    nodes.iter().map(|node| node.0).collect()
+}

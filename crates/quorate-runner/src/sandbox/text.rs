@@ -1,0 +1,22 @@
+//! Reasons and names of services in the user's language.
+
+use crate::automaton::Reason;
+use crate::data::words;
+use crate::diagnostic::Language;
+use crate::scenario::Scenario;
+
+/// Why something does not work.
+pub fn reason<const W: usize>(reason: &Reason<'_, W>, language: Language) -> String {
+    if language == Language::Korean {
+        reason.in_korean()
+    } else {
+        reason.to_string()
+    }
+}
+
+/// The display name of a service.
+pub fn service<'a>(scenario: &'a Scenario, name: &'a str, language: Language) -> &'a str {
+    let label = scenario.labels.get(name);
+    let label = label.or_else(|| words::common().services.get(name));
+    label.map_or(name, |label| label.get(language))
+}
