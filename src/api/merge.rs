@@ -4,8 +4,10 @@ use super::points::{self, Collector, PointSink, Sweep};
 use super::{DesignOptions, Diagnostic, Error, Manifest, Progress, SimulationOptions, settings};
 use crate::study::batch::Batch;
 use crate::study::opened::Opened;
+use crate::study::store::{self, Purpose};
 use crate::study::{Host, history, publish, shard};
 use serde::{Deserialize, Serialize};
+use std::fs::File;
 use std::path::PathBuf;
 
 /// Missing points that a warning names.
@@ -37,6 +39,9 @@ impl MergeOptions {
 }
 
 /// Joins the folders of a study's shards. The rows are those of a single run, byte for byte.
+///
+/// Rows that an earlier model computed are kept. The warning `study-rows-of-earlier-models` lists
+/// their `points`.
 pub fn merge(
     parts: &[PathBuf],
     options: &MergeOptions,
@@ -58,14 +63,24 @@ pub fn merge_into(
     let opened = reopen(&manifest, options.command_reader)?;
     let mut batch = opened.batch();
     let plans = batch.check(&host)?;
-    let mut store = history::open_store(options.out.as_deref(), &batch.columns, &plans, &host)?;
-    store.add_from(&with_rows)?;
-    if let Some(warning) = store.revision_warning() {
-        host.tell(&warning);
+    let mut merged = opened.manifest(&plans, manifest.command);
+    let continued = options.out.iter().filter(|out| merged.is_stored_in(out));
+    for folder in with_rows.iter().chain(continued) {
+        // The store reports a file that cannot be read.
+        if let Ok(mut file) = File::open(folder.join(store::NAME)) {
+            batch.columns.add_those_of(&mut file);
+        }
     }
-    if let Some(folder) = &options.out {
-        let mut merged = opened.manifest(&plans, manifest.command);
-        merged.revision = store.earlier_revision.unwrap_or(merged.revision);
+    let (purpose, out) = (Purpose::Merge(&merged), options.out.as_deref());
+    let mut store = history::open_store_for(purpose, out, &batch.columns, &plans, &host)?;
+    store.add_from(&with_rows)?;
+    let remarks = [store.superseded_note(), store.earlier_model_warning()];
+    remarks
+        .iter()
+        .flatten()
+        .for_each(|remark| host.tell(remark));
+    if let Some(folder) = out {
+        merged.earlier_fingerprints = store.earlier_fingerprints();
         merged.put(folder)?;
     }
     let (chosen, missing): (Vec<usize>, Vec<usize>) =

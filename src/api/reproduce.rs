@@ -3,7 +3,7 @@
 use super::merge::{CommandReader, reopen};
 use super::points::{Collector, SweepPoint};
 use super::{DesignOptions, Diagnostic, Error, Manifest, Progress, Settings, SweepTable, settings};
-use crate::study::history;
+use crate::study::{Host, history};
 use quorate_analysis::analysis::assumptions::Assumed;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
@@ -89,11 +89,19 @@ pub fn reproduce(
         true => store.add_earlier_from(&Path::new(".").join(saved).with_file_name("")),
         false => store.add_from(&[saved.to_owned()])?,
     }
-    let rows_of = |index: usize| std::iter::repeat_n(index, plans[index].services.len());
-    let indices: Vec<usize> = match options.row {
-        true => store.finished().flat_map(rows_of).collect(),
-        false => (0..plans.len()).collect(),
-    };
+    let mut indices = Vec::new();
+    if options.row {
+        let read = store.each(&mut |index, _| {
+            indices.push(index);
+            Ok(())
+        });
+        read.map_err(|error| format!("cannot read the saved rows: {error}"))?;
+    } else {
+        indices.extend(0..plans.len());
+    }
+    if let Some(warning) = store.earlier_model_warning() {
+        host.tell(&warning);
+    }
     let index = indices[options.position(indices.len())?];
     let point = batch.point(index, &host)?;
     let (agrees, verdict) = match store.has(index) {
@@ -104,7 +112,6 @@ pub fn reproduce(
         true => (Some(false), Diagnostic::warning("reproduce-differs")),
     };
     let mut diagnostics = host.into_diagnostics();
-    diagnostics.extend(store.revision_warning());
     diagnostics.push(verdict);
     let name = saved.to_string_lossy();
     Ok(Reproduction {

@@ -1,7 +1,7 @@
 //! The record in a result of the inputs and options that produced it.
 
 use super::{Design, DesignOptions, Settings};
-use quorate_analysis::report::files::json::FILES;
+use quorate_analysis::report::files::json::{FILES, record_revision};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -32,6 +32,7 @@ pub(crate) fn of_sources<O: Serialize + Default>(
     }
     let json = |options: &O| serde_json::to_value(options).unwrap_or_default();
     add_changed(&mut settings, &json(options), &json(&O::default()));
+    record_revision(&mut settings);
     settings
 }
 

@@ -4,7 +4,8 @@ use super::points::{self, Collector, PointSink, Sweep};
 use super::settings;
 use super::{DesignOptions, Error, Manifest, Progress, Settings, SimulationOptions, Source};
 use crate::study::opened::Opened;
-use crate::study::{history, publish, shard};
+use crate::study::store::Purpose;
+use crate::study::{Host, history, publish, shard};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
 
@@ -112,9 +113,14 @@ fn compute(
     let (mut batch, host) = (opened.batch(), Collector::new(progress));
     let plans = batch.check(&host)?;
     let chosen = shard::points(&batch, options.shard, &host)?;
-    let mut store = history::open_store(options.out.as_deref(), &batch.columns, &plans, &host)?;
-    if let Some(folder) = &options.out {
-        let manifest = opened.manifest(&plans, options.command.clone());
+    let mut manifest = opened.manifest(&plans, options.command.clone());
+    let (purpose, out) = (Purpose::Resume(&manifest), options.out.as_deref());
+    let mut store = history::open_store_for(purpose, out, &batch.columns, &plans, &host)?;
+    if let Some(warning) = store.earlier_model_warning() {
+        host.tell(&warning);
+    }
+    if let Some(folder) = out {
+        manifest.earlier_fingerprints = store.earlier_fingerprints();
         manifest.put(folder)?;
     }
     let interrupted = points::compute(&batch, &chosen, &mut store, options.parquet, sink, &host)?;

@@ -4,7 +4,7 @@
 use super::Arguments;
 use clap::parser::ValueSource;
 use clap::{ArgAction, ArgMatches, CommandFactory, FromArgMatches};
-use quorate_analysis::report::files::json::{FILES, Settings};
+use quorate_analysis::report::files::json::{FILES, Settings, record_revision};
 use serde_json::Value;
 use std::ffi::OsString;
 use std::sync::OnceLock;
@@ -124,6 +124,7 @@ impl Invocation {
             let name = variable.as_str().and_then(|text| text.split('=').next());
             *variable = format!("{}=VALUE", name.unwrap_or_default()).into();
         }
+        record_revision(&mut settings);
         settings
     }
 }

@@ -4,7 +4,7 @@ pub(super) mod date;
 
 use super::options::Format;
 use super::output::print;
-use super::{Ending, Failure, Outcome, invocation, say};
+use super::{Ending, Failure, Outcome, invocation, presentation, say};
 use crate::api::variants::price_list;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
@@ -65,6 +65,9 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
     if found.is_empty() {
         let nothing = message("report-nothing-to-show").text(say::FLAGS);
         return Err(Failure::Other(nothing));
+    }
+    if let Some(warning) = found.earlier_model_warning() {
+        say::warning(escape::terminal(&warning.text(presentation::wording())));
     }
     let language = LANGUAGES.into_iter().find(|known| *known == arguments.lang);
     let settings = Settings {

@@ -6,7 +6,7 @@ use super::batch::Source;
 use super::fingerprints::Fingerprints;
 use super::manifest::{Manifest, NAME};
 use super::opened::Opened;
-use super::store::{Plan, Store};
+use super::store::{Plan, Purpose, Store};
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::files::sweep::Columns;
@@ -25,7 +25,18 @@ pub fn open_store<'a>(
     plans: &'a [Plan],
     host: &dyn Host,
 ) -> Result<Store<'a>, Failure> {
-    Store::open_with(folder, columns, plans, host, |folder| {
+    open_store_for(Purpose::Other, folder, columns, plans, host)
+}
+
+/// The same for a known purpose.
+pub(crate) fn open_store_for<'a>(
+    purpose: Purpose<'_>,
+    folder: Option<&Path>,
+    columns: &'a Columns,
+    plans: &'a [Plan],
+    host: &dyn Host,
+) -> Result<Store<'a>, Failure> {
+    Store::open_with(purpose, folder, columns, plans, host, |folder| {
         let manifests = previous(folder).into_iter().chain([folder.join(NAME)]);
         manifests
             .filter_map(|path| of_manifest(&path))
@@ -54,6 +65,16 @@ impl Manifest {
             put_aside(&path, folder).map_err(failed)?;
         }
         Ok(replace(&path, json::indented(self).as_bytes()).map_err(failed)?)
+    }
+
+    /// Whether a folder holds this study, whichever models computed it.
+    pub(crate) fn is_stored_in(&self, folder: &Path) -> bool {
+        Manifest::read(folder).is_ok_and(|stored| {
+            stored
+                .with_shipped_files_of(self)
+                .difference(self)
+                .is_none()
+        })
     }
 
     /// What keeps the other one from being a part of the same study. Where the files lay does not.

@@ -1,10 +1,12 @@
 //! Everything that a study was computed from, kept as `study.json` beside its rows. So parts can be put
 //! together, and any row computed again, on a machine that has none of its files.
 
+use quorate_core::scenario::Files;
+use quorate_core::scenario::disk::{DiskFiles, read_text};
 use quorate_runner::runner::Failure;
 use quorate_runner::runner::request::Request;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
@@ -30,7 +32,10 @@ pub struct Manifest {
     pub(super) by_meaning: bool,
     /// The revision of the built-in models with which the rows were computed.
     #[serde(default, skip_serializing_if = "is_zero")]
-    pub(crate) revision: u32,
+    pub(super) revision: u32,
+    /// The exceptions: the fingerprints of rows that an earlier model computed.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) earlier_fingerprints: BTreeSet<String>,
     /// How much was simulated; none in version 1.
     pub request: Option<Request>,
     pub(super) name: String,
@@ -61,7 +66,44 @@ pub(super) enum Content {
     Bytes(Vec<u8>),
 }
 
+fn is_shipped(name: &str) -> bool {
+    name.starts_with('@')
+}
+
+impl Input {
+    /// Whether the shipped files in it are those of this program.
+    fn has_present_shipped_files(&self) -> bool {
+        let path = Path::new(&self.name);
+        let around = DiskFiles::around(path);
+        let mut shipped =
+            (self.files.iter()).filter(|(name, _)| is_shipped(&self.name) || is_shipped(name));
+        (!is_shipped(&self.name) || read_text(path).is_ok_and(|text| text == self.text))
+            && shipped.all(|(name, stored)| {
+                (around.read(name)).is_ok_and(|text| Content::Text(text) == *stored)
+            })
+    }
+}
+
 impl Manifest {
+    /// Whether the shipped scenarios in it are those of this program.
+    pub(super) fn has_present_shipped_files(&self) -> bool {
+        self.scenarios.iter().all(Input::has_present_shipped_files)
+    }
+
+    /// Takes the shipped scenarios of another manifest. A release that revises one corrects a
+    /// model; the study stays the same.
+    pub(super) fn with_shipped_files_of(mut self, other: &Manifest) -> Manifest {
+        for (own, other) in self.scenarios.iter_mut().zip(&other.scenarios) {
+            if is_shipped(&own.name) && own.name == other.name {
+                own.clone_from(other);
+            }
+            for (name, content) in other.files.iter().filter(|(name, _)| is_shipped(name)) {
+                own.files.insert(name.clone(), content.clone());
+            }
+        }
+        self
+    }
+
     /// Reads the file in a folder.
     pub fn read(folder: &Path) -> Result<Manifest, Failure> {
         Manifest::read_file(&folder.join(NAME))

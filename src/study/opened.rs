@@ -3,15 +3,14 @@
 use super::batch::{Batch, Script, Source};
 use super::manifest::{Content, Input, Manifest, SCHEMA};
 use super::points::Points;
-use super::store::Plan;
+use super::store::{Plan, hash_of};
 use quorate_analysis::report::files::sweep::Columns;
-use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use quorate_core::scenario::study::Study;
 use quorate_core::scenario::{Files, encoding, faults};
 use quorate_runner::runner::Failure;
 use quorate_runner::runner::request::{EngineName, Request};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -167,19 +166,15 @@ impl Opened {
                 text: source.text.clone(),
                 files: seen.files().clone(),
             });
-        let hash = fnv1a(
-            plans
-                .iter()
-                .flat_map(|plan| plan.making.fingerprint.bytes()),
-        );
         Manifest {
             schema: SCHEMA,
             version: env!("CARGO_PKG_VERSION").to_owned(),
             command,
-            hash: format!("{hash:016x}"),
+            hash: hash_of(plans),
             seed: plans[0].making.seed,
             by_meaning: true,
             revision: plans.iter().map(|plan| plan.revision).max().unwrap_or(0),
+            earlier_fingerprints: BTreeSet::new(),
             request: Some(self.request),
             name: self.name.clone(),
             study: self.text.clone(),

@@ -168,7 +168,8 @@ pub(crate) fn study_assuming(
     let assumed = assumed();
     let figures = pictures::sweep::with_scope(figures, &assumed);
     draw(folder, &figures, host)?;
-    let text = page_assuming(&samples, store.finished().count(), &figures, &assumed)
+    let (done, warning) = (store.finished().count(), store.earlier_model_warning());
+    let text = page_assuming(&samples, done, &figures, &assumed, warning.as_ref())
         .map_err(|error| error.to_string())?;
     let path = folder.join(PAGE);
     replace(&path, text.as_bytes()).map_err(|error| unwritten(&path, error))?;

@@ -64,6 +64,13 @@ pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathB
     let mut last: Option<Manifest> = None;
     let mut has_earlier_build = false;
     let mut begun = Vec::new();
+    let manifests = || {
+        parts
+            .iter()
+            .filter_map(|folder| Manifest::read(folder).ok())
+    };
+    let shipped =
+        (manifests().find(Manifest::has_present_shipped_files)).or_else(|| manifests().next());
     for folder in parts {
         let place = folder.display();
         if folder.join(store::NAME).exists() {
@@ -74,7 +81,10 @@ pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathB
                 continue;
             }
         }
-        let other = Manifest::read(folder)?;
+        let mut other = Manifest::read(folder)?;
+        if let Some(shipped) = &shipped {
+            other = other.with_shipped_files_of(shipped);
+        }
         if !other.by_meaning && !std::mem::replace(&mut has_earlier_build, true) {
             host.tell(&fingerprints::earlier_build_note(folder));
         }

@@ -5,25 +5,28 @@
 //! rows in all of them. So no sweep is lost by one that was started by mistake, and each goes on
 //! where it was. The folder is locked meanwhile.
 
+mod earlier;
+
 use super::Host;
 use super::fingerprints::{self, Fingerprints, Meanings, OfStudies};
 use super::manifest::Manifest;
 use super::remarks::Remarks;
 use super::spool::Spool;
+use earlier::Origin;
 use quorate_analysis::report::files::lock::{Lock, NoLock};
 use quorate_analysis::report::files::replace::{prepare, replace_with};
 use quorate_analysis::report::files::sweep::{Columns, Making, Row};
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_runner::runner::Failure;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
-pub(super) const NAME: &str = "sweep.csv";
+pub(crate) const NAME: &str = "sweep.csv";
 const LOCK: &str = ".sweep.lock";
 /// Writing takes at most about this share of the time.
 const SHARE: u32 = 20;
@@ -84,6 +87,14 @@ impl Plan {
     }
 }
 
+/// The hash of the fingerprints of all points.
+pub(super) fn hash_of(plans: &[Plan]) -> String {
+    let bytes = plans
+        .iter()
+        .flat_map(|plan| plan.making.fingerprint.bytes());
+    format!("{:016x}", fnv1a(bytes))
+}
+
 /// What a row finds its point by. Two files of a study may have the same fingerprint.
 fn key<'a>(fingerprint: &'a str, values: impl Iterator<Item = &'a str>) -> u64 {
     fnv1a(
@@ -93,6 +104,17 @@ fn key<'a>(fingerprint: &'a str, values: impl Iterator<Item = &'a str>) -> u64 {
     )
 }
 
+/// Why a folder is opened, which decides what becomes of the rows of an earlier model in it.
+#[derive(Clone, Copy)]
+pub(crate) enum Purpose<'a> {
+    /// To merge this study: they stay.
+    Merge(&'a Manifest),
+    /// To resume this study: they are put aside and computed again.
+    Resume(&'a Manifest),
+    /// Without a manifest they are put aside like the rows of any other sweep.
+    Other,
+}
+
 /// Finished points by their index, on the disk if there is a folder.
 pub struct Store<'a> {
     columns: &'a Columns,
@@ -100,11 +122,10 @@ pub struct Store<'a> {
     index_of: HashMap<u64, usize>,
     index_of_meaning: HashMap<u64, usize>,
     meanings: Meanings,
-    /// While a part of this very study is read: the points whose models have changed since, by
-    /// their values. Its rows are theirs, whatever fingerprint they show.
-    revised: HashMap<u64, usize>,
-    /// The lowest revision of the models from which rows were taken in this way.
-    pub(crate) earlier_revision: Option<u32>,
+    /// The points that an earlier model computed, with the fingerprint of their rows.
+    earlier: BTreeMap<usize, String>,
+    /// The points that were found with the rows of several models.
+    superseded: BTreeSet<usize>,
     /// The first line of the file.
     header: String,
     folder: Option<PathBuf>,
@@ -123,24 +144,22 @@ pub struct Store<'a> {
 
 /// What was found in a file of an earlier run.
 #[derive(Default)]
-struct Earlier {
+struct StoredFile {
     path: PathBuf,
     rows: usize,
     /// Rows of other points or runs.
     foreign: usize,
     /// Rows that were taken under another fingerprint than they have in the file.
     relabelled: usize,
-    /// Rows that an earlier revision of the models computed.
-    revised: usize,
     /// Points of which there are rows.
     points: BTreeSet<usize>,
 }
 
-impl Earlier {
+impl StoredFile {
     /// Says why the file has another name.
-    fn tell(&self, now: &Path, host: &dyn Host) {
+    fn tell(&self, now: &Path, superseded: Option<Diagnostic>, host: &dyn Host) {
         let reason = match self.foreign {
-            0 => Diagnostic::note("sweep-incomplete-points"),
+            0 => superseded.unwrap_or_else(|| Diagnostic::note("sweep-incomplete-points")),
             foreign => Diagnostic::note("sweep-foreign-rows")
                 .value("foreign", foreign)
                 .value("rows", self.rows),
@@ -165,11 +184,12 @@ impl<'a> Store<'a> {
         plans: &'a [Plan],
         host: &dyn Host,
     ) -> Result<Self, Failure> {
-        Store::open_with(folder, columns, plans, host, |_| Vec::new())
+        Store::open_with(Purpose::Other, folder, columns, plans, host, |_| Vec::new())
     }
 
     /// The same, with a way to learn what the rows of earlier studies meant.
     pub(super) fn open_with(
+        purpose: Purpose<'_>,
         folder: Option<&Path>,
         columns: &'a Columns,
         plans: &'a [Plan],
@@ -184,8 +204,8 @@ impl<'a> Store<'a> {
                 .filter_map(|(plan, index)| Some((plan.meaning_key?, index)))
                 .collect(),
             meanings: Meanings::of(plans.iter().map(|plan| plan.fingerprints), of_studies),
-            revised: HashMap::new(),
-            earlier_revision: None,
+            earlier: BTreeMap::new(),
+            superseded: BTreeSet::new(),
             header: columns.csv(std::iter::empty()),
             folder: folder.map(Path::to_owned),
             spool: Spool::new(plans.len(), folder),
@@ -203,7 +223,7 @@ impl<'a> Store<'a> {
         if let Some(folder) = folder {
             prepare(folder)?;
             store._lock = lock(folder, host)?;
-            store.take_over(folder, host)?;
+            store.take_over(purpose, folder, host)?;
         }
         Ok(store)
     }
@@ -213,12 +233,21 @@ impl<'a> Store<'a> {
         self.is_forgetful = self.folder.is_none();
     }
 
-    fn take_over(&mut self, folder: &Path, host: &dyn Host) -> Result<(), Failure> {
+    fn take_over(
+        &mut self,
+        purpose: Purpose<'_>,
+        folder: &Path,
+        host: &dyn Host,
+    ) -> Result<(), Failure> {
         let path = folder.join(NAME);
         let is_of_earlier_build = fingerprints::is_of_earlier_build(folder);
         self.meanings.look_in(folder);
+        let mut origin = Origin::of(folder, self.plans);
+        if matches!(purpose, Purpose::Merge(study) if study.is_stored_in(folder)) {
+            origin = origin.adopting(self.plans);
+        }
         let current = match path.exists() {
-            true => Some(self.read(&path).map_err(|error| {
+            true => Some(self.read(&path, &origin).map_err(|error| {
                 format!(
                     "{} cannot be continued: {error}; choose another folder or move it away",
                     path.display()
@@ -227,20 +256,29 @@ impl<'a> Store<'a> {
             false => None,
         };
         let mut earlier = Vec::new();
+        let of_previous = Origin::listing(self.earlier_fingerprints());
         for path in previous(folder) {
             // Sweeps over other paths have other columns, and are left alone.
-            earlier.extend(self.read(&path).ok());
+            earlier.extend(self.read(&path, &of_previous).ok());
         }
         let halves = self.drop_halves();
-        let is_ours = |file: &Earlier| file.foreign == 0 && file.points.is_disjoint(&halves);
+        let is_ours = |file: &StoredFile| {
+            file.foreign == 0
+                && file.points.is_disjoint(&halves)
+                && file.points.is_disjoint(&self.superseded)
+        };
         earlier.retain(is_ours);
         let is_relabelled = current.as_ref().is_some_and(|file| file.relabelled > 0);
         if is_of_earlier_build && self.finished().next().is_some() {
             host.tell(&fingerprints::earlier_build_note(folder));
         }
         let stranger = current.filter(|file| !is_ours(file));
-        let is_revised = |old: Manifest| self.plans.iter().any(|plan| plan.revision > old.revision);
-        if stranger.is_some() && Manifest::read(folder).is_ok_and(is_revised) {
+        let is_corrected = || match purpose {
+            Purpose::Merge(_) => false,
+            Purpose::Resume(study) if study.is_stored_in(folder) => origin.has_earlier_rows(),
+            _ => self.plans.iter().any(|plan| origin.predates(plan)),
+        };
+        if stranger.as_ref().is_some_and(|file| file.foreign > 0) && is_corrected() {
             let note = Diagnostic::note("study-models-corrected");
             host.tell(&note.value("folder", folder.to_string_lossy()));
         }
@@ -262,7 +300,7 @@ impl<'a> Store<'a> {
             *name = rename(name, folder)?;
         }
         if let (Some(file), Some(name)) = (&stranger, &aside) {
-            file.tell(name, host);
+            file.tell(name, self.superseded_note(), host);
         }
         if earlier.iter().any(|file| file.rows > 0) {
             let note = Diagnostic::note("sweep-earlier-run-found");
@@ -271,54 +309,21 @@ impl<'a> Store<'a> {
         Ok(())
     }
 
-    /// Takes the finished points that lie in other folders, whose files stay as they are.
-    pub fn add_from(&mut self, folders: &[PathBuf]) -> Result<(), Failure> {
-        self.has_changed = true;
-        for folder in folders {
-            let path = folder.join(NAME);
-            self.meanings.look_in(folder);
-            let revision = Manifest::read(folder).map_or(u32::MAX, |old| old.revision);
-            let revised = (self.plans.iter().zip(0..)).filter(|(plan, _)| plan.revision > revision);
-            self.revised = revised
-                .map(|(plan, index)| (plan.values_key, index))
-                .collect();
-            let found = self.read(&path);
-            self.revised.clear();
-            let found =
-                found.map_err(|error| format!("{} cannot be used: {error}", path.display()))?;
-            if found.revised > 0 {
-                self.earlier_revision =
-                    Some(revision.min(self.earlier_revision.unwrap_or(revision)));
-            }
-            // Points that an earlier build computed for another design than today's are missing.
-            if found.foreign > 0 && !fingerprints::is_of_earlier_build(folder) {
-                return Err(Failure::Other(format!(
-                    "{}: {} of {} rows belong to other points or runs",
-                    path.display(),
-                    found.foreign,
-                    found.rows
-                )));
-            }
-        }
-        self.drop_halves();
-        Ok(())
-    }
-
     /// Takes the rows of this sweep from a folder that also holds others, wherever they were put aside.
     pub(crate) fn add_earlier_from(&mut self, folder: &Path) {
         self.meanings.look_in(folder);
         for path in previous(folder).into_iter().chain([folder.join(NAME)]) {
             // Sweeps over other paths have other columns.
-            let _ = self.read(&path);
+            let _ = self.read(&path, &Origin::default());
         }
         self.drop_halves();
     }
 
     /// Takes the rows that belong to this sweep out of a file.
-    fn read(&mut self, path: &Path) -> io::Result<Earlier> {
-        let mut found = Earlier {
+    fn read(&mut self, path: &Path, origin: &Origin) -> io::Result<StoredFile> {
+        let mut found = StoredFile {
             path: path.to_owned(),
-            ..Earlier::default()
+            ..StoredFile::default()
         };
         // The rows of a point stand together, unless somebody has sorted the file.
         let (mut point, mut rows) = (None, Vec::new());
@@ -328,23 +333,23 @@ impl<'a> Store<'a> {
                 if !self.services.contains(row.service()) {
                     self.services.insert(row.service().to_owned());
                 }
-                let mut index = self.index(&row);
-                if index.is_none()
+                let plans = self.plans;
+                let mut present = self
+                    .index(&row)
+                    .filter(|index| row.is_made_by(&plans[*index].making));
+                if present.is_none()
                     && let Some(same) = self.index_by_meaning(&row)
                 {
-                    let plan = &self.plans[same];
-                    row = row.relabelled(self.columns, &plan.making.fingerprint, &plan.spelling);
-                    index = Some(same);
-                    found.relabelled += 1;
+                    let Plan {
+                        making, spelling, ..
+                    } = &plans[same];
+                    let relabelled = row.relabelled(self.columns, &making.fingerprint, spelling);
+                    if relabelled.is_made_by(making) {
+                        (row, present) = (relabelled, Some(same));
+                        found.relabelled += 1;
+                    }
                 }
-                let mut index = index.filter(|index| row.is_made_by(&self.plans[*index].making));
-                if index.is_none() {
-                    index = self.adopt_revised(&row);
-                }
-                let is_revised =
-                    |index: usize| self.plans[index].making.fingerprint != row.fingerprint();
-                found.revised += usize::from(index.is_some_and(is_revised));
-                let Some(index) = index else {
+                let Some(index) = present.or_else(|| origin.point_of(&row, plans)) else {
                     found.foreign += 1;
                     return Ok(());
                 };
@@ -356,6 +361,10 @@ impl<'a> Store<'a> {
                     rows = self
                         .rows(index)
                         .map_err(|error| io::Error::other(error.to_string()))?;
+                }
+                let is_earlier = present.is_none() || origin.predates(&plans[index]);
+                if !self.admit(index, &row, is_earlier, &mut rows) {
+                    return Ok(());
                 }
                 match rows.iter().find(|other| other.service() == row.service()) {
                     None => rows.push(row),
@@ -376,25 +385,6 @@ impl<'a> Store<'a> {
             .copied()
     }
 
-    /// The point of a row that an earlier revision of its models computed. The row keeps its
-    /// fingerprint, so running the study again recomputes it.
-    fn adopt_revised(&mut self, row: &Row) -> Option<usize> {
-        let index = *self.revised.get(&key("", row.values()))?;
-        let making = Making {
-            fingerprint: row.fingerprint().to_owned(),
-            ..self.plans[index].making.clone()
-        };
-        row.is_made_by(&making).then_some(())?;
-        self.index_of
-            .insert(key(row.fingerprint(), row.values()), index);
-        Some(index)
-    }
-
-    /// The warning about rows of an earlier revision of the models, if there are any.
-    pub(crate) fn revision_warning(&self) -> Option<Diagnostic> {
-        (self.earlier_revision).map(|_| Diagnostic::warning("study-rows-of-earlier-models"))
-    }
-
     fn index_by_meaning(&mut self, row: &Row) -> Option<usize> {
         let known = &self.index_of_meaning;
         let find = |meaning| {
@@ -409,7 +399,8 @@ impl<'a> Store<'a> {
     fn put_read(&mut self, index: usize, rows: &mut [Row]) -> io::Result<()> {
         let services = &self.plans[index].services;
         rows.sort_by_key(|row| services.iter().position(|name| name == row.service()));
-        match rows.iter().map(Row::service).eq(services.iter()) {
+        // A shipped scenario may have had other services.
+        match self.is_earlier(index) || rows.iter().map(Row::service).eq(services.iter()) {
             true => self.halves.remove(&index),
             false => self.halves.insert(index),
         };
@@ -586,11 +577,16 @@ fn previous(folder: &Path) -> Vec<PathBuf> {
     paths.filter(|path| path.exists()).collect()
 }
 
-/// Gives the file of another sweep the first name that is free, and returns it.
-fn rename(path: &Path, folder: &Path) -> Result<PathBuf, Failure> {
+/// The first name under which a file can be put aside.
+fn free_name(path: &Path, folder: &Path) -> PathBuf {
     let mut names = (1..).map(|number| folder.join(name_of(number)));
     let free = names.find(|name| !name.exists() || name == path);
-    let name = free.expect("there is no last number");
+    free.expect("there is no last number")
+}
+
+/// Gives the file of another sweep the first name that is free, and returns it.
+fn rename(path: &Path, folder: &Path) -> Result<PathBuf, Failure> {
+    let name = free_name(path, folder);
     fs::rename(path, &name).map_err(|error| {
         let (from, to) = (path.display(), name.display());
         format!("cannot move {from} to {to}: {error}")

@@ -8,6 +8,7 @@ pub mod omissions;
 pub mod operations;
 pub mod parameters;
 pub mod parts;
+pub mod revision;
 pub mod words;
 
 use serde::de::DeserializeOwned;

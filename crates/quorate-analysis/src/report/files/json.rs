@@ -1,5 +1,6 @@
 //! JSON with stable names, and in each result the settings that made it.
 
+use crate::data::revision;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
@@ -11,6 +12,16 @@ pub const SETTINGS: &str = "settings";
 
 /// The key under which settings have the files that were given.
 pub const FILES: &str = "files";
+
+/// The key under which settings have the revision of the models. It is no option.
+pub(crate) const MODEL_REVISION: &str = "model-revision";
+
+/// Adds the revision of the models, by which a later report knows that they were corrected since.
+pub fn record_revision(settings: &mut Settings) {
+    if let Some(revision) = revision::recorded(revision::LATEST) {
+        settings.insert(MODEL_REVISION.to_owned(), revision.into());
+    }
+}
 
 /// Indented JSON with a newline at the end. What is not finite becomes `null`.
 #[cfg(feature = "studies")]

@@ -131,6 +131,36 @@ impl Columns {
         self.has_latency = true;
     }
 
+    /// Appends the columns of forecasts and of latency that a stored file of this sweep has.
+    #[cfg(feature = "studies")]
+    #[doc(hidden)]
+    pub fn add_those_of(&mut self, file: &mut dyn Read) {
+        let mut reader = ::csv::Reader::from_reader(file);
+        if let Some(stored) = reader
+            .headers()
+            .ok()
+            .and_then(|header| self.variant(header))
+        {
+            self.has_forecast |= stored.has_forecast;
+            self.has_latency |= stored.has_latency;
+        }
+    }
+
+    /// The columns with this header, if only optional ones differ. A revised profile can add or
+    /// remove ranges, and with them the forecasts.
+    fn variant(&self, header: &::csv::StringRecord) -> Option<Columns> {
+        if !header.iter().take(FRONT.len()).eq(FRONT) {
+            return None;
+        }
+        let has = |name: &str| header.iter().any(|column| column == name);
+        let variant = Columns {
+            has_forecast: has(FORECAST_COLUMNS[0]),
+            has_latency: has(LATENCY[0]),
+            ..self.clone()
+        };
+        (variant.header() == *header).then_some(variant)
+    }
+
     fn forecast_columns(&self) -> &'static [&'static str] {
         if self.has_forecast {
             &FORECAST_COLUMNS
@@ -295,7 +325,8 @@ impl Columns {
         Ok(rows)
     }
 
-    /// Reads a file of this sweep and hands each row on.
+    /// Reads a file of this sweep and hands each row on. Cells of forecasts and latency that the
+    /// file lacks are empty.
     pub fn read_each(
         &self,
         file: &mut dyn Read,
@@ -308,18 +339,27 @@ impl Columns {
             .from_reader(file);
         let mut record = ::csv::StringRecord::new();
         let mut index = 0;
+        // Where the file has each of our columns, and how many it has.
+        let (mut places, mut width) = (Vec::new(), 0);
         loop {
             if !reader.read_record(&mut record)? {
                 return Ok(());
             }
-            if index == 0 && record != header {
+            if self.variant(&record).is_some() {
+                let place = |(own, name)| match record.get(own) {
+                    Some(column) if column == name => Some(own),
+                    _ => record.iter().position(|column| column == name),
+                };
+                places = header.iter().enumerate().map(place).collect();
+                width = record.len();
+            } else if index == 0 {
                 return Err(io::Error::other(
                     "it has other columns: it belongs to another sweep",
                 ));
-            }
-            if record != header {
-                let row = Row::new(record.iter().map(unguarded), self);
-                if !row.is_sound(header.len()) {
+            } else {
+                let cells = places.iter().map(|place| record.get((*place)?));
+                let row = Row::new(cells.map(|cell| cell.map_or("", unguarded)), self);
+                if record.len() != width || !row.is_sound(header.len()) {
                     return Err(io::Error::other(format!(
                         "row {index} is no row of a sweep"
                     )));

@@ -2,7 +2,7 @@
 
 use super::saved::{Body, Header};
 use crate::report::escape::shell_word;
-use crate::report::files::json::{FILES, Settings};
+use crate::report::files::json::{FILES, MODEL_REVISION, Settings};
 use serde_json::{Value, json};
 
 /// The command behind a result of this kind. A comparison has a header for each design.
@@ -53,7 +53,8 @@ fn file(name: &str) -> String {
 
 fn options(settings: &Settings) -> Vec<String> {
     let mut words = Vec::new();
-    for (name, value) in settings.iter().filter(|(name, _)| *name != FILES) {
+    let is_option = |name: &str| ![FILES, MODEL_REVISION].contains(&name);
+    for (name, value) in settings.iter().filter(|(name, _)| is_option(name)) {
         let values = match value {
             Value::Bool(_) => {
                 words.push(format!("--{name}"));

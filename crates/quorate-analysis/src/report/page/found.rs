@@ -5,6 +5,8 @@ use super::names::{Subject, names};
 use super::saved::others::Reasons;
 use super::saved::{self, Body, Header, Pair, Run};
 use crate::analysis::decision::{Decision, DesignFigures};
+use crate::data::revision;
+use crate::diagnostic::Diagnostic;
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
 use crate::scenario::advice::Costs;
 use serde_json::{Map, Value, json};
@@ -81,7 +83,9 @@ impl<'a> Design<'a> {
     fn repeats(&self, other: &Design<'_>) -> bool {
         let (own, others) = (&self.run.header, &other.run.header);
         let is_same = own.fingerprint.is_some() && own.fingerprint == others.fingerprint;
-        (is_same || own == others) && self.document != other.document
+        (is_same || own == others)
+            && own.revision == others.revision
+            && self.document != other.document
     }
 
     /// Which result of a design is shown: a complete one, then one with paired differences, then
@@ -351,6 +355,25 @@ impl Results {
             .collect();
         all.dedup();
         all
+    }
+
+    /// The warning that names the results which predate the last correction of a model.
+    #[doc(hidden)]
+    pub fn earlier_model_warning(&self) -> Option<Diagnostic> {
+        let runs = self.runs().into_iter().map(|design| design.document);
+        let documents = runs.chain(self.others().map(|(index, _)| index));
+        let earlier = (self.all().zip(documents))
+            .filter(|((_, header), _)| header.revision < u64::from(revision::LATEST));
+        let results = Vec::from_iter(earlier.map(|((name, _), index)| {
+            let file = format!("{}.json", self.documents[index].kind);
+            if name.is_empty() {
+                file
+            } else {
+                format!("{name} ({file})")
+            }
+        }));
+        let warning = Diagnostic::warning("report-earlier-models");
+        (!results.is_empty()).then(|| warning.value("results", results))
     }
 
     /// Are there results that do not say with which settings they were made?

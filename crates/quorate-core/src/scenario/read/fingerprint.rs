@@ -2,6 +2,7 @@
 
 use super::Surroundings;
 use super::profile::Profile;
+use crate::data::{parameters, revision};
 use crate::scenario::document::Item;
 use crate::scenario::error::Result;
 use crate::scenario::meaning::{Meaning, entries};
@@ -33,7 +34,16 @@ pub(super) fn fingerprint(
     if let Some(profile) = profile.reader()? {
         meaning.document(profile.entries().map(|(key, _, item)| (key, item)), &[]);
     }
+    if let Some(revision) = recorded_revision(&scenario.protocols) {
+        meaning.word(&revision);
+    }
     Ok(meaning.hash())
+}
+
+/// A correction of a model's rules changes no input, so its revision counts as one.
+fn recorded_revision(protocols: &[ProtocolSpec]) -> Option<String> {
+    let revisions = (protocols.iter()).map(|protocol| parameters::of(&protocol.kind).revision);
+    revision::recorded(revisions.max()?).map(|revision| format!("revision {revision}"))
 }
 
 /// Reads each file once, and keeps it.
@@ -85,6 +95,8 @@ impl<'a> Witness<'a> {
         for file in seen.iter() {
             parts.extend([file.path.as_bytes(), SEPARATOR, &file.bytes, SEPARATOR]);
         }
+        let revision = recorded_revision(protocols);
+        parts.extend(revision.as_deref().map(str::as_bytes));
         parts.into_iter().map(<[u8]>::to_vec).collect()
     }
 

@@ -81,6 +81,9 @@ impl<'a> Composer<'a> {
         sheet.diagrams.truncate(MAX_DESIGNS);
         assumptions::add(&mut sheet, self, &designs, &subjects);
         sheet.cautions = self.cautions(std::mem::take(&mut sheet.cautions));
+        if let Some(warning) = self.found.earlier_model_warning() {
+            sheet.cautions.insert(0, self.words.sentence(warning));
+        }
         sheet.notes = [false, true]
             .map(|notes| self.remarks(notes, &|_| true))
             .concat();

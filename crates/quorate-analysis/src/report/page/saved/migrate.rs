@@ -1,8 +1,10 @@
 //! Brings the results of earlier releases to the present format.
 
 use super::Header;
+use crate::data::revision::LAST_UNRECORDED;
 use crate::data::words::{Text, phrase};
 use crate::diagnostic::Diagnostic;
+use crate::report::files::json::{MODEL_REVISION, SETTINGS};
 use crate::runner::RunOutcome;
 use crate::runner::causes::{Causes, UNKNOWN};
 use crate::runner::conditions;
@@ -64,6 +66,19 @@ pub(super) fn filled(kind: &str, saved: &Value) -> Value {
         _ => {}
     }
     result
+}
+
+/// The revision of the models behind a result. One that records none is dated by its keys, and has
+/// revision 0 if it lacks those that commit 13ca2ad4 writes.
+pub(super) fn revision(result: &Value) -> u64 {
+    let has_recent_keys = match result["design"].as_object() {
+        Some(design) => design.contains_key("is_static"),
+        None => result.get("assumptions").is_some(),
+    };
+    let inferred = if has_recent_keys { LAST_UNRECORDED } else { 0 };
+    result[SETTINGS][MODEL_REVISION]
+        .as_u64()
+        .unwrap_or(inferred.into())
 }
 
 fn entries(all: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {

@@ -42,6 +42,9 @@ pub struct Header {
     pub diagnostics: Option<Vec<Diagnostic>>,
     #[serde(skip)]
     pub assumed: Option<Assumed>,
+    /// The revision of the models that computed it.
+    #[serde(skip)]
+    pub revision: u64,
 }
 
 /// `explore` lists its nodes, and other commands count them.
@@ -59,6 +62,7 @@ impl Header {
             .map(|_| Assumed::deserialize(result));
         Ok(Header {
             assumed: assumed.transpose()?,
+            revision: migrate::revision(result),
             ..Header::deserialize(result)?
         })
     }

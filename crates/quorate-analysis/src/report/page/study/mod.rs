@@ -9,7 +9,7 @@ mod tables;
 use super::document::Document;
 use super::sheet::in_each_language;
 use crate::analysis::assumptions::Assumed;
-use crate::diagnostic::Wording;
+use crate::diagnostic::{Diagnostic, Wording};
 use crate::report::pictures::plot::{Chart, PlotError};
 use crate::report::pictures::study::Samples;
 use points::Findings;
@@ -21,22 +21,30 @@ pub fn page(
     done: usize,
     figures: &[(String, Chart)],
 ) -> Result<String, PlotError> {
-    page_assuming(samples, done, figures, &Assumed::default())
+    page_assuming(samples, done, figures, &Assumed::default(), None)
 }
 
-/// The same with what its points assume.
+/// The same with what its points assume, and a warning about their rows.
 pub fn page_assuming(
     samples: &Samples<'_>,
     done: usize,
     figures: &[(String, Chart)],
     assumed: &Assumed,
+    warning: Option<&Diagnostic>,
 ) -> Result<String, PlotError> {
     let figures: Result<Vec<String>, _> = figures.iter().map(|(_, chart)| chart.svg()).collect();
     let findings = Findings::new(samples, done);
+    let summary = in_each_language(Wording::NEUTRAL, |words| {
+        let mut sheet = answer::sheet(&findings, assumed, words);
+        if let Some(warning) = warning {
+            sheet.cautions.insert(0, words.sentence(warning.clone()));
+        }
+        sheet
+    });
     let data = json!({
         "title": samples.study.name,
         "study": true,
-        "summary": in_each_language(Wording::NEUTRAL, |words| answer::sheet(&findings, assumed, words)),
+        "summary": summary,
     });
     let document = Document {
         data: &data,

@@ -1,0 +1,14 @@
+//! Revisions of the built-in models, by which stored results are known to predate a correction.
+//! `models/common/metadata.toml` says when to raise one.
+
+/// The highest revision of any system or profile.
+pub const LATEST: u32 = 3;
+
+/// The last revision that fingerprints and saved results do not record, so that those of commit
+/// 13ca2ad4 stay valid.
+pub const LAST_UNRECORDED: u32 = 3;
+
+/// The revision, if fingerprints and saved results record it.
+pub fn recorded(revision: u32) -> Option<u32> {
+    (revision > LAST_UNRECORDED).then_some(revision)
+}

@@ -1,0 +1,200 @@
+//! Rows that an earlier model computed.
+//!
+//! A manifest has all inputs of its study. If they now give other fingerprints than they did, a
+//! built-in model or profile has changed, whether or not its revision was raised. The rows then find
+//! their points by the varied values. They keep their fingerprints, so resuming computes them again.
+
+use super::{NAME, Plan, Store, free_name, hash_of, key, unsaved};
+use crate::study::fingerprints;
+use crate::study::manifest::Manifest;
+use quorate_analysis::report::files::sweep::Row;
+use quorate_core::diagnostic::Diagnostic;
+use quorate_runner::runner::Failure;
+use std::collections::{BTreeSet, HashMap};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Ranges of points that a text names.
+const MAX_RANGES: usize = 12;
+
+/// What a manifest says about the models behind the rows of its folder.
+#[derive(Default)]
+pub(super) struct Origin {
+    revision: Option<u32>,
+    /// The fingerprints of rows that were already out of date when the manifest was written.
+    listed: BTreeSet<String>,
+    /// Whether the inputs now give other fingerprints.
+    is_outdated: bool,
+    /// A manifest of version 1 has the seed only in its command.
+    has_seed: bool,
+    /// The points by their values; empty unless rows with other fingerprints are wanted.
+    points: HashMap<u64, usize>,
+}
+
+impl Origin {
+    pub fn of(folder: &Path, plans: &[Plan]) -> Origin {
+        let Ok(stored) = Manifest::read(folder) else {
+            return Origin::default();
+        };
+        Origin {
+            revision: Some(stored.revision),
+            // Merges up to commit 13ca2ad4 wrote the new hash with the old revision.
+            is_outdated: stored.hash != hash_of(plans)
+                || plans.iter().any(|plan| plan.revision > stored.revision),
+            listed: stored.earlier_fingerprints,
+            has_seed: stored.request.is_some(),
+            points: HashMap::new(),
+        }
+    }
+
+    /// For a file without a manifest, in which these fingerprints are known to be out of date.
+    pub fn listing(listed: BTreeSet<String>) -> Origin {
+        Origin {
+            listed,
+            ..Origin::default()
+        }
+    }
+
+    /// Also accepts rows with other fingerprints. The folder must hold the study of these plans.
+    pub fn adopting(mut self, plans: &[Plan]) -> Origin {
+        if !self.has_earlier_rows() {
+            return self;
+        }
+        for (index, plan) in plans.iter().enumerate() {
+            self.points.insert(plan.values_key, index);
+            if !plan.spelling.is_empty() {
+                let values = plan.spelling.iter().map(String::as_str);
+                self.points.insert(fingerprints::key(0, values), index);
+            }
+        }
+        self
+    }
+
+    pub fn has_earlier_rows(&self) -> bool {
+        self.is_outdated || !self.listed.is_empty()
+    }
+
+    /// Whether a model of this point was revised later, which its fingerprint need not show.
+    pub fn predates(&self, plan: &Plan) -> bool {
+        self.revision.is_some_and(|stored| stored < plan.revision)
+            || self.listed.contains(&plan.making.fingerprint)
+    }
+
+    /// The point of a row that the present models would not give. Its engine and effort are not
+    /// compared, because their defaults depend on the models.
+    pub fn point_of(&self, row: &Row, plans: &[Plan]) -> Option<usize> {
+        let index = *(self.points.get(&key("", row.values())))
+            .or_else(|| self.points.get(&fingerprints::key(0, row.values())))?;
+        let seed_fits = !self.has_seed || row.made("seed") == plans[index].making.seed.to_string();
+        ((self.is_outdated && seed_fits) || self.listed.contains(row.fingerprint()))
+            .then_some(index)
+    }
+}
+
+impl Store<'_> {
+    /// Takes the finished points that lie in other folders of the same study, whose files stay as
+    /// they are.
+    pub fn add_from(&mut self, folders: &[PathBuf]) -> Result<(), Failure> {
+        self.has_changed = true;
+        let own_earlier_points = Vec::from_iter(self.earlier.keys().copied());
+        for folder in folders {
+            let path = folder.join(NAME);
+            self.meanings.look_in(folder);
+            let origin = Origin::of(folder, self.plans).adopting(self.plans);
+            let found = (self.read(&path, &origin))
+                .map_err(|error| format!("{} cannot be used: {error}", path.display()))?;
+            if found.foreign > 0 {
+                return Err(Failure::Other(format!(
+                    "{}: {} of {} rows belong to other points or runs",
+                    path.display(),
+                    found.foreign,
+                    found.rows
+                )));
+            }
+        }
+        self.drop_halves();
+        // The next save overwrites these rows, of which there may be no other copy.
+        if let Some(folder) = &self.folder
+            && !own_earlier_points
+                .iter()
+                .all(|index| self.is_earlier(*index))
+        {
+            let path = folder.join(NAME);
+            let copy = free_name(&path, folder);
+            fs::copy(&path, &copy).map_err(|error| unsaved(&copy, &error))?;
+        }
+        Ok(())
+    }
+
+    /// Whether `row` may join the `kept` rows of its point, which must all be of one model. The
+    /// present model replaces an earlier one; of two earlier ones, the first stays.
+    pub(super) fn admit(
+        &mut self,
+        index: usize,
+        row: &Row,
+        is_earlier: bool,
+        kept: &mut Vec<Row>,
+    ) -> bool {
+        if !is_earlier {
+            if self.earlier.remove(&index).is_some() {
+                kept.clear();
+                self.imprecise.remove(&index);
+                self.superseded.insert(index);
+            }
+            return true;
+        }
+        if kept.is_empty() {
+            self.earlier.insert(index, row.fingerprint().to_owned());
+        }
+        let is_sibling = |other: &Row| {
+            other.fingerprint() == row.fingerprint() && other.service() != row.service()
+        };
+        let fits = kept.contains(row) || (self.is_earlier(index) && kept.iter().all(is_sibling));
+        if fits {
+            self.index_of
+                .insert(key(row.fingerprint(), row.values()), index);
+        } else {
+            self.superseded.insert(index);
+        }
+        fits
+    }
+
+    /// Whether an earlier model computed the rows of this point.
+    pub(crate) fn is_earlier(&self, index: usize) -> bool {
+        self.earlier.contains_key(&index)
+    }
+
+    /// The fingerprints of all such rows.
+    pub(crate) fn earlier_fingerprints(&self) -> BTreeSet<String> {
+        self.earlier.values().cloned().collect()
+    }
+
+    /// The warning that names all such points, if there are any.
+    pub(crate) fn earlier_model_warning(&self) -> Option<Diagnostic> {
+        let warning = Diagnostic::warning("study-rows-of-earlier-models");
+        naming(warning, self.earlier.keys())
+    }
+
+    /// The note that names the points which were found with the rows of several models.
+    pub(crate) fn superseded_note(&self) -> Option<Diagnostic> {
+        let note = Diagnostic::note("study-rows-superseded");
+        naming(note, self.superseded.iter())
+    }
+}
+
+/// Adds points to a diagnostic: all as `points`, and the first for its text as `ranges`.
+fn naming<'a>(
+    diagnostic: Diagnostic,
+    indices: impl Iterator<Item = &'a usize>,
+) -> Option<Diagnostic> {
+    let points = Vec::from_iter(indices.map(|index| index + 1));
+    let runs = points.chunk_by(|point, next| point + 1 == *next);
+    let mut ranges = Vec::from_iter(runs.take(MAX_RANGES + 1).map(|run| match run {
+        [first, .., last] => format!("{first}..{last}"),
+        _ => run[0].to_string(),
+    }));
+    if let Some(rest) = ranges.get_mut(MAX_RANGES) {
+        *rest = "…".to_owned();
+    }
+    (!points.is_empty()).then(|| diagnostic.value("ranges", ranges).value("points", points))
+}
