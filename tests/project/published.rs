@@ -3,8 +3,11 @@
 //! `.ci/record-interfaces` extends the lists `tests/data/public-*`. To cover more JSON, add
 //! `"COMMAND LINE" = []` to `public-keys.toml` and run it.
 
+mod earlier_models;
 mod first_release;
+mod new_paths;
 mod paths;
+mod release_13ca2ad4;
 mod stored;
 
 use crate::support::program::{Ran, folder, run};
@@ -121,9 +124,11 @@ fn prints_json(command: &Command) -> bool {
         .any(|value| value.get_name() == "json")
 }
 
-/// Runs `quorate ARGUMENTS...`, split at spaces. `$DATA` is the folder of stored files.
+/// Runs `quorate ARGUMENTS...`, split at spaces. `$DATA` and `$13CA2AD4` are the folders of the
+/// stored files of commits 4abdff47 and 13ca2ad4.
 fn run_line(line: &str, out: &Path) -> Ran {
     let line = line.replace("$DATA", stored::DATA);
+    let line = line.replace("$13CA2AD4", "tests/data/release-13ca2ad4");
     let out = out.to_str().expect("UTF-8");
     let words = line.split(' ').skip(1);
     let words: Vec<&str> = words
