@@ -7,6 +7,7 @@ use quorate_analysis::analysis::load::OverRange;
 use quorate_analysis::analysis::load::survey_unless;
 use quorate_core::scenario::range::{Range, UPPER_SCORE};
 use quorate_core::scenario::read;
+use quorate_core::sort::Sort;
 use quorate_engine::engine::loss::Loss;
 use quorate_runner::experiment::load::{Question, Row};
 use quorate_runner::experiment::loss_scope::LossScope;
@@ -174,6 +175,6 @@ fn over_ranges(
         }
     }
     let width = |one: &OverRange| one.utilisation.first().map_or(0.0, |[a, b]| (a - b).abs());
-    all.sort_by(|a, b| width(b).total_cmp(&width(a)));
+    all.order_by(|a, b| width(b).total_cmp(&width(a)));
     Ok(all)
 }

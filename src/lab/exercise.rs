@@ -5,6 +5,7 @@ use include_dir::{Dir, include_dir};
 use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, Value};
 use quorate_core::scenario::jinja;
+use quorate_core::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -216,6 +217,6 @@ pub fn shipped() -> Result<Vec<(&'static str, Exercise)>, String> {
             found.push((name, Exercise::read(name, text)?));
         }
     }
-    found.sort_by_key(|(name, exercise)| (exercise.lesson, *name));
+    found.order_by_key(|(name, exercise)| (exercise.lesson, *name));
     Ok(found)
 }

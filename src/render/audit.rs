@@ -4,6 +4,7 @@
 use quorate_analysis::report::escape::{csv_cell, markdown_cell, terminal};
 use quorate_analysis::report::files::csv::Rows;
 use quorate_analysis::report::text::numbers;
+use quorate_core::sort::Sort;
 use quorate_engine::estimate::Estimate;
 use quorate_import::configuration::audit::{Finding, Severity, model_rules};
 use quorate_import::configuration::listing::Setting;
@@ -210,7 +211,7 @@ impl AuditReport {
 
 #[cfg(feature = "files")]
 pub(crate) fn by_cost(mut findings: Vec<FindingReport>) -> Vec<FindingReport> {
-    findings.sort_by(FindingReport::order);
+    findings.order_by(FindingReport::order);
     findings
 }
 
@@ -229,7 +230,7 @@ pub(super) fn grouped(report: &AuditReport) -> Vec<Vec<&FindingReport>> {
             None => groups.push(vec![finding]),
         }
     }
-    groups.sort_by(|a, b| a[0].order(b[0]));
+    groups.order_by(|a, b| a[0].order(b[0]));
     groups
 }
 

@@ -11,6 +11,7 @@ use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone, digit
 use quorate_analysis::report::text::sweep::told_apart;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_core::scenario::study::{FAULTS, PROFILE, SCENARIO};
+use quorate_core::sort::Sort;
 use quorate_engine::estimate::Estimate;
 use std::collections::BTreeSet;
 
@@ -209,7 +210,7 @@ fn select(scores: &Scores<'_>, unbeaten: &[bool]) -> Selection {
         return (chosen, None);
     }
     let result = |index: usize| key(&settings[index].worst.0);
-    chosen.sort_by(|a, b| result(*a).total_cmp(&result(*b)));
+    chosen.order_by(|a, b| result(*a).total_cmp(&result(*b)));
     let cost = |index: usize| scores.cost(&settings[index]).unwrap_or_default();
     if scores.space.costs.is_none() {
         chosen.truncate(MAX_ROWS);

@@ -6,6 +6,7 @@
 use super::points::Points;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::study::Combinations;
+use quorate_core::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 use std::ops::RangeInclusive;
@@ -128,7 +129,7 @@ impl Grid {
             }
             indices.extend(numbers.map(|number| number as usize - 1));
         }
-        indices.sort_unstable();
+        indices.order();
         indices.dedup();
         Ok(indices)
     }

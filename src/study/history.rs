@@ -11,6 +11,7 @@ use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::files::sweep::Columns;
 use quorate_core::scenario::{meaning, read};
+use quorate_core::sort::Sort;
 use quorate_model::protocol::CATALOGUE;
 use quorate_runner::runner::request::Request;
 use quorate_runner::runner::{Failure, parallel};
@@ -151,7 +152,7 @@ fn previous(folder: &Path) -> Vec<PathBuf> {
     let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
     let names = names.filter(|name| name.starts_with("study.previous") && name.ends_with(".json"));
     let mut paths: Vec<PathBuf> = names.map(|name| folder.join(name)).collect();
-    paths.sort_by(Ord::cmp);
+    paths.order();
     paths
 }
 

@@ -4,6 +4,7 @@ use super::batch::Batch;
 use super::manifest::{self, Manifest};
 use super::{Host, fingerprints, store};
 use quorate_core::diagnostic::Diagnostic;
+use quorate_core::sort::Sort;
 use quorate_runner::experiment::inspect;
 use quorate_runner::runner::{Failure, ProgressObserver, parallel};
 use std::cmp::Reverse;
@@ -41,7 +42,7 @@ pub fn points(
 /// The points of one part, by longest-processing-time-first scheduling.
 fn part_of(costs: &[u64], part: usize, parts: usize) -> Vec<usize> {
     let mut order: Vec<usize> = (0..costs.len()).collect();
-    order.sort_by_key(|index| (Reverse(costs[*index]), *index));
+    order.order_by_key(|index| (Reverse(costs[*index]), *index));
     let mut loads: BinaryHeap<Reverse<(u64, usize)>> =
         (1..=parts).map(|part| Reverse((0, part))).collect();
     let mut mine = Vec::new();
@@ -54,7 +55,7 @@ fn part_of(costs: &[u64], part: usize, parts: usize) -> Vec<usize> {
         }
         loads.push(Reverse((load.saturating_add(costs[index]), owner)));
     }
-    mine.sort_unstable();
+    mine.order();
     mine
 }
 

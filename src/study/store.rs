@@ -18,6 +18,7 @@ use quorate_analysis::report::files::replace::{prepare, replace_with};
 use quorate_analysis::report::files::sweep::{Columns, Making, Row};
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::diagnostic::Diagnostic;
+use quorate_core::sort::Sort;
 use quorate_runner::runner::Failure;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fs::{self, File};
@@ -398,7 +399,7 @@ impl<'a> Store<'a> {
 
     fn put_read(&mut self, index: usize, rows: &mut [Row]) -> io::Result<()> {
         let services = &self.plans[index].services;
-        rows.sort_by_key(|row| services.iter().position(|name| name == row.service()));
+        rows.order_by_key(|row| services.iter().position(|name| name == row.service()));
         // A shipped scenario may have had other services.
         match self.is_earlier(index) || rows.iter().map(Row::service).eq(services.iter()) {
             true => self.halves.remove(&index),
@@ -572,7 +573,7 @@ fn previous(folder: &Path) -> Vec<PathBuf> {
             }
         })
         .collect();
-    numbers.sort_unstable();
+    numbers.order();
     let paths = numbers.into_iter().map(|n| folder.join(name_of(n)));
     paths.filter(|path| path.exists()).collect()
 }

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 /// From the top to the bottom: a layer may use those after it. The compiler enforces this between
 /// crates, and this test within each.
-const LAYERS: [&str; 22] = [
+const LAYERS: [&str; 23] = [
     "main",
     "cli",
     "lab",
@@ -33,6 +33,7 @@ const LAYERS: [&str; 22] = [
     "scenario",
     "diagnostic",
     "data",
+    "sort",
 ];
 
 /// Steps up that are allowed: the plan is written in the plain numbers and names

@@ -7,7 +7,7 @@ pub mod analysis;
 pub mod history;
 pub mod report;
 
-use quorate_core::{automaton, data, diagnostic, scenario};
+use quorate_core::{automaton, data, diagnostic, scenario, sort};
 use quorate_engine::{engine, estimate};
 use quorate_model::{model, protocol, world};
 use quorate_runner::{experiment, runner};

@@ -7,3 +7,4 @@ pub mod automaton;
 pub mod data;
 pub mod diagnostic;
 pub mod scenario;
+pub mod sort;

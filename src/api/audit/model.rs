@@ -9,6 +9,7 @@ use quorate_analysis::analysis::explore::harm::single_points::{Loss, SinglePoint
 use quorate_core::automaton::{Distribution, Nanos};
 use quorate_core::diagnostic::{Language, Wording, message};
 use quorate_core::scenario::{CLIENTS, Scenario};
+use quorate_core::sort::Sort;
 use quorate_import::configuration::audit::Finding;
 use quorate_import::configuration::audit::model_rules::{self as rules, ModelRule};
 use quorate_import::configuration::draft::HOST_SUFFIX;
@@ -193,7 +194,7 @@ impl<'a> ModelAudit<'a> {
             Loss::Host(host) => {
                 // A member of a cluster is a better place to show than one of its clients.
                 let mut nodes = scenario.components[host].nodes.clone();
-                nodes.sort_by_key(|node| !scenario.systems().any(|one| one.nodes.contains(node)));
+                nodes.order_by_key(|node| !scenario.systems().any(|one| one.nodes.contains(node)));
                 (nodes, Vec::new())
             }
             Loss::Machine(node) | Loss::Path(node, _) => (vec![node], point.processes.clone()),

@@ -7,6 +7,7 @@ use quorate_core::scenario::claims::circumstances::Catalogue;
 use quorate_core::scenario::claims::{self, Binding, ClaimBook, DesignSpec};
 use quorate_core::scenario::disk::DiskFiles;
 use quorate_core::scenario::faults;
+use quorate_core::sort::Sort;
 use std::path::{Path, PathBuf};
 
 /// The name of a claims file in a folder.
@@ -142,7 +143,7 @@ fn files_at(path: &Path) -> Result<Vec<PathBuf>, Error> {
         files.push(entry.map_err(unreadable)?.path().join(FILE));
     }
     files.retain(|file| file.is_file());
-    files.sort();
+    files.order();
     match files.is_empty() {
         true => Err(error(format!(
             "there is no {FILE} in {folder} or in the folders below it"

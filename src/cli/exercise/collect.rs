@@ -13,6 +13,7 @@ use quorate_analysis::report::escape::terminal;
 use quorate_analysis::report::files::json;
 use quorate_core::diagnostic::Language;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
+use quorate_core::sort::Sort;
 use serde_json::json;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -109,7 +110,7 @@ fn read_class(folder: &Path) -> Result<Vec<Results>, Failure> {
     for entry in std::fs::read_dir(folder).map_err(failed)? {
         files.push(entry.map_err(failed)?.path());
     }
-    files.sort_by(Ord::cmp);
+    files.order();
     let mut class: Vec<Results> = Vec::new();
     for file in &files {
         let name = file.display().to_string();

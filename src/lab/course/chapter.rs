@@ -7,6 +7,7 @@ use include_dir::{Dir, include_dir};
 use minijinja::Environment;
 use minijinja::value::Serde;
 use quorate_core::diagnostic::Language;
+use quorate_core::sort::Sort;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
@@ -86,7 +87,7 @@ pub(super) fn names() -> Vec<&'static str> {
     let files = CHAPTERS.files();
     let names = files.filter_map(|file| file.path().to_str()?.strip_suffix(".toml"));
     let mut names: Vec<&str> = names.collect();
-    names.sort_unstable();
+    names.order();
     names
 }
 

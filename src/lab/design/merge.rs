@@ -5,6 +5,7 @@ use super::Refusable;
 use super::draft::{Draft, is_named};
 use super::tables::{attach_remarks, comment, detach_remarks, each_table, take_remarks};
 use quorate_core::diagnostic::message;
+use quorate_core::sort::Sort;
 use toml_edit::{DocumentMut, Item, Table, TableLike, Value};
 
 /// The sections that tie parts together. They must follow the parts, even where the user has changed them.
@@ -26,7 +27,7 @@ pub(super) fn apply(draft: &mut Draft, old: &str, new: &str) -> Refusable {
     merge_groups(draft, old.remove("node"), new.remove("node"));
     let sections = old.iter().chain(new.iter());
     let mut sections = Vec::from_iter(sections.map(|(key, _)| key));
-    sections.sort_unstable();
+    sections.order();
     sections.dedup();
     for key in sections {
         let own = draft.document.as_table_mut();

@@ -1,6 +1,7 @@
 //! The tables of a TOML document and their comments. toml_edit attaches every comment to what follows
 //! it, so the remarks at the end of a table would move or vanish with the next one.
 
+use quorate_core::sort::Sort;
 use std::collections::BTreeMap;
 use toml_edit::{Item, Table};
 
@@ -45,7 +46,7 @@ fn with_previous(root: &mut Table, visit: &mut dyn FnMut(&mut Table, Option<isiz
     for (_, item) in root.iter_mut() {
         each_table(item, &mut |table| all.extend(position(table)));
     }
-    all.sort_unstable();
+    all.order();
     for (_, item) in root.iter_mut() {
         each_table(item, &mut |table| {
             if let Some(at) = position(table) {

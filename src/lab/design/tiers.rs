@@ -8,6 +8,7 @@ use quorate_core::diagnostic::message;
 use quorate_core::scenario::expression;
 use quorate_core::scenario::stack::{self, Placed, Stack};
 use quorate_core::scenario::template::{Answers, FAILS_EVERY, REPAIR, TEMPLATES};
+use quorate_core::sort::Sort;
 use std::collections::BTreeMap;
 
 /// The keys that describe the servers of one tier of a demand.
@@ -134,7 +135,7 @@ pub(super) fn set_part(
     new.groups = groups;
     let place = |group: &(String, u16)| old.groups.iter().position(|old| old == group);
     new.groups
-        .sort_by_key(|group| place(group).unwrap_or(usize::MAX));
+        .order_by_key(|group| place(group).unwrap_or(usize::MAX));
     new.groups.dedup();
     rewrite(layout, &old, new, draft)
 }

@@ -18,6 +18,7 @@ mod utilisation;
 mod verdict;
 
 use super::decision::downtime_cost;
+use crate::sort::Sort;
 
 use super::objective::{self, Objective};
 use super::weigh::{ChangeEvaluator, Evaluation};
@@ -291,14 +292,14 @@ impl<'a> Search<'a> {
         }
         let first = |helpful: &[(usize, f64)], count: usize| {
             let mut chosen: Vec<usize> = helpful.iter().take(count).map(|one| one.0).collect();
-            chosen.sort_unstable();
+            chosen.order();
             chosen
         };
-        helpful.sort_by(|(_, a), (_, b)| b.total_cmp(a));
+        helpful.order_by(|(_, a), (_, b)| b.total_cmp(a));
         let strongest = first(&helpful, MAX_CHANGES);
         let for_price =
             |(index, gain): &(usize, f64)| gain / size.changes[*index].cost_per_year.max(1.0);
-        helpful.sort_by(|a, b| for_price(b).total_cmp(&for_price(a)));
+        helpful.order_by(|a, b| for_price(b).total_cmp(&for_price(a)));
         let counts = 2..=helpful.len().min(MAX_CHANGES);
         let mut combinations: Vec<Vec<usize>> = counts.map(|n| first(&helpful, n)).collect();
         // Many cheap changes must not crowd out an expensive one that is needed.

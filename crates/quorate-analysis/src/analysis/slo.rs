@@ -26,6 +26,7 @@ use crate::runner::saved::{self, Word};
 use crate::runner::select::{self, Budget};
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
+use crate::sort::sort_numbers;
 use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use serde_json::{Map, Value};
@@ -367,7 +368,7 @@ impl Period {
             all.extend(periods);
             in_one = periods.len();
         }
-        all.sort_unstable_by(f64::total_cmp);
+        sort_numbers(&mut all);
         let quantile = |share| sample_quantile(&all, share, confidence);
         Period {
             budget_s,
@@ -394,7 +395,7 @@ impl Counts {
             none.push(without as f64 / whole.len().max(1) as f64);
             all.extend(whole.iter().map(|count| f64::from(*count)));
         }
-        all.sort_unstable_by(f64::total_cmp);
+        sort_numbers(&mut all);
         let quantile = |share| sample_quantile(&all, share, confidence);
         Counts {
             none: rare_total(&none, 1.0 / years.max(1) as f64, confidence).clamped(0.0, 1.0),

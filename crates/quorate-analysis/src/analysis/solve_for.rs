@@ -15,6 +15,7 @@ pub mod variable;
 
 use crate::estimate::Estimate;
 use crate::runner::RunError;
+use crate::sort::Sort;
 
 /// The search ends when ln(unavailability) is within this of the target.
 const Y_TOLERANCE: f64 = 0.01;
@@ -69,7 +70,7 @@ impl Solved {
     fn slope(&self) -> f64 {
         let at = self.at.map_or(1.0, |at| at.estimate);
         let mut tried = self.tried.clone();
-        tried.sort_by(|a, b| (a.at / at).ln().abs().total_cmp(&(b.at / at).ln().abs()));
+        tried.order_by(|a, b| (a.at / at).ln().abs().total_cmp(&(b.at / at).ln().abs()));
         let y = |one: &Tried| one.unavailability.estimate.max(MIN_UNAVAILABILITY).ln();
         let Some(near) = tried.first() else {
             return 1.0;

@@ -4,6 +4,7 @@ use super::Outage;
 use super::table::header::words;
 use crate::automaton::fnv::fnv1a;
 use crate::diagnostic::Diagnostic;
+use crate::sort::Sort;
 use std::collections::{BTreeSet, VecDeque};
 
 // Words in the kind of an event.
@@ -128,7 +129,7 @@ pub(super) fn paired(mut events: Vec<Event>) -> Pairs {
     {
         events.reverse();
     }
-    events.sort_by(|a, b| fault(a).cmp(&fault(b)).then(a.time.total_cmp(&b.time)));
+    events.order_by(|a, b| fault(a).cmp(&fault(b)).then(a.time.total_cmp(&b.time)));
     let mut pairs = Pairs::default();
     for of_fault in events.chunk_by(|a, b| fault(a) == fault(b)) {
         pairs.add(of_fault);

@@ -5,6 +5,7 @@ use super::samples::{Measured, SampleOptions};
 use super::{History, ProbeLog, ReadOptions, Record, clean, logs, table};
 use crate::diagnostic::Diagnostic;
 use crate::scenario::encoding;
+use crate::sort::Sort;
 use encoding_rs::{EUC_KR, WINDOWS_1252};
 use std::borrow::Cow;
 
@@ -82,7 +83,7 @@ pub fn probes(name: &str, bytes: &[u8], options: &SampleOptions) -> Result<Probe
         text(bytes).ok_or_else(|| Diagnostic::error("probes-no-table").value("file", name))?;
     let query = logs::read_probes(name, &text, options);
     let mut log = query.unwrap_or_else(|| table::text_probes(name, &text, options))?;
-    log.probes.sort_by(|a, b| a.0.total_cmp(&b.0));
+    log.probes.order_by(|a, b| a.0.total_cmp(&b.0));
     match log.probes[..] {
         [(first_s, _), .., (last_s, _)] if first_s < last_s => Ok(log),
         _ => Err(Diagnostic::error("probes-too-few").value("file", name)),

@@ -5,6 +5,7 @@
 use crate::estimate::Estimate;
 use crate::runner::outcome::ServiceOutcome;
 use crate::runner::target::{TOLERANCE, TargetStatus};
+use crate::sort::Sort;
 
 /// A design in a comparison.
 pub(crate) struct Candidate<'a> {
@@ -84,7 +85,7 @@ fn rank(
     let result = |index: usize| Some((index, candidates[index].unavailability(service)?));
     let mut results: Vec<(usize, Estimate)> =
         competing.iter().copied().filter_map(result).collect();
-    results.sort_by(|(_, a), (_, b)| {
+    results.order_by(|(_, a), (_, b)| {
         a.estimate
             .total_cmp(&b.estimate)
             .then(a.high.total_cmp(&b.high))

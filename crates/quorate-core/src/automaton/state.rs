@@ -5,6 +5,7 @@
 
 use super::mix::mixed;
 use super::{Node, NodeSet};
+use crate::sort::Sort;
 use std::hash::{Hash, Hasher};
 
 /// A node set variable. Public ones are the signals of the scenario language.
@@ -95,8 +96,8 @@ impl<const W: usize> State<W> {
     pub fn without_names(&self) -> (Vec<usize>, Vec<u64>) {
         let mut sizes: Vec<usize> = self.sets.iter().map(|set| set.len()).collect();
         let mut counters = self.counters.clone();
-        sizes.sort_unstable();
-        counters.sort_unstable();
+        sizes.order();
+        counters.order();
         (sizes, counters)
     }
 

@@ -1,6 +1,7 @@
 //! The parts of a stack: `models/*/parts.toml`. `models/common/parts.toml` explains the keys.
 
 use super::words::Text;
+use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -8,7 +9,7 @@ use std::sync::LazyLock;
 static PARTS: LazyLock<Vec<Part>> = LazyLock::new(|| {
     let files = super::files("parts.toml").flat_map(|file| file.parse::<BTreeMap<String, Part>>());
     let mut parts = Vec::from_iter(files.map(|(name, part)| Part { name, ..part }));
-    parts.sort_by_key(|part| part.tier);
+    parts.order_by_key(|part| part.tier);
     parts
 });
 

@@ -6,6 +6,7 @@ use super::error::{Result, ScenarioError};
 use super::limits::Limit;
 use super::reader;
 use super::release::Release;
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// What a model file says of one parameter.
@@ -204,7 +205,7 @@ fn later(path: &str, item: &Item) -> Result<Vec<Later>> {
             source,
         });
     }
-    found.sort_by(|one: &Later, other| one.since.order().cmp(&other.since.order()));
+    found.order_by(|one: &Later, other| one.since.order().cmp(&other.since.order()));
     Ok(found)
 }
 

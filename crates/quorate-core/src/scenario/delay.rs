@@ -7,6 +7,7 @@ use super::error::{Result, ScenarioError};
 use super::reader::{self, Reader};
 use super::recorded::Column;
 use crate::automaton::Distribution;
+use crate::sort::sort_numbers;
 
 const KINDS: [(&str, Kind); 10] = [
     ("exponential", Kind::Exponential),
@@ -282,7 +283,7 @@ fn empirical(r: &Reader<'_>, files: &dyn Files) -> Result<Distribution> {
     let mut sorted = column.read(bytes).map_err(|(message, help)| {
         ScenarioError::at(&file_item.origin, message, "this file").maybe_help(help)
     })?;
-    sorted.sort_unstable_by(f64::total_cmp);
+    sort_numbers(&mut sorted);
     Ok(Distribution::Empirical {
         sorted: sorted.into(),
     })

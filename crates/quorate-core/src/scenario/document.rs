@@ -3,6 +3,7 @@
 //! arguments can be laid over each other and errors still point at the culprit.
 
 use super::error::{Origin, Result, ScenarioError, SourceText};
+use crate::sort::Sort;
 use std::ops::Range;
 use std::sync::Arc;
 use toml::de::{DeTable, DeValue};
@@ -335,7 +336,7 @@ fn convert_table(table: &DeTable<'_>, source: &Arc<SourceText>, depth: usize) ->
         });
     }
     // The parser hands keys over in alphabetical order; people wrote them in another.
-    entries.sort_by_key(|entry| entry.key_origin.span.start);
+    entries.order_by_key(|entry| entry.key_origin.span.start);
     Ok(Table { entries })
 }
 

@@ -20,6 +20,7 @@ use super::gray::read::{KINDS, Kind};
 use super::gray::script::Injection;
 use super::reader::{self, Reader};
 use crate::automaton::{KillTarget, Nanos};
+use crate::sort::Sort;
 
 /// At most this many faults in one script.
 const MAX_FAULTS: usize = 10_000;
@@ -332,7 +333,7 @@ fn groups(item: &Item) -> Result<Vec<Names>> {
         .help("nodes that are not listed form one more group"));
     }
     let mut all: Vec<&(String, Origin)> = groups.iter().flatten().collect();
-    all.sort_by(|a, b| a.0.cmp(&b.0));
+    all.order_by(|a, b| a.0.cmp(&b.0));
     match all.windows(2).find(|pair| pair[0].0 == pair[1].0) {
         None => Ok(groups),
         Some(pair) => Err(ScenarioError::at(

@@ -1,6 +1,8 @@
 //! Working hours as they are written: `"Mon-Fri 09-18"`, `"Sat,Sun 10:30-12"`;
 //! several, with a semicolon between them.
 
+use crate::sort::Sort;
+
 /// Seconds of a week.
 pub const WEEK_S: u64 = 7 * DAY_S;
 const DAY_S: u64 = 86_400;
@@ -30,7 +32,7 @@ impl Hours {
                 spans.push((day * DAY_S + from, day * DAY_S + to));
             }
         }
-        spans.sort_by(Ord::cmp);
+        spans.order();
         let mut joined: Vec<(u64, u64)> = Vec::new();
         for (from, to) in spans {
             match joined.last_mut() {
@@ -52,7 +54,7 @@ impl Hours {
             .iter()
             .flat_map(|&(from, to)| [(from, true), (to % WEEK_S, false)])
             .collect();
-        changes.sort_by(Ord::cmp);
+        changes.order();
         // Sunday night into Monday morning is no change.
         if changes.len() > 1 && changes[0].0 == 0 && changes[1].0 == 0 {
             changes.drain(..2);

@@ -2,6 +2,7 @@
 //! `scenarios/`, built in, so that a copied binary needs nothing beside it.
 
 use super::Files;
+use crate::sort::Sort;
 use std::path::Path;
 
 // `SCENARIOS`: path and text of the shipped designs and their fault scripts.
@@ -83,7 +84,7 @@ pub fn shipped_names() -> Vec<&'static str> {
     // Fault scripts are one level deeper.
     let names = names.filter(|name| name.matches('/').count() == 1);
     let mut names: Vec<&str> = names.filter(|name| !name.ends_with("/claims")).collect();
-    names.sort_by(Ord::cmp);
+    names.order();
     names
 }
 

@@ -4,6 +4,7 @@
 use super::document::{self, Entry, Item, Table, Value};
 use super::{Files, ProtocolSpec, encoding, label, reader, units};
 use crate::automaton::fnv::fnv1a;
+use crate::sort::Sort;
 
 /// Top-level keys of scenarios, profiles and fault scripts on which no result depends.
 const PROSE: [&str; 2] = ["description", "reference"];
@@ -56,7 +57,7 @@ impl<'a> Meaning<'a> {
     ) {
         let counts = |(key, _): &(&str, &Item)| !PROSE.contains(key) && !except.contains(key);
         let mut entries: Vec<_> = entries.filter(counts).collect();
-        entries.sort_by_key(|(key, _)| *key);
+        entries.order_by_key(|(key, _)| *key);
         for (key, item) in entries {
             self.word(key);
             match &item.value {
@@ -132,7 +133,7 @@ impl<'a> Meaning<'a> {
         let is_distribution = table.get("dist").is_some();
         let mut entries: Vec<&Entry> = table.entries.iter().collect();
         if has_fields || is_distribution {
-            entries.sort_by(|a, b| a.key.cmp(&b.key));
+            entries.order_by(|a, b| a.key.cmp(&b.key));
         }
         self.bytes.push(b'{');
         for entry in entries {

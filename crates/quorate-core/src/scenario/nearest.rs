@@ -1,6 +1,7 @@
 //! "Did you mean ...?"
 
 use crate::diagnostic::{Diagnostic, message};
+use crate::sort::Sort;
 
 /// Longer words than this were no slip of the finger, and comparing them costs time.
 const MAX_LENGTH: usize = 100;
@@ -44,7 +45,7 @@ fn best_match<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
 
 /// Apart, so that it is compiled once and not for every kind of list.
 fn suggest(written: &str, mut names: Vec<String>) -> Option<String> {
-    names.sort_by(Ord::cmp);
+    names.order();
     names.dedup();
     if let Some(name) = best_match(written, &names) {
         return Some(format!("did you mean `{name}`?"));

@@ -4,6 +4,7 @@ use super::nearest::suggestion;
 use super::template::{self, Answers};
 use crate::data::parts::{self, Part, Tier};
 use crate::diagnostic::Diagnostic;
+use crate::sort::Sort;
 use minijinja::value::Serde;
 use serde_json::json;
 
@@ -46,7 +47,7 @@ pub fn parse(names: &str) -> Result<Vec<&'static Part>> {
 
 /// The parts in request order, or why they do not fit together.
 pub fn fitted(mut parts: Vec<&'static Part>) -> Result<Vec<&'static Part>> {
-    parts.sort_by_key(|part| part.tier);
+    parts.order_by_key(|part| part.tier);
     for pair in parts.windows(2) {
         let (first, second) = (pair[0], pair[1]);
         let error = match () {
@@ -90,7 +91,7 @@ impl Stack {
             stack.parts.push(Placed { part, group });
         }
         // The servers that do the work come first, so that `nodes=N` resizes them.
-        order.sort_by_key(|index| parts[*index].tier.forwards());
+        order.order_by_key(|index| parts[*index].tier.forwards());
         for group in order.into_iter().map(group_of) {
             if !stack.groups.contains(&group) {
                 stack.groups.push(group);

@@ -4,6 +4,7 @@ use super::document::{Item, Value};
 use super::error::Result;
 use super::reader::Reader;
 use crate::data::words;
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// Stands for the name of a process, a resource or the like.
@@ -59,7 +60,7 @@ impl WaitWords {
         let mut names: Vec<(&str, &str)> = tables
             .flat_map(|(kind, waits)| waits.keys().map(move |timer| (kind, timer.as_str())))
             .collect();
-        names.sort_unstable();
+        names.order();
         names
     }
 

@@ -8,6 +8,7 @@ use crate::automaton::{Node, NodeSet, SetId, State};
 use crate::model::Model;
 use crate::scenario::Scenario;
 use crate::scenario::dependency::DEPENDENCY;
+use crate::sort::Sort;
 
 /// Kind of component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -163,7 +164,7 @@ impl Components {
             Test::InBoth(up, works, _) => vec![up, works],
         };
         let mut sets: Vec<SetId> = self.list.iter().flat_map(|one| of(&one.test)).collect();
-        sets.sort_by(Ord::cmp);
+        sets.order();
         sets.dedup();
         sets
     }

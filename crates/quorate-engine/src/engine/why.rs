@@ -12,6 +12,7 @@ use crate::automaton::{NodeSet, Reason, SetId, State, Timer};
 use crate::model::Model;
 use crate::protocol::SOMEBODY;
 use crate::scenario::vms::VMS;
+use crate::sort::Sort;
 use crate::world::gray::faults::GRAY_FAULTS;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -171,7 +172,7 @@ impl<const W: usize> RuleFinder<W> {
             reason,
             somebody,
         }));
-        result.sort_by_key(|held| held.reason.is_consequence);
+        result.order_by_key(|held| held.reason.is_consequence);
         result
     }
 

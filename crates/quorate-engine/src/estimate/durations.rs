@@ -1,5 +1,6 @@
 //! How long things last: quantiles of outage and failover durations.
 
+use crate::sort::Sort;
 use hdrhistogram::Histogram;
 use serde::{Deserialize, Serialize};
 
@@ -318,7 +319,7 @@ fn bin(histogram: &mut Histogram<u64>, all_ns: &[u64]) {
 
 fn exact_steps(values: &[u64]) -> Vec<(u64, u64)> {
     let mut sorted = values.to_vec();
-    sorted.sort_unstable();
+    sorted.order();
     let mut reached = 0;
     sorted
         .chunk_by(|a, b| a == b)

@@ -1,5 +1,6 @@
 //! Kolmogorov-Smirnov tests: do durations of the model and of the real system agree?
 
+use crate::sort::sort_numbers;
 use std::f64::consts::PI;
 
 /// Result of a Kolmogorov-Smirnov test.
@@ -80,7 +81,7 @@ fn ascending(sample: &[f64]) -> Option<Vec<f64>> {
         return None;
     }
     let mut sorted = sample.to_vec();
-    sorted.sort_unstable_by(f64::total_cmp);
+    sort_numbers(&mut sorted);
     Some(sorted)
 }
 

@@ -18,6 +18,7 @@ use super::site::{Host, Site};
 use crate::data::import;
 use crate::scenario::library;
 use crate::scenario::template::replications;
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
@@ -538,7 +539,7 @@ impl<'a> Draft<'a> {
         text.push_str("ages = \"mixed\"\n\n");
         text.push_str(runs);
         self.write_guesses(&mut text);
-        self.tables.sort_by_key(|(part, _)| *part);
+        self.tables.order_by_key(|(part, _)| *part);
         let mut above = None;
         for (part, table) in &self.tables {
             if above != Some(*part) {

@@ -3,6 +3,7 @@
 pub use super::file::File;
 use super::formats::compose;
 use super::item::Item;
+use crate::sort::Sort;
 
 /// A machine whose files are there.
 pub struct Host {
@@ -67,7 +68,7 @@ impl Site {
             });
             site.hosts[place].files.push(file);
         }
-        site.hosts.sort_by(|a, b| a.name.cmp(&b.name));
+        site.hosts.order_by(|a, b| a.name.cmp(&b.name));
         for host in &mut site.hosts {
             // Variables and flags override files, and keep the order in which they were derived.
             host.files

@@ -2,6 +2,7 @@
 
 use crate::automaton::evaluate::{Count, Set, Test};
 use crate::automaton::{Automaton, Blueprint, NodeSet, SetId, State};
+use crate::sort::Sort;
 
 /// Finds the part of a service's expression to which an outage belongs, whatever the order of its
 /// operands.
@@ -106,7 +107,7 @@ impl<const W: usize> Blame<W> {
                 ranked.push((rank(&signals), describe(set, blueprint)));
             }
         }
-        ranked.sort_by(|a, b| a.0.cmp(&b.0));
+        ranked.order_by(|a, b| a.0.cmp(&b.0));
         let mut causes = vec![EVERY_NODE_DOWN.to_owned()];
         for (_, text) in ranked {
             if !causes.contains(&text) {
@@ -121,7 +122,7 @@ impl<const W: usize> Blame<W> {
                 Some((operands, needed)) => {
                     let numbered = |set: &Set<W>| (set.clone(), number(describe(set, blueprint)));
                     let mut operands: Vec<_> = operands.into_iter().map(numbered).collect();
-                    operands.sort_by_key(|(_, cause)| *cause);
+                    operands.order_by_key(|(_, cause)| *cause);
                     Rule::Meet(operands, needed)
                 }
             },
@@ -183,7 +184,7 @@ impl<const W: usize> Blame<W> {
                 }
             }
         }
-        found.sort_by(Ord::cmp);
+        found.order();
         found.dedup();
         found
     }

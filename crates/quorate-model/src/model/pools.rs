@@ -5,6 +5,7 @@ use crate::automaton::evaluate::{Count, Set, Share, Test};
 use crate::automaton::{Blueprint, Nanos, NodeSet, SetId};
 use crate::protocol::pool::{Members, Pool, Route};
 use crate::scenario::{Scenario, ServiceSpec, path};
+use crate::sort::Sort;
 use crate::world::load::Load;
 
 /// The pools of a model, and the named signals through which a demand may reach them.
@@ -167,7 +168,7 @@ impl<const W: usize> Source<W> {
             Set::Meet(parts) => {
                 // Drawn parts first, so that a fixed one is not lost to a part of neither kind.
                 let mut parts = Vec::from_iter(parts.iter().map(of));
-                parts.sort_by_key(|part| !matches!(part, Drawn(_)));
+                parts.order_by_key(|part| !matches!(part, Drawn(_)));
                 parts.into_iter().reduce(meet).unwrap_or(Other)
             }
             Set::Join(parts) => parts.iter().map(of).reduce(join).unwrap_or(Other),

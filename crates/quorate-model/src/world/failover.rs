@@ -15,6 +15,7 @@ use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Mark, NodeSet, SetId, Step, Timer, TimerClass,
 };
 use crate::scenario::environment::Failover;
+use crate::sort::Sort;
 
 /// With this prefix its timers have the words of a coverage.
 const NAME: &str = "coverage.failover";
@@ -98,7 +99,7 @@ impl<const W: usize> Failovers<W> {
         };
         let risks: Vec<f64> = self.pools.iter().map(risk).collect();
         let mut levels: Vec<f64> = risks.iter().copied().filter(|risk| *risk > 0.0).collect();
-        levels.sort_by(|a, b| b.total_cmp(a));
+        levels.order_by(|a, b| b.total_cmp(a));
         levels.dedup();
         let must_fail = !step.get(self.must_fail).is_empty();
         if levels.is_empty() || !(must_fail || step.chance_has_a_say(self.luck)) {

@@ -10,6 +10,7 @@ use crate::model::measure::Reading;
 use crate::model::{Model, build, with_width};
 use crate::runner::{RunError, parallel};
 use crate::scenario::{Files, Group, Scenario};
+use crate::sort::Sort;
 use crate::world::load::Load;
 use crate::world::workload::Workload;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -167,11 +168,11 @@ impl<const W: usize> Bench<'_, W> {
         let classes = self.classes(among)?;
         // The worst loss is mostly within one group, and hits its nodes with a role of their own.
         let mut by_role = classes.clone();
-        by_role.sort_by_key(Vec::len);
+        by_role.order_by_key(Vec::len);
         let mut sets = Vec::new();
         for group in &self.scenario.groups {
             let mut order = by_role.concat();
-            order.sort_by_key(|node| !group.members.contains(node));
+            order.order_by_key(|node| !group.members.contains(node));
             sets.push(order[..count].to_vec());
         }
         let mut distinct = Vec::new();
@@ -184,7 +185,7 @@ impl<const W: usize> Bench<'_, W> {
         });
         let mut unique = Vec::new();
         for mut set in sets {
-            set.sort_unstable();
+            set.order();
             if !unique.contains(&set) {
                 unique.push(set);
             }

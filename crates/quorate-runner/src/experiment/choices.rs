@@ -3,6 +3,8 @@
 //!
 //! Reference: D. E. Knuth, *The Art of Computer Programming*, vol. 4A, 2011, section 7.2.1.3.
 
+use crate::sort::Sort;
+
 pub use crate::automaton::special::binomial;
 
 /// The `k`-subsets of `0..n`: all of them if there are at most `most`, otherwise a sample of at
@@ -19,12 +21,12 @@ pub fn of(n: usize, k: usize, most: usize) -> Vec<Vec<usize>> {
         .flat_map(|stride| (0..n).map(move |first| (first, stride)))
         .map(|(first, stride)| {
             let mut choice: Vec<usize> = (0..k).map(|i| (first + i * stride) % n).collect();
-            choice.sort_by(Ord::cmp);
+            choice.order();
             choice
         })
         .take(most)
         .collect();
-    picked.sort_by(Ord::cmp);
+    picked.order();
     picked.dedup();
     picked
 }

@@ -25,6 +25,7 @@ use crate::runner::RunError;
 use crate::runner::parallel;
 use crate::runner::saved::{self, Word};
 use crate::scenario::{Files, Group, Scenario};
+use crate::sort::Sort;
 use crate::world::load::{Burden, Load, Resource};
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -320,12 +321,12 @@ impl<const W: usize> Context<'_, W> {
     fn sample(&self, sets: &[NodeSet<W>]) -> Result<Vec<LossLoad>, RunError> {
         // In bit-reversed order every prefix is spread over the whole list.
         let mut order: Vec<usize> = (0..sets.len()).collect();
-        order.sort_by_key(|number| number.reverse_bits());
+        order.order_by_key(|number| number.reverse_bits());
         let mut found = parallel::try_within(budget::of_model(self.model), order.len(), &|at| {
             let (load, work) = self.after(sets[order[at]])?;
             Ok::<_, RunError>(((order[at], load), work))
         })?;
-        found.sort_by_key(|(number, _)| *number);
+        found.order_by_key(|(number, _)| *number);
         Ok(found.into_iter().map(|(_, load)| load).collect())
     }
 

@@ -3,6 +3,7 @@
 use crate::engine::load::latency::{Percentiles, Route};
 use crate::engine::memo::digest;
 use crate::scenario::traffic::LatencyObjective;
+use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -48,9 +49,9 @@ impl Worst {
             true => (route.service_s + route.delay_s + 1e-9) / (1.0 - route.unbounded).powi(100),
             false => 0.0,
         };
-        routes.sort_by(|a, b| slowness(b).total_cmp(&slowness(a)));
+        routes.order_by(|a, b| slowness(b).total_cmp(&slowness(a)));
         if let Some(rest) = routes.get_mut(MAX_CASES..) {
-            rest.sort_by(|a, b| b.failed.total_cmp(&a.failed));
+            rest.order_by(|a, b| b.failed.total_cmp(&a.failed));
         }
         let mut worst = Worst {
             percentiles: None,

@@ -10,6 +10,7 @@ use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::claims::language::CourseTime;
 use crate::scenario::faults::FaultScript;
 use crate::scenario::{Files, Scenario};
+use crate::sort::sort_numbers;
 use std::sync::atomic::Ordering;
 
 /// The summary of all replays of one script on one design.
@@ -72,7 +73,7 @@ fn run_with_width<const W: usize>(
     }
     let mut services = Vec::new();
     for (spec, (interruptions, mut recoveries, served)) in scenario.services.iter().zip(seen) {
-        recoveries.sort_unstable_by(f64::total_cmp);
+        sort_numbers(&mut recoveries);
         services.push(ScriptedService {
             name: spec.name.clone(),
             interruption_s: mean(&interruptions, config.confidence)

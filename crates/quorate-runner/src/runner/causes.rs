@@ -12,6 +12,7 @@ use crate::runner::saved::{self, Word};
 use crate::runner::waits::Rule;
 use crate::scenario::Scenario;
 use crate::scenario::waits::WaitWords;
+use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -275,7 +276,7 @@ impl Causes {
                 mechanisms: shares(waits, total),
             });
         }
-        root_causes.sort_by(|a, b| b.share.total_cmp(&a.share));
+        root_causes.order_by(|a, b| b.share.total_cmp(&a.share));
         Causes {
             main_cause: None,
             root_causes,
@@ -303,7 +304,7 @@ fn shares(waits: BTreeMap<Option<Rule>, f64>, total: f64) -> Vec<MechanismShare>
         }
     };
     let mut shares: Vec<_> = waits.into_iter().map(share).collect();
-    shares.sort_by(|a, b| b.share.total_cmp(&a.share));
+    shares.order_by(|a, b| b.share.total_cmp(&a.share));
     shares
 }
 

@@ -9,6 +9,7 @@ use crate::protocol::{self, CATALOGUE};
 use crate::scenario::advice::Costs;
 use crate::scenario::defaults::presets;
 use crate::scenario::{ComponentKind, ProtocolSpec, Scenario, zones};
+use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -227,7 +228,7 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
     if sites.len() > MAX_SITES {
         sites.clear();
     }
-    sites.sort_by_key(|site| site.nodes.len());
+    sites.order_by_key(|site| site.nodes.len());
     let systems: Vec<System<'_>> = scenario.systems().map(System::of).collect();
     let is_own = |process: &str| !systems.iter().any(|one| one.texts.contains(&process));
     let mut all: Vec<Nodes> = Vec::new();

@@ -15,6 +15,7 @@ use crate::runner::target::TargetStatus;
 use crate::scenario::ages::Ages;
 use crate::scenario::data_set::{COVERED, DataSet, Hazard, HazardKind};
 use crate::scenario::{Component, ComponentKind, Files, Scenario};
+use crate::sort::sort_numbers;
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::AtomicBool;
 
@@ -256,7 +257,7 @@ fn cause(
 /// The time that [`COVERED`] of these do not exceed.
 fn covered(times_s: &[f64]) -> Option<f64> {
     let mut sorted = times_s.to_vec();
-    sorted.sort_by(f64::total_cmp);
+    sort_numbers(&mut sorted);
     (!sorted.is_empty()).then(|| sample_quantile(&sorted, COVERED, 0.95).estimate)
 }
 

@@ -10,6 +10,7 @@ use crate::engine::load::served::{Profile, Served, Waits};
 use crate::engine::memo::Fingerprint;
 use crate::estimate::response::{Response, exceeded_by};
 use crate::estimate::{Estimate, Moments, mean};
+use crate::sort::Sort;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -186,7 +187,7 @@ fn add(sums: &mut Batches, more: &Batches, share: f64) {
 fn distributions(served: &ServedSum, requests: f64) -> Vec<(Response, Batches)> {
     let mut states: Vec<(&Route, &Batches)> = served.states().collect();
     let mean_s = |route: &Route| route.service_s + route.delay_s;
-    states.sort_by(|a, b| mean_s(a.0).total_cmp(&mean_s(b.0)));
+    states.order_by(|a, b| mean_s(a.0).total_cmp(&mean_s(b.0)));
     let mut minor = MINOR * requests;
     let count = |minor: f64| -> f64 {
         let parts = states.iter().map(|(_, sums)| total(sums) / minor);

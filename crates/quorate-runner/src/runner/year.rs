@@ -10,6 +10,7 @@ use crate::engine::solve::stationary::SteadyState;
 use crate::engine::solve::stop::{Stopped, heed};
 use crate::engine::solve::year::DownTime;
 use crate::engine::solve::{Chain, transient};
+use crate::sort::sort_numbers;
 use std::sync::atomic::AtomicBool;
 
 /// The whole years of the horizon, where there is one.
@@ -55,7 +56,7 @@ pub fn solved(
 pub fn simulated(down_s: &[f64], config: &RunConfig) -> Option<YearOutcome> {
     years(config)?;
     let mut sorted = down_s.to_vec();
-    sorted.sort_unstable_by(f64::total_cmp);
+    sort_numbers(&mut sorted);
     let quantile = |p: f64| {
         let rank = (p * sorted.len() as f64).ceil() as usize;
         sorted.get(rank.max(1) - 1).copied()

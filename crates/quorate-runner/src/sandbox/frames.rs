@@ -17,6 +17,7 @@ use crate::runner::conditions;
 use crate::runner::waits::Rule;
 use crate::scenario::Scenario;
 use crate::scenario::waits::WaitWords;
+use crate::sort::Sort;
 use crate::world::gray::faults::GRAY_FAULTS;
 use crate::world::gray::paths::GRAY_PATHS;
 use serde_json::{Map, Value, json};
@@ -381,6 +382,6 @@ fn running<const W: usize>(model: &Model<W>, player: &EventLoop<'_, W>) -> Vec<(
         .filter(is_reaction)
         .filter_map(|timer| Some((player.time_of(timer)?, timer)))
         .collect();
-    found.sort_by(Ord::cmp);
+    found.order();
     found
 }

@@ -7,6 +7,7 @@ use crate::engine::outage_timeline::{Replication, outages};
 use crate::model::{build, with_width};
 use crate::sandbox::rounding::rounded_json;
 use crate::scenario::{Files, Scenario};
+use crate::sort::Sort;
 use serde_json::{Map, Value, json};
 
 /// One year at random can be far from the mean, so the median of this many is shown.
@@ -28,7 +29,7 @@ pub fn typical(scenario: &Scenario, files: &dyn Files) -> Result<Value, SandboxE
         for (index, service) in model.services().iter().enumerate() {
             let years = (0..YEARS).map(|number| outages(&mut event_loop, index, &replication(number)));
             let mut years = years.collect::<Result<Vec<_>, _>>()?;
-            years.sort_by_key(|year| year.iter().map(|one| one.ended.since(one.began).0).sum::<u64>());
+            years.order_by_key(|year| year.iter().map(|one| one.ended.since(one.began).0).sum::<u64>());
             let median = years[years.len() / 2].iter();
             let spans = median.map(|one| json!([one.began, one.ended].map(|at| at.since(start).seconds())));
             services.insert(service.name.clone(), spans.collect());

@@ -10,6 +10,7 @@ use crate::runner::incidents::Sample;
 use crate::runner::share::Shares;
 use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::scenario::Scenario;
+use crate::sort::{Sort, sort_numbers};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -143,7 +144,7 @@ fn that_matter<'a>(
         (gain.estimate != 0.0).then_some((gain, tried, scenario.as_ref()?))
     };
     let mut all = Vec::from_iter(advice.tried.iter().zip(changed).filter_map(with_gain));
-    all.sort_by(|(a, ..), (b, ..)| {
+    all.order_by(|(a, ..), (b, ..)| {
         let by_size = b.estimate.abs().total_cmp(&a.estimate.abs());
         (b.low > 0.0).cmp(&(a.low > 0.0)).then(by_size)
     });
@@ -204,6 +205,6 @@ fn percentiles<const N: usize>(
 ) -> [f64; N] {
     let cases = before.cases().iter().zip(after.cases());
     let mut effects = Vec::from_iter(cases.map(|(before, after)| effect(*before, *after)));
-    effects.sort_by(f64::total_cmp);
+    sort_numbers(&mut effects);
     ranks.map(|rank| effects[(rank * effects.len() as f64) as usize])
 }

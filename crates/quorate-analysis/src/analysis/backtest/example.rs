@@ -5,6 +5,7 @@ use super::result::{BacktestOutage, BacktestRun, RecordedOutage};
 use crate::automaton::Nanos;
 use crate::engine::backtest::{Interval, NodeOutage};
 use crate::scenario::Scenario;
+use crate::sort::Sort;
 
 const MAX_OUTAGES: usize = 1000;
 const MAX_CAUSES: usize = 20;
@@ -31,7 +32,7 @@ pub(super) fn is_stuck(down: &[Interval], recorded: &[NodeOutage], until: Nanos)
         return false;
     };
     let mut recorded: Vec<Interval> = recorded.iter().map(|one| (one.start, one.end)).collect();
-    recorded.sort_unstable();
+    recorded.order();
     recorded
         .into_iter()
         .chain([(until, until)])
@@ -50,9 +51,9 @@ pub(super) fn describe(
 ) -> BacktestRun {
     let history = fleet.history;
     let mut listed = down.to_vec();
-    listed.sort_by_key(|(start, end)| std::cmp::Reverse(end.since(*start)));
+    listed.order_by_key(|(start, end)| std::cmp::Reverse(end.since(*start)));
     listed.truncate(MAX_OUTAGES);
-    listed.sort_unstable();
+    listed.order();
     let cause = |(outage, index): &(NodeOutage, usize)| RecordedOutage {
         node: scenario.nodes[outage.node.index()].name.clone(),
         start: timestamp(history.from_s + outage.start.seconds()),
@@ -66,7 +67,7 @@ pub(super) fn describe(
         if behind.is_empty() {
             behind.extend(begun().max_by_key(|(one, _)| one.end));
         }
-        behind.sort_by_key(|(one, _)| one.start);
+        behind.order_by_key(|(one, _)| one.start);
         let start_s = history.from_s + interval.0.seconds();
         BacktestOutage {
             start: timestamp(start_s),

@@ -3,6 +3,7 @@
 use crate::automaton::{Nanos, Node};
 use crate::engine::backtest::NodeOutage;
 use crate::history::History;
+use crate::sort::Sort;
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
@@ -97,7 +98,7 @@ impl<'h> Fleet<'h> {
                 ..*span
             }));
         }
-        moved.sort_by_key(|span| span.start);
+        moved.order_by_key(|span| span.start);
         let mut spans = Vec::new();
         moved.into_iter().for_each(|span| append(&mut spans, span));
         spans

@@ -10,6 +10,7 @@ use super::placement::Placement;
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 use crate::estimate::control::{Controls, stratified_mean};
+use crate::sort::Sort;
 
 /// Outages are taken as recorded, and longer by an hour: a cluster is still recovering when a node
 /// is back, and a short outage costs a failover as a long one does.
@@ -224,7 +225,7 @@ impl Sweep {
                 }
             }
         }
-        edges.sort_unstable();
+        edges.order();
         Sweep(edges)
     }
 
@@ -253,7 +254,7 @@ impl Sweep {
         let weights = || self.segments().map(|(down, time)| time * shares[down]);
         let total = weights().fold(0.0, |sum, weight| sum + weight);
         let mut marks: Vec<f64> = (0..count).map(|_| random.uniform() * total).collect();
-        marks.sort_by(|a, b| b.total_cmp(a));
+        marks.order_by(|a, b| b.total_cmp(a));
         let highest = self.0.iter().map(|edge| edge.2 as usize).max();
         let mut places = vec![0; highest.map_or(0, |node| node + 1)];
         let (mut down, mut drawn, mut sum) = (Vec::new(), Vec::new(), 0.0);

@@ -6,6 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::history::History;
 use crate::scenario::Scenario;
 use crate::scenario::nearest::slip;
+use crate::sort::Sort;
 
 /// In a mapping, a node that is not in the record because it never failed.
 const NEVER_FAILED: &str = "none";
@@ -56,7 +57,7 @@ impl Placement {
             }
         }
         let mut taken: Vec<u32> = pinned.iter().flatten().copied().collect();
-        taken.sort_unstable();
+        taken.order();
         let pool = (0..history.fleet as u32).filter(|node| taken.binary_search(node).is_err());
         let mut pool: Vec<u32> = pool.collect();
         // If the rest of the fleet is the rest of the design and never failed, nothing is open.

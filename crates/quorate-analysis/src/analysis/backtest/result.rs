@@ -6,6 +6,7 @@ use crate::estimate::Estimate;
 use crate::history::time::Zone;
 use crate::runner::forecast::Forecast;
 use crate::runner::outcome::in_order;
+use crate::sort::Sort;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
@@ -90,7 +91,7 @@ impl Backtest {
     pub(crate) fn ranked(&self) -> Vec<&(String, BacktestService)> {
         let mut services = Vec::from_iter(&self.services);
         services.retain(|(name, _)| self.shown.is_empty() || self.shown.contains(name));
-        services.sort_by(|(_, a), (_, b)| {
+        services.order_by(|(_, a), (_, b)| {
             (b.unavailability.estimate).total_cmp(&a.unavailability.estimate)
         });
         services
@@ -224,7 +225,7 @@ impl BacktestRun {
     /// At most `count` outages, the longest first.
     pub(crate) fn longest(&self, count: usize) -> Vec<&BacktestOutage> {
         let mut outages = Vec::from_iter(&self.outages);
-        outages.sort_by(|a, b| b.duration_s.total_cmp(&a.duration_s));
+        outages.order_by(|a, b| b.duration_s.total_cmp(&a.duration_s));
         outages.truncate(count);
         outages
     }

@@ -13,6 +13,7 @@ use crate::experiment::error::AnalysisError;
 use crate::experiment::recorded_outages::{OutageModel, OutagePlayer};
 use crate::runner::{ProgressObserver, RunError, parallel};
 use crate::scenario::Scenario;
+use crate::sort::Sort;
 use std::sync::atomic::Ordering;
 
 /// The events of all runs, unless their number is given: a few seconds.
@@ -199,7 +200,7 @@ impl<'a> Replayer<'a> {
         service: usize,
     ) -> Result<BacktestRun, RunError> {
         let mut order: Vec<usize> = (0..totals.len()).collect();
-        order.sort_by(|a, b| totals[*a].down_s.total_cmp(&totals[*b].down_s));
+        order.order_by(|a, b| totals[*a].down_s.total_cmp(&totals[*b].down_s));
         let run = match self.placement.free() {
             0 => order[order.len() / 2],
             _ => order[order.len() - 1],

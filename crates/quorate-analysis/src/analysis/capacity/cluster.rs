@@ -8,6 +8,7 @@ use crate::engine::load::steady::Network;
 use crate::engine::memo::digest;
 use crate::experiment::capacity_losses::{Case, Losses};
 use crate::scenario::Scenario;
+use crate::sort::Sort;
 use crate::world::load::{Burden, Resource};
 use crate::world::workload::{Stage, Workload};
 use std::collections::BTreeMap;
@@ -99,7 +100,7 @@ impl Cluster {
     pub fn rooms(&self) -> Vec<(Limit, Room)> {
         let room = |limit| Some((limit, self.room(limit)?));
         let mut rooms = Vec::from_iter(self.limits().into_iter().filter_map(room));
-        rooms.sort_by(|a, b| a.1.capacity.total_cmp(&b.1.capacity));
+        rooms.order_by(|a, b| a.1.capacity.total_cmp(&b.1.capacity));
         rooms
     }
 
@@ -152,7 +153,7 @@ impl Cluster {
         };
         let cases = self.losses.cases.iter().enumerate();
         let mut saturations: Vec<Room> = cases.filter_map(saturation).collect();
-        saturations.sort_by(|a, b| a.capacity.total_cmp(&b.capacity));
+        saturations.order_by(|a, b| a.capacity.total_cmp(&b.capacity));
         let mut worst = *saturations.first()?;
         // Most losses leave the same queues as another.
         let mut known = BTreeMap::new();
@@ -239,7 +240,7 @@ impl Cluster {
         let cases = self.losses.cases.iter();
         let nodes = cases.flat_map(|case| stages.iter().flat_map(|stage| nodes_of(stage, case)));
         let mut groups = Vec::from_iter(nodes.map(|node| self.scenario.nodes[node].group));
-        groups.sort_unstable();
+        groups.order();
         groups.dedup();
         groups
     }

@@ -21,6 +21,7 @@ use crate::runner::RunError;
 use crate::runner::description::Description;
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Costs, Variant};
+use crate::sort::sort_numbers;
 use cluster::{Cluster, Limit, limited, peak_per_s};
 use designs::{Designs, Layout, Lever};
 use ranges::{Spread, day_range, known};
@@ -383,7 +384,7 @@ impl Planning<'_> {
         let corners = changes.flat_map(|day| [(day - MOMENT).max(0.0), day + MOMENT]);
         let even = (0..=SEGMENTS).map(|part| horizon_days * f64::from(part) / f64::from(SEGMENTS));
         let mut all = Vec::from_iter(even.chain(corners));
-        all.sort_by(f64::total_cmp);
+        sort_numbers(&mut all);
         let point = |days: f64| RatePoint {
             days,
             per_s: self.peak_per_s * self.trend.at(days),

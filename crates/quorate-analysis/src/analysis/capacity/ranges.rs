@@ -15,6 +15,7 @@ use crate::experiment::lost::Lost;
 use crate::runner::{RunError, parallel};
 use crate::scenario::range::{Range, UPPER_SCORE};
 use crate::scenario::{Scenario, read};
+use crate::sort::Sort;
 
 const CASES: u32 = 4096;
 /// The scores at which each range is evaluated, with the central value.
@@ -120,7 +121,7 @@ impl Spread {
             let [a, b] = one.shortfall_days.map(|day| day.unwrap_or(MAX_DAYS));
             (a - b).abs()
         };
-        spread.inputs.sort_by(|a, b| swing(b).total_cmp(&swing(a)));
+        spread.inputs.order_by(|a, b| swing(b).total_cmp(&swing(a)));
         Ok(Some(spread))
     }
 

@@ -10,6 +10,7 @@ use crate::analysis::capacity::trend::{Trend, fits};
 use crate::diagnostic::Diagnostic;
 use crate::experiment::lost::Lost;
 use crate::runner::RunError;
+use crate::sort::Sort;
 
 /// More servers help if each brings at least this share of the capacity of an average one.
 const MIN_GAIN: f64 = 1.0 / 3.0;
@@ -116,7 +117,7 @@ impl Planner<'_> {
         let outages = (cluster.losses.cases.iter()).filter(|case| !case.down.is_empty());
         let lost = outages.flat_map(|case| &case.lost);
         let mut groups = Vec::from_iter(lost.map(|node| cluster.scenario.nodes[*node].group));
-        groups.sort_unstable();
+        groups.order();
         groups.dedup();
         let (mut layout, mut ladders) = (today.clone(), Vec::new());
         for group in groups {
@@ -167,7 +168,7 @@ impl Planner<'_> {
         };
         let (stream, tier) = cluster.main_tier(limit, &room);
         let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages[tier..=tier]);
-        groups.sort_by_key(|other| *other != group);
+        groups.order_by_key(|other| *other != group);
         let mut levers = autoscaled(&cluster, stream);
         levers.retain(|lever| *lever == Lever::Autoscale(stream, tier));
         levers.extend(groups.into_iter().map(Lever::Nodes));
@@ -183,7 +184,7 @@ impl Planner<'_> {
         let cluster = self.cluster(from)?;
         let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages);
         let capacity = |group: &usize| cluster.capacity(Limit::Group(*group));
-        groups.sort_by(|a, b| capacity(a).total_cmp(&capacity(b)));
+        groups.order_by(|a, b| capacity(a).total_cmp(&capacity(b)));
         let mut levers = autoscaled(&cluster, stream);
         levers.extend(groups.iter().copied().map(Lever::Nodes));
         if let Some(found) = self.cheapest(from, &levers, limit, to)? {

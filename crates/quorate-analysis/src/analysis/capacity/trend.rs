@@ -3,6 +3,7 @@
 use crate::automaton::Nanos;
 use crate::scenario::peaks::Returns;
 use crate::scenario::traffic::Traffic;
+use crate::sort::Sort;
 
 pub const DAYS_PER_YEAR: f64 = 365.25;
 /// No date lies further ahead.
@@ -65,7 +66,7 @@ impl Trend {
                 changes.extend([(start, rise), (start + surge.lasts, -rise)]);
             }
         }
-        changes.sort_by(|a, b| a.0.total_cmp(&b.0));
+        changes.order_by(|a, b| a.0.total_cmp(&b.0));
         let (mut periods, mut level) = (vec![(0.0, 0.0)], 0.0);
         for (day, change) in changes {
             level += change;

@@ -11,6 +11,7 @@ use crate::scenario::Scenario;
 use crate::scenario::claims::language::{Quantity, Statement, Who, Word};
 use crate::scenario::claims::{Binding, Case, ClaimSpec};
 use crate::scenario::faults::{Action, FaultScript};
+use crate::sort::Sort;
 
 /// The maximum number of further nodes, and of further causes, that are tried.
 const OTHERS: usize = 6;
@@ -56,7 +57,7 @@ pub fn causes(scenario: &Scenario) -> Vec<(Change, Cause)> {
         (Change::Maintenance(round.name.clone()), (per_year, share))
     });
     let mut found: Vec<(Change, Cause)> = components.chain(partitions).chain(rounds).collect();
-    found.sort_by(|(_, a), (_, b)| b.0.total_cmp(&a.0));
+    found.order_by(|(_, a), (_, b)| b.0.total_cmp(&a.0));
     found.truncate(OTHERS);
     found
 }
@@ -230,7 +231,7 @@ fn indices<'n>(scenario: &Scenario, names: impl Iterator<Item = &'n str>) -> Vec
             None => found.extend(scenario.nodes.iter().position(|node| node.name == name)),
         }
     }
-    found.sort_by(Ord::cmp);
+    found.order();
     found.dedup();
     found
 }

@@ -17,6 +17,7 @@ use crate::scenario::claims::language::{
     Asked, Compared, CourseTime, Dimension, LossOrder, Measure, OfService, Quantity, Relation,
     Value,
 };
+use crate::sort::{Sort, sort_numbers};
 
 /// The relative tolerance of equality, finer than any engine's accuracy.
 const SLACK: f64 = 1e-9;
@@ -69,7 +70,7 @@ impl Judge<'_> {
         let mut found: Vec<usize> = of_runs
             .map(|measure| self.design_of(case, measure.design.as_ref()))
             .collect();
-        found.sort_by(Ord::cmp);
+        found.order();
         found.dedup();
         found
     }
@@ -96,7 +97,7 @@ impl Judge<'_> {
         };
         let held = (0..times.len()).filter(|number| holds(*number)).count();
         let mut sorted = times.clone();
-        sorted.sort_unstable_by(f64::total_cmp);
+        sort_numbers(&mut sorted);
         let at = |share: f64| sorted[(share * (sorted.len() - 1) as f64).round() as usize];
         let example_index = (0..times.len()).find(|number| !holds(*number)).unwrap_or(0);
         Ok(Some(Fact {

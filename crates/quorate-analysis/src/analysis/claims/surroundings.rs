@@ -17,6 +17,7 @@ use crate::scenario::claims::language::{
     Compared, CourseTime, LossOrder, Quantity, Relation, Statement, When,
 };
 use crate::scenario::claims::{Binding, Circumstance, ClaimSpec};
+use crate::sort::Sort;
 
 /// Replications of each script under an ordinary perturbation, and under any other.
 const REPLICATIONS: [u64; 2] = [4, 1];
@@ -444,7 +445,7 @@ impl<'a> Robustness<'a> {
             add(Change::None, Setting::Degraded, false);
         }
         // Ordinary perturbations decide the verdict, so they come first. The sort is stable.
-        found.sort_by_key(|candidate| !candidate.ordinary);
+        found.order_by_key(|candidate| !candidate.ordinary);
         found
     }
 }

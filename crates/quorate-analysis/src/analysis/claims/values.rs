@@ -18,6 +18,7 @@ use crate::scenario::claims::language::{
     CourseTime, Dimension, Lengths, LoadQuantity, Measure, Number, OfService, Part, Quantity,
     Value, Word,
 };
+use crate::sort::sort_numbers;
 
 impl Judge<'_> {
     /// Evaluates `1 - value` for an availability, without cancellation where possible.
@@ -284,7 +285,7 @@ fn of_load(row: &Row, quantity: LoadQuantity) -> f64 {
 
 fn of_courses(courses: &[Course], which: CourseTime, part: Part, confidence: f64) -> Estimate {
     let mut times: Vec<f64> = courses.iter().map(|course| course.time_s(which)).collect();
-    times.sort_unstable_by(f64::total_cmp);
+    sort_numbers(&mut times);
     let exact =
         |value: Option<&f64>| Estimate::exact(value.copied().unwrap_or(f64::NAN), confidence);
     match part {

@@ -3,6 +3,7 @@
 use super::numbers::{quantile, to_milliseconds};
 use super::steps::{ScriptStep, Steps};
 use crate::diagnostic::Diagnostic;
+use crate::sort::Sort;
 use serde::Serialize;
 
 /// Downtime agrees within this share of the predicted median, or within so many seconds.
@@ -189,7 +190,7 @@ impl OutageComparison {
             _ => (row.measured_s - row.predicted.median_s).abs(),
         };
         let mut rows = Vec::from_iter(&self.rows);
-        rows.sort_by(|a, b| (b.agreement.cmp(&a.agreement)).then(miss_s(b).total_cmp(&miss_s(a))));
+        rows.order_by(|a, b| (b.agreement.cmp(&a.agreement)).then(miss_s(b).total_cmp(&miss_s(a))));
         rows
     }
 
@@ -286,7 +287,7 @@ pub fn compare_outages(log: &MeasuredOutages, runs: &[PredictedRun]) -> OutageCo
 
     let total_s = |all: &[OutageSpan]| all.iter().fold(0.0, |sum, one| sum + one.length_s());
     let mut by_total = Vec::from_iter(predicted.iter().map(|all| (total_s(all), all)));
-    by_total.sort_by(|a, b| a.0.total_cmp(&b.0));
+    by_total.order_by(|a, b| a.0.total_cmp(&b.0));
     let median_run = by_total.get(by_total.len() / 2);
     let mut result = OutageComparison {
         verdict: Agreement::Agrees,

@@ -1,6 +1,7 @@
 //! The steps of a script, matched across simulation runs in which their times may differ.
 
 use super::numbers::quantile;
+use crate::sort::Sort;
 use serde::Serialize;
 use std::collections::HashMap;
 
@@ -43,7 +44,7 @@ impl Steps {
         }
         let median = |times: &[f64]| quantile(times.iter().copied(), 0.5).unwrap_or_default();
         let mut in_order = Vec::from_iter(faults.iter().map(|one| median(&one.1)).zip(0..));
-        in_order.sort_by(|a: &(f64, usize), b| a.0.total_cmp(&b.0));
+        in_order.order_by(|a: &(f64, usize), b| a.0.total_cmp(&b.0));
         let (mut all, mut step_of) = (vec![ScriptStep::default()], vec![0; faults.len()]);
         for close in in_order.chunk_by(|a, b| b.0 - a.0 <= slack_s) {
             close.iter().for_each(|one| step_of[one.1] = all.len());

@@ -4,6 +4,7 @@ use crate::analysis::modification::{MAX_NODES, group_sizes};
 use crate::diagnostic::Diagnostic;
 use crate::scenario::Scenario;
 use crate::scenario::nearest::suggestion;
+use crate::sort::Sort;
 
 /// By default a group is tried with up to this many nodes more or fewer.
 const DEFAULT_REACH: u64 = 1;
@@ -69,7 +70,7 @@ pub(super) fn by_group(
             let reach = DEFAULT_REACH * u64::from(!scenario.vms.has_group(name));
             sizes.extend(now.saturating_sub(reach).max(1)..=now + reach);
         }
-        sizes.sort_unstable();
+        sizes.order();
         sizes.dedup();
     }
     Ok((sizes, is_listed))

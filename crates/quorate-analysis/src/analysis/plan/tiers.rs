@@ -21,6 +21,7 @@ use crate::runner::description::Description;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Catalogue, Costs, Variant};
+use crate::sort::Sort;
 
 /// Up to this many combinations of sizes are all evaluated.
 const EXHAUSTIVE: usize = 64;
@@ -153,7 +154,7 @@ pub fn search(
         );
         space.keep_promising(&mut sized);
     }
-    sized.sort_by(|a, b| a.cost.total_cmp(&b.cost));
+    sized.order_by(|a, b| a.cost.total_cmp(&b.cost));
     for one in &sized {
         if is_affordable(one, &search) && !search.is_stopped() {
             match space.refine(&mut search, one) {
@@ -275,7 +276,7 @@ impl<'a> Space<'a> {
                 sizes.extend(usual.saturating_sub(SHRINKAGE).max(1)..=most);
             }
             sizes.extend([now[group]].into_iter().chain(now[group]..=majority));
-            sizes.sort_unstable();
+            sizes.order();
             sizes.dedup();
         }
         self.drop_ambiguous_sizes()?;
@@ -369,7 +370,7 @@ impl<'a> Space<'a> {
             let beats = |other: &Score| other.cost <= cost && other.unavailability < unavailability;
             (one.counts != nearest, scores.iter().any(beats))
         };
-        sized.sort_by(|a, b| {
+        sized.order_by(|a, b| {
             let by_downtime = a.score.unavailability.total_cmp(&b.score.unavailability);
             rank(a).cmp(&rank(b)).then(by_downtime)
         });

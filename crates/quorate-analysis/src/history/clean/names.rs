@@ -3,6 +3,7 @@
 use crate::diagnostic::Diagnostic;
 use crate::history::read::examples;
 use crate::history::time::folded;
+use crate::sort::Sort;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -76,7 +77,7 @@ fn unified<'a>(spellings: &[String], keys: impl Iterator<Item = &'a str>) -> Uni
         (key.len(), key, spelling.len(), Reverse(spelling), index)
     };
     let mut ranked: Vec<_> = keys.enumerate().map(rank).collect();
-    ranked.sort_unstable();
+    ranked.order();
     let (mut names, mut indices) = (Vec::new(), vec![0; spellings.len()]);
     for same in ranked.chunk_by(|a, b| a.1 == b.1) {
         for (.., index) in same {

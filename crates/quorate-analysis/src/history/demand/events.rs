@@ -4,6 +4,7 @@ use super::bins::{Bin, Bins, Mark};
 use super::{HOUR_S, RECENT_S, WEEK_S, median};
 use crate::diagnostic::Diagnostic;
 use crate::history::time::DAY_S;
+use crate::sort::Sort;
 use std::ops::Range;
 
 /// The usual level is the median of this many days on either side.
@@ -202,7 +203,7 @@ fn keep_ongoing(bins: &Bins, events: &mut Vec<Event>) -> Option<Diagnostic> {
 fn keep_recurring(bins: &Bins, events: &mut Vec<Event>) -> Option<Diagnostic> {
     let height = |event: &Event| bins.all[event.top].value / bins.all[event.top].level;
     let mut heights: Vec<f64> = events.iter().map(height).collect();
-    heights.sort_by(|a, b| b.total_cmp(a));
+    heights.order_by(|a, b| b.total_cmp(a));
     let needed = RECURRING.max((bins.span_s() / RECENT_S) as usize);
     let recurring = (1.0 + LEAST_EXCESS) * heights.get(needed - 1)?;
     events.retain(|event| height(event) > recurring);

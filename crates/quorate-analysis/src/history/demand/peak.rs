@@ -7,6 +7,7 @@ use super::trend::Trend;
 use super::{RECENT_S, RECENT_WEEKS, ranged};
 use crate::diagnostic::Diagnostic;
 use crate::history::fit::Ranged;
+use crate::sort::Sort;
 
 /// The weeks whose peaks show how much peaks vary.
 const COMPARED_WEEKS: usize = 52;
@@ -94,7 +95,7 @@ pub(super) fn one_off(
         }
     };
     let mut all: Vec<OneOffPeak> = events.iter().map(found).collect();
-    all.sort_by(|a, b| b.times_peak.total_cmp(&a.times_peak));
+    all.order_by(|a, b| b.times_peak.total_cmp(&a.times_peak));
     if let Some(highest) = all.first() {
         let remark = match highest.times_peak > 1.0 {
             true => Diagnostic::warning("series-one-off"),

@@ -6,6 +6,7 @@ use crate::history::files;
 use crate::history::read::{MAX_ROWS, examples, excerpt, too_many_rows};
 use crate::history::samples::{self, MAX_SERIES, Measure, Measured, SampleOptions, Samples};
 use crate::history::time::{DAY_S, Zone};
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// No demand is higher, per second.
@@ -42,7 +43,7 @@ pub(super) fn read(
     let period = from_s.unwrap_or(f64::MIN)..to_s.unwrap_or(f64::MAX);
     for one in &mut all.series {
         one.points.retain(|(time_s, _)| period.contains(time_s));
-        one.points.sort_by(|a, b| a.0.total_cmp(&b.0));
+        one.points.order_by(|a, b| a.0.total_cmp(&b.0));
     }
     all.series.retain(|one| !one.points.is_empty());
     let zone = match all.zone.take() {

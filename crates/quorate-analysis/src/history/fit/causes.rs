@@ -5,6 +5,7 @@ use super::belief::{Belief, Sample, down_s, share_of};
 use super::result::{CauseFit, Ranged};
 use crate::automaton::special::log1p;
 use crate::history::{History, Outage};
+use crate::sort::Sort;
 
 /// A column of free text has as many causes as rows. The others are taken together.
 const MAX_CAUSES: usize = 12;
@@ -24,7 +25,7 @@ pub(super) fn causes(
     }
     let seen = totals.iter().enumerate();
     let mut main = Vec::from_iter(seen.filter_map(|(cause, total)| Some((cause, (*total)?))));
-    main.sort_by(|a, b| b.1.total_cmp(&a.1));
+    main.order_by(|a, b| b.1.total_cmp(&a.1));
     main.truncate(MAX_CAUSES);
     if main.is_empty() {
         return Vec::new();

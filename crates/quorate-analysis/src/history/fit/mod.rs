@@ -21,6 +21,7 @@ use super::time::Zone;
 use super::{History, Outage};
 use crate::automaton::Nanos;
 use crate::diagnostic::Diagnosed;
+use crate::sort::Sort;
 use belief::{Belief, EVENT_WINDOW_S, Sample, share_of};
 use model::{Model, Recurring, Shock};
 use overlap::{Frame, Levels};
@@ -207,7 +208,7 @@ fn sizes(outages: &[&Outage], frame: Frame) -> Vec<EventSize> {
         let length = rest.partition_point(|one| one.start_s - first.start_s <= EVENT_WINDOW_S);
         let (event, later) = rest.split_at(length.max(1));
         let mut nodes: Vec<u32> = event.iter().map(|one| one.node).collect();
-        nodes.sort_unstable();
+        nodes.order();
         nodes.dedup();
         *counts.entry(nodes.len()).or_default() += 1;
         rest = later;

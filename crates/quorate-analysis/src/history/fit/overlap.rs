@@ -6,6 +6,7 @@
 
 use crate::automaton::special::{exp, log, log1p};
 use crate::history::{History, Outage};
+use crate::sort::sort_numbers;
 
 /// An outage of this share of the other nodes too is one of the whole fleet.
 const FLEET_WIDE: f64 = 0.75;
@@ -57,8 +58,8 @@ impl Frame {
         let clipped = spans.map(|(start, end)| (start.max(self.from_s), end.min(self.to_s)));
         let (mut starts, mut ends): (Vec<f64>, Vec<f64>) =
             clipped.filter(|(start, end)| start < end).unzip();
-        starts.sort_unstable_by(f64::total_cmp);
-        ends.sort_unstable_by(f64::total_cmp);
+        sort_numbers(&mut starts);
+        sort_numbers(&mut ends);
         let (mut begun, mut ended, mut now_s) = (0, 0, self.from_s);
         while ended < ends.len() {
             let is_start = begun < starts.len() && starts[begun] <= ends[ended];

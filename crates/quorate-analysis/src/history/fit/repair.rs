@@ -5,6 +5,7 @@ use super::belief::USUAL_SPREAD;
 use super::result::{RepairPart, SurvivalPoint};
 use crate::automaton::special::{exp, log, normal_above};
 use crate::history::Outage;
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// Lengths are grouped into bins of this width in their logarithm, so that the cost of the fit does
@@ -208,7 +209,7 @@ impl Repair {
             }
         }
         parts.retain(|part| part.weight > 1e-6);
-        parts.sort_by(|a, b| a.mean_s().total_cmp(&b.mean_s()));
+        parts.order_by(|a, b| a.mean_s().total_cmp(&b.mean_s()));
         let mut repair = Repair { parts };
         if lengths.completed >= REPAIRS_PER_PART {
             repair.adjust_tail(mean_s);

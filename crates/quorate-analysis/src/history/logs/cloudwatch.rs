@@ -4,6 +4,7 @@ use super::json::Json;
 use crate::diagnostic::Diagnostic;
 use crate::history::read::{MAX_ROWS, excerpt, quoted, too_many_rows};
 use crate::history::samples::{self, Measure, Measured, SampleOptions, Samples};
+use crate::sort::Sort;
 use serde::Deserialize;
 
 #[derive(Default, Deserialize)]
@@ -118,7 +119,7 @@ pub(super) fn read(
             });
         }
     }
-    labels.sort();
+    labels.order();
     labels.dedup();
     // Several metrics of one query are mostly requests, errors and latency.
     if measured.series.is_empty() || (labels.len() > 1 && options.value_column.is_none()) {

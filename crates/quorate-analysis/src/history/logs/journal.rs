@@ -5,6 +5,7 @@ use crate::diagnostic::Diagnostic;
 use crate::history::Outage;
 use crate::history::read::excerpt;
 use crate::history::{ReadOptions, Record};
+use crate::sort::Sort;
 use serde::Deserialize;
 
 /// One boot, as the JSON has it. Times are in microseconds.
@@ -79,7 +80,7 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
 }
 
 pub(super) fn record(file: &str, mut list: Vec<Boot>) -> Result<Record, Diagnostic> {
-    list.sort_by_key(|boot| boot.index);
+    list.order_by_key(|boot| boot.index);
     if let Some(pair) = list.windows(2).find(|pair| pair[0].index == pair[1].index) {
         return Err(super::several_hosts(file, pair[1].line));
     }

@@ -5,6 +5,7 @@ use crate::diagnostic::Diagnostic;
 use crate::history::read::excerpt;
 use crate::history::time::{DAY_S, civil_s};
 use crate::history::{Outage, ReadOptions, Record};
+use crate::sort::{Sort, sort_numbers};
 
 const WEEKDAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
 const MONTHS: [&str; 12] = [
@@ -146,7 +147,7 @@ fn planned(start_s: f64, end_s: f64) -> Outage {
 
 fn sorted(times: impl Iterator<Item = f64>) -> Vec<f64> {
     let mut times: Vec<f64> = times.collect();
-    times.sort_unstable_by(f64::total_cmp);
+    sort_numbers(&mut times);
     times
 }
 
@@ -269,7 +270,7 @@ fn overlapping_log(entries: &[Entry]) -> Option<usize> {
     };
     let logs = entries.chunk_by(|_, next| next.kind != Kind::Begins);
     let mut spans: Vec<_> = logs.map(span).collect();
-    spans.sort_by(|a, b| a.0.total_cmp(&b.0));
+    spans.order_by(|a, b| a.0.total_cmp(&b.0));
     let overlap = spans.windows(2).find(|pair| pair[1].0 < pair[0].1)?;
     Some(overlap[0].2.min(overlap[1].2))
 }

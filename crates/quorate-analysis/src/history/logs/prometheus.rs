@@ -6,6 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::history::read::{MAX_ROWS, examples, excerpt, quoted, too_many_rows, unused};
 use crate::history::spans::{self, Span};
 use crate::history::{Outage, ReadOptions, Record, Unobserved};
+use crate::sort::Sort;
 use serde::Deserialize;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -65,7 +66,7 @@ impl Series {
                 }
             }
         }
-        samples.sort_by(|a, b| a.0.total_cmp(&b.0));
+        samples.order_by(|a, b| a.0.total_cmp(&b.0));
         samples.dedup_by_key(|sample| sample.0);
         Ok(Series {
             labels: raw.metric,

@@ -7,6 +7,7 @@ use crate::diagnostic::{Diagnostic, message};
 use crate::history::samples::has_word;
 use crate::history::time::{duration, number};
 use crate::history::{ReadOptions, planned, read};
+use crate::sort::Sort;
 
 /// As the name of the severity or state column, says that there is none.
 const NO_COLUMN: &str = "none";
@@ -124,7 +125,7 @@ impl<'a> Layout<'a> {
         };
         let others = table.columns.iter().filter(is_category);
         let mut categories: Vec<&Column> = others.chain(cause).chain(severity).collect();
-        categories.sort_by_key(|column| column.index);
+        categories.order_by_key(|column| column.index);
         categories.dedup_by_key(|column| column.index);
         Ok(Layout {
             start,

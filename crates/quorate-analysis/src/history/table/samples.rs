@@ -11,6 +11,7 @@ use crate::history::read::{Names, excerpt, quoted};
 use crate::history::samples::{self, MAX_SERIES, Measured, SampleOptions, Samples};
 use crate::history::time::number::{self, DecimalMark};
 use crate::history::time::{DAY_S, Stamp, Zone};
+use crate::sort::sort_numbers;
 use csv::StringRecord;
 
 /// The comma comes last, because it also occurs in numbers and dates.
@@ -253,7 +254,7 @@ fn labels(
     times: &[Option<f64>],
 ) -> Result<(Vec<String>, Vec<u32>), Diagnostic> {
     let mut sorted: Vec<f64> = times.iter().flatten().copied().collect();
-    sorted.sort_by(f64::total_cmp);
+    sort_numbers(&mut sorted);
     let repeats = sorted.windows(2).filter(|pair| pair[0] == pair[1]).count();
     let is_source = |column: &&Column| {
         let sources =

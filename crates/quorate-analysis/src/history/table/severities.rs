@@ -4,6 +4,7 @@ use super::cells::{Column, Table};
 use super::words;
 use crate::diagnostic::{Diagnostic, message};
 use crate::history::read;
+use crate::sort::Sort;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -60,7 +61,7 @@ impl<'a> Severities<'a> {
 /// The most frequent cells with their counts.
 pub(super) fn listed(counts: &Counts<'_>) -> Vec<Diagnostic> {
     let mut all = Vec::from_iter(counts);
-    all.sort_by_key(|(_, count)| Reverse(**count));
+    all.order_by_key(|(_, count)| Reverse(**count));
     let others: usize = all.iter().skip(LISTED).map(|(_, count)| **count).sum();
     let named = all.iter().take(LISTED).map(|(name, count)| {
         let text = match name.is_empty() {

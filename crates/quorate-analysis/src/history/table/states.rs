@@ -7,6 +7,7 @@ use crate::automaton::fnv::fnv1a;
 use crate::diagnostic::Diagnostic;
 use crate::history::events::{Event, Kind, paired};
 use crate::history::{Outage, Record, Unobserved, planned};
+use crate::sort::{Sort, sort_numbers};
 use std::collections::BTreeMap;
 
 /// In a log of probes, this many usual intervals without a row are a gap.
@@ -110,7 +111,7 @@ impl<'a> Log<'a> {
             {
                 events.reverse();
             }
-            events.sort_by(|a, b| a.time.total_cmp(&b.time));
+            events.order_by(|a, b| a.time.total_cmp(&b.time));
             let repeats = events
                 .windows(2)
                 .filter(|pair| pair[0].kind == pair[1].kind);
@@ -146,7 +147,7 @@ impl<'a> Log<'a> {
 /// Finds the times without probes. An outage ends at such a gap unless it goes on after it.
 fn end_at_gaps(events: &mut Vec<Event>) -> Vec<Unobserved> {
     let mut steps = Vec::from_iter(events.windows(2).map(|pair| pair[1].time - pair[0].time));
-    steps.sort_by(f64::total_cmp);
+    sort_numbers(&mut steps);
     let step_s = steps[steps.len() / 2];
     let (mut gaps, mut ends) = (Vec::new(), Vec::new());
     for pair in events.windows(2) {

@@ -9,6 +9,7 @@ use crate::data::revision;
 use crate::diagnostic::Diagnostic;
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
 use crate::scenario::advice::Costs;
+use crate::sort::Sort;
 use serde_json::{Map, Value, json};
 
 /// The kinds of results, by the names of their files. `plan`, `load`, `solve-for` and `capacity` are
@@ -339,7 +340,7 @@ impl Results {
         let mut names = self.names();
         match self.runs().len() {
             0 => {
-                names.sort();
+                names.order();
                 names.dedup();
             }
             designs => names.truncate(designs),

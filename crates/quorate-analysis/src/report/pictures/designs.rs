@@ -18,6 +18,7 @@ use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
 use crate::runner::causes::RootCause;
 use crate::runner::outcome::ServiceOutcome;
+use crate::sort::sort_numbers;
 
 const AT_CENTRAL_VALUES: &str = " · inputs at their central values";
 
@@ -187,7 +188,7 @@ fn is_judged_by_requests(service: &ServiceOutcome) -> bool {
 fn claims_of(designs: &[RunOutcome], service: &str) -> Vec<f64> {
     let claims = designs.iter().filter_map(|d| d.service(service)?.claimed);
     let mut claims: Vec<f64> = claims.collect();
-    claims.sort_by(f64::total_cmp);
+    sort_numbers(&mut claims);
     claims.dedup();
     claims
 }

@@ -14,6 +14,7 @@ use crate::report::text::{digits, forecast};
 use crate::scenario::study::{
     FAULTS, FigureKind, FigureSpec, PROFILE, SCENARIO, Study, amount, is_time,
 };
+use crate::sort::Sort;
 
 /// So many values of a path are each written on an axis, and each a group of a tornado.
 const FEW: usize = 8;
@@ -212,7 +213,7 @@ impl<'a> Samples<'a> {
         };
         self.services.iter().map(move |(first, samples)| {
             let mut all = samples[0].clone();
-            all.sort_by(|a, b| worth(b).total_cmp(&worth(a)));
+            all.order_by(|a, b| worth(b).total_cmp(&worth(a)));
             (first, all[..count.min(all.len())].to_vec())
         })
     }
@@ -407,7 +408,7 @@ impl View<'_> {
             }
         }
         for dots in filled.iter_mut().flat_map(|panel| &mut panel.1) {
-            dots.sort_by(|a, b| a.x.total_cmp(&b.x));
+            dots.order_by(|a, b| a.x.total_cmp(&b.x));
         }
         let (words, counts) = described(spec.measure);
         Some(Panels {
@@ -450,7 +451,7 @@ impl View<'_> {
         let dot = |sample: &Sample| sample.dot(self.spec.measure, costs[sample.point()]);
         let worth = |sample: &Sample| direction(self.spec.measure) * dot(sample).y;
         let mut front = self.shown.clone();
-        front.sort_by(|a, b| {
+        front.order_by(|a, b| {
             costs[a.point()]
                 .total_cmp(&costs[b.point()])
                 .then_with(|| worth(b).total_cmp(&worth(a)))
@@ -501,7 +502,7 @@ impl View<'_> {
             .filter_map(|path| self.swing(path))
             .collect();
         let width = |swing: &Swing| swing.ends[1].0 - swing.ends[0].0;
-        swings.sort_by(|a, b| width(b).total_cmp(&width(a)));
+        swings.order_by(|a, b| width(b).total_cmp(&width(a)));
         let ends: Vec<f64> = swings
             .iter()
             .flat_map(|swing| &swing.ends)
@@ -531,7 +532,7 @@ impl View<'_> {
         let (all, (amounts, unit)) = (self.all, self.all.axis(path));
         let place = |sample: &Sample| all.place(sample, Some(path));
         let mut order: Vec<usize> = (0..amounts.len()).collect();
-        order.sort_by(|a, b| amounts[*a].total_cmp(&amounts[*b]));
+        order.order_by(|a, b| amounts[*a].total_cmp(&amounts[*b]));
         let count = match order.len() <= FEW || matches!(unit, Unit::Names(_)) {
             true => order.len(),
             false => GROUPS,
@@ -541,7 +542,7 @@ impl View<'_> {
             group[*value] = rank * count / order.len();
         }
         let mut sorted = self.shown.clone();
-        sorted.sort_by(|a, b| amounts[place(a)].total_cmp(&amounts[place(b)]));
+        sorted.order_by(|a, b| amounts[place(a)].total_cmp(&amounts[place(b)]));
         let mut means = Vec::new();
         for members in sorted.chunk_by(|a, b| group[place(a)] == group[place(b)]) {
             let [from, to] = [members.first()?, members.last()?]
@@ -555,7 +556,7 @@ impl View<'_> {
                 },
             ));
         }
-        means.sort_by(|a, b| a.0.total_cmp(&b.0));
+        means.order_by(|a, b| a.0.total_cmp(&b.0));
         let [least, .., most] = &means[..] else {
             return None;
         };

@@ -25,6 +25,7 @@ use crate::runner::description::Description;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
 use crate::runner::requests::ExcessFailures;
 use crate::runner::saved::{self, Word};
+use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Write};
 
@@ -185,7 +186,7 @@ impl AdviceReport {
             .iter()
             .map(|tried| ChangeReport::of(tried, &service, ranked_by))
             .collect();
-        changes.sort_by(|a, b| b.saved().total_cmp(&a.saved()));
+        changes.order_by(|a, b| b.saved().total_cmp(&a.saved()));
         let mut report = AdviceReport {
             schema: SCHEMA,
             version: run.version,

@@ -12,6 +12,7 @@ use crate::estimate::Estimate;
 use crate::report::escape::table_row;
 use crate::report::escape::{self, csv_cell};
 use crate::report::files::csv::Rows;
+use crate::sort::Sort;
 use std::fmt::{self, Write};
 
 /// The outages of one service that the text lists, and the names in one list.
@@ -218,7 +219,7 @@ fn outages(result: &Backtest, service: &str, run: &BacktestRun) -> String {
     if listed.len() < run.outage_count {
         let _ = write!(title, "; the {LISTED} longest");
     }
-    listed.sort_by(|a, b| a.start_s.total_cmp(&b.start_s));
+    listed.order_by(|a, b| a.start_s.total_cmp(&b.start_s));
     let row = |one: &BacktestOutage| {
         let kind = if one.planned { "planned: " } else { "" };
         let start = result.zone.date_and_time(one.start_s);

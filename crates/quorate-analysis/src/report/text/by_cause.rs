@@ -4,6 +4,7 @@ use super::layout::{self, WIDTH, all_services, plain_table};
 use crate::runner::RunOutcome;
 use crate::runner::causes::RootCause;
 use crate::runner::outcome::ServiceOutcome;
+use crate::sort::Sort;
 use std::fmt::Write;
 
 /// More columns do not fit.
@@ -45,7 +46,7 @@ fn table(service: &str, results: &[(&str, &ServiceOutcome)]) -> comfy_table::Tab
     }
     rows.retain(|(_, minutes)| (minutes.iter().zip(&totals)).any(|(m, all)| *m >= MIN_SHARE * all));
     let sum = |minutes: &[f64]| minutes.iter().sum::<f64>();
-    rows.sort_by(|(_, a), (_, b)| sum(b).total_cmp(&sum(a)));
+    rows.order_by(|(_, a), (_, b)| sum(b).total_cmp(&sum(a)));
     let listed = |column: usize| rows.iter().map(|(_, row)| row[column]).sum::<f64>();
     let others = (0..results.len()).map(|column| (totals[column] - listed(column)).max(0.0));
     let others = others.collect();

@@ -12,6 +12,7 @@ use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::experiment::lost::Lost;
 use crate::report::escape::{self, csv_cell, markdown_cell};
 use crate::report::files::csv::Rows;
+use crate::sort::sort_numbers;
 use serde_json::Value;
 use std::fmt;
 
@@ -286,7 +287,7 @@ pub(crate) fn schedule(plan: &CapacityPlan, wording: Wording) -> Cells {
 pub(crate) fn legend(plan: &CapacityPlan) -> Vec<Diagnostic> {
     let lead_times = plan.purchases.iter().map(|one| one.lead_time_days);
     let mut lead_times = Vec::from_iter(lead_times.map(f64::ceil));
-    lead_times.sort_by(f64::total_cmp);
+    sort_numbers(&mut lead_times);
     lead_times.dedup();
     let lead_time = match lead_times[..] {
         [] => return Vec::new(),

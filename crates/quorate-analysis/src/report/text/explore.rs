@@ -9,6 +9,7 @@ use crate::report::escape::table_row;
 use crate::report::text::layout;
 use crate::report::text::layout::{folded_to, plain_table};
 use crate::report::text::numbers::counted;
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 use std::fmt::{self, Write};
 
@@ -539,7 +540,7 @@ fn further_rows<'f>(found: &'f Exploration, service: &str) -> Vec<Row<'f>> {
         ));
     }
     let mut rows: Vec<Row<'f>> = kinds.into_iter().map(|(_, row)| row).collect();
-    rows.sort_by_key(|row| row.cut.order);
+    rows.order_by_key(|row| row.cut.order);
     rows
 }
 
@@ -591,7 +592,7 @@ pub fn csv(found: &Exploration) -> String {
     for row in &found.survivability {
         for (service, worst) in &row.services {
             let mut possible = row.possible(service);
-            possible.sort_by(Ord::cmp);
+            possible.order();
             possible.dedup();
             let possible: Vec<&str> = possible.iter().map(|c| c.word()).collect();
             let repaired = row

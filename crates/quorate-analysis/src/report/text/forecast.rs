@@ -9,6 +9,7 @@ use crate::estimate::Estimate;
 use crate::report::ranking::{ClaimStatus, Experienced};
 use crate::runner::forecast::{BreakEven, Forecast};
 use crate::runner::outcome::ServiceOutcome;
+use crate::sort::sort_numbers;
 use serde::{Deserialize, Serialize};
 
 /// The share of plausible cases that decides a claim or a ranking: all but one tail of a forecast.
@@ -41,7 +42,7 @@ impl From<[f64; 3]> for Spread {
 impl Spread {
     /// The percentiles of one value for each plausible case. There must be a case.
     pub fn of_cases(mut cases: Vec<f64>) -> Spread {
-        cases.sort_by(f64::total_cmp);
+        sort_numbers(&mut cases);
         let [low, median, high] =
             [0.05, 0.5, 0.95].map(|rank| cases[(rank * cases.len() as f64) as usize]);
         Spread { low, median, high }

@@ -12,6 +12,7 @@ use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::escape;
 use crate::report::files::junit::{self, Case, Outcome};
+use crate::sort::Sort;
 use std::fmt;
 
 /// Stands for a figure that does not exist.
@@ -176,7 +177,7 @@ impl<'a> Words<'a> {
     /// The checks, failed ones first and passed ones last.
     pub fn ranked(&self) -> Vec<&'a GateCheck> {
         let mut checks = Vec::from_iter(&self.report.checks);
-        checks.sort_by_key(|check| check.verdict);
+        checks.order_by_key(|check| check.verdict);
         checks
     }
 

@@ -28,6 +28,7 @@ use crate::report::text::numbers;
 use crate::runner::description::Description;
 use crate::runner::outcome::{SCHEMA, in_order};
 use crate::runner::saved::{self, Word};
+use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
@@ -276,7 +277,7 @@ impl PlanReport {
     /// A report of what was tried.
     pub fn new(planned: &Planned, targets: &Targets, making: &Making<'_>) -> PlanReport {
         let mut designs: Vec<DesignReport> = planned.tried.iter().map(DesignReport::of).collect();
-        designs.sort_by(|a, b| {
+        designs.order_by(|a, b| {
             let by_cost = a.cost_per_year.total_cmp(&b.cost_per_year);
             by_cost.then(a.down().total_cmp(&b.down()))
         });

@@ -11,6 +11,7 @@ use crate::scenario::document;
 use crate::scenario::error::Result;
 use crate::scenario::parameters::{Parameter, Parameters};
 use crate::scenario::release::Release;
+use crate::sort::Sort;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -202,7 +203,7 @@ fn describe(
     let all = in_force.templates().chain(in_force.iter());
     let mut found: Vec<(usize, Default)> = all.map(described).collect();
     // In the order of the file, which puts together what belongs together.
-    found.sort_by_key(|(place, _)| *place);
+    found.order_by_key(|(place, _)| *place);
     Ok(Protocol {
         kind,
         system: about.system,
@@ -469,7 +470,7 @@ fn releases(one: &Protocol) -> String {
     if changes.is_empty() {
         return String::new();
     }
-    changes.sort_by_key(|(later, _)| later.since.order());
+    changes.order_by_key(|(later, _)| later.since.order());
     let mut text = "\n| since release | parameter | old default | new default | source |\n\
                     | --- | --- | --- | --- | --- |\n"
         .to_owned();

@@ -4,6 +4,7 @@ use super::digits;
 use super::numbers::{grouped, length, significant};
 use crate::diagnostic::{Diagnostic, message};
 use crate::experiment::replay::{Event, Sample, Timeline, is_selected};
+use crate::sort::Sort;
 
 /// The load of a service at a notable instant.
 pub(crate) struct Moment<'a> {
@@ -45,7 +46,7 @@ pub(crate) fn moments<'a>(timeline: &'a Timeline, services: &[String]) -> Vec<Mo
             kind,
         }));
     }
-    found.sort_by(|a, b| a.sample.t_s.total_cmp(&b.sample.t_s));
+    found.order_by(|a, b| a.sample.t_s.total_cmp(&b.sample.t_s));
     found
 }
 

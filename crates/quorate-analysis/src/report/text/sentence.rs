@@ -8,6 +8,7 @@ use crate::report::text::numbers;
 use crate::runner::RunOutcome;
 use crate::runner::causes::{RootCause, UNKNOWN};
 use crate::runner::outcome::{CauseShare, ServiceOutcome};
+use crate::sort::Sort;
 
 /// From this share of a downtime on, a single lost server is what takes the service away.
 const MOSTLY: f64 = 0.5;
@@ -102,7 +103,7 @@ fn worse(comparison: &Comparison, a: &RunOutcome, b: &RunOutcome) -> Option<Stri
         .filter(|d| d.a == a.scenario && d.b == b.scenario && is_shown(d))
         .filter(|d| d.unavailability.high < 0.0)
         .collect();
-    found.sort_by(|x, y| {
+    found.order_by(|x, y| {
         x.unavailability
             .estimate
             .total_cmp(&y.unavailability.estimate)

@@ -18,6 +18,7 @@ use crate::report::text::{digits, numbers};
 use crate::runner::description::Description;
 use crate::runner::outcome::SCHEMA;
 use crate::runner::saved::{self, Word};
+use crate::sort::Sort;
 use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::fmt::{self, Write};
@@ -183,7 +184,7 @@ impl SolveForReport {
     /// A report of an answer.
     pub fn new(solved: &Solved, about: About<'_>) -> SolveForReport {
         let mut tried = solved.tried.clone();
-        tried.sort_by(|a, b| a.at.total_cmp(&b.at));
+        tried.order_by(|a, b| a.at.total_cmp(&b.at));
         let then = |path: &String| {
             let mut set = about.set.iter();
             set.find(|(of, _)| of == path)
@@ -268,7 +269,7 @@ impl SolveForReport {
         );
         (report.latency, report.demand) = (latency, demand);
         report.binding = binding(&trials, chosen.as_ref(), allowed);
-        trials.sort_by(|a, b| a.at.total_cmp(&b.at));
+        trials.order_by(|a, b| a.at.total_cmp(&b.at));
         let tried = |trial: &Trial| TriedReport {
             at: trial.at,
             unavailability: trial.unavailability,

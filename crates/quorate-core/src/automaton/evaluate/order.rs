@@ -3,6 +3,7 @@
 
 use super::{Count, Set, Test};
 use crate::automaton::{NodeSet, SetId};
+use crate::sort::Sort;
 
 /// One step of an expression in prefix notation.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -26,7 +27,7 @@ pub(super) fn sorted<const W: usize, T: Operand<W>>(parts: Vec<T>) -> Vec<T> {
         (key, part)
     };
     let mut keyed: Vec<_> = parts.into_iter().map(with_key).collect();
-    keyed.sort_by(|a, b| a.0.cmp(&b.0));
+    keyed.order_by(|a, b| a.0.cmp(&b.0));
     keyed.into_iter().map(|(_, part)| part).collect()
 }
 

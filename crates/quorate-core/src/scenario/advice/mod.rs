@@ -20,6 +20,7 @@ use super::read::settings::ranges;
 use super::reader::{self, Reader};
 use super::{Files, NoFiles, range, units};
 use crate::data;
+use crate::sort::Sort;
 use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, context};
 use serde_json::Value as Json;
@@ -110,7 +111,7 @@ impl Catalogue {
         for file in data::files(FILE).filter(|file| file.folder != data::COMMON) {
             catalogue.extend(&document::parse(file.path, file.text)?)?;
         }
-        catalogue.changes.sort_by_key(|change| change.order);
+        catalogue.changes.order_by_key(|change| change.order);
         Ok(catalogue)
     }
 

@@ -7,6 +7,7 @@ use crate::scenario::document::{self, Item, Value};
 use crate::scenario::error::Result;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{ProtocolSpec, Scenario};
+use crate::sort::Sort;
 
 /// In a path, every name that a scenario gives there.
 const ANY_NAME: &str = ".*.";
@@ -49,7 +50,7 @@ impl Catalogue {
             }
             r.finish()?;
         }
-        entries.sort_by_key(|entry| entry.order);
+        entries.order_by_key(|entry| entry.order);
         Ok(Catalogue { entries })
     }
 

@@ -8,6 +8,7 @@ use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{Group, Scenario};
+use crate::sort::Sort;
 
 /// The place of a backup that shares no site with any node.
 const OFFSITE: &str = "offsite";
@@ -146,7 +147,7 @@ fn holders(on: &Item, places: &NodeNames<'_>, scenario: &Scenario) -> Result<Vec
             .help("name the storage component, or the nodes of the storage system and `copies`"));
     }
     let mut machines = Vec::from_iter(nodes.iter().map(|node| scenario.machine_of(*node)));
-    machines.sort_unstable();
+    machines.order();
     machines.dedup();
     Ok(machines)
 }
@@ -204,7 +205,7 @@ fn backups(t: &Reader<'_>, places: &NodeNames<'_>, scenario: &Scenario) -> Resul
         });
         b.finish()?;
     }
-    backups.sort_by(|a, b| {
+    backups.order_by(|a, b| {
         (a.every_s.total_cmp(&b.every_s)).then(a.restore_s.total_cmp(&b.restore_s))
     });
     Ok(backups)

@@ -4,6 +4,7 @@ use crate::automaton::Distribution;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::reader::Reader;
+use crate::sort::Sort;
 
 pub(super) const HOSTS: &str = "hosts";
 /// The keys that only a VM has.
@@ -32,7 +33,7 @@ pub(super) fn is_vm(table: &Item) -> bool {
 /// physical nodes first.
 pub(super) fn put_last(scenario: &mut Item) {
     if let Some(Value::Array(tables)) = scenario.at_mut("node").map(|list| &mut list.value) {
-        tables.sort_by_key(is_vm);
+        tables.order_by_key(is_vm);
     }
 }
 

@@ -17,6 +17,7 @@ use crate::scenario::parameters::{LocatedSet, located_set};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::vms::{AntiAffinity, Resources, Restart, VmGroup, Vms};
 use crate::scenario::{Files, Group, Scenario, delay};
+use crate::sort::Sort;
 
 /// Each group has timers for every node.
 const MAX_GROUPS: usize = 64;
@@ -68,7 +69,7 @@ pub(super) fn read(
         let hosts = physical_nodes(hosts, &places, capacity.len())?;
         groups.push((vm_group(&t, group, hosts, scenario, files)?, table));
     }
-    groups.sort_by_key(|(group, _)| std::cmp::Reverse((group.priority, group.size)));
+    groups.order_by_key(|(group, _)| std::cmp::Reverse((group.priority, group.size)));
     let (groups, of_groups): (Vec<_>, Vec<_>) = groups.into_iter().unzip();
     let mut vms = Vms {
         groups,
@@ -119,7 +120,7 @@ fn check_software(r: &Reader<'_>) -> Result<()> {
 
 fn physical_nodes(item: &Item, places: &NodeNames<'_>, machines: usize) -> Result<Vec<usize>> {
     let mut hosts = places.resolve(Some(item))?;
-    hosts.sort_unstable();
+    hosts.order();
     match hosts.iter().find(|host| **host >= machines) {
         None => Ok(hosts),
         Some(vm) => {

@@ -8,6 +8,7 @@ use crate::scenario::document::{Entry, Item, Table, Value};
 use crate::scenario::error::Result;
 use crate::scenario::expression::words;
 use crate::scenario::reader;
+use crate::sort::Sort;
 
 /// `sources` has, for each node of the resized group, the member that it copies.
 pub(super) fn all(
@@ -116,7 +117,7 @@ impl Rewriter<'_> {
         let mut added: Vec<usize> = (members.iter())
             .flat_map(|member| self.copies(*member).into_iter().skip(1))
             .collect();
-        added.sort_unstable();
+        added.order();
         let counts_down = members.len() > 1 && members.is_sorted_by(|a, b| a > b);
         let mut list = Vec::new();
         for name in names {
@@ -181,7 +182,7 @@ impl Rewriter<'_> {
             }));
         }
         if self.resize.to > self.resize.from && own.len() == self.resize.from {
-            own.sort_by_key(|(member, _)| *member);
+            own.order_by_key(|(member, _)| *member);
             let values: Vec<&Item> = own.iter().map(|(_, entry)| &entry.item).collect();
             let path = &self.mention.path;
             let added = continued(&values, self.resize, path, &self.mention.item.origin)?;

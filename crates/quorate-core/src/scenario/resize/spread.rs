@@ -7,6 +7,7 @@
 use super::Resize;
 use super::mention::{Form, Mention, Role};
 use crate::scenario::error::Result;
+use crate::sort::Sort;
 
 /// How the members are spread over failure domains.
 pub(super) struct Spread<'a> {
@@ -65,7 +66,7 @@ impl<'a> Spread<'a> {
                 kinds.push(Kind { name, first, class });
             }
         }
-        kinds.sort_by_key(|kind| {
+        kinds.order_by_key(|kind| {
             let classes = (0..size).filter(|node| kind.class[*node] == *node).count();
             (kind.name != "site", kind.first.role == Role::Side, classes)
         });

@@ -7,6 +7,7 @@ use crate::automaton::survival::Survival;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::reader::{self, Reader};
+use crate::sort::Sort;
 use std::sync::Arc;
 
 /// The largest coefficient of variation.
@@ -111,7 +112,7 @@ fn percentiles(t: &Reader<'_>) -> Result<Vec<(f64, f64)>> {
         }
         found.push((share, time_s(item)?, key, origin));
     }
-    found.sort_by(|a, b| a.0.total_cmp(&b.0));
+    found.order_by(|a, b| a.0.total_cmp(&b.0));
     for pair in found.windows(2) {
         let (lower, higher) = (pair[0], pair[1]);
         let (what, label) = match (higher.0 - lower.0 < 1e-9, higher.1 < lower.1) {

@@ -7,6 +7,7 @@ use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::range::is_range;
 use crate::scenario::reader::{self, Reader};
+use crate::sort::Sort;
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use std::collections::HashSet;
@@ -308,7 +309,7 @@ pub(super) fn sampled(spreads: &[(String, Spread)], item: &Item) -> Result<Point
         };
         // Values in their own order, and not in that in which they are met.
         let mut order: Vec<usize> = (0..count).collect();
-        order.sort_by(|a, b| shares[*a].total_cmp(&shares[*b]));
+        order.order_by(|a, b| shares[*a].total_cmp(&shares[*b]));
         let (mut values, mut column) = (Vec::new(), vec![0; count]);
         for index in order {
             let value = spread.at(shares[index]);

@@ -7,6 +7,7 @@ pub use allocation::{Allocation, Strategy};
 use super::parameters::LocatedSet;
 use super::{Component, Scenario};
 use crate::automaton::{Distribution, Nanos};
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 
 /// The name of their automaton.
@@ -148,7 +149,7 @@ impl Vms {
         let guests = self.groups.iter().filter(is_near);
         let mut all = nodes.to_vec();
         all.extend(guests.flat_map(|group| &group.nodes));
-        all.sort_unstable();
+        all.order();
         all.dedup();
         all
     }

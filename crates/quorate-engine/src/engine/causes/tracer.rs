@@ -9,6 +9,7 @@ use crate::engine::critical_path::{LogEntry, Wait, walk};
 use crate::engine::event_queue::EventQueue;
 use crate::engine::why::RuleFinder;
 use crate::model::Model;
+use crate::sort::Sort;
 use std::sync::Arc;
 
 /// Maximum length of the log. When it is full the older half is dropped, and its time goes to the
@@ -52,7 +53,7 @@ impl Sums {
 
     /// Returns the sums in seconds and resets them, keeping the allocations.
     fn take(&mut self, rows: &[Timer]) -> CauseTimes {
-        self.tables.sort_by_key(|(root, _)| *root);
+        self.tables.order_by_key(|(root, _)| *root);
         let mut times = CauseTimes::default();
         for (root, mut table) in self.tables.drain(..) {
             for (row, sum) in table.iter_mut().enumerate().filter(|(_, sum)| **sum > 0.0) {

@@ -9,6 +9,7 @@ use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{Flow, Nanos, NodeSet, SetId, State, Timer};
 use crate::diagnostic::{Diagnostic, message};
 use crate::model::Model;
+use crate::sort::Sort;
 use lost_writes::WriteHistory;
 
 /// The kinds of incidents.
@@ -160,7 +161,7 @@ impl<'m, const W: usize> Chronicle<'m, W> {
             }
             all.push((self.part(history.automaton), losses));
         }
-        self.incidents.sort_by(|a, b| a.t_s.total_cmp(&b.t_s));
+        self.incidents.order_by(|a, b| a.t_s.total_cmp(&b.t_s));
         (self.incidents, all)
     }
 
@@ -352,7 +353,7 @@ fn independent_writers<const W: usize>(flows: &[Flow<W>]) -> Vec<Vec<NodeSet<W>>
     let mut apart: Vec<&Flow<W>> = written()
         .filter(|a| written().any(|b| are_apart(a, b)))
         .collect();
-    apart.sort_by_key(|flow| (flow.shard, flow.writers.first()));
+    apart.order_by_key(|flow| (flow.shard, flow.writers.first()));
     let shards = apart.chunk_by(|a, b| a.shard == b.shard);
     shards
         .map(|flows| flows.iter().map(|flow| flow.writers).collect())

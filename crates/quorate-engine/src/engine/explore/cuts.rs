@@ -15,6 +15,7 @@ use super::watchdog::ExploreError;
 use crate::automaton::{Nanos, Timer, TimerClass};
 use crate::engine::branch::Wait;
 use crate::model::measure::Condition;
+use crate::sort::Sort;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// A fault: a timer with the delay that identifies it, since the same timer may also time the
@@ -316,7 +317,7 @@ fn faults<const W: usize>(
             }
         }
     }
-    faults.sort_by_key(|fault| fault.timer);
+    faults.order_by_key(|fault| fault.timer);
     Ok(faults)
 }
 

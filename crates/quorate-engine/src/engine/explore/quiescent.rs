@@ -13,6 +13,7 @@ use crate::engine::branch::{Overflow, Phases, SuccessorGenerator, TimedState, Wa
 use crate::engine::streams::split_mix;
 use crate::model::Model;
 use crate::model::measure::Condition;
+use crate::sort::Sort;
 use std::collections::HashMap;
 use std::sync::atomic::AtomicBool;
 
@@ -501,7 +502,7 @@ impl<const W: usize> Collector<W> {
 /// Probabilities are rescaled so that each outcome keeps its total.
 fn thin<const W: usize>(list: Vec<QuiescentState<W>>, limit: usize) -> Vec<QuiescentState<W>> {
     let mut order: Vec<usize> = (0..list.len()).collect();
-    order.sort_by(|a, b| list[*b].probability.total_cmp(&list[*a].probability));
+    order.order_by(|a, b| list[*b].probability.total_cmp(&list[*a].probability));
     let mut kept: Vec<usize> = Vec::new();
     for &index in &order {
         if !kept.iter().any(|k| list[*k].seen == list[index].seen) {
@@ -513,7 +514,7 @@ fn thin<const W: usize>(list: Vec<QuiescentState<W>>, limit: usize) -> Vec<Quies
             kept.push(index);
         }
     }
-    kept.sort_unstable();
+    kept.order();
     let mass = |of: &dyn Fn(usize) -> bool, seen: &[QuiescentConditions]| -> f64 {
         (0..list.len())
             .filter(|i| of(*i) && list[*i].seen == seen)

@@ -8,6 +8,7 @@ use super::watchdog::ExploreError;
 use crate::automaton::{Command, NodeSet, ProcessCommand, SetId, Timer, TimerClass};
 use crate::engine::branch::Wait;
 use crate::model::measure::Condition;
+use crate::sort::Sort;
 use crate::world::hang::HANGS;
 
 /// Maximum number of recovery steps.
@@ -75,7 +76,7 @@ pub fn mended<const W: usize>(
         let mut next = None;
         // In turns, so that an operator whose actions do not help keeps no other from acting.
         let mut pending = waits(&now);
-        pending.sort_by_key(|(timer, _)| Some(*timer) <= last);
+        pending.order_by_key(|(timer, _)| Some(*timer) <= last);
         for (timer, wait) in pending {
             let (usual, is_operator) =
                 (usual.contains(&(timer, wait)), may_respond(explorer, timer));
@@ -169,7 +170,7 @@ fn waits<const W: usize>(states: &QuiescentStates<W>) -> Vec<(Timer, Wait)> {
         .filter(|pending| pending.pace() > 0.0)
         .map(|pending| (pending.timer, pending.wait))
         .collect();
-    waits.sort_by(Ord::cmp);
+    waits.order();
     waits.dedup();
     waits
 }

@@ -4,6 +4,7 @@
 use super::totals::{Course, IncidentTotals, StratumTotals};
 use super::variates::MAX_SAMPLES;
 use crate::estimate::Moments;
+use crate::sort::sort_numbers;
 use std::collections::BTreeMap;
 
 /// A short pilot misses rare outages. So each incident is assumed to have a long one with this
@@ -108,7 +109,7 @@ impl Allocation {
         });
         let counts = BTreeMap::from_iter(counts);
         let mut sorted = Vec::from_iter(counts.values().copied());
-        sorted.sort_by(f64::total_cmp);
+        sort_numbers(&mut sorted);
         Allocation {
             otherwise: sorted.get(sorted.len() / 2).copied().unwrap_or(1.0),
             counts,

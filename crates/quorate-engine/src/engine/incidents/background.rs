@@ -6,6 +6,7 @@ use crate::automaton::{Delay, Driver, Nanos, StreamId, Timer, TimerClass};
 use crate::engine::causes::{Kind, Sources};
 use crate::engine::delays::{Delays, pick};
 use crate::model::{Cause, Model};
+use crate::sort::Sort;
 
 /// A timer that alternates between a life and a repair is in a life if its mean is at least this
 /// fraction of the shortest initial one.
@@ -59,7 +60,7 @@ impl Background {
             source: sources.source_of(timer),
         };
         let mut random = Vec::from_iter(timers().filter(|one| is_random(*one)).map(with_source));
-        random.sort_by_key(|one| one.source);
+        random.order_by_key(|one| one.source);
         let mut slots = vec![None; blueprint.timer_count()];
         for (slot, one) in (0..).zip(&random) {
             slots[one.timer.0 as usize] = Some(slot);

@@ -19,6 +19,7 @@ use crate::automaton::{Nanos, Timer};
 use crate::engine::branch::{Overflow, Phases, SuccessorGenerator, TimedState, Wait, Waiting};
 use crate::model::Model;
 use crate::model::measure::{Condition, Reading};
+use crate::sort::Sort;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -471,7 +472,7 @@ fn bias(transitions: &[(u32, bool, f64)], total: f64) -> Vec<Transition> {
 
 /// Minimum biased probability of a failure, such that all failures sum to [`FAILURE_BIAS`].
 fn min_failure_probability(mut own: Vec<f64>) -> f64 {
-    own.sort_by(|a, b| b.total_cmp(a));
+    own.order_by(|a, b| b.total_cmp(a));
     let mut left = FAILURE_BIAS;
     for (larger, share) in own.iter().enumerate() {
         let even = left / (own.len() - larger) as f64;

@@ -8,6 +8,7 @@ use super::stationary::{Components, SteadyState, visits};
 use super::stop::{NEVER_CANCELLED, Stopped};
 use super::transient::{self, Span};
 use crate::model::measure::Condition;
+use crate::sort::Sort;
 use std::sync::atomic::AtomicBool;
 
 /// Measures of a service under a given state occupancy.
@@ -165,7 +166,7 @@ fn shares(chain: &Chain, share: &[f64], visits: &[f64], service: usize, causes: 
     };
     // Sum in ascending order, so that rare states are not lost to rounding.
     let mut states: Vec<usize> = (0..chain.len()).collect();
-    states.sort_by(|a, b| share[*a].total_cmp(&share[*b]));
+    states.order_by(|a, b| share[*a].total_cmp(&share[*b]));
     for state in states {
         let look = chain.look(state, service);
         let time = share[state];

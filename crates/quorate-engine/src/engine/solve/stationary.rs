@@ -8,6 +8,7 @@
 use super::chain::Chain;
 use super::eliminate::{Reduction, dense_visits};
 use super::stop::{NEVER_CANCELLED, Stopped, heed};
+use crate::sort::sort_numbers;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::sync::atomic::AtomicBool;
@@ -164,7 +165,7 @@ fn solve_closed_class(
 /// Sums in ascending order to reduce rounding error.
 fn ascending_sum(values: &[f64]) -> f64 {
     let mut sorted = values.to_vec();
-    sorted.sort_unstable_by(f64::total_cmp);
+    sort_numbers(&mut sorted);
     sorted.iter().sum()
 }
 

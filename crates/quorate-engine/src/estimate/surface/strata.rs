@@ -6,6 +6,7 @@
 
 use super::regression::{self, Design, Fit, Term};
 use super::{MIN_POINTS, Observations, Part, REPLICATES, Surface, select_terms, sign};
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -157,7 +158,7 @@ impl Fitter<'_> {
     pub fn mechanisms(&self, cause: &Cause, frequency: &Part) -> Vec<Part> {
         let impacts = self.impacts(&sum(cause.mechanisms.iter()), frequency);
         let mut sorted = impacts.clone();
-        sorted.sort_by(|a, b| b.total_cmp(a));
+        sorted.order_by(|a, b| b.total_cmp(a));
         let limit = sorted
             .get(3)
             .filter(|fourth| **fourth > 0.0)

@@ -25,6 +25,7 @@ use super::syntax::shape::{Shape, is_among};
 use super::vagrant::Vagrant;
 use super::{scripts, systems};
 use crate::data::import;
+use crate::sort::Sort;
 use inventory::Inventory;
 use plays::{Plays, variables_at};
 use scope::Project;
@@ -189,7 +190,7 @@ fn choose(
     intake: &mut Intake<'_>,
     mut all: Vec<(Arc<Source>, Inventory)>,
 ) -> Option<(Arc<Source>, Inventory)> {
-    all.sort_by_key(|(source, inventory)| {
+    all.order_by_key(|(source, inventory)| {
         let has = |word: &str| {
             source
                 .path
@@ -235,7 +236,7 @@ fn follow<'a>(
         playbooks.push((Arc::clone(inventory), implied.collect()));
     }
     // Of two versions of a file, that of the main playbook stays, or else that for a group.
-    playbooks.sort_by_key(|(source, plays)| {
+    playbooks.order_by_key(|(source, plays)| {
         let stem = source.name().split('.').next().unwrap_or_default();
         (
             !stem.contains("bootstrap"),
@@ -512,7 +513,7 @@ fn add_addresses(
         );
     }
     // Hosts behind one gateway share its address.
-    entries.sort_by(|a, b| a.name.cmp(&b.name));
+    entries.order_by(|a, b| a.name.cmp(&b.name));
     entries.dedup_by(|a, b| a.name == b.name && a.value == b.value);
     let unique: Vec<Item> = entries
         .chunk_by(|a, b| a.name == b.name)

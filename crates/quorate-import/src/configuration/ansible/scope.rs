@@ -8,6 +8,7 @@ use crate::configuration::secret::has_secret;
 use crate::configuration::source::Generated;
 use crate::configuration::syntax::shape::{has_deployment_variable, is_among};
 use crate::scenario::jinja::has_long_chain;
+use crate::sort::Sort;
 use minijinja::value::{Enumerator, Object, Serde};
 use minijinja::{Environment, ErrorKind, Value, context};
 use serde_json::Value as Data;
@@ -68,7 +69,7 @@ pub struct Project {
 impl Project {
     pub fn new(inventory: Inventory) -> Arc<Project> {
         let mut groups = Vec::from_iter(&inventory.groups);
-        groups.sort_by_key(|(_, group)| group.depth);
+        groups.order_by_key(|(_, group)| group.depth);
         let mut groups_of = vec![Vec::new(); inventory.hosts.len()];
         for (name, group) in groups.iter().rev() {
             group

@@ -5,6 +5,7 @@ use super::rules::{BROKEN, DRIFT, INCOMPLETE, INCOMPLETE_TEXT};
 use super::{Evidence, Rules, Severity, model_rules, traps};
 use crate::data;
 use crate::diagnostic::Language;
+use crate::sort::Sort;
 
 const DRIFT_TEXT: &str = "configuration drift: one host has a setting differently from all its peers, which may show only after a failover";
 
@@ -111,7 +112,7 @@ impl Rules {
             write: String::new(),
             source: model_rules::SOURCE,
         }));
-        all.sort_by(|a, b| a.code.cmp(b.code));
+        all.order_by(|a, b| a.code.cmp(b.code));
         all.dedup_by_key(|one| one.code);
         all
     }

@@ -1,6 +1,7 @@
 //! Compares the secret files that hosts must share. Only a hash of each is kept, and rules never see it.
 
 use crate::configuration::source::file_name;
+use crate::sort::Sort;
 use minijinja::Environment;
 use std::collections::BTreeMap;
 
@@ -64,7 +65,7 @@ impl KeyFiles {
                 .filter(|group| 2 * group.len() <= total)
                 .flatten(),
         );
-        hosts.sort();
+        hosts.order();
         hosts
     }
 

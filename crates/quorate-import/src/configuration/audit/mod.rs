@@ -33,6 +33,7 @@ use super::item::Item;
 use super::site::{File, Host, Site};
 use super::source::{Place, Source};
 use super::syntax::yaml;
+use crate::sort::Sort;
 use language::environment;
 use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
@@ -127,7 +128,7 @@ pub fn findings_with(
     found.extend(addresses::findings(site));
     add_rule_findings(&mut found, site, rules, hints, setup)?;
     found.extend(drift::findings(site, rules, &found));
-    found.sort_by(|a, b| {
+    found.order_by(|a, b| {
         let key = |one: &Finding| {
             (
                 one.place.source.path.clone(),

@@ -4,6 +4,7 @@ use super::{Evidence, Mended};
 use crate::configuration::limits::Limited;
 use crate::configuration::site::{self, Site};
 use crate::data;
+use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -246,7 +247,7 @@ impl Rules {
         let mut files = data::files("audit.toml")
             .map(parse)
             .collect::<Result<Vec<File>, _>>()?;
-        files.sort_by_key(|file| file.order.unwrap_or(u32::MAX));
+        files.order_by_key(|file| file.order.unwrap_or(u32::MAX));
         Ok(Rules::of_files(files))
     }
 

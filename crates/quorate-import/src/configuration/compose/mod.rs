@@ -25,6 +25,7 @@ use super::systems;
 use crate::configuration::limits::Limited;
 use crate::configuration::source::file_name;
 use crate::data::import;
+use crate::sort::Sort;
 use mounts::Mounts;
 use service::Member;
 use stack::Stack;
@@ -40,7 +41,7 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
     let is_compose = |file: &File| file.format.name == "compose";
     let files = intake.files.iter().filter(|file| is_compose(file));
     let mut sources: Vec<_> = files.map(|file| &file.root.place.source).collect();
-    sources.sort_by_key(|source| precedence(&source.path));
+    sources.order_by_key(|source| precedence(&source.path));
     let mut mounts = Mounts::new(intake);
     let mut stacks: Vec<Stack> = Vec::new();
     for source in sources.iter().take(MAX_PROJECTS) {
@@ -280,7 +281,7 @@ fn select(intake: &mut Intake<'_>, mut stacks: Vec<Stack>) -> Vec<Stack> {
         .iter()
         .filter(|one| stacks.iter().any(|other| one.is_reduced(other)));
     let reduced = BTreeSet::from_iter(reduced.map(|one| one.path().to_owned()));
-    stacks.sort_by_key(|one| {
+    stacks.order_by_key(|one| {
         let daemons: usize = one.daemons.values().sum();
         (
             daemons == 0,

@@ -14,6 +14,7 @@ use crate::configuration::source::{Source, file_name};
 use crate::configuration::syntax::shape::Shape;
 use crate::configuration::syntax::variables::Substitution;
 use crate::data::import;
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -355,7 +356,7 @@ impl<'a> Mounts<'a> {
         // A daemon reads drop-in files by their names in the container, not by those in the project.
         let mut drop_ins =
             Vec::from_iter(entries.iter().filter(|entry| entry.target.contains(".d/")));
-        drop_ins.sort_by(|a, b| a.target.cmp(&b.target));
+        drop_ins.order_by(|a, b| a.target.cmp(&b.target));
         let order = BTreeMap::from_iter(drop_ins.iter().map(|entry| entry.path).zip(1u32..));
         for file in &mut files {
             file.root.drop_in_order = order.get(file.path()).copied().unwrap_or(0);

@@ -1,6 +1,7 @@
 //! Matches machines whose files do not state their address with the entries of a list of members.
 
 use super::{Machines, is_address, is_self};
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 
 /// A name or an address without its last number, and that number.
@@ -56,7 +57,7 @@ impl Machines {
         if !may_replace && silent.len() != open.len() && open.iter().all(|who| is_address(who)) {
             silent.retain(|one| !self.all[*one].known_as.iter().any(|name| is_address(name)));
         }
-        silent.sort_by_key(|one| self.is_placeholder(*one));
+        silent.order_by_key(|one| self.is_placeholder(*one));
         // The order is of no consequence if nothing else refers to these machines.
         let is_certain = may_replace
             && silent.len() == open.len()

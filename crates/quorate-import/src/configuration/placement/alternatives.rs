@@ -5,6 +5,7 @@ use super::paths::{is_like_machine, is_variant, label, shown, words};
 use crate::configuration::intake::Intake;
 use crate::configuration::machines::bare;
 use crate::data::import::placement;
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of a subfolder, or `.` for the folder itself, with the files in it.
@@ -35,7 +36,7 @@ pub fn choose(intake: &mut Intake<'_>, files: &mut Vec<Daemon>) {
     for branches in folders.into_values() {
         let mut branches: Vec<Branch<'_>> = branches.into_iter().collect();
         branches.retain(|(_, files)| !dropped.contains(&files[0].files[0]));
-        branches.sort_by_key(|(name, files)| {
+        branches.order_by_key(|(name, files)| {
             let size = std::cmp::Reverse(files.len());
             (
                 !name.starts_with("prod"),

@@ -8,6 +8,7 @@ use crate::configuration::machines::{
 use crate::configuration::site::{File, Host};
 use crate::configuration::systems;
 use crate::data::import::placement;
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
@@ -232,7 +233,7 @@ impl Daemon {
 /// Joins the files that configure one daemon. A fragment goes to each daemon in or below its folder.
 /// Also returns the second versions of files, which are left out.
 pub fn join(mut parts: Vec<Daemon>) -> (Vec<Daemon>, Vec<Daemon>) {
-    parts.sort_by_key(|one| {
+    parts.order_by_key(|one| {
         let depth = std::cmp::Reverse(one.place.len());
         (
             one.instance.is_none(),
@@ -274,6 +275,6 @@ pub fn join(mut parts: Vec<Daemon>) -> (Vec<Daemon>, Vec<Daemon>) {
             false => owners.into_iter().for_each(|one| one.add(&part)),
         }
     }
-    all.sort_by_key(|one| one.files[0]);
+    all.order_by_key(|one| one.files[0]);
     (all, versions)
 }

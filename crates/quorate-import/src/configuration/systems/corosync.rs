@@ -8,6 +8,7 @@ use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::{alias, bare, is_self};
 use crate::configuration::site::Host;
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub const SYSTEM: System = System {
@@ -95,7 +96,7 @@ pub fn machines(draft: &mut Draft<'_>, named: &[&str]) -> Vec<usize> {
             .map(|host| draft.machines.of_host(*host))
             .collect();
     }
-    found.sort_unstable();
+    found.order();
     found.dedup();
     if let Some(stated) = draft.stated_members("corosync", &found) {
         return stated;
@@ -178,7 +179,7 @@ fn mentioned<'a>(draft: &Draft<'a>) -> Vec<&'a str> {
             .map(|node| node.value.as_str())
             .collect();
     }
-    found.sort_unstable();
+    found.order();
     found.dedup();
     found
 }

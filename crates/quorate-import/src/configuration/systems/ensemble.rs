@@ -6,6 +6,7 @@ use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_self};
 use crate::configuration::site::{File, Host};
 use crate::data::import;
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 
 /// Limit on the instances of a system, and on the members in a list.
@@ -154,7 +155,7 @@ pub fn instances<'a>(
             .of(format)
             .map(|file| (identity(file).filter(|_| !is_container), &file.root))
             .collect();
-        files.sort_by_key(|(_, root)| root.get("image").is_some());
+        files.order_by_key(|(_, root)| root.get("image").is_some());
         let mut identities: BTreeSet<_> =
             files.iter().map(|(identity, _)| identity.clone()).collect();
         if identities.len() > 1 {
@@ -200,7 +201,7 @@ pub fn clusters<'a>(linked: Vec<(Instance<'a>, BTreeSet<String>)>) -> Vec<Vec<In
         members.push(instance);
         groups.push((members, links));
     }
-    groups.sort_by_key(|(members, links)| std::cmp::Reverse((members.len(), links.len())));
+    groups.order_by_key(|(members, links)| std::cmp::Reverse((members.len(), links.len())));
     groups.into_iter().map(|(members, _)| members).collect()
 }
 

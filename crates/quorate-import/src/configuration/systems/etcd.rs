@@ -12,6 +12,7 @@ use crate::configuration::machines::{alias, bare, is_self};
 use crate::configuration::partners::connect;
 use crate::configuration::site::{File, Host, Site};
 use crate::configuration::source::{Source, file_name};
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -311,7 +312,7 @@ pub fn write_store<'a>(
     mut machines: Vec<usize>,
     flag: &dyn Fn(&str) -> Option<&'a Item>,
 ) -> String {
-    machines.sort_unstable();
+    machines.order();
     machines.dedup();
     draft.process(program, &machines);
     let name = draft.name("dcs");

@@ -10,6 +10,7 @@ use crate::configuration::limits::Limited;
 use crate::configuration::site::File;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::Shape;
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -157,7 +158,7 @@ impl Daemon {
                 .at_most(MAX_MEMBERS, "start commands of a daemon"),
         );
         // A server is often started with fewer options first, to create its users.
-        starts.sort_by_key(|start| start.options.items.len());
+        starts.order_by_key(|start| start.options.items.len());
         let mut by_port = BTreeMap::new();
         for start in &starts {
             let port = start

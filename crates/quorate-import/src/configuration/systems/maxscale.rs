@@ -10,6 +10,7 @@ use crate::configuration::draft::{Backend, Draft, Part, Proxy, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::site::Host;
+use crate::sort::Sort;
 
 pub const SYSTEM: System = System {
     write,
@@ -226,7 +227,7 @@ fn databases(
     if topology.is_guessed
         && let Some(writers) = subset(draft, &site.hosts[host], &machines, false)
     {
-        topology.machines.sort_by_key(|one| !writers.contains(one));
+        topology.machines.order_by_key(|one| !writers.contains(one));
     }
     let has_failover = monitor
         .and_then(|monitor| monitor.get("auto_failover"))

@@ -52,6 +52,7 @@ use super::intake::{Intake, Tree};
 use super::item::Item;
 use super::site::{File, Host, Site};
 use super::source::Source;
+use crate::sort::Sort;
 use descriptor::{Program, Role, Script, System};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -180,7 +181,7 @@ pub fn from_script(script: &Arc<Source>) -> Vec<File> {
 /// Groups of names and addresses that belong to one machine each, the most reliable first.
 pub fn aliases(host: &Host) -> Vec<BTreeSet<String>> {
     let mut sources: Vec<_> = SYSTEMS.iter().map(|system| &system.aliases).collect();
-    sources.sort_by_key(|source| source.rank);
+    sources.order_by_key(|source| source.rank);
     sources
         .iter()
         .flat_map(|source| (source.find)(host))

@@ -16,6 +16,7 @@ use crate::configuration::site::{File, Host};
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::literals::without_comments;
 use crate::configuration::syntax::variables::Substitution;
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -230,7 +231,7 @@ fn find_sets<'a>(draft: &mut Draft<'a>, servers: Vec<Instance<'a>>) -> Vec<Set<'
     if has_changes && !(sets.is_empty() && lists.is_empty()) {
         draft.assume_that("mongodb-changes");
     }
-    lists.sort_by_key(|list| list.name.is_empty() || !is_literal(&list.name));
+    lists.order_by_key(|list| list.name.is_empty() || !is_literal(&list.name));
     for list in lists {
         let listed = ensemble::limited(draft, list.all("members"));
         let named: Vec<usize> = listed
@@ -361,7 +362,7 @@ impl<'a> Set<'a> {
         {
             self.lists.retain(|list| is_resolved(list));
         }
-        self.lists.sort_by_key(|list| list.all("members").count());
+        self.lists.order_by_key(|list| list.all("members").count());
         let (added, whole): (Vec<&Item>, Vec<&Item>) =
             self.lists.iter().partition(|list| list.name.is_empty());
         let mut seen = BTreeSet::new();
@@ -378,7 +379,7 @@ impl<'a> Set<'a> {
             .map(|entry| Member::listed(None, host_of(entry)))
             .collect();
         // Members that are variables are paired in order, and lists end with the arbiter.
-        self.servers.sort_by_key(|one| is_like_arbiter(draft, one));
+        self.servers.order_by_key(|one| is_like_arbiter(draft, one));
         // The only file is that of the member on which `rs.add()` completes an odd number.
         let is_initiator = whole.is_empty()
             && self.members.len().is_multiple_of(2)

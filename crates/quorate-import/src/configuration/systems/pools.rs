@@ -4,6 +4,7 @@ use super::descriptor::Role;
 use super::{has_role, processes, programs};
 use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::machines::{is_self, port_of};
+use crate::sort::Sort;
 
 /// The process of what no file tells anything about: one on each machine, whatever its ports.
 pub const ANYTHING: &str = "application";
@@ -18,7 +19,7 @@ pub fn servers(draft: &mut Draft<'_>, addresses: &[&str], port: u16, host: usize
     if let (Some(system), None) = (systems.next(), systems.next()) {
         let mut members = system.machines.clone();
         // Lists usually begin with the primary.
-        members.sort_by_key(|one| !system.writers.contains(one));
+        members.order_by_key(|one| !system.writers.contains(one));
         draft.machines.pair(addresses, &members, false);
     }
     addresses

@@ -10,6 +10,7 @@ use crate::configuration::item::Item;
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::file_name;
 use crate::data::import;
+use crate::sort::Sort;
 
 /// The process that the name of a unit or of an executable means.
 pub fn named(program: &str) -> Option<&'static str> {
@@ -142,7 +143,7 @@ fn unit<'a>(host: &'a Host, units: &[&str], process: &str) -> (bool, Vec<&'a Ite
     if files.iter().any(|(rank, _)| *rank == 1) {
         files.retain(|(rank, _)| *rank > 0);
     }
-    files.sort_by_key(|(rank, file)| (*rank, file.path()));
+    files.order_by_key(|(rank, file)| (*rank, file.path()));
     let is_whole = files.iter().any(|(rank, _)| *rank < 2);
     let sections = files.into_iter().flat_map(|(_, file)| &file.root.items);
     let settings = sections.flat_map(|section| {

@@ -6,6 +6,7 @@ use super::{corosync, storage};
 use crate::configuration::draft::{Backend, Draft, Part, Protocol, list, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 const NAME: &str = "proxmox";
@@ -50,7 +51,7 @@ fn write(draft: &mut Draft<'_>) {
         .flat_map(|host| host.items(NAME))
         .collect();
     // /etc/pve/qemu-server repeats guests without saying whose they are.
-    items.sort_by_key(|item| item.get("node").is_some());
+    items.order_by_key(|item| item.get("node").is_some());
     let machines = if site.with("corosync").next().is_some() {
         let found = corosync::machines(draft, &[]);
         ensemble::settle(draft, NAME, LRM, &found, None)

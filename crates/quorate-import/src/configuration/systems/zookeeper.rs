@@ -10,6 +10,7 @@ use crate::configuration::formats::zookeeper::{FORMAT, numbered};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{bare, is_self};
 use crate::configuration::site::{File, Host};
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 const NAME: &str = "zookeeper";
@@ -217,7 +218,7 @@ fn is_only_local(draft: &Draft<'_>) -> bool {
 fn write_ensemble<'a>(draft: &mut Draft<'a>, label: &str, cluster: &[Instance<'a>]) {
     let first = &cluster[0];
     let mut lines: Vec<&Item> = cluster.iter().flat_map(|one| one.all("server")).collect();
-    lines.sort_by_key(|line| !is_self(endpoint(&line.value).0));
+    lines.order_by_key(|line| !is_self(endpoint(&line.value).0));
     let by_id: BTreeMap<&str, &Item> = lines
         .into_iter()
         .map(|line| (line.name.as_str(), line))

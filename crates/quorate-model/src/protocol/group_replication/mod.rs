@@ -52,6 +52,7 @@ use crate::automaton::{
     Replication, SetId, State, Step, Timer, Waits,
 };
 use crate::scenario::error::{Result, ScenarioError};
+use crate::sort::Sort;
 use quorate_core::{signals, variables};
 use settings::{Consistency, Exit, Settings};
 
@@ -193,7 +194,7 @@ impl<const W: usize> GroupReplication<W> {
         }
         let weights = by_node::numbers_or(site, blueprint, "member_weight", &site.nodes, 100, 50)?;
         let mut by_weight = site.nodes.clone();
-        by_weight.sort_by(|a, b| weights[b.index()].cmp(&weights[a.index()]));
+        by_weight.order_by(|a, b| weights[b.index()].cmp(&weights[a.index()]));
         site.may_need_somebody(blueprint);
         let servers = Daemons::of(&site.through(gray::channel(site, blueprint)?), "process")?;
         Ok(GroupReplication {

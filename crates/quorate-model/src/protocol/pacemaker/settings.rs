@@ -8,6 +8,7 @@ use crate::scenario::document::Item;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::reader;
+use crate::sort::Sort;
 
 /// What a partition without quorum does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -158,7 +159,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
         let mut names: Vec<(&str, usize)> = (0..self.blueprint.nodes())
             .map(|index| (self.blueprint.node_name(Node(index as u16)), index))
             .collect();
-        names.sort_by(Ord::cmp);
+        names.order();
         let mut rank = vec![0; names.len()];
         for (place, (_, index)) in names.into_iter().enumerate() {
             rank[index] = place;

@@ -8,6 +8,7 @@ use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::parameters::Parameters;
 use crate::scenario::{ProtocolSpec, reader};
+use crate::sort::Sort;
 use std::cmp::Reverse;
 
 /// `synchronous_mode`.
@@ -277,7 +278,7 @@ fn is_minus_one(p: &Parameters, path: &str) -> bool {
 fn ranks<const W: usize>(nodes: &[Node], last: NodeSet<W>, priority: &[u64]) -> Vec<NodeSet<W>> {
     let rank = |node: &Node| (last.contains(*node), Reverse(priority[node.index()]));
     let mut nodes = nodes.to_vec();
-    nodes.sort_by_key(rank);
+    nodes.order_by_key(rank);
     let equals = nodes.chunk_by(|a, b| rank(a) == rank(b));
     equals.map(|some| some.iter().copied().collect()).collect()
 }

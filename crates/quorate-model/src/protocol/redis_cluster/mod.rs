@@ -101,6 +101,7 @@ use crate::automaton::{
     Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
+use crate::sort::Sort;
 use layout::Layout;
 use quorate_core::{signals, variables};
 use settings::Settings;
@@ -475,7 +476,7 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
             reads.extend([p.works, p.present, p.frozen, p.stopped]);
         }
         reads.extend(&self.full_disks.reads);
-        reads.sort_by(Ord::cmp);
+        reads.order();
         reads.dedup();
         reads
     }

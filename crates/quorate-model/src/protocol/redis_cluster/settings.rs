@@ -6,6 +6,7 @@ use crate::automaton::special::pow;
 use crate::automaton::{Blueprint, Delay, Distribution, DistributionId, Nanos};
 use crate::protocol::Site;
 use crate::scenario::error::Result;
+use crate::sort::sort_numbers;
 
 /// Everything that the automaton does not change.
 pub struct Settings {
@@ -175,7 +176,7 @@ fn sum_of_uniforms(widths: &[f64]) -> Distribution {
             })
             .collect();
     }
-    sums.sort_unstable_by(f64::total_cmp);
+    sort_numbers(&mut sums);
     Distribution::Empirical {
         sorted: sums.into(),
     }

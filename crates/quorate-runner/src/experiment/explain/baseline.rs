@@ -16,6 +16,7 @@ use crate::runner::pool::Pool;
 use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::{Files, Scenario};
+use crate::sort::Sort;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
@@ -105,7 +106,7 @@ impl<'a> Baseline<'a> {
                 down_s: simulate(replication, horizon)?.down_s,
             });
         }
-        base.prefixes.sort_by_key(|prefix| prefix.horizon);
+        base.prefixes.order_by_key(|prefix| prefix.horizon);
         Ok(base)
     }
 
@@ -231,13 +232,13 @@ fn is_steady(shifts_s: &[f64]) -> bool {
 /// all of them are used for screening.
 fn worst_first(base: &[f64], is_large: bool) -> ([Vec<u64>; 2], Vec<u64>) {
     let mut order: Vec<u64> = (0..base.len() as u64).collect();
-    order.sort_by(|a, b| base[*b as usize].total_cmp(&base[*a as usize]));
+    order.order_by(|a, b| base[*b as usize].total_cmp(&base[*a as usize]));
     let few = match base.iter().any(|time| *time > 0.0) {
         true => (order.len() / WORST).max(MIN_WORST).min(order.len()),
         false => order.len(),
     };
     let mut others = order.split_off(few);
-    others.sort_by(Ord::cmp);
+    others.order();
     let worse = match is_large && !others.is_empty() {
         true => order.split_off((few / 4).max(MIN_WORST)),
         false => Vec::new(),

@@ -18,6 +18,7 @@ use crate::runner::waits::Rule;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::waits::WaitWords;
 use crate::scenario::{Files, Scenario};
+use crate::sort::Sort;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
@@ -132,7 +133,7 @@ fn run_with_width<const W: usize>(
             birnbaum: birnbaum(&all, config.confidence, component),
         })
         .collect();
-    found.sort_by(|a, b| {
+    found.order_by(|a, b| {
         b.fussell_vesely
             .estimate
             .total_cmp(&a.fussell_vesely.estimate)
@@ -148,7 +149,7 @@ fn run_with_width<const W: usize>(
 fn same_faults(a: &[Vec<String>], b: &[Vec<String>]) -> bool {
     let faults = |stages: &[Vec<String>]| {
         let mut all: Vec<String> = stages.iter().flatten().cloned().collect();
-        all.sort_by(Ord::cmp);
+        all.order();
         all
     };
     faults(a) == faults(b)
@@ -213,7 +214,7 @@ fn cuts(
             })
         })
         .collect();
-    found.sort_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
+    found.order_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
     found
 }
 
@@ -247,7 +248,7 @@ fn waited<const W: usize>(
             }
         })
         .collect();
-    found.sort_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
+    found.order_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
     Ok(found)
 }
 

@@ -20,6 +20,7 @@ use crate::scenario::Scenario;
 use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::read::settings::{Setting, Settings, settings};
 use crate::scenario::read::{self, Surroundings};
+use crate::sort::Sort;
 use serde::Serialize;
 use std::sync::atomic::Ordering;
 
@@ -491,8 +492,8 @@ impl VariantRunner<'_> {
         let strength = |estimate: &Estimate| estimate.estimate.abs();
         self.found
             .sensitivity
-            .sort_by(|a, b| strength(&b.elasticity).total_cmp(&strength(&a.elasticity)));
-        self.found.flips.sort_by(|a, b| {
+            .order_by(|a, b| strength(&b.elasticity).total_cmp(&strength(&a.elasticity)));
+        self.found.flips.order_by(|a, b| {
             strength(&b.minutes_per_year).total_cmp(&strength(&a.minutes_per_year))
         });
         let mut notes = Vec::new();

@@ -14,6 +14,7 @@ use crate::runner::incidents::risks::Risk;
 use crate::runner::select::{self, Budget};
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::{Files, Scenario};
+use crate::sort::Sort;
 use std::sync::atomic::Ordering;
 
 /// The search ends with this many candidates; or with any after these events; or after the most.
@@ -53,7 +54,7 @@ pub fn outage(
     };
     let mut found =
         with_width!(slice, W => candidates::<W>((slice, files), service, risk, config, progress))?;
-    found.sort_by_key(|one| one.length);
+    found.order_by_key(|one| one.length);
     let mut left = found.iter().map(|one| one.length.0 / 2).sum::<u64>();
     let middle = found.into_iter().find(|one| {
         left = left.saturating_sub(one.length.0);

@@ -19,6 +19,7 @@ use crate::model::measure::Condition;
 use crate::model::with_width;
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::{Files, Scenario};
+use crate::sort::Sort;
 use serde::Serialize;
 
 /// The largest protocol whose members are all lost.
@@ -162,7 +163,7 @@ pub(super) fn of_groups<const W: usize>(
             Err(error) => return Err(refused(error)),
         }
     }
-    found.sort_by_key(|(service, _)| *service);
+    found.order_by_key(|(service, _)| *service);
     let mut left_out = Vec::new();
     if over_budget {
         left_out.push(Diagnostic::note("dead-ends-over-budget"));

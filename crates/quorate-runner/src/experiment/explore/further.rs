@@ -18,6 +18,7 @@ use crate::model::Model;
 use crate::model::measure::Condition;
 use crate::runner::RunError;
 use crate::runner::parallel;
+use crate::sort::Sort;
 use std::collections::HashMap;
 
 /// Work for losses and for cut sequences, as fractions of the work spent on the initial state.
@@ -96,10 +97,10 @@ impl<'a, const W: usize> Search<'a, W> {
             let mut services = self.scenario.services.iter();
             services.position(|service| service.name == name)
         };
-        further.losses.sort_by_key(|row| position(&row.service));
+        further.losses.order_by_key(|row| position(&row.service));
         further
             .cuts
-            .sort_by_key(|further| position(&further.cut.service));
+            .order_by_key(|further| position(&further.cut.service));
         Ok(further)
     }
 }
@@ -317,7 +318,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
                 nodes.map(|(position, node)| (position, process.name.as_str(), Node(*node as u16)))
             })
             .collect();
-        unrated.sort_by_key(|(position, ..)| *position);
+        unrated.order_by_key(|(position, ..)| *position);
         let unrated = unrated.into_iter();
         unrated.map(|(_, process, node)| (process, node)).collect()
     }

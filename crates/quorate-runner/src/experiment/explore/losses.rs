@@ -6,6 +6,7 @@ use crate::automaton::{Nanos, Node, NodeSet};
 use crate::engine::explore::survive::{self, Loss, LossOrder, Outcomes};
 use crate::engine::explore::{ExploreError, Explorer, QuiescentConditions, QuiescentStates};
 use crate::model::measure::Condition;
+use crate::sort::Sort;
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
@@ -133,7 +134,7 @@ pub struct GroupLosses<'m, const W: usize> {
 impl<'m, const W: usize> GroupLosses<'m, W> {
     /// Collects finished tasks, in an order that does not depend on when they ran.
     pub fn of(services: &[usize], mut done: Vec<TaskResult<'m, W>>) -> Self {
-        done.sort_by_key(|done| {
+        done.order_by_key(|done| {
             let first = &done.losses[0].order;
             (
                 done.how,
@@ -239,12 +240,12 @@ fn row<const W: usize>(
             }
         }
     }
-    numbers.sort_by_key(|(service, ..)| *service);
+    numbers.order_by_key(|(service, ..)| *service);
     row.services = numbers.into_iter().map(|(_, c, name)| (name, c)).collect();
     let position = |name: &String| service_names.iter().position(|n| n == name);
-    row.alternatives.sort_by_key(|(name, _)| position(name));
+    row.alternatives.order_by_key(|(name, _)| position(name));
     row.stays_after_repair
-        .sort_by_key(|(name, _)| position(name));
+        .order_by_key(|(name, _)| position(name));
     Some(row)
 }
 
@@ -265,7 +266,7 @@ fn ends(losses: &[&Loss], position: usize, names: &dyn Fn(Node) -> String) -> Ve
             }
         }
     }
-    ends.sort_by_key(|(seen, ..)| *seen);
+    ends.order_by_key(|(seen, ..)| *seen);
     ends.into_iter()
         .map(|(seen, probability, orders)| Possible {
             states: seen.all().collect(),

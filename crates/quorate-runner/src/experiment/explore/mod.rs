@@ -28,6 +28,7 @@ use crate::model::{Model, build, with_width};
 use crate::runner::parallel;
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::{Files, Scenario};
+use crate::sort::Sort;
 pub use dead_ends::search_dead_ends;
 pub use dead_ends::{DeadEnd, dead_ends};
 use outcome::Findings;
@@ -335,7 +336,7 @@ impl<'a, const W: usize> Search<'a, W> {
                 all.push((*service, worst));
             }
         }
-        all.sort_by_key(|(service, _)| *service);
+        all.order_by_key(|(service, _)| *service);
         all.into_iter()
             .map(|(service, worst)| (self.scenario.services[service].name.clone(), worst))
             .collect()
@@ -388,7 +389,7 @@ impl<'a, const W: usize> Search<'a, W> {
             }
             notes.extend(left_out::of_cuts(&names, of_group, self.question.order));
         }
-        all.sort_by_key(|(service, _)| *service);
+        all.order_by_key(|(service, _)| *service);
         let distance = all
             .iter()
             .map(|(service, cuts)| {

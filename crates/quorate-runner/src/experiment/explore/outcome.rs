@@ -6,6 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::experiment::replay::RuleLine;
 use crate::model::measure::Condition;
 use crate::runner::outcome::in_order;
+use crate::sort::Sort;
 use serde::{Serialize, Serializer};
 
 /// What one search finds. The `Exploration` of the analysis documents the fields that they share.
@@ -163,7 +164,7 @@ impl CutSequence {
     #[doc(hidden)]
     pub fn shape(&self) -> Vec<Vec<String>> {
         let mut stages = self.kinds.clone();
-        stages.iter_mut().for_each(|kinds| kinds.sort());
+        stages.iter_mut().for_each(|kinds| kinds.order());
         stages
     }
 

@@ -7,6 +7,7 @@ use crate::experiment::replay::timeline_of;
 use crate::model::Model;
 use crate::runner::{ProgressObserver, parallel};
 use crate::scenario::{Scenario, faults};
+use crate::sort::Sort;
 use std::sync::atomic::Ordering;
 
 /// Cut sequences that get a reason, times the number of nodes. The first of each service always do.
@@ -29,12 +30,14 @@ pub(super) fn add<const W: usize>(
     let further = further.map(|one| (usize::from(one.after.is_some()), &mut one.cut));
     let minimal = found.minimal_cut_sequences.iter_mut().map(|cut| (0, cut));
     let mut cuts: Vec<(usize, &mut CutSequence)> = minimal.chain(further).collect();
-    cuts.sort_by_key(|(earlier_faults, cut)| (cut.order + earlier_faults, cut.depends_on_chance()));
+    cuts.order_by_key(|(earlier_faults, cut)| {
+        (cut.order + earlier_faults, cut.depends_on_chance())
+    });
     let mut cuts: Vec<&mut CutSequence> = cuts.into_iter().map(|(_, cut)| cut).collect();
 
     let ranks = ranks(&cuts);
     let mut chosen: Vec<usize> = (0..cuts.len()).collect();
-    chosen.sort_by_key(|index| ranks[*index]);
+    chosen.order_by_key(|index| ranks[*index]);
     let always = ranks.iter().filter(|rank| **rank < ALWAYS).count();
     chosen.truncate(always.max(MAX_WORK / scenario.nodes.len().max(1)));
 

@@ -11,6 +11,7 @@ use crate::engine::budget;
 use crate::engine::explore::survive::LossOrder;
 use crate::engine::explore::{Explorer, QuiescentStates};
 use crate::runner::{RunError, parallel};
+use crate::sort::Sort;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The initial states of one group of services.
@@ -136,7 +137,7 @@ impl<const W: usize> Search<'_, W> {
             }
         }
         let ranks = self.ranks();
-        tasks.sort_by_key(|task| priority(task, &ranks));
+        tasks.order_by_key(|task| priority(task, &ranks));
         tasks
     }
 

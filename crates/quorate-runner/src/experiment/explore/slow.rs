@@ -8,6 +8,7 @@ use crate::engine::explore::survive::LossOrder;
 use crate::engine::loss::{Injector, LONGEST_FAILOVER};
 use crate::model::Model;
 use crate::model::measure::Condition;
+use crate::sort::Sort;
 use std::sync::atomic::AtomicBool;
 
 /// The losses that are simulated for each service, the smallest first.
@@ -23,7 +24,7 @@ pub(super) fn warnings<const W: usize>(
         row.how == LossOrder::AtOnce.words() && row.rests_within_s > LONGEST_FAILOVER.seconds()
     };
     let mut rows = Vec::from_iter(found.survivability.iter().filter(may_be_slow));
-    rows.sort_by_key(|row| row.lost.len());
+    rows.order_by_key(|row| row.lost.len());
     if rows.is_empty() {
         return Vec::new();
     }

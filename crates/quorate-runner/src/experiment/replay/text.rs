@@ -5,6 +5,7 @@ use crate::diagnostic::wrap::{display_width, wrapped};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::engine::chronicle::{Incident, IncidentKind};
 use crate::scenario::dependency;
+use crate::sort::Sort;
 use std::fmt::Write;
 
 impl Timeline {
@@ -93,7 +94,7 @@ impl Lines {
 
     /// All lines in the order of time, each after its `time`.
     pub fn text(mut self, time: impl Fn(f64) -> String) -> String {
-        self.lines.sort_by(|a, b| a.0.total_cmp(&b.0));
+        self.lines.order_by(|a, b| a.0.total_cmp(&b.0));
         let mut text = String::new();
         for (t_s, words, is_sentence) in self.lines {
             let lead = format!("{}  ", time(t_s));

@@ -10,6 +10,7 @@ use crate::engine::replay::{Losses, Plan};
 use crate::model::Model;
 use crate::runner::conditions;
 use crate::scenario::Scenario;
+use crate::sort::Sort;
 use crate::world::feedback::Meaning;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -332,7 +333,7 @@ pub fn signals_of_services<const W: usize>(model: &Model<W>, services: &[String]
             ids.push(service.blame.alive());
         }
     }
-    ids.sort_by(Ord::cmp);
+    ids.order();
     ids.dedup();
     ids.into_iter()
         .map(|id| model.blueprint().set_info(id).name.clone())

@@ -11,6 +11,7 @@ use crate::scenario::Scenario;
 use crate::scenario::expression::{
     Comparison, Condition, CountExpression, Name, SetExpression, parse_condition, parse_set,
 };
+use crate::sort::Sort;
 use signals::Signal;
 pub(super) use signals::system_of;
 
@@ -239,7 +240,7 @@ impl Describer<'_> {
         };
         // The words must not depend on the order in which the operands are written.
         let mut operands = operands(&definition.expression);
-        operands.sort_by_key(|operand| operand.to_string());
+        operands.order_by_key(|operand| operand.to_string());
         let names: Vec<String> =
             (operands.iter().copied().map(signal_of)).collect::<Option<_>>()?;
         match operands.as_slice() {

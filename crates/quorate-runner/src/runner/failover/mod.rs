@@ -15,6 +15,7 @@ use crate::engine::loss::{Injector, Recovery};
 use crate::estimate::{sample_quantile, supports};
 use crate::model::{Model, build, with_width};
 use crate::scenario::{Files, Scenario};
+use crate::sort::sort_numbers;
 use active::{PILOT, Pilot};
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::sync::atomic::AtomicBool;
@@ -146,7 +147,7 @@ struct Sample {
 impl Sample {
     fn summary<const W: usize>(&self, model: &Model<W>, scenario: &Scenario) -> Crashes {
         let mut times_s = Vec::from_iter(self.recoveries.iter().map(|one| one.time.seconds()));
-        times_s.sort_by(f64::total_cmp);
+        sort_numbers(&mut times_s);
         let count = times_s.len() as u64;
         let quantile = |rank| sample_quantile(&times_s, rank, 0.95).estimate;
         let failover = (count > 0).then(|| FailoverTime {

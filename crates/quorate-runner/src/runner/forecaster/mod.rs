@@ -19,6 +19,7 @@ use crate::estimate::surface::Surface;
 use crate::model::with_width;
 use crate::scenario::range::Range;
 use crate::scenario::{Files, Scenario, ServiceSpec};
+use crate::sort::Sort;
 use causes::Sampled;
 pub(crate) use fitted::ServiceForecast;
 use fitted::{Fitted, Solved, error_of};
@@ -290,7 +291,7 @@ impl<'a> Forecaster<'a> {
             sampler.simulate((point, drawn), (&names, false), 1)
         })?;
         let mut events: Vec<u64> = samples.evaluations.iter().map(|one| one.work).collect();
-        events.sort_unstable();
+        events.order();
         // Starting a replication costs as much as a few dozen events.
         let start = 30 + self.largest.0.nodes.len() as u64;
         let pilot = Pilot {

@@ -11,6 +11,7 @@ use crate::runner::saved::{self, Word};
 use crate::scenario::Scenario;
 use crate::scenario::maintenance::MaintenanceSpec;
 use crate::scenario::rate_sources::RateBasis;
+use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -136,7 +137,7 @@ pub(super) fn table(
     };
     let mut risks = Vec::from_iter(rows.into_iter().filter_map(risk));
     let downtime = |risk: &Risk| risk.downtime_s_per_year.estimate;
-    risks.sort_by(|a, b| downtime(b).total_cmp(&downtime(a)));
+    risks.order_by(|a, b| downtime(b).total_cmp(&downtime(a)));
     risks
 }
 

@@ -12,6 +12,7 @@ use crate::engine::branch::{CutLimits, Event};
 use crate::engine::loss;
 use crate::model::Model;
 use crate::scenario::Scenario;
+use crate::sort::Sort;
 
 /// Nodes that run the same protocols, each with the event of its failure.
 type Peers = Vec<(Node, Event)>;
@@ -32,7 +33,7 @@ pub(super) fn for_every_placement<const W: usize>(
             all = more;
         }
     }
-    all.sort_by_key(Vec::len);
+    all.order_by_key(Vec::len);
     all
 }
 

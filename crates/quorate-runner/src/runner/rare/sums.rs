@@ -12,6 +12,7 @@ use crate::estimate::{Estimate, Moments, mean, rare_total};
 use crate::runner::RunConfig;
 use crate::runner::causes::{CauseSum, Names};
 use crate::scenario::ServiceSpec;
+use crate::sort::Sort;
 
 /// The running sums of one service.
 pub struct ServiceSum {
@@ -224,7 +225,7 @@ pub fn attribution(causes: &[String], seconds: &[f64]) -> Vec<CauseShare> {
             text: None,
         })
         .collect();
-    shares.sort_by(|a, b| b.share.total_cmp(&a.share));
+    shares.order_by(|a, b| b.share.total_cmp(&a.share));
     shares
 }
 

@@ -11,6 +11,7 @@ use crate::estimate::Estimate;
 use crate::runner::causes::Causes;
 use crate::runner::outcome::{CauseShare, ServiceOutcome, TallyLevel, TallyMean};
 use crate::scenario::ServiceSpec;
+use crate::sort::Sort;
 
 /// If the mean over the horizon differs from the steady state by more than this fraction, the
 /// former is reported.
@@ -82,7 +83,7 @@ impl<const W: usize> Solver<'_, W> {
                 text: None,
             })
             .collect();
-        attribution.sort_by(|a, b| b.share.total_cmp(&a.share));
+        attribution.order_by(|a, b| b.share.total_cmp(&a.share));
         let mean = |time: f64| {
             let mean_s = time / shares.outages_per_s;
             (shares.outages_per_s > 0.0).then(|| self.estimate(mean_s, error, 0.0))

@@ -8,6 +8,7 @@ use crate::scenario::faults::{Action, Fault, FaultScript, Names, Verb, When};
 use crate::scenario::gray::probes::{self, SLOW_DISK};
 use crate::scenario::gray::{Direction, Disk, Effect};
 use crate::scenario::{CLIENTS, Scenario};
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 const MINUTE: u64 = 60 * Nanos::SECOND.0;
@@ -92,9 +93,9 @@ fn ranks<T: Ord>(items: impl Iterator<Item = T>) -> Vec<usize> {
 pub(super) fn representatives(roles: &[usize]) -> Vec<usize> {
     let ranks = ranks(roles.iter());
     let mut nodes = Vec::from_iter((0..roles.len()).filter(|node| ranks[*node] < NODES_PER_ROLE));
-    nodes.sort_by_key(|node| ranks[*node]);
+    nodes.order_by_key(|node| ranks[*node]);
     nodes.truncate(MAX_NODES);
-    nodes.sort_unstable();
+    nodes.order();
     nodes
 }
 
@@ -123,7 +124,7 @@ pub(super) fn singles(
     list.add_bad_releases();
     let turns = ranks(list.cases.iter().map(|case| (case.rank, case.kind)));
     let mut cases = Vec::from_iter(list.cases.into_iter().zip(turns));
-    cases.sort_by_key(|(case, turn)| (case.rank, *turn, case.kind));
+    cases.order_by_key(|(case, turn)| (case.rank, *turn, case.kind));
     cases.into_iter().map(|(case, _)| case).collect()
 }
 
@@ -227,7 +228,7 @@ impl List<'_> {
             );
         }
         let mut systems = Vec::from_iter(scenario.protocols.iter().map(|one| &one.nodes));
-        systems.sort();
+        systems.order();
         systems.dedup();
         for (index, members) in systems.into_iter().enumerate() {
             // One peer is a single path, and all nodes are the partition above.
@@ -250,7 +251,7 @@ impl List<'_> {
         );
         self.add_step(0, &ends, one_way);
         if from < to {
-            ends.sort_by_key(|node| self.roles[*node]);
+            ends.order_by_key(|node| self.roles[*node]);
             self.add_step(0, &ends, self.cut(FaultKind::Path, from, self.name(to)));
         }
     }

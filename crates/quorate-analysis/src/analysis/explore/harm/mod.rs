@@ -22,6 +22,7 @@ use crate::scenario::claims::written;
 use crate::scenario::error::{Origin, Result};
 use crate::scenario::gray::{Effect, warnings};
 use crate::scenario::{Files, Scenario, document};
+use crate::sort::Sort;
 use cases::{Case, Step, Trial};
 pub use outcome::{FaultCoverage, FaultKind, FullExploration, HarmFinding, HarmKind, HarmSearch};
 use std::cmp::Reverse;
@@ -56,7 +57,7 @@ pub fn search(
         search.pairs(&singles);
     }
     let mut result = search.result;
-    result.findings.sort_by_key(rank);
+    result.findings.order_by_key(rank);
     result.nodes = Vec::from_iter(nodes.iter().map(|node| scenario.nodes[*node].name.clone()));
     result.complete = result.faults.iter().all(|one| one.skipped == 0);
     Ok(result)
@@ -275,7 +276,7 @@ impl<'a> Search<'a> {
         coverage
             .not_modelled
             .extend(without_rule.into_iter().chain(blind));
-        coverage.not_modelled.sort();
+        coverage.not_modelled.order();
         coverage.not_modelled.dedup();
         is_known.then_some(Single { case, harms })
     }

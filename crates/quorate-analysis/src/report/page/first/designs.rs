@@ -13,6 +13,7 @@ use crate::runner::RunOutcome;
 use crate::runner::main_service::{self, MAIN};
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::advice::Costs;
+use crate::sort::Sort;
 
 pub struct Designs<'a> {
     pub all: Vec<Design<'a>>,
@@ -152,7 +153,7 @@ impl<'a> Designs<'a> {
                     downtime,
                 )
             };
-            order.sort_by_key(|index| key(&decision.designs[*index]));
+            order.order_by_key(|index| key(&decision.designs[*index]));
         }
         order
     }

@@ -11,6 +11,7 @@ use crate::report::page::uncertain;
 use crate::report::text::summary::design::request_cause;
 use crate::runner::causes::Causes;
 use crate::runner::requests::ExcessFailures;
+use crate::sort::Sort;
 
 const MAX_CAUSES: usize = 4;
 
@@ -77,13 +78,13 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
     let mut best = designs.best_first();
     best.retain(|index| !designs.outcomes[*index].is_claim_among(&designs.outcomes));
     best.truncate(MAX_CAUSES);
-    best.sort_unstable();
+    best.order();
     let each = if best.len() == 1 { MAX_CAUSES } else { 1 };
     let focus = designs.focus(page).map(|(_, service)| service);
     let mut subjects = Vec::new();
     for design in best.iter().map(|&index| &designs.all[index]) {
         let mut services = designs.worst_services(design);
-        services.sort_by_key(|(name, _)| focus != Some(name));
+        services.order_by_key(|(name, _)| focus != Some(name));
         subjects.extend(
             services
                 .into_iter()

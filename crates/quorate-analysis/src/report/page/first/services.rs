@@ -11,6 +11,7 @@ use crate::report::ranking::ClaimStatus;
 use crate::report::text::digits;
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::summary::claim::Claim;
+use crate::sort::Sort;
 
 const MAX_SERVICES: usize = 8;
 /// More designs leave no room for the confidence interval under a forecast.
@@ -51,7 +52,7 @@ impl<'a> Designs<'a> {
             bonus + all.map(|down| down.estimate).fold(0.0, f64::max)
         };
         let mut kept = self.services.clone();
-        kept.sort_by(|a, b| worst(b).total_cmp(&worst(a)));
+        kept.order_by(|a, b| worst(b).total_cmp(&worst(a)));
         kept.truncate(MAX_SERVICES);
         let mut listed = self.services.clone();
         listed.retain(|name| kept.contains(name));

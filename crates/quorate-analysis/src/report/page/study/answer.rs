@@ -10,6 +10,7 @@ use crate::report::page::sheet::{Cell, Sheet, Tone, Words, quoted, target};
 use crate::report::settings;
 use crate::report::text::numbers::percent;
 use crate::scenario::study::amount;
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 
 /// Rows of a table on the first page.
@@ -215,7 +216,7 @@ fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
         let text = match is_range {
             true => {
                 let size = |value: &String| amount(value).unwrap_or_default();
-                values.sort_by(|a, b| size(a).total_cmp(&size(b)));
+                values.order_by(|a, b| size(a).total_cmp(&size(b)));
                 let range = message("study-page-range").value("low", shown(&values[0]));
                 range.value("high", shown(&values[values.len() - 1]))
             }

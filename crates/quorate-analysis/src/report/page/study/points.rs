@@ -3,6 +3,7 @@
 use crate::estimate::Estimate;
 use crate::report::pictures::study::Samples;
 use crate::scenario::study::{FAULTS, FigureKind, PROFILE, Study};
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// Samples are kept in single precision.
@@ -57,7 +58,7 @@ impl Service {
 
     fn by_cost(&self) -> Vec<Point> {
         let mut all = self.designs.clone();
-        all.sort_by(|a, b| {
+        all.order_by(|a, b| {
             let cost = |one: &Point| one.cost.unwrap_or(f64::INFINITY);
             (cost(a).total_cmp(&cost(b))).then(a.expected_loss().total_cmp(&b.expected_loss()))
         });
@@ -150,7 +151,7 @@ impl<'a> Findings<'a> {
             }
         }
         let best = |service: &Service| service.designs[0].loss.high;
-        (findings.services).sort_by(|a, b| best(b).total_cmp(&best(a)));
+        (findings.services).order_by(|a, b| best(b).total_cmp(&best(a)));
         findings
     }
 

@@ -16,6 +16,7 @@ use super::rows::{Row, Rows};
 use super::scene::{Anchor, Label, Scene, TEXT_PX};
 use crate::estimate::FEWEST;
 use crate::report::text::numbers::counted;
+use crate::sort::Sort;
 
 /// One cause and the downtime it is charged with.
 #[derive(Clone, Debug, PartialEq)]
@@ -97,7 +98,7 @@ impl<'a> Ranking<'a> {
             .map(|name| (rows.iter().map(|row| row.share(name)).sum(), name))
             .filter(|(share, _)| *share > 0.0)
             .collect();
-        ranked.sort_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(b.1)));
+        ranked.order_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(b.1)));
         let all = ranked.len();
         if all > palette::FILLS {
             ranked.truncate(palette::FILLS - 1);

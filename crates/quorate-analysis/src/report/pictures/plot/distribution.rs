@@ -1,5 +1,7 @@
 //! An empirical distribution of times: the data behind every step curve.
 
+use crate::sort::Sort;
+
 /// Times in seconds with the share of observations at or below each.
 ///
 /// Infinite times ("never") count as observations but have no step, so the curve
@@ -30,7 +32,7 @@ impl Distribution {
         if total == 0 || counts.iter().any(|(s, _)| s.is_nan() || *s < 0.0) {
             return None;
         }
-        counts.sort_by(|a, b| a.0.total_cmp(&b.0));
+        counts.order_by(|a, b| a.0.total_cmp(&b.0));
         let mut steps: Vec<(f64, f64)> = Vec::new();
         let mut seen = 0_u128;
         for (seconds, count) in counts.into_iter().filter(|(s, _)| s.is_finite()) {
@@ -48,7 +50,7 @@ impl Distribution {
     /// From points of the cumulative curve of `count` observations, in any order. `None` when
     /// `count` is 0.
     pub(crate) fn from_curve(mut steps: Vec<(f64, f64)>, count: u64) -> Option<Self> {
-        steps.sort_by(|a, b| a.0.total_cmp(&b.0).then(b.1.total_cmp(&a.1)));
+        steps.order_by(|a, b| a.0.total_cmp(&b.0).then(b.1.total_cmp(&a.1)));
         steps.dedup_by(|later, kept| later.1 <= kept.1);
         (count > 0).then_some(Distribution { steps, count })
     }

@@ -12,6 +12,7 @@ use super::style::Style;
 use crate::estimate::{FEWEST, supports};
 use crate::report::failovers::Failovers;
 use crate::report::text::numbers::grouped;
+use crate::sort::Sort;
 
 /// Failover times, or outage durations, of one service in one design.
 #[derive(Clone, Debug, PartialEq)]
@@ -90,7 +91,7 @@ impl Failover {
         let panel = |service: &str| {
             let mut own: Vec<_> = self.latencies.iter().collect();
             own.retain(|l| l.service == service);
-            own.sort_by_key(|l| designs.iter().position(|design| *design == l.design));
+            own.order_by_key(|l| designs.iter().position(|design| *design == l.design));
             let curve = |l: &&FailoverLatency| curve(l, self.of, all.style(&l.design));
             Panel {
                 name: service.to_owned(),

@@ -2,6 +2,7 @@
 //! listed only when the first such character is drawn.
 
 use super::font;
+use crate::sort::Sort;
 use fontdb::{Database, FaceInfo, Stretch, Style};
 use harfrust::Font;
 use read_fonts::types::GlyphId;
@@ -44,7 +45,7 @@ impl Installed {
     fn search(&mut self, letter: char, bold: bool) -> Option<&'static Font> {
         let mut faces: Vec<&FaceInfo> = self.all.faces().collect();
         // The name breaks ties, because the order of files in a folder differs between machines.
-        faces.sort_by_key(|face| (mismatch(face, bold), &face.post_script_name));
+        faces.order_by_key(|face| (mismatch(face, bold), &face.post_script_name));
         faces.into_iter().find_map(|face| {
             let maps_letter = |file: &[u8], index| maps(file, index, letter);
             self.all.with_face_data(face.id, maps_letter)??;

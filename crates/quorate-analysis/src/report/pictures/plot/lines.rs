@@ -12,6 +12,7 @@ use super::palette::{AXIS, FAINT_GRID, FAINT_INK, GRID};
 use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
 use super::style::Style;
 use super::swept::{Swept, spread};
+use crate::sort::Sort;
 
 /// Where data are drawn, in pixels, with an upright axis of nines.
 pub(super) struct Area {
@@ -166,7 +167,7 @@ impl Lines {
                 found: *found,
             })
             .collect();
-        placed.sort_by(|a, b| a.x.total_cmp(&b.x));
+        placed.order_by(|a, b| a.x.total_cmp(&b.x));
         placed
     }
 

@@ -6,6 +6,7 @@ use super::frame::Page;
 use super::palette::{FAINT_GRID, PAPER};
 use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 use super::style::Style;
+use crate::sort::Sort;
 
 /// Widest name in pixels before it is shortened: about 28 ordinary characters.
 const WIDEST_NAME: f64 = 240.0;
@@ -63,7 +64,8 @@ impl<'a, T: Row> Rows<'a, T> {
             y += GROUP_NAME;
             let mut members: Vec<(usize, &T)> = rows.iter().enumerate().collect();
             members.retain(|(_, row)| row.service() == service);
-            members.sort_by_key(|(_, row)| order.iter().position(|design| *design == row.design()));
+            members
+                .order_by_key(|(_, row)| order.iter().position(|design| *design == row.design()));
             for (index, row) in members {
                 places.push(Place {
                     row,

@@ -3,6 +3,7 @@
 
 use super::font;
 use super::scene::TEXT_PX;
+use crate::sort::Sort;
 
 /// Numbers that differ by more than this factor are placed by their logarithm.
 const LOGARITHMIC_FROM: f64 = 20.0;
@@ -84,7 +85,7 @@ impl Swept {
 /// placed before are left out, the ends last of all.
 pub(super) fn spread(labels: &[String], places: &[f64], widest: f64) -> Vec<(f64, String)> {
     let mut order: Vec<usize> = (0..labels.len().min(places.len())).collect();
-    order.sort_by(|a, b| places[*a].total_cmp(&places[*b]));
+    order.order_by(|a, b| places[*a].total_cmp(&places[*b]));
     if order.len() > 2 {
         let last = order.remove(order.len() - 1);
         order.insert(1, last);

@@ -3,6 +3,7 @@
 use super::duration;
 use super::font;
 use super::scene::TEXT_PX;
+use crate::sort::Sort;
 
 const MINUTE: f64 = 60.0;
 const HOUR: f64 = 3_600.0;
@@ -165,7 +166,7 @@ impl TimeAxis {
                 ticks.push(TimeTick { x, label });
             }
         }
-        ticks.sort_by(|a, b| a.x.total_cmp(&b.x));
+        ticks.order_by(|a, b| a.x.total_cmp(&b.x));
         ticks
     }
 
@@ -178,7 +179,7 @@ impl TimeAxis {
         }
         let inside = |(at, _): &(f64, u8)| (self.low..=self.high).contains(at);
         let mut places: Vec<(f64, u8)> = PLACES.into_iter().filter(inside).collect();
-        places.sort_by_key(|(_, rank)| *rank);
+        places.order_by_key(|(_, rank)| *rank);
         // Steps between only where orders of magnitude alone would leave too few labels.
         let coarse = places.iter().filter(|(_, rank)| *rank <= 1).count();
         places.retain(|(_, rank)| *rank <= 1 || coarse < 5);

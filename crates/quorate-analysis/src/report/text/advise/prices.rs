@@ -5,6 +5,7 @@ use crate::analysis::decision::downtime_cost;
 use crate::analysis::latency_target::LatencyTarget;
 use crate::analysis::planning_year::stated_limit;
 use crate::scenario::Scenario;
+use crate::sort::Sort;
 
 impl AdviceReport {
     /// Ranks the changes by the expected cost of the downtime that they save, less their own cost.
@@ -34,7 +35,7 @@ impl AdviceReport {
             change.net_saving_per_year = net(change);
         }
         let key = |change: &ChangeReport| change.net_saving_per_year.unwrap_or(f64::NEG_INFINITY);
-        self.changes.sort_by(|a, b| key(b).total_cmp(&key(a)));
+        self.changes.order_by(|a, b| key(b).total_cmp(&key(a)));
     }
 
     /// The change with the largest significant saving; with a price of downtime, the one that lowers

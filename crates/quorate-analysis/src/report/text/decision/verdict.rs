@@ -6,6 +6,7 @@ use crate::analysis::decision::{Decision, DesignFigures, TargetStatus};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::text::layout::listed;
 use crate::report::text::{digits, forecast};
+use crate::sort::Sort;
 
 /// Two designs whose downtimes differ by less than this share are alike.
 const ALIKE: f64 = 1e-6;
@@ -125,7 +126,7 @@ fn doubts(decision: &Decision, chosen: &DesignFigures) -> impl Iterator<Item = D
 fn steps(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnostic> {
     let mut designs = Vec::from_iter(&decision.designs);
     let cost = |one: &DesignFigures| one.cost_per_year.unwrap_or_default();
-    designs.sort_by(|a, b| {
+    designs.order_by(|a, b| {
         (cost(a).total_cmp(&cost(b))).then(share(decision, a).total_cmp(&share(decision, b)))
     });
     if has_step_row(decision) {

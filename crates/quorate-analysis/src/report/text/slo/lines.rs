@@ -7,6 +7,7 @@ use crate::estimate::Estimate;
 use crate::report::text::forecast::Spread;
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::forecast::Forecast;
+use crate::sort::Sort;
 
 /// One SLO of one service.
 pub struct Line<'a> {
@@ -112,7 +113,7 @@ pub fn by_risk(report: &SloReport) -> Vec<Line<'_>> {
             line.month.budget_used.estimate,
         ]
     };
-    lines.sort_by(|a, b| {
+    lines.order_by(|a, b| {
         let mut orders = risk(b)
             .into_iter()
             .zip(risk(a))

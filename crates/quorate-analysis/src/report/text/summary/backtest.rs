@@ -11,6 +11,7 @@ use crate::report::text::backtest::{causes, length, members, method, some_of, ve
 use crate::report::text::forecast::Spread;
 use crate::runner::description::Description;
 use crate::scenario::Scenario;
+use crate::sort::Sort;
 
 /// The outages of named nodes that are listed.
 const LISTED: usize = 5;
@@ -41,7 +42,7 @@ pub fn of(result: &Backtest, scenario: &Scenario, wording: Wording) -> Summary {
     let diagnostics = diagnostics.filter(|one| !one.is("backtest-interrupted"));
     // Which rows count as outages decides every figure, and there is room for few cautions.
     let mut diagnostics = Vec::from_iter(diagnostics);
-    diagnostics.sort_by_key(|one| !one.code.starts_with("record-severities"));
+    diagnostics.order_by_key(|one| !one.code.starts_with("record-severities"));
     let design = Description::of(scenario);
     targets::add_cautions(&mut summary, diagnostics, &design, language);
     targets::caution_if_static(&mut summary, &design);

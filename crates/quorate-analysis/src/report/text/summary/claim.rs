@@ -10,6 +10,7 @@ use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
 use crate::runner::main_service::least_available;
 use crate::runner::outcome::ServiceOutcome;
+use crate::sort::Sort;
 use std::cmp::Ordering;
 
 /// The unavailability that users see: by requests where more of them fail than downtime explains.
@@ -24,7 +25,7 @@ pub fn worst_first(design: &RunOutcome) -> Vec<&(String, ServiceOutcome)> {
         Some(forecast) => forecast.median,
         None => digits::shown_value(&experienced(service)).abs(),
     };
-    services.sort_by(|(_, a), (_, b)| key(b).total_cmp(&key(a)));
+    services.order_by(|(_, a), (_, b)| key(b).total_cmp(&key(a)));
     services
 }
 

@@ -6,6 +6,7 @@ use crate::analysis::claims::Verdict;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::report::text::claims::{ClaimReport, ClaimsReport};
 use crate::report::text::layout::{WIDTH, display_width};
+use crate::sort::Sort;
 
 /// The verdicts, the most urgent first.
 const ORDER: [Verdict; 5] = [
@@ -28,7 +29,7 @@ const ROW_OVERHEAD: usize = 20;
 /// The claims, the most urgent first.
 pub fn by_urgency(report: &ClaimsReport) -> Vec<&ClaimReport> {
     let mut claims = Vec::from_iter(&report.claims);
-    claims.sort_by_key(|claim| ORDER.iter().position(|verdict| *verdict == claim.verdict));
+    claims.order_by_key(|claim| ORDER.iter().position(|verdict| *verdict == claim.verdict));
     claims
 }
 

@@ -12,6 +12,7 @@ use crate::report::text::layout::{all_services, listed};
 use crate::runner::RunOutcome;
 use crate::runner::main_service::MAIN;
 use crate::runner::outcome::ServiceOutcome;
+use crate::sort::Sort;
 
 const MAX_LINES: usize = 40;
 /// Cautions that the designs do not answer the same question.
@@ -34,7 +35,7 @@ impl<'a> Compared<'a> {
         let all = self.designs.iter().enumerate();
         let real = all.filter(|(_, one)| !one.is_claim_among(self.designs));
         let mut claims = Vec::from_iter(real.filter_map(|(at, one)| Some((at, Claim::of(one)?))));
-        claims.sort_by(|(_, a), (_, b)| b.by_importance(a));
+        claims.order_by(|(_, a), (_, b)| b.by_importance(a));
         claims
     }
 
@@ -195,11 +196,11 @@ fn fitted_table(summary: &Summary, document: &Document) -> SummaryTable {
     let fitting = layouts.find(|rows| design::fitting_columns(rows) > names.len());
     let mut legend = Vec::new();
     let mut rows = fitting.unwrap_or_else(|| {
-        main.sort_by_key(|row| row.weight);
+        main.order_by_key(|row| row.weight);
         let columns = lines(&main, true);
         // The end of a long table may be cut.
         let mut order = Vec::from_iter(0..=names.len());
-        order[1..].sort_by_key(|place| Some(place - 1) != document.chosen);
+        order[1..].order_by_key(|place| Some(place - 1) != document.chosen);
         let row = |place: usize| Vec::from_iter(columns.iter().map(|cells| cells[place].clone()));
         let mut rows = Vec::from_iter(order.into_iter().map(row));
         let fitting = design::fitting_columns(&rows).max(2);
@@ -247,7 +248,7 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
     let real = (0..designs.len()).filter(|one| !designs[*one].is_claim_among(designs));
     let mut order = Vec::from_iter(0..designs.len());
     let focus = compared.focus().map(|(index, _)| index);
-    order.sort_by_key(|one| Some(*one) != focus);
+    order.order_by_key(|one| Some(*one) != focus);
     let is_missing_designs = |one: &&Diagnostic| one.is("compare-interrupted");
     let remarks = designs.iter().flat_map(RunOutcome::remarks);
     remarks

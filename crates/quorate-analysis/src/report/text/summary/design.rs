@@ -12,6 +12,7 @@ use crate::runner::RunOutcome;
 use crate::runner::main_cause::whole_percent;
 use crate::runner::outcome::{EngineKind, ServiceOutcome};
 use crate::runner::requests::ExcessFailures;
+use crate::sort::Sort;
 
 /// Columns of the longest name in a table.
 const NAME_WIDTH: usize = 30;
@@ -334,7 +335,7 @@ pub(super) fn losses(design: &RunOutcome) -> Vec<(&str, Estimate)> {
     let mut losses: Vec<_> = systems
         .map(|(name, found)| (name.as_str(), found.per_year.data_loss_events))
         .collect();
-    losses.sort_by(|(_, a), (_, b)| b.estimate.total_cmp(&a.estimate));
+    losses.order_by(|(_, a), (_, b)| b.estimate.total_cmp(&a.estimate));
     losses
 }
 

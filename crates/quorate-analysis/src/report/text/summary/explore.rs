@@ -12,6 +12,7 @@ use crate::experiment::replay::text::{reason, said};
 use crate::model::measure::Condition;
 use crate::report::text::explore::{select, sets};
 use crate::report::text::harm;
+use crate::sort::Sort;
 
 /// The ways in which nodes fail, as opposed to being shut down or cut off.
 const FAILURES: [LossOrder; 2] = [LossOrder::AtOnce, LossOrder::InSequence];
@@ -62,7 +63,7 @@ pub fn of(
         up.iter()
             .map(|(name, _)| (name.as_str(), tolerance(found, name))),
     );
-    services.sort_by_key(|(_, tolerance)| *tolerance);
+    services.order_by_key(|(_, tolerance)| *tolerance);
     let view = View {
         found,
         services,
@@ -333,7 +334,7 @@ impl View<'_> {
             let fatal = losses.filter(|row| !of_events && row.worst(service).is_some_and(stops));
             points.extend(fatal.map(|row| (true, row.lost.join(" + "))));
         }
-        points.sort_by_key(|(is_node, _)| *is_node);
+        points.order_by_key(|(is_node, _)| *is_node);
         let mut names: Vec<String> = Vec::new();
         for (_, name) in points {
             if !names.contains(&name) {

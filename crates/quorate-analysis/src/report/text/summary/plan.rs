@@ -13,6 +13,7 @@ use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict};
 use crate::report::text::target::{self, LatencyGoal};
 use crate::runner::description::Description;
+use crate::sort::Sort;
 
 /// Designs of the Pareto front with changes that are shown beside the featured one.
 const ALTERNATIVES: usize = 2;
@@ -121,7 +122,7 @@ impl<'a> Plan<'a> {
                 rows.push(design);
             }
         }
-        rows.sort_by(|a, b| a.cost_per_year.total_cmp(&b.cost_per_year));
+        rows.order_by(|a, b| a.cost_per_year.total_cmp(&b.cost_per_year));
         let mut changes: Vec<(&str, String)> = Vec::new();
         for design in featured.iter().chain(&rows) {
             for (id, text) in design.changes.iter().zip(&design.change_texts) {

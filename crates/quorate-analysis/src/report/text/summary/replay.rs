@@ -10,6 +10,7 @@ use crate::experiment::replay::text::{reason, said};
 use crate::experiment::replay::{Course, Event, RuleLine, Timeline, is_selected};
 use crate::report::text::replay_load::{self, Moment};
 use crate::report::text::{assumptions, numbers};
+use crate::sort::{Sort, sort_numbers};
 use std::collections::BTreeMap;
 
 /// Reasons for services that are still down, before the others are counted.
@@ -123,7 +124,7 @@ impl View<'_> {
     fn add_outages(&self, summary: &mut Summary, timeline: &Timeline) {
         let fate = |service: &String| ((self.labels)(service), timeline.course(service));
         let mut fates: Vec<Fate> = self.services.iter().map(fate).collect();
-        fates.sort_by(|a, b| b.1.outage_s().total_cmp(&a.1.outage_s()));
+        fates.order_by(|a, b| b.1.outage_s().total_cmp(&a.1.outage_s()));
         let (hit, spared): (Vec<&Fate>, Vec<&Fate>) =
             fates.iter().partition(|one| one.1.has_outage());
         let (left, recovered): (Vec<&Fate>, Vec<&Fate>) =
@@ -269,7 +270,7 @@ impl View<'_> {
     fn figures(&self, summary: &Summary, courses: &[Vec<Course>]) -> SummaryTable {
         let row = |(service, runs): (&String, &Vec<Course>)| {
             let mut times: Vec<f64> = runs.iter().map(Course::outage_s).collect();
-            times.sort_by(f64::total_cmp);
+            sort_numbers(&mut times);
             let last = times.len() - 1;
             let median = (times[last / 2] + times[times.len() / 2]) / 2.0;
             let count = |test: fn(&Course) -> bool| runs.iter().filter(|run| test(run)).count();
@@ -280,7 +281,7 @@ impl View<'_> {
             (times[last], cells)
         };
         let mut rows: Vec<_> = self.services.iter().zip(courses).map(row).collect();
-        rows.sort_by(|a, b| b.0.total_cmp(&a.0));
+        rows.order_by(|a, b| b.0.total_cmp(&a.0));
         let header = [
             message("timeline-service"),
             message("replay-column-outages"),

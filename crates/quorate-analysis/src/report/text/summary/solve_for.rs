@@ -9,6 +9,7 @@ use crate::report::settings;
 use crate::report::text::solve_for::{self, SolveForReport, TriedReport};
 use crate::runner::target::TargetStatus;
 use crate::scenario::read::settings::LOAD_SCALE;
+use crate::sort::Sort;
 
 /// Tried values in the table at most.
 const ROWS: usize = 7;
@@ -136,7 +137,7 @@ fn new_values(report: &SolveForReport, wording: Wording) -> Diagnostic {
         let sentence = sentence.value("setting", settings::name(&one.path, wording.language()));
         values.push((then == one.now, sentence.value("value", value(then))));
     }
-    values.sort_by_key(|(is_unchanged, _)| *is_unchanged);
+    values.order_by_key(|(is_unchanged, _)| *is_unchanged);
     let values = Vec::from_iter(values.into_iter().map(|(_, sentence)| sentence));
     match values.len().saturating_sub(NAMED) {
         0 => message("list-whole").value("items", values),
@@ -267,10 +268,10 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
     let centre = centre
         .or(report.closest().map(|(one, _)| one.at))
         .unwrap_or(1.0);
-    rows.sort_by(|(a, _), (b, _)| (a / centre).ln().abs().total_cmp(&(b / centre).ln().abs()));
+    rows.order_by(|(a, _), (b, _)| (a / centre).ln().abs().total_cmp(&(b / centre).ln().abs()));
     rows.truncate(ROWS);
     rows.extend(answer);
-    rows.sort_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+    rows.order_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
     let header = [
         Some(message("solve-column-value").value("what", variable(report, wording))),
         has_availability.then(|| targets::availability_header(report.target_means)),

@@ -10,6 +10,7 @@ use crate::estimate::Estimate;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::target::{self, LatencyGoal, Meaning};
 use crate::runner::description::Description;
+use crate::sort::Sort;
 
 /// Lines of each of these summaries at most.
 pub(super) const LINES: usize = 30;
@@ -123,7 +124,7 @@ pub(super) fn add_cautions<'a>(
         }
     }
     // Warnings about the input were printed when it was read.
-    merged.sort_by_key(|one| one.is_about_input() && !is_unplaced_demand(one));
+    merged.order_by_key(|one| one.is_about_input() && !is_unplaced_demand(one));
     for warning in merged {
         let names = warning.services.iter();
         let mut labels: Vec<&str> = names.map(|name| design.label(name, language)).collect();

@@ -6,6 +6,7 @@ use crate::engine::chronicle::{Incident, IncidentKind};
 use crate::experiment::replay::text::{incident, incident_kind, reason, said, state};
 use crate::experiment::replay::{ServiceChange, Timeline};
 use crate::report::text::layout::display_width;
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// Lines of a summary.
@@ -99,7 +100,7 @@ fn service_entries(
         final_times.extend(own.last().map(|last| last.t_s));
         changes.extend(own);
     }
-    changes.sort_by(|a, b| a.t_s.total_cmp(&b.t_s).then(a.state.cmp(b.state)));
+    changes.order_by(|a, b| a.t_s.total_cmp(&b.t_s).then(a.state.cmp(b.state)));
     let of_state = |group: &[ServiceChange<'_>]| {
         let names = group.iter().map(|one| labels(one.service)).collect();
         let state = said(&state(group[0].state, group[0].success), language);
@@ -188,7 +189,7 @@ pub(super) fn split_brains(incidents: &[Incident]) -> Vec<&str> {
     let all = incidents.iter();
     let all = all.filter(|one| one.kind == IncidentKind::SplitBrain);
     let mut parts: Vec<&str> = all.map(|one| one.part.as_str()).collect();
-    parts.sort_unstable();
+    parts.order();
     parts.dedup();
     parts
 }
@@ -210,9 +211,9 @@ impl Layout {
     /// Adds as many entries as fit, by rank and then by time, and marks where others are left out.
     pub fn fill(&self, mut summary: Summary, entries: &[Entry]) -> Summary {
         let mut entries = Vec::from_iter(entries);
-        entries.sort_by(|a, b| a.t_s.total_cmp(&b.t_s));
+        entries.order_by(|a, b| a.t_s.total_cmp(&b.t_s));
         let mut order: Vec<usize> = (0..entries.len()).collect();
-        order.sort_by_key(|index| entries[*index].rank);
+        order.order_by_key(|index| entries[*index].rank);
         let least = entries.iter().filter(|one| one.rank == Rank::Final);
         let least = least.count().max(1);
         order.truncate(self.max_lines.max(least));

@@ -5,6 +5,7 @@ use super::{Summary, SummaryTable, Tone, digits};
 use crate::analysis::verify::{Comparison, EngineReport, Verification};
 use crate::diagnostic::{Diagnostic, Severity, Wording, message};
 use crate::report::text::numbers::trimmed_percent;
+use crate::sort::Sort;
 
 const MAX_LINES: usize = 30;
 
@@ -63,7 +64,7 @@ pub fn of(found: &Verification, wording: Wording) -> Summary {
 
 fn table(summary: &Summary, found: &Verification, engines: &[&str]) -> SummaryTable {
     let mut comparisons: Vec<&Comparison> = found.comparisons.iter().collect();
-    comparisons.sort_by_key(|one| one.disagree.is_empty());
+    comparisons.order_by_key(|one| one.disagree.is_empty());
     let row = |comparison: &Comparison| {
         let is_downtime = comparison.quantity == "unavailability";
         let quantity = match comparison.quantity {

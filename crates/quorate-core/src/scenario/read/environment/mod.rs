@@ -23,6 +23,7 @@ use crate::scenario::range::{self, Range, Scores};
 use crate::scenario::rate_sources::{EnvironmentRates, RateBasis};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{Files, Scenario, delay, extend};
+use crate::sort::Sort;
 use roles::Usage;
 
 pub(super) const KEY: &str = "environment";
@@ -212,7 +213,7 @@ pub(super) fn expand(
         groups: &node_sets,
     };
     let mut nodes = places.resolve(t.item("nodes"))?;
-    nodes.sort_unstable();
+    nodes.order();
     nodes.retain(|_| scenario.has_nodes);
     if t.flag_if_any("needs_software")?.unwrap_or(false) && usage.is_bare() {
         return Ok(Vec::new());

@@ -5,6 +5,7 @@ use crate::scenario::Scenario;
 use crate::scenario::document::Item;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::vms::{Allocation, AntiAffinity, Resources, Strategy, VmGroup, Vms};
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 const GIB: f64 = 1_073_741_824.0;
@@ -41,7 +42,7 @@ fn place(
     let (mut homes, mut allocation) = (Vec::from_iter(0..nodes), Allocation::empty(vms));
     // Those with the least choice go first.
     let mut groups = Vec::from_iter(vms.groups.iter().enumerate());
-    groups.sort_by_key(|(_, group)| {
+    groups.order_by_key(|(_, group)| {
         let is_free = group.anti_affinity != AntiAffinity::Hard;
         (group.hosts.len(), is_free, std::cmp::Reverse(group.size))
     });

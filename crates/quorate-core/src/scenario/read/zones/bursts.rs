@@ -3,6 +3,7 @@
 use super::super::names::{Names, free_name};
 use crate::scenario::error::{Origin, Result};
 use crate::scenario::{Group, Hits, Scenario, Shock};
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// Replaces each of these correlated failures by one for each place. Their names are `PLACE_NAME`.
@@ -13,7 +14,7 @@ pub(in crate::scenario::read) fn localise(
     origin: &Origin,
 ) -> Result<()> {
     let mut areas = [scenario.zones(), scenario.regions()].concat();
-    areas.sort_by_key(|area| area.members.len());
+    areas.order_by_key(|area| area.members.len());
     for (index, shock) in std::mem::take(&mut scenario.shocks).into_iter().enumerate() {
         let places = places(&shock.nodes, &areas);
         if places.len() < 2 || !is_of_profile(index) {

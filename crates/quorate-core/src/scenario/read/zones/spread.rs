@@ -6,6 +6,7 @@ use super::super::vm_tables::is_vm;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::{Group, reader};
+use crate::sort::Sort;
 
 pub(in crate::scenario) const ZONES: &str = "zones";
 pub(in crate::scenario) const REGIONS: &str = "regions";
@@ -193,7 +194,7 @@ pub(super) fn partial_sites(
     };
     let mut found = Vec::from_iter(sites(scenario).filter_map(group));
     found.retain(|site| site.members.len() < machines);
-    found.sort_by_key(|site| site.members.len());
+    found.order_by_key(|site| site.members.len());
     found
 }
 

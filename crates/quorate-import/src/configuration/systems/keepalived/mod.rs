@@ -17,6 +17,7 @@ use crate::configuration::item::Item;
 use crate::configuration::machines::bare;
 use crate::configuration::partners::together;
 use crate::configuration::site::{File, Host, Site};
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
@@ -201,7 +202,7 @@ fn members<'a>(draft: &mut Draft<'a>) -> BTreeMap<String, Vec<Member<'a>>> {
                 .iter()
                 .filter_map(|item| item.only.as_deref())
                 .collect();
-            ids.sort_by(Ord::cmp);
+            ids.order();
             ids.dedup();
             let is_named = ids.contains(&label.as_str()) || count > 1 || ids.len() < 2;
             let router = section.get("virtual_router_id");
@@ -257,7 +258,7 @@ fn router<'a>(draft: &mut Draft<'a>, mut members: Vec<Member<'a>>, place: usize)
     let sections = Vec::from_iter(members.iter().map(|member| member.section));
     let mut machines = peers::routers(draft, &sections, own.clone());
     // The model expects the highest priority first.
-    machines.sort_by_key(|machine| {
+    machines.order_by_key(|machine| {
         own.iter()
             .position(|one| one == machine)
             .unwrap_or(own.len())

@@ -11,6 +11,7 @@ use crate::configuration::syntax::shape::is_among;
 use crate::configuration::systems::kafka;
 use crate::configuration::systems::parameters::release;
 use crate::data::import::{self, Containers};
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// Words that tell the workloads of one cluster apart.
@@ -152,7 +153,7 @@ pub(super) fn gather(
             .map(|group| (group[0].system, group[0].object, name(group))),
     );
     for mut group in groups {
-        group.sort_by_key(|one| {
+        group.order_by_key(|one| {
             let is = |role| one.facts.lists("role", role);
             (!is("data"), !is("primary"), is("replica"))
         });

@@ -5,6 +5,7 @@ use crate::configuration::formats::kubernetes::{FORMAT, is_kustomization, reloca
 use crate::configuration::intake::{Tree, folder, joined};
 use crate::configuration::item::Item;
 use crate::configuration::source::{Place, Source, file_name};
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most layers below an overlay.
@@ -54,7 +55,7 @@ pub(super) fn build(objects: Vec<Item>, tree: &Tree<'_>, doubts: &mut Doubts) ->
     let included: BTreeSet<String> = layers.values().flat_map(resources).collect();
     let mut roots = Vec::from_iter(layers.keys().filter(|path| !included.contains(*path)));
     roots.retain(|path| layers[*path].word("kind") != "Component");
-    roots.sort_by_key(|path| !is_production(path));
+    roots.order_by_key(|path| !is_production(path));
     let mut builder = Builder {
         tree,
         doubts,

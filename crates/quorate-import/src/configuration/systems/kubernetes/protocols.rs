@@ -8,6 +8,7 @@ use crate::configuration::item::Item;
 use crate::configuration::machines::free_name;
 use crate::configuration::systems::{kafka, postgresql};
 use crate::data::operations;
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// The most topics of one Kafka cluster that are simulated, each with different settings.
@@ -498,7 +499,7 @@ impl Writer<'_, '_> {
         } else if controllers.is_empty() {
             format!("{}.controller", self.platform)
         } else {
-            controllers.sort_unstable();
+            controllers.order();
             let own = match cluster.all("workload").any(is_beside) {
                 true => self.process(placed, "kafka_controller", &controllers),
                 false => process.clone(),
@@ -533,7 +534,7 @@ impl Writer<'_, '_> {
             ["default_replication_factor", "min_insync_replicas"]
                 .map(|key| topic.integer(key).unwrap_or(1))
         };
-        topics.sort_by_key(shape);
+        topics.order_by_key(shape);
         let count = topics.len();
         topics.dedup_by_key(|topic| shape(topic));
         if topics.len() < count {

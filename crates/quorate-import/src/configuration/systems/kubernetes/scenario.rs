@@ -11,6 +11,7 @@ use crate::configuration::machines::free_name;
 use crate::configuration::syntax::shape::is_among;
 use crate::configuration::systems::parameters::literal;
 use crate::configuration::systems::{ensemble, keepalived};
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 /// The most clusters, pods of one cluster, and clusters and workloads together that are simulated.
@@ -49,7 +50,7 @@ fn choose<'a>(facts: &[&'a Item], doubts: &mut Doubts) -> (Vec<&'a Item>, Vec<&'
             .filter(|fact| is_among(&fact.key, "cluster workload")),
     );
     // Stores come before the clusters that need them.
-    all.sort_by_key(|one| {
+    all.order_by_key(|one| {
         (
             one.key != "cluster",
             one.has("store"),

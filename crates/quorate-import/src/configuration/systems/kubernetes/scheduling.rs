@@ -2,6 +2,7 @@
 
 use super::objects::{Fields, Objects, label, selects};
 use crate::configuration::item::Item;
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
@@ -41,7 +42,7 @@ pub(super) fn read(facts: &mut Item, pod: &Item, template: Option<&Item>, object
         let mut terms = sections
             .map(|section| pod.each(&format!("affinity.{section}.{strength}")))
             .concat();
-        terms.sort_by_key(|term| topology(term.word("topologyKey")));
+        terms.order_by_key(|term| topology(term.word("topologyKey")));
         for term in terms {
             match is_own(term) {
                 true => keep_apart(facts, strength == REQUIRED, term.word("topologyKey")),

@@ -6,6 +6,7 @@ use crate::configuration::draft::Draft;
 use crate::configuration::machines::{bare, is_address, is_self};
 use crate::configuration::site::Host;
 use crate::configuration::syntax::tokens::is_host;
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 
 /// A cluster as the files of some hosts describe it.
@@ -20,7 +21,7 @@ impl<'a> Cluster<'a> {
     fn absorb(&mut self, mut other: Cluster<'a>) {
         self.name = self.name.or(other.name);
         self.hosts.extend(other.hosts);
-        self.hosts.sort_unstable();
+        self.hosts.order();
         if other.peers.len() > self.peers.len() {
             std::mem::swap(&mut self.peers, &mut other.peers);
         }
@@ -158,7 +159,7 @@ pub fn clusters<'a>(draft: &Draft<'_>, views: Vec<Cluster<'a>>) -> Vec<Cluster<'
         }
         linked.push((identities, view));
     }
-    linked.sort_by_key(|(_, one)| std::cmp::Reverse((one.peers.len(), one.hosts.len())));
+    linked.order_by_key(|(_, one)| std::cmp::Reverse((one.peers.len(), one.hosts.len())));
     let mut all: Vec<Cluster<'a>> = Vec::new();
     for (_, one) in linked {
         // A server that lists only a seed, or nobody, belongs to the cluster with its name.

@@ -10,6 +10,7 @@ use crate::configuration::machines::is_self;
 use crate::configuration::site::{Host, Site};
 use crate::configuration::syntax::tokens::is_host;
 use crate::configuration::systems::haproxy::members::balanced;
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 
 /// The usual port of a server.
@@ -200,7 +201,7 @@ pub fn check_ports(draft: &mut Draft<'_>, servers: &[&Item], modelled: usize) {
         .iter()
         .map(|server| (addresses([*server]), server.text("port").unwrap_or("3306")))
         .collect();
-    endpoints.sort_unstable();
+    endpoints.order();
     endpoints.dedup();
     if endpoints.len() > modelled.max(addresses(servers.iter().copied()).len()) {
         draft.assume_that("mysql-shared-address");

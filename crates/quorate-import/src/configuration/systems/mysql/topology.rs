@@ -8,6 +8,7 @@ use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_self;
 use crate::configuration::site::{Host, Site};
 use crate::configuration::syntax::tokens::is_host;
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 
 /// The process of a cluster's asynchronous replicas. That of its members depends on their quorum.
@@ -131,7 +132,7 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
                 .map(|item| item.value.as_str()),
         );
         hosts.retain(|host| !is_read_only(&site.hosts[*host]));
-        hosts.sort_by_key(|host| names::is_replica(&site.hosts[*host].name));
+        hosts.order_by_key(|host| names::is_replica(&site.hosts[*host].name));
     }
     named.retain(|who| is_host(who) && !is_self(who));
     if possible.len() > 1 {
@@ -365,7 +366,7 @@ impl Topology {
         if primaries.is_empty() {
             primaries.extend(machines.first());
         }
-        machines.sort_by_key(|one| (!primaries.contains(one), has(draft, *one, is_read_only)));
+        machines.order_by_key(|one| (!primaries.contains(one), has(draft, *one, is_read_only)));
         let replicates = |host: &Host| {
             is_read_only(host) || interleaves(host) || option(host, "relay_log").is_some()
         };

@@ -8,6 +8,7 @@ use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{is_address, is_distinctive, port_of};
 use crate::configuration::site::{File, Host};
+use crate::sort::Sort;
 use std::collections::BTreeMap;
 
 mod container;
@@ -155,7 +156,7 @@ fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> 
     if is_complete {
         machines.append(&mut named);
     }
-    machines.sort_unstable();
+    machines.order();
     machines.dedup();
     if is_only && let Some(stated) = draft.stated_members("patroni", &machines) {
         return stated;
@@ -353,7 +354,7 @@ fn asked_servers(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> Vec<u
             .filter(|item| keys.contains(&item.key.as_str()) && !item.value.contains(['$', '{']));
         asked.extend(etcd::members(draft, lists, *place));
     }
-    asked.sort_unstable();
+    asked.order();
     asked.dedup();
     asked
 }

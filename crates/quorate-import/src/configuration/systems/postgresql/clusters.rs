@@ -8,6 +8,7 @@ use crate::configuration::machines::dedup;
 use crate::configuration::partners::connect;
 use crate::configuration::site::Host;
 use crate::configuration::systems::shares_disks;
+use crate::sort::Sort;
 
 /// A primary and its standbys.
 pub struct Cluster {
@@ -259,7 +260,7 @@ pub fn find(draft: &mut Draft<'_>) -> Vec<Cluster> {
         let (witnesses, mut machines): (Vec<usize>, Vec<usize>) = group
             .iter()
             .partition(|one| is(one, is_witness) || named_witnesses.contains(one));
-        machines.sort_by_key(|one| {
+        machines.order_by_key(|one| {
             (
                 standbys.contains(one),
                 !sources.contains(one),

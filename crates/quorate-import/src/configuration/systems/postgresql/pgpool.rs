@@ -8,6 +8,7 @@ use crate::configuration::limits::Limited;
 use crate::configuration::site::{File, Host};
 use crate::configuration::systems::descriptor::{Program, Role, System};
 use crate::configuration::systems::pools::behind;
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub const SYSTEM: System = System {
@@ -154,7 +155,7 @@ fn write(draft: &mut Draft<'_>) {
                 .iter()
                 .flat_map(|place| draft.running(*place, "pgpool")),
         );
-        machines.sort_unstable();
+        machines.order();
         machines.dedup();
         let machines = draft
             .stated_members("pgpool", &machines)

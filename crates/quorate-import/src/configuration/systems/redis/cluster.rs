@@ -11,6 +11,7 @@ use crate::configuration::machines::{bare, is_self, port_of};
 use crate::configuration::site::Site;
 use crate::configuration::syntax::tokens::is_host;
 use crate::configuration::systems::parameters;
+use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The members as one file lists them.
@@ -105,7 +106,7 @@ fn listing<'a>(draft: &mut Draft<'a>) -> Option<Listing<'a>> {
             all.retain(is_literal);
         }
     }
-    all.sort_by_key(|one| one.nodes.len());
+    all.order_by_key(|one| one.nodes.len());
     let longest = all.pop()?;
     let addresses: BTreeSet<&String> = longest.nodes.iter().map(|node| &node.value).collect();
     if all.iter().any(|one| {
@@ -231,7 +232,7 @@ fn unlisted(draft: &mut Draft<'_>, members: &mut Vec<Instance<'_>>) -> Vec<Optio
         draft.assume_that("redis-cluster-roles");
         usize::from(members.len() >= 6)
     });
-    members.sort_by_key(|one| one.is_called(draft, &REPLICA_NAMES));
+    members.order_by_key(|one| one.is_called(draft, &REPLICA_NAMES));
     allocation::masters(
         &Vec::from_iter(members.iter().map(|one| one.machine)),
         replicas,
@@ -345,7 +346,7 @@ fn is_expressible(nodes: &[usize], master_of: &[Option<usize>]) -> bool {
         }
     }
     followed.into_iter().all(|((_, home), mut masters)| {
-        masters.sort_unstable();
+        masters.order();
         let there = (0..nodes.len()).filter(|at| nodes[*at] == home && master_of[*at].is_none());
         there.take(masters.len()).eq(masters)
     })
@@ -360,7 +361,7 @@ fn layout(
 ) {
     let names = draft.nodes(nodes);
     let mut order: Vec<usize> = (0..nodes.len()).collect();
-    order.sort_by_key(|index| master_of[*index]);
+    order.order_by_key(|index| master_of[*index]);
     let mut counts: BTreeMap<usize, usize> = BTreeMap::new();
     let mut masters = Vec::new();
     let mut replicas: BTreeMap<&str, Vec<&str>> = BTreeMap::new();

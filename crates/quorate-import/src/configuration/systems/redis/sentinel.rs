@@ -5,6 +5,7 @@ use super::replication::{Group, Replication};
 use crate::configuration::draft::{Backend, Draft, Part, quoted};
 use crate::configuration::systems::haproxy;
 use crate::configuration::systems::parameters;
+use crate::sort::Sort;
 use std::collections::BTreeSet;
 
 const SENTINEL: &str = "redis_sentinel";
@@ -17,7 +18,7 @@ pub fn write(draft: &mut Draft<'_>, all: &mut Replication<'_>) {
     let mut groups: Vec<_> = all.groups.iter().collect();
     // A container that replicates nothing is an application's cache, not a cluster.
     groups.retain(|(master, group)| !is_single(group) || !all.servers[**master].is_container);
-    groups.sort_by_key(|(_, group)| (group.sentinels.is_empty(), group.replicas.is_empty()));
+    groups.order_by_key(|(_, group)| (group.sentinels.is_empty(), group.replicas.is_empty()));
     for (index, (master, group)) in groups.into_iter().enumerate() {
         let servers: Vec<&Instance<'_>> = std::iter::once(master)
             .chain(&group.replicas)
