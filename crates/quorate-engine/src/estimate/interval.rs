@@ -250,8 +250,8 @@ pub fn independent_difference(a: &Estimate, b: &Estimate) -> Estimate {
     let estimate = a.estimate - b.estimate;
     Estimate {
         estimate,
-        low: estimate - (a.estimate - a.low).hypot(b.high - b.estimate),
-        high: estimate + (a.high - a.estimate).hypot(b.estimate - b.low),
+        low: estimate - libm::hypot(a.estimate - a.low, b.high - b.estimate),
+        high: estimate + libm::hypot(a.high - a.estimate, b.estimate - b.low),
         confidence: a.confidence,
     }
 }

@@ -539,8 +539,8 @@ fn elasticity(joint: &Joint<2>, ratio: f64, confidence: f64) -> Estimate {
 /// Widens an interval by an independent error, added in quadrature.
 fn widened(mut found: Estimate, margin: f64) -> Estimate {
     if margin > 0.0 {
-        found.low = found.estimate - (found.estimate - found.low).hypot(margin);
-        found.high = found.estimate + (found.high - found.estimate).hypot(margin);
+        found.low = found.estimate - libm::hypot(found.estimate - found.low, margin);
+        found.high = found.estimate + libm::hypot(found.high - found.estimate, margin);
     }
     found
 }

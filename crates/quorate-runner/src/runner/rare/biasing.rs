@@ -215,8 +215,8 @@ impl Sum {
         let below = mean(below, self.confidence);
         let estimate = above.estimate / below.estimate;
         let spread = estimate * below.relative_half_width();
-        let low = (estimate - above.low / below.estimate).hypot(spread);
-        let high = (above.high / below.estimate - estimate).hypot(spread);
+        let low = libm::hypot(estimate - above.low / below.estimate, spread);
+        let high = libm::hypot(above.high / below.estimate - estimate, spread);
         Estimate {
             estimate,
             low: (estimate - low).max(0.0),
