@@ -1,6 +1,8 @@
 //! The `quorate` program. `cli` parses the command line, calls `api` and prints the result;
 //! `docs/contributing/architecture.md` follows a question through the layers.
 
+mod glibc;
+
 use std::process::ExitCode;
 
 fn main() -> ExitCode {

@@ -6,6 +6,8 @@
 mod answer;
 mod arrow;
 mod error;
+#[path = "../../src/glibc.rs"]
+mod glibc;
 mod input;
 mod job;
 mod progress;

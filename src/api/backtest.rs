@@ -1,13 +1,14 @@
 //! `backtest`: what a design would have done with recorded outages.
 
+use super::fit::prior;
 use super::options::check_range;
 use super::{
-    Backtest, Design, Diagnostic, Error, OutageRecord, Progress, RecordOptions, fit, records,
-    settings,
+    Backtest, Design, Diagnostic, Error, OutageRecord, Progress, RecordOptions, records, settings,
 };
 use quorate_analysis::analysis::backtest::{self as analysis, Fitted, Question};
-use quorate_analysis::history::time::Zone;
-use quorate_analysis::history::{self, History};
+use quorate_analysis::analysis::fit::fit;
+use quorate_history::history::History;
+use quorate_history::history::time::Zone;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
@@ -106,7 +107,7 @@ fn fit_failures(
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Result<Fitted, Error> {
     history.outages.retain(|outage| !outage.is_planned);
-    let found = history::fit::fit(&history, &fit::prior(None)?, zone);
+    let found = fit(&history, &prior(None)?, zone);
     diagnostics.extend(found.diagnostics);
     Ok(Fitted {
         from_s: history.from_s,

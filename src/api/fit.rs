@@ -3,7 +3,7 @@
 use super::fit_demand::or_series;
 use super::records::history;
 use super::{Design, DesignOptions, Diagnostic, Error, Fit, OutageRecord, RecordOptions, Source};
-use quorate_analysis::history::fit::{self as estimate, Prior};
+use quorate_analysis::analysis::fit::{self as estimate, Prior};
 use serde::{Deserialize, Serialize};
 
 const DEFAULT_PRIOR: &str = "data-centre";

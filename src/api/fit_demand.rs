@@ -1,7 +1,7 @@
 //! `fit_demand`: the shape, peak and growth of demand from a measured series.
 
 use super::{DateOrder, DecimalMark, DemandFit, Diagnostic, Error, OutageRecord};
-use quorate_analysis::history::demand;
+use quorate_analysis::analysis::fit_demand;
 use serde::{Deserialize, Serialize};
 
 /// A file of measured demand: a table or a saved Prometheus query.
@@ -43,9 +43,9 @@ impl DemandOptions {
         self.for_reader().parsed().map(drop).map_err(Error::invalid)
     }
 
-    fn for_reader(&self) -> demand::DemandOptions {
+    fn for_reader(&self) -> fit_demand::DemandOptions {
         let options = self.clone();
-        demand::DemandOptions {
+        fit_demand::DemandOptions {
             unit: options.unit,
             value_column: options.value_column,
             time_column: options.time_column,
@@ -68,13 +68,13 @@ pub fn fit_demand(files: &[SeriesFile], options: &DemandOptions) -> Result<Deman
         return Err(Error::invalid(Diagnostic::error("series-none-given")));
     }
     let files = Vec::from_iter(files.iter().map(OutageRecord::content));
-    demand::fit(&files, &options.for_reader()).map_err(Error::invalid)
+    fit_demand::fit(&files, &options.for_reader()).map_err(Error::invalid)
 }
 
 /// The error of reading files as outage records, or a better one if they are a series of demand.
 pub(super) fn or_series(error: Error, files: &[OutageRecord]) -> Error {
     let contents = Vec::from_iter(files.iter().map(OutageRecord::content));
-    match files.first().filter(|_| demand::is_series(&contents)) {
+    match files.first().filter(|_| fit_demand::is_series(&contents)) {
         Some(first) => {
             Error::invalid(Diagnostic::error("series-not-outages").value("file", first.name()))
         }

@@ -6,7 +6,7 @@ use super::{
     ReplayOptions, Source, quantity, replay, settings,
 };
 use quorate_analysis::analysis::measured::{self as analysis, Anchor};
-use quorate_analysis::history::{ProbeLog, ReadOptions, SampleOptions, files};
+use quorate_history::history::{ProbeLog, ReadOptions, SampleOptions, files};
 use serde::{Deserialize, Serialize};
 
 /// Enough for the 5th and the 95th percentile.

@@ -269,18 +269,23 @@ mod fit_demand;
 pub(crate) mod records;
 
 #[cfg(feature = "history")]
-pub use {
-    fit::{FitOptions, fit},
-    fit_demand::{DemandOptions, SeriesFile, fit_demand},
-    quorate_analysis::history::demand::{DemandDay, DemandFit, DemandGrowth, OneOffPeak},
-    quorate_analysis::history::fit::{
-        Bounds, CauseFit, Checks as FitChecks, CorrelatedFit, Drift, EventSize, Fit, Fitted,
-        Ranged, RecordPeriod, RecurringFit, RepairFit, RepairPart, Series as FitSeries,
-        SurvivalPoint, Together as GroupDowntime,
-    },
-    quorate_analysis::history::time::{DateOrder, number::DecimalMark},
-    records::{OutageRecord, RecordOptions},
+pub use fit::{FitOptions, fit};
+#[cfg(feature = "history")]
+pub use fit_demand::{DemandOptions, SeriesFile, fit_demand};
+#[cfg(feature = "history")]
+pub use quorate_analysis::analysis::fit::{
+    Bounds, CauseFit, Checks as FitChecks, CorrelatedFit, Drift, EventSize, Fit, Fitted, Ranged,
+    RecordPeriod, RecurringFit, RepairFit, RepairPart, Series as FitSeries, SurvivalPoint,
+    Together as GroupDowntime,
 };
+#[cfg(feature = "history")]
+pub use quorate_analysis::analysis::fit_demand::{DemandDay, DemandFit, DemandGrowth, OneOffPeak};
+#[cfg(feature = "history")]
+pub use quorate_history::history::time::DateOrder;
+#[cfg(feature = "history")]
+pub use quorate_history::history::time::number::DecimalMark;
+#[cfg(feature = "history")]
+pub use records::{OutageRecord, RecordOptions};
 
 // The catalogue: protocols, templates, new.
 pub(crate) mod new;

@@ -2,9 +2,9 @@
 
 use super::options::{check_range, conflict};
 use super::{Diagnostic, Error};
-use quorate_analysis::history::time::number::DecimalMark;
-use quorate_analysis::history::time::{DateOrder, Zone};
-use quorate_analysis::history::{ColumnNames, Condition, History, ReadOptions, files, read};
+use quorate_history::history::time::number::DecimalMark;
+use quorate_history::history::time::{DateOrder, Zone};
+use quorate_history::history::{ColumnNames, Condition, History, ReadOptions, files, read};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::io::Read;

@@ -95,7 +95,7 @@ impl Source {
     pub(crate) fn files<'a>(&self, given: impl Iterator<Item = &'a str>) -> SharedFiles {
         let files = (self.files.clone()).unwrap_or_else(|| default_files(self.folder(), given));
         #[cfg(feature = "history")]
-        let files = Arc::new(quorate_analysis::history::demand::Fitting::new(files));
+        let files = Arc::new(quorate_analysis::analysis::fit_demand::Fitting::new(files));
         files
     }
 }

@@ -137,7 +137,7 @@ impl Opened {
         self.seen.push(seen.clone());
         let files = ReadOnce { disk, seen };
         #[cfg(feature = "history")]
-        let files = quorate_analysis::history::demand::Fitting::new(files);
+        let files = quorate_analysis::analysis::fit_demand::Fitting::new(files);
         let files = Box::new(files);
         self.sources.push(Source { name, text, files });
     }

@@ -655,7 +655,7 @@ case("K01", "three layers", "Barlow and Proschan 1975", "layers", "site", "unava
      1 - (1 - Q**2) ** 2 * majority3(P))
 
 def main():
-    print("# Published and closed-form cases; crates/quorate-analysis/tests/engines/textbook.rs runs each. Values by textbook.py.")
+    print("# Published and closed-form cases; crates/quorate-runner/tests/engines/textbook.rs runs each. Values by textbook.py.")
     for row in CASES:
         print("\n[[case]]")
         for key, value in row.items():

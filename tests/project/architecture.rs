@@ -134,7 +134,7 @@ fn without_comment(line: &str) -> &str {
     line
 }
 
-/// The layered part of the crate: all but its root, the old names and files of test code.
+/// The layered part of the crate: all but its roots, the old names and files of test code.
 fn sources() -> Vec<Source> {
     let mut found: Vec<_> = crate::SOURCE_FOLDERS
         .into_iter()
@@ -144,7 +144,7 @@ fn sources() -> Vec<Source> {
         let is_test = source.path.ends_with("tests.rs") || source.path.ends_with("testing.rs");
         !is_test
             && !source.path.ends_with("compat.rs")
-            && !["lib", "compat"].contains(&source.layer.as_str())
+            && !["lib", "compat", "glibc"].contains(&source.layer.as_str())
     });
     assert!(found.len() > 50, "only {} files", found.len());
     found
@@ -188,6 +188,7 @@ fn layers_named(line: &str) -> Vec<String> {
         "quorate_analysis::",
         "quorate_core::",
         "quorate_engine::",
+        "quorate_history::",
         "quorate_import::",
         "quorate_model::",
         "quorate_runner::",

@@ -11,11 +11,12 @@ mod scenario_docs;
 mod systems;
 mod wording;
 
-const SOURCE_FOLDERS: [&str; 7] = [
+const SOURCE_FOLDERS: [&str; 8] = [
     "src",
     "crates/quorate-analysis/src",
     "crates/quorate-core/src",
     "crates/quorate-engine/src",
+    "crates/quorate-history/src",
     "crates/quorate-import/src",
     "crates/quorate-model/src",
     "crates/quorate-runner/src",

@@ -177,7 +177,7 @@ fn shared_code_knows_no_system_by_name() {
         // they are tools and not modelled systems.
         if is_own
             || path.contains("/submit")
-            || path.starts_with("crates/quorate-analysis/src/history/logs/")
+            || path.starts_with("crates/quorate-history/src/history/logs/")
         {
             continue;
         }

@@ -11,6 +11,10 @@ pub mod decision;
 pub mod demand_sizes;
 pub mod explain;
 pub mod explore;
+#[cfg(feature = "history")]
+pub mod fit;
+#[cfg(feature = "history")]
+pub mod fit_demand;
 pub mod gate;
 pub mod latency_target;
 pub mod load;

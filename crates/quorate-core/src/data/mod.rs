@@ -58,6 +58,17 @@ impl File {
     /// # Panics
     /// If the file is invalid. Tests read every file.
     pub fn parse<T: DeserializeOwned>(&self) -> T {
+        // TOML's deserialiser compiles each struct several times over, and JSON's tree only twice.
+        T::deserialize(&self.tree()).unwrap_or_else(|error| {
+            // For contributors: TOML's error has the line.
+            #[cfg(debug_assertions)]
+            let error = toml::from_str::<T>(self.text)
+                .map_or_else(|located| located.to_string(), |_| error.to_string());
+            panic!("{}: {error}", self.path)
+        })
+    }
+
+    fn tree(&self) -> serde_json::Value {
         toml::from_str(self.text).unwrap_or_else(|error| panic!("{}: {error}", self.path))
     }
 }

@@ -2,7 +2,7 @@
 
 use super::calendar;
 use super::plot::{Caption, Chart, Scale, Series, SeriesChart, Shape, Unit};
-use crate::history::fit::{Fit, Together};
+use crate::analysis::fit::{Fit, Together};
 use crate::history::time::Zone;
 use crate::report::text::numbers::{counted, grouped};
 

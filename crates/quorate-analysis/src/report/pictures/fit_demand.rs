@@ -2,9 +2,9 @@
 
 use super::calendar;
 use super::plot::{Caption, Chart, Scale, Series, SeriesChart, Shape, Unit};
+use crate::analysis::fit_demand::{DemandDay, DemandFit};
 use crate::automaton::Nanos;
 use crate::diagnostic::Language;
-use crate::history::demand::{DemandDay, DemandFit};
 use crate::report::text::fit_demand::{self as text, DAYS, rate, round_length};
 
 const AXIS: &str = "requests per second";

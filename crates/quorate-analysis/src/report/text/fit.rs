@@ -4,10 +4,10 @@ use super::digits::range;
 use super::forecast::{number, percent};
 use super::layout::{WIDTH, fit as fit_width, folded, plain_table};
 use super::numbers::{grouped, significant};
+use crate::analysis::fit::{Bounds, Fit, Fitted, Ranged, RecurringFit};
 use crate::automaton::Nanos;
 use crate::diagnostic::numbers::unit_for;
 use crate::diagnostic::{Diagnostic, Language, message};
-use crate::history::fit::{Bounds, Fit, Fitted, Ranged, RecurringFit};
 use crate::report::escape;
 use std::fmt::{self, Write};
 

@@ -3,10 +3,10 @@
 use super::digits::range;
 use super::layout::{folded, plain_table};
 use super::numbers::grouped;
+use crate::analysis::fit::{Bounds, Ranged};
+use crate::analysis::fit_demand::DemandFit;
 use crate::diagnostic::numbers::length;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
-use crate::history::demand::DemandFit;
-use crate::history::fit::{Bounds, Ranged};
 use crate::report::escape;
 use crate::scenario::range::rounded;
 use std::fmt;

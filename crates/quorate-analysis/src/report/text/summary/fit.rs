@@ -3,8 +3,8 @@
 use super::design::shortened;
 use super::targets::LINES;
 use super::{Summary, SummaryTable, Tone};
+use crate::analysis::fit::Fit;
 use crate::diagnostic::{Diagnostic, Severity, Wording, message};
-use crate::history::fit::Fit;
 use crate::report::text::fit::{self as text, hours, hours_range};
 use crate::report::text::forecast::{number, percent};
 

@@ -2,8 +2,8 @@
 
 use super::targets::LINES;
 use super::{Summary, SummaryTable, Tone};
+use crate::analysis::fit_demand::DemandFit;
 use crate::diagnostic::{Severity, Wording, message};
-use crate::history::demand::DemandFit;
 use crate::report::text::fit_demand::{self as text, growth, growth_range, rate};
 
 /// `series` is what a scenario writes to use the fit.

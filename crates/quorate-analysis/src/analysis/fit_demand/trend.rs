@@ -7,9 +7,9 @@
 use super::bins::{Bin, Bins};
 use super::result::DemandGrowth;
 use super::{WEEK_S, YEAR_S};
+use crate::analysis::fit::{Bounds, Ranged};
 use crate::automaton::special::normal_below;
 use crate::diagnostic::Diagnostic;
-use crate::history::fit::{Bounds, Ranged};
 use crate::scenario::range::UPPER_SCORE;
 use std::f64::consts::TAU;
 

@@ -20,9 +20,9 @@ pub use options::DemandOptions;
 pub use result::{DemandDay, DemandFit, DemandGrowth, OneOffPeak};
 
 use super::fit::Ranged;
-use super::time::DAY_S;
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic};
+use crate::history::time::DAY_S;
 use crate::scenario::range::UPPER_SCORE;
 use bins::{Bins, Mark};
 use trend::Trend;

@@ -6,7 +6,7 @@ use super::time::{Zone, duration};
 use crate::diagnostic::Diagnostic;
 
 /// The most series of all files together.
-pub(super) const MAX_SERIES: usize = 10_000;
+pub const MAX_SERIES: usize = 10_000;
 
 /// Series with these words describe the same requests, and must not be added up.
 pub(super) const STATISTICS: &str = "min minimum max maximum peak avg average mean median total sum \
@@ -33,7 +33,7 @@ pub struct SampleOptions {
 }
 
 /// One series.
-pub(super) struct Samples {
+pub struct Samples {
     pub name: String,
     /// What its name or its cells say.
     pub measure: Option<Measure>,
@@ -43,7 +43,7 @@ pub(super) struct Samples {
 
 /// The series of a file.
 #[derive(Default)]
-pub(super) struct Measured {
+pub struct Measured {
     pub series: Vec<Samples>,
     /// The zone that its times state.
     pub zone: Option<Zone>,
@@ -54,13 +54,13 @@ pub(super) struct Measured {
     pub diagnostics: Vec<Diagnostic>,
 }
 
-pub(super) fn too_many_series(file: &str) -> Diagnostic {
+pub fn too_many_series(file: &str) -> Diagnostic {
     let error = Diagnostic::error("series-too-many").value("file", file);
     error.value("limit", MAX_SERIES)
 }
 
 /// Whether a name has one of some words.
-pub(super) fn has_word(name: &str, list: &str) -> bool {
+pub fn has_word(name: &str, list: &str) -> bool {
     let is_listed = |word: &String| list.split_whitespace().any(|known| known == word);
     words(name).iter().any(is_listed)
 }
@@ -112,7 +112,7 @@ pub(super) fn multiplier(name: &str) -> f64 {
 }
 
 /// The words in the name of a series that say which statistic it is.
-pub(super) fn statistics(name: &str) -> Vec<String> {
+pub fn statistics(name: &str) -> Vec<String> {
     let (name, labels) = name.split_once('{').unwrap_or((name, ""));
     // A part of a label's value, as in a path, says nothing.
     let values = labels

@@ -53,11 +53,7 @@ fn records_of(name: &str, bytes: &[u8], options: &ReadOptions) -> Result<Vec<Rec
 }
 
 /// The time series in a file.
-pub(super) fn samples(
-    name: &str,
-    bytes: &[u8],
-    options: &SampleOptions,
-) -> Result<Measured, Diagnostic> {
+pub fn samples(name: &str, bytes: &[u8], options: &SampleOptions) -> Result<Measured, Diagnostic> {
     if bytes.len() as u64 > MAX_BYTES {
         return Err(too_large(name));
     }

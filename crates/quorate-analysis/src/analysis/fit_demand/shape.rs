@@ -2,8 +2,8 @@
 
 use super::bins::{Bin, Bins};
 use super::{WEEK_S, ranged};
+use crate::analysis::fit::Ranged;
 use crate::diagnostic::Diagnostic;
-use crate::history::fit::Ranged;
 
 /// The weight of a week falls by a factor of e in this time.
 const MEMORY_S: f64 = 12.0 * WEEK_S;

@@ -46,7 +46,7 @@ pub struct Unobserved {
 
 /// What one file says, before it is cleaned. An open outage has an infinite end.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Record {
+pub struct Record {
     /// The nodes that it names. The record of a whole service has one.
     pub nodes: Vec<String>,
     pub causes: Vec<String>,

@@ -5,8 +5,8 @@ use super::events::{Event, length_s};
 use super::result::OneOffPeak;
 use super::trend::Trend;
 use super::{RECENT_S, RECENT_WEEKS, ranged};
+use crate::analysis::fit::Ranged;
 use crate::diagnostic::Diagnostic;
-use crate::history::fit::Ranged;
 use crate::sort::Sort;
 
 /// The weeks whose peaks show how much peaks vary.

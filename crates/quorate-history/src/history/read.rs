@@ -4,7 +4,7 @@ use crate::diagnostic::Diagnostic;
 use std::collections::HashMap;
 
 /// The most rows of one file, and the most outages of all files together.
-pub(crate) const MAX_ROWS: usize = 2_000_000;
+pub const MAX_ROWS: usize = 2_000_000;
 /// The largest file; also the largest workbook after unpacking.
 pub const MAX_BYTES: u64 = 512 << 20;
 
@@ -13,7 +13,7 @@ pub fn too_large(file: &str) -> Diagnostic {
     error.value("mebibytes", MAX_BYTES >> 20)
 }
 
-pub(super) fn too_many_rows(file: &str) -> Diagnostic {
+pub fn too_many_rows(file: &str) -> Diagnostic {
     let error = Diagnostic::error("record-too-many-rows").value("file", file);
     error.value("limit", MAX_ROWS)
 }
@@ -25,7 +25,7 @@ pub(super) fn unused(file: &str, option: &str) -> Diagnostic {
 }
 
 /// A user's text, short enough and on one line for a message.
-pub(super) fn excerpt(text: &str) -> String {
+pub fn excerpt(text: &str) -> String {
     let plain = |c: char| if c.is_control() { ' ' } else { c };
     let mut short: String = text.chars().take(60).map(plain).collect();
     if text.chars().nth(60).is_some() {
@@ -35,7 +35,7 @@ pub(super) fn excerpt(text: &str) -> String {
 }
 
 /// The first few of some texts, quoted for a message.
-pub(super) fn examples<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+pub fn examples<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     quoted(texts, 5)
 }
 

@@ -6,7 +6,7 @@ use crate::diagnostic::Diagnostic;
 
 /// What the times of a log count from.
 #[derive(Clone, Debug)]
-pub(crate) enum Clock {
+pub enum Clock {
     /// The log's own start; bare numbers are in units of so many seconds.
     Elapsed(f64),
     /// Midnight of the first day.
@@ -17,22 +17,22 @@ pub(crate) enum Clock {
 
 /// The probes of one client.
 pub struct ProbeLog {
-    pub(crate) file: String,
+    pub file: String,
     /// Seconds on its clock and success, in the order of time, at two or more times.
-    pub(crate) probes: Vec<(f64, bool)>,
-    pub(crate) clock: Clock,
-    pub(crate) diagnostics: Vec<Diagnostic>,
+    pub probes: Vec<(f64, bool)>,
+    pub clock: Clock,
+    pub diagnostics: Vec<Diagnostic>,
 }
 
 impl ProbeLog {
     /// The times of the first and the last probe.
-    pub(crate) fn span(&self) -> (f64, f64) {
+    pub fn span(&self) -> (f64, f64) {
         (self.probes[0].0, self.probes[self.probes.len() - 1].0)
     }
 
     /// The median time between probes. Failures count only if they must: timeouts and fast retries
     /// have a pace of their own.
-    pub(crate) fn interval_s(&self) -> f64 {
+    pub fn interval_s(&self) -> f64 {
         let median = |only_successes: bool| {
             let pairs = self.probes.windows(2);
             let pairs = pairs.filter(|pair| !only_successes || (pair[0].1 && pair[1].1));
@@ -72,7 +72,7 @@ impl ProbeLog {
     }
 
     /// A time on its clock, as [`ProbeLog::time`] reads it.
-    pub(crate) fn written(&self, time_s: f64) -> String {
+    pub fn written(&self, time_s: f64) -> String {
         let instant = jiff::Timestamp::from_millisecond((time_s * 1e3).round() as i64);
         match (&self.clock, instant) {
             (Clock::TimeOfDay, Ok(instant)) => instant.strftime("%H:%M:%S%.f").to_string(),

@@ -1,7 +1,7 @@
 //! The fit of a series, as it is printed in JSON. docs/reference/output.md describes the keys.
 
+use crate::analysis::fit::{Bounds, Ranged};
 use crate::diagnostic::{Diagnostic, diagnosed};
-use crate::history::fit::{Bounds, Ranged};
 use crate::history::time::Zone;
 use serde::Serialize;
 

@@ -17,10 +17,10 @@ pub use result::{
     RecurringFit, RepairFit, RepairPart, Series, SurvivalPoint, Together,
 };
 
-use super::time::Zone;
-use super::{History, Outage};
 use crate::automaton::Nanos;
 use crate::diagnostic::Diagnosed;
+use crate::history::time::Zone;
+use crate::history::{History, Outage};
 use crate::sort::Sort;
 use belief::{Belief, EVENT_WINDOW_S, Sample, share_of};
 use model::{Model, Recurring, Shock};

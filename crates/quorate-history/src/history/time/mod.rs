@@ -13,7 +13,7 @@ pub use zone::Zone;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) const DAY_S: f64 = 86_400.0;
+pub const DAY_S: f64 = 86_400.0;
 
 /// The order of the numbers in a date such as `03/04/24`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
