@@ -38,8 +38,6 @@ jobs:
         run: |
           rm -r target/archive
           .ci/long release
-          python3 -m venv target/venv
-          target/venv/bin/pip wheel --no-deps --wheel-dir target/archive ./python
           cp lab/dist/quorate-lab.html target/archive/
       - uses: actions/upload-artifact@v4
         if: github.ref_type == 'tag'
@@ -48,18 +46,41 @@ jobs:
           path: target/archive/
           if-no-files-found: error
 
-  long:
+  groups:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "names=$(.ci/long --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  long:
+    needs: groups
+    runs-on: ubuntu-latest
+    container:
+      image: rust:1.95-bookworm
+      options: --init
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        group: [statistics, coverage, incidents, explore, scenarios, commands, load, fuzz, install]
+        group: ${{ fromJSON(needs.groups.outputs.names) }}
     steps:
       - uses: actions/checkout@v4
         with:
           # `cargo install --git` needs the whole history.
           fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: apt-get update && apt-get install -y python3-venv
+      # The container's user does not own the checkout.
+      - run: git config --global --add safe.directory '*'
       - run: .ci/long ${{ matrix.group }}
 
   release:
