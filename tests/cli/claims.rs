@@ -548,8 +548,11 @@ fn stopped_at_the_second(name: &str, arguments: &[&str]) {
         .stderr(Stdio::piped())
         .spawn()
         .expect("starts");
-    // Time to begin with the second one, also on a busy machine.
-    std::thread::sleep(Duration::from_secs(4));
+    // Time to begin with the second one. CPU time is the same on a busy machine.
+    let begun = Instant::now();
+    while cpu_seconds(child.id()) < 1.0 && begun.elapsed() < Duration::from_secs(30) {
+        std::thread::sleep(Duration::from_millis(20));
+    }
     let interrupt = ["-INT", &child.id().to_string()];
     let stopped = Instant::now();
     let sent = Command::new("kill").args(interrupt).status();
@@ -562,6 +565,16 @@ fn stopped_at_the_second(name: &str, arguments: &[&str]) {
     assert_eq!(report["claims"].as_array().expect("a list").len(), 1);
     let kept = std::fs::read_to_string(out.join("claims.json")).expect("still there");
     assert_eq!(kept, "an earlier result");
+}
+
+/// The time that a process has spent in user mode.
+#[cfg(target_os = "linux")]
+fn cpu_seconds(id: u32) -> f64 {
+    const TICKS_PER_SECOND: f64 = 100.0;
+    let stat = std::fs::read_to_string(format!("/proc/{id}/stat")).expect("a process");
+    let (_, after_name) = stat.rsplit_once(')').expect("a name");
+    let ticks = after_name.split_whitespace().nth(11).expect("utime");
+    ticks.parse::<f64>().expect("a number") / TICKS_PER_SECOND
 }
 
 #[cfg(target_os = "linux")]

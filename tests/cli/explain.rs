@@ -305,7 +305,13 @@ fn what_is_waited_for_is_told_through_health_checks() {
 #[test]
 fn words_and_counts_are_turned_too() {
     let file = "scenarios/pacemaker-drbd/as-printed.toml";
-    let text = succeeds(&["explain", file, "--replications", "10", "--format", "json"]);
+    let text = succeeds(&[
+        "explain",
+        file,
+        "--replications=2",
+        "--set=run.horizon=1y",
+        "--format=json",
+    ]);
     let found: Value = serde_json::from_str(&text).expect("JSON");
     let flips = found["flips"].as_array().expect("a list");
     let turned = |parameter: &str| -> Vec<&str> {

@@ -16,7 +16,9 @@ mod single_points;
 
 use crate::support::program::{self, folder, run, succeeds};
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 
 fn cluster(name: &str) -> String {
     format!("tests/data/clusters/{name}")
@@ -36,6 +38,12 @@ fn import_json(path: &str, options: &[&str]) -> Value {
 
 /// The scenario of a cluster, in a file of its own.
 fn imported(name: &str) -> PathBuf {
+    // Tests share the file, so it is written once.
+    static FILES: Mutex<BTreeMap<String, PathBuf>> = Mutex::new(BTreeMap::new());
+    let mut files = FILES.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(file) = files.get(name) {
+        return file.clone();
+    }
     let file = folder(&format!("import-{name}")).join("cluster.toml");
     let path = file.to_string_lossy().into_owned();
     succeeds(&[
@@ -46,6 +54,7 @@ fn imported(name: &str) -> PathBuf {
         &path,
     ]);
     succeeds(&["check", "--strict", &path]);
+    files.insert(name.to_owned(), file.clone());
     file
 }
 

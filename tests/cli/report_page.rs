@@ -11,10 +11,13 @@ use browser::Browser;
 use serde_json::Value;
 use std::path::Path;
 use std::process::Command;
+use std::sync::LazyLock;
 
 /// Folders with results of small runs, and a claim that would like to break out.
-fn results(name: &str) -> Vec<String> {
-    let out = folder(name);
+static RESULTS: LazyLock<Vec<String>> = LazyLock::new(results);
+
+fn results() -> Vec<String> {
+    let out = folder("report-shared-results");
     let place = |what: &str| out.join(what).to_str().expect("a path in UTF-8").to_owned();
     let small = ["--replications", "12"];
     let pair = [
@@ -61,10 +64,9 @@ holds = "survives(write_anywhere, any 2 at once)"
 }
 
 fn page(name: &str) -> String {
-    let folders = results(name);
     let path = folder(&format!("{name}-page")).join("report.html");
     let mut arguments = vec!["report", "-o", path.to_str().expect("UTF-8")];
-    arguments.extend(folders.iter().map(String::as_str));
+    arguments.extend(RESULTS.iter().map(String::as_str));
     succeeds(&arguments);
     std::fs::read_to_string(&path).expect("written")
 }
@@ -116,7 +118,6 @@ fn a_browser_draws_it_in_both_languages() {
     let Some(browser) = Browser::find() else {
         return;
     };
-    let folders = results("report-drawn");
     for (language, heading) in [("en", ">Root causes</h2>"), ("ko", ">근본 원인</h2>")] {
         let path = folder(&format!("report-drawn-{language}")).join("report.html");
         let mut arguments = vec![
@@ -126,7 +127,7 @@ fn a_browser_draws_it_in_both_languages() {
             "-o",
             path.to_str().expect("UTF-8"),
         ];
-        arguments.extend(folders.iter().map(String::as_str));
+        arguments.extend(RESULTS.iter().map(String::as_str));
         succeeds(&arguments);
         let drawn = browser.dom(&path);
         // The script says how many sections it has drawn when it has come to its end.

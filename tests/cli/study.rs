@@ -323,6 +323,12 @@ fn only_the_measures_that_are_named_are_kept() {
 #[test]
 fn figures_tell_what_matters_and_what_to_buy_and_old_ones_go() {
     let (place, study) = study("study-figures");
+    // Solving takes time in proportion to the horizon.
+    std::fs::write(
+        place.join("two.toml"),
+        format!("{TWO}[run]\nhorizon = '30d'\n"),
+    )
+    .unwrap();
     let more =
         "\n[[figure]]\nkind = 'tornado'\n[[figure]]\nkind = 'pareto'\ncost = '100 * nodes'\n";
     std::fs::write(&study, text(Path::new(&study)) + more).unwrap();

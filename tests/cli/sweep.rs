@@ -327,7 +327,7 @@ fn the_table_fits_and_three_paths_are_not_drawn() {
 fn an_interruption_keeps_what_is_finished() {
     let folder = Folder::new("interrupt");
     let mut arguments = vec!["sweep", TEXTBOOK, "--set", "nodes=3", "--format", "csv"];
-    arguments.extend(["--set", "run.seed=1..10000", "--out", folder.path()]);
+    arguments.extend(["--set", "run.seed=1..1000", "--out", folder.path()]);
     arguments.extend(["--replications", "500", "--threads", "1"]);
     let child = command(&arguments)
         .stdout(Stdio::piped())
@@ -347,8 +347,5 @@ fn an_interruption_keeps_what_is_finished() {
     let kept = read(&folder.file());
     assert_eq!(text(&output.stdout), kept);
     let rows = kept.lines().count() - 1;
-    assert!(
-        rows >= 3 && rows.is_multiple_of(3) && rows < 30_000,
-        "{rows}"
-    );
+    assert!(rows >= 3 && rows.is_multiple_of(3) && rows < 3000, "{rows}");
 }

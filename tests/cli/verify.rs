@@ -237,7 +237,13 @@ fn auto_answers_soon_whatever_the_number_of_nodes() {
 #[test]
 fn an_engine_that_cannot_says_why() {
     let scenario = "scenarios/full-copy/2-node.toml";
-    let small = ["--states", "100", "--replications", "20"];
+    let small = [
+        "--states",
+        "100",
+        "--replications",
+        "20",
+        "--set=run.horizon=30d",
+    ];
     let found = verified(scenario, &small);
     let engines = found["engines"].as_array().expect("a list");
     let solve = engines.iter().find(|report| report["engine"] == "solve");
@@ -249,13 +255,20 @@ fn an_engine_that_cannot_says_why() {
 
 #[test]
 fn the_same_seed_gives_the_same_bytes() {
-    let arguments = |threads| {
+    let arguments = |seed| {
         let scenario = "scenarios/textbook/one-crew.toml";
-        let more = ["--replications", "200", "--format", "csv"];
-        [&["verify", scenario][..], &more, &["--seed", threads]].concat()
+        let more = [
+            "--replications",
+            "200",
+            "--set=run.horizon=1y",
+            "--format",
+            "csv",
+        ];
+        [&["verify", scenario][..], &more, &["--seed", seed]].concat()
     };
-    assert_eq!(succeeds(&arguments("3")), succeeds(&arguments("3")));
-    assert_ne!(succeeds(&arguments("3")), succeeds(&arguments("4")));
+    let first = succeeds(&arguments("3"));
+    assert_eq!(first, succeeds(&arguments("3")));
+    assert_ne!(first, succeeds(&arguments("4")));
 }
 
 fn ran(arguments: &[&str]) -> Value {

@@ -107,11 +107,15 @@ fn root_causes_of_a_long_run_include_outages_that_its_first_replications_missed(
     let site = "[[component]]\nname = \"hall\"\nkind = \"site\"\nrepair = \"1y\"\n\
                 failure = { dist = \"exponential\", mean = \"5000y\" }\n";
     let design = servers(1, "any(node.up)").replace("10h", "5min") + site;
+    // With this seed, only the second half of the run loses the site.
+    let first_half = json("run", &design, &["--seed=5", "--replications=256"]);
+    let early_causes = first_half["services"]["web"]["root_causes"].as_array();
+    assert_eq!(early_causes.map(Vec::len), Some(1));
     let runs = ["1", "2"].map(|threads| {
         json(
             "run",
             &design,
-            &["--replications", "2500", "--threads", threads],
+            &["--seed=5", "--replications=512", "--threads", threads],
         )
     });
     assert_eq!(runs[0], runs[1]);

@@ -1,26 +1,31 @@
 //! One seed gives one output, whatever the number of threads.
 
 use crate::support::program::succeeds;
+use std::sync::LazyLock;
 
+const TWO: &str = "scenarios/full-copy/2-node.toml";
 const FOUR: &str = "scenarios/full-copy/4-node.toml";
 
+static CSV: LazyLock<String> = LazyLock::new(|| run(&["--format", "csv"]));
+
 fn run(more: &[&str]) -> String {
-    replications("50", more)
+    replications(FOUR, "50", more)
 }
 
-fn replications(number: &str, more: &[&str]) -> String {
-    let mut arguments = vec!["run", FOUR, "--replications", number, "--horizon", "2y"];
+fn replications(design: &str, number: &str, more: &[&str]) -> String {
+    let mut arguments = vec!["run", design, "--replications", number, "--horizon", "2y"];
     arguments.extend(more);
     succeeds(&arguments)
 }
 
 #[test]
 fn threads_change_nothing() {
-    for format in ["json", "csv", "human", "md"] {
-        let one = run(&["--format", format, "--threads", "1"]);
+    // JSON and CSV hold every number, so a smaller design is enough for the summaries.
+    for (design, format) in [(FOUR, "json"), (FOUR, "csv"), (TWO, "human"), (TWO, "md")] {
+        let on = |threads| replications(design, "50", &["--format", format, "--threads", threads]);
+        let one = on("1");
         for threads in ["2", "3"] {
-            let many = run(&["--format", format, "--threads", threads]);
-            assert_eq!(one, many, "{format} with {threads} threads");
+            assert_eq!(one, on(threads), "{format} with {threads} threads");
         }
     }
 }
@@ -69,9 +74,9 @@ fn another_seed_is_another_run() {
 
 #[test]
 fn more_replications_begin_with_the_same_ones() {
-    let few = run(&["--format", "csv"]);
-    let many = replications("70", &["--format", "csv"]);
-    assert!(many.starts_with(&few) && many.len() > few.len());
+    let few = CSV.as_str();
+    let many = replications(FOUR, "70", &["--format", "csv"]);
+    assert!(many.starts_with(few) && many.len() > few.len());
 }
 
 #[test]
@@ -92,5 +97,5 @@ fn set_changes_one_thing() {
     assert_eq!(nodes("3").as_deref(), Some("3"));
     assert_eq!(nodes("1").as_deref(), Some("1"));
     let slower = run(&["--format", "csv", "--set", "galera.evs.suspect_timeout=8s"]);
-    assert_ne!(slower, run(&["--format", "csv"]));
+    assert_ne!(slower, *CSV);
 }

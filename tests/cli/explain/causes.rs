@@ -150,8 +150,9 @@ fn an_operator_is_waited_for_only_once_acting_helps() {
              process = \"web\"\naction = \"start\"\n"
         );
     let file = written(&folder("causes-operator"), "operator", &tables);
-    for engine in ["solve", "simulate"] {
-        let found = service(&file, &["--engine", engine]);
+    // The exact answer needs no long horizon.
+    for (engine, horizon) in [("solve", "30d"), ("simulate", "10y")] {
+        let found = service(&file, &["--engine", engine, "--horizon", horizon]);
         near(of_timer(&found, "notice"), 0.1 / 10.1, 0.002, engine);
         near(of_kind(&found, "process_crash"), 0.1 / 10.1, 0.002, engine);
     }

@@ -60,7 +60,7 @@ fn an_option_without_effect_gets_a_warning() {
             "--host=a=b",
         ),
         (
-            "audit @galera-3/with-operator --replications 2".to_owned(),
+            "audit @textbook/two-of-three --replications 2".to_owned(),
             "--engine=solve",
         ),
     ] {

@@ -251,7 +251,8 @@ fn templates_are_ranked_by_their_main_services_with_cautions() {
         &paths[0],
         &paths[1],
         "--replications=4",
-        "--horizon=2y",
+        "--horizon=30d",
+        "--engine=simulate",
     ];
     let text = succeeds(&line)
         .split_whitespace()

@@ -19,7 +19,9 @@ fn for_each_design(check: impl Fn(&str, &str, &str)) {
 }
 
 fn results(text: &str, profile: &str, set: &[(&str, &str)], runs: u64) -> Vec<Value> {
-    simulate(&read(text, Some(profile), set), &NoFiles, runs)
+    let mut scenario = read(text, Some(profile), set);
+    scenario.counts_data_loss = false;
+    simulate(&scenario, &NoFiles, runs)
 }
 
 #[test]
@@ -148,6 +150,7 @@ fn no_design_stays_down_while_an_operator_is_on_call() {
     ];
     for_each_design(|text, profile, what| {
         let mut scenario = read(text, Some(profile), &set);
+        (scenario.traces_causes, scenario.counts_data_loss) = (false, false);
         let hour = quorate::automaton::Distribution::Deterministic { value: 3600.0 };
         (scenario.nodes.iter_mut()).for_each(|node| node.repair = hour.clone());
         for service in simulate(&scenario, &NoFiles, 2) {

@@ -353,7 +353,7 @@ fn load_and_plan_say_how_they_count_autoscaled_servers() {
 
     let options = json!({
         "target": 0.9, "latency_lost": 1, "nodes": [5],
-        "simulation": { "replications": 4, "horizon": "1d" },
+        "simulation": { "replications": 4, "horizon": "1d", "engine": "simulate" },
     });
     let options = serde_json::from_value(options).expect("options");
     let design = Design::from_text("test.toml", WEB).expect("valid");

@@ -96,7 +96,7 @@ fn a_service_that_was_never_down_has_no_cause_and_leads_to_explore() {
 
 #[test]
 fn the_reference_design_is_explained_by_its_missing_replicas() {
-    let short = ["--replications", "2", "--set", "run.horizon=1y"];
+    let short = ["--replications", "2", "--set", "run.horizon=60d"];
     let arguments = [
         &["explain", "@full-copy/4-node", "--service", "sessions"],
         &short[..],

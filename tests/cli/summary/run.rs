@@ -155,6 +155,7 @@ fn verify_says_whether_the_engines_agree() {
         "scenarios/textbook/two-of-three.toml",
         "--replications",
         "20",
+        "--set=run.horizon=1y",
     ];
     let text = summary(&arguments, 30);
     assert!(text.starts_with("The engines agree on "), "{text}");

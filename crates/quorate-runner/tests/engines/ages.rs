@@ -2,6 +2,7 @@
 
 use crate::support::cases as scenarios;
 use crate::support::cases::alone;
+use crate::support::untraced;
 use quorate_core::scenario::ages::Ages;
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::estimate::Estimate;
@@ -33,7 +34,7 @@ fn effort(scenario: &Scenario, replications: u64) -> RunConfig {
 }
 
 fn simulated(text: &str, replications: u64) -> RunOutcome {
-    let scenario = scenario(text);
+    let scenario = untraced(scenario(text));
     let effort = effort(&scenario, replications);
     runner::run(&scenario, &NoFiles, &effort, &alone()).unwrap_or_else(|e| panic!("{e}"))
 }
@@ -170,7 +171,7 @@ fn splitting_knows_first_lives() {
     let text = "ages = 'mixed'\n[run]\nhorizon = '200d'\n[[node]]\nname = 'n'\ncount = 3\n\
          failure = { dist = 'weibull', shape = 3, mean = '100d' }\nrepair = '1d'\n\
          [service.s]\nup = 'any(node.up)'\n";
-    let scenario = scenario(text);
+    let scenario = untraced(scenario(text));
     let few = effort(&scenario, 2000);
     let split = rare::run(&scenario, &NoFiles, &few, Method::Splitting, &alone())
         .unwrap_or_else(|e| panic!("{e}"));

@@ -3,11 +3,13 @@
 //!
 //! Seeds are fixed. Shares from theory must lie in the 99.9% interval.
 
-use crate::support::cases::{run_with, run_with_profile};
+use crate::support::cases::{alone, effort, load, run_with, run_with_profile};
 use quorate_analysis::report::text::comparison::Comparison;
 use quorate_analysis::report::text::sentence;
-use quorate_runner::runner::RunOutcome;
+use quorate_runner::experiment::part::Read;
 use quorate_runner::runner::outcome::ServiceOutcome;
+use quorate_runner::runner::{self, RunConfig, RunOutcome};
+use std::sync::LazyLock;
 
 /// Share of time in which a server is down: 10 h of 1000 h.
 const P: f64 = 0.01;
@@ -36,11 +38,32 @@ fn path(design: &str) -> String {
     format!("scenarios/full-copy/{design}.toml")
 }
 
-fn run(design: &str, set: &[(&str, &str)], replications: u64) -> RunOutcome {
-    run_with(&path(design), set, |effort| {
-        effort.replications = replications;
+/// The whole results of 100 runs, which several tests read.
+static THREE_NODES: LazyLock<RunOutcome> = LazyLock::new(|| run("3-node"));
+static FOUR_NODES: LazyLock<RunOutcome> = LazyLock::new(|| run("4-node"));
+
+fn run(design: &str) -> RunOutcome {
+    run_with(&path(design), &[], |effort| {
+        effort.replications = 100;
         effort.confidence = 0.999;
     })
+}
+
+/// Simulates only what the downtime of these services depends on.
+fn downtimes(
+    design: &str,
+    set: &[(&str, &str)],
+    services: &[&str],
+    replications: u64,
+) -> RunOutcome {
+    let (scenario, files) = load(&path(design), set);
+    let part = Read::downtimes_of(services.iter().copied()).of(&scenario, &files);
+    let config = RunConfig {
+        replications,
+        confidence: 0.999,
+        ..effort(&scenario)
+    };
+    runner::run(&part, &files, &config, &alone()).unwrap_or_else(|e| panic!("{design}: {e}"))
 }
 
 fn service<'a>(outcome: &'a RunOutcome, name: &str) -> &'a ServiceOutcome {
@@ -68,7 +91,7 @@ fn between(value: f64, low: f64, high: f64, what: &str) {
 
 #[test]
 fn shares_of_the_four_node_design() {
-    let four = run("4-node", &[], 400);
+    let four = downtimes("4-node", &[], &SERVICES, 400);
     // Masters without replicas are a series system: any one of four stops it.
     agrees(&four, "sessions", 1.0 - (1.0 - P).powi(4), 0.03);
     // No quorum: two of four without brick 1, or one of four. On top of that clients hang
@@ -97,17 +120,16 @@ fn shares_of_the_four_node_design() {
 #[test]
 fn the_operator_decides_how_long_the_database_is_down() {
     let slow = [("operator.dba.notices", "24h")];
-    let with_nobody = run("3-node", &slow, 100);
-    let with_somebody = run("3-node", &[], 100);
+    let with_nobody = downtimes("3-node", &slow, &["database_write"], 100);
     let ratio = unavailability(&with_nobody, "database_write")
-        / unavailability(&with_somebody, "database_write");
+        / unavailability(&THREE_NODES, "database_write");
     assert!(ratio > 3.0, "{ratio}");
 }
 
 #[test]
 fn a_fourth_server_makes_it_worse_and_the_sentence_says_why() {
-    let designs = ["3-node", "4-node"].map(|design| run(design, &[], 100));
-    let comparison = Comparison::new(designs.into());
+    let designs = vec![THREE_NODES.clone(), FOUR_NODES.clone()];
+    let comparison = Comparison::new(designs);
     let [sentence] = &sentence::more_is_worse(&comparison)[..] else {
         panic!("one pair, one sentence");
     };
@@ -130,26 +152,27 @@ fn a_fourth_server_makes_it_worse_and_the_sentence_says_why() {
 /// Most of the time in which sessions are gone a single server is down.
 #[test]
 fn one_server_is_enough_to_lose_the_sessions() {
-    let four = run("4-node", &[], 50);
-    let alone = service(&four, "sessions").nodes_down.iter();
+    let alone = service(&FOUR_NODES, "sessions").nodes_down.iter();
     let alone: f64 = alone.filter(|l| l.nodes == 1).map(|l| l.share).sum();
     assert!(alone > 0.9, "{alone}");
-    let files = service(&four, "files").nodes_down.iter();
+    let files = service(&FOUR_NODES, "files").nodes_down.iter();
     let two: f64 = files.filter(|l| l.nodes == 2).map(|l| l.share).sum();
     assert!(two > 0.5, "{two}");
 }
 
 #[test]
 fn the_repaired_design_is_better_in_every_service() {
-    let (four, repaired) = (run("4-node", &[], 100), run("4-node-repaired", &[], 100));
+    let four = &*FOUR_NODES;
+    let repaired = downtimes("4-node-repaired", &[], &SERVICES, 100);
     for name in SERVICES {
-        let (before, after) = (unavailability(&four, name), unavailability(&repaired, name));
+        let (before, after) = (unavailability(four, name), unavailability(&repaired, name));
         assert!(after < before, "{name}: {after:e} instead of {before:e}");
     }
-    assert!(unavailability(&repaired, "everything") < unavailability(&four, "everything") / 100.0);
-    let replicas = run("3-node-with-replicas", &[], 100);
-    let three = run("3-node", &[], 100);
-    assert!(unavailability(&replicas, "sessions") < unavailability(&three, "sessions") / 20.0);
+    assert!(unavailability(&repaired, "everything") < unavailability(four, "everything") / 100.0);
+    let replicas = downtimes("3-node-with-replicas", &[], &["sessions"], 100);
+    assert!(
+        unavailability(&replicas, "sessions") < unavailability(&THREE_NODES, "sessions") / 20.0
+    );
 }
 
 #[test]

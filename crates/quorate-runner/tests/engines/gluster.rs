@@ -1,5 +1,6 @@
 //! The unavailability of a Gluster volume against its closed form.
 
+use crate::support::untraced;
 use quorate_core::automaton::Nanos;
 use quorate_core::{scenario::NoFiles, scenario::read};
 use quorate_model::protocol::CATALOGUE;
@@ -49,7 +50,7 @@ fn unavailability(ping_timeout: &str) -> [f64; 2] {
         max_events: 1_000_000_000,
     };
     let nobody = Nobody(AtomicBool::new(false));
-    let outcome = run(&scenario, &NoFiles, &effort, &nobody).expect("runs");
+    let outcome = run(&untraced(scenario), &NoFiles, &effort, &nobody).expect("runs");
     ["quorum", "files"].map(|name| {
         let service = outcome.services.iter().find(|(n, _)| n == name);
         let u = &service.expect("service").1.unavailability;

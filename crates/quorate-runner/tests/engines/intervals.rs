@@ -8,6 +8,7 @@
 //! ```
 
 use crate::support::cases;
+use crate::support::untraced;
 mod templates;
 
 use crate::support::cases::alone;
@@ -282,7 +283,7 @@ fn commands_agree_on_ordinary_clusters() {
     for name in ["galera", "drbd", "etcd"] {
         let path = format!("tests/data/ordinary/{name}.toml");
         let text = std::fs::read_to_string(cases::repository(&path)).expect("a scenario");
-        let scenario = scenario(&text);
+        let scenario = untraced(scenario(&text));
         let rare = effort(&scenario, 1600, 7);
         let rare = rare::run(&scenario, &NoFiles, &rare, Method::Splitting, &alone());
         let rare = unavailability(&rare.expect("runs"));

@@ -2,6 +2,7 @@
 
 use crate::support::cases as scenarios;
 use crate::support::cases::alone;
+use crate::support::untraced;
 use quorate_core::automaton::Nanos;
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::branch::{CutLimits, Cuts, SuccessorGenerator, Waiting, cuts};
@@ -61,7 +62,7 @@ fn effort(scenario: &Scenario, replications: u64) -> RunConfig {
 fn of(path: &str, method: Method, replications: u64) -> RunOutcome {
     let (scenario, files) = scenarios::load(path, &[]);
     let effort = effort(&scenario, replications);
-    rare::run(&scenario, &files, &effort, method, &alone())
+    rare::run(&untraced(scenario), &files, &effort, method, &alone())
         .unwrap_or_else(|e| panic!("{path}: {e}"))
 }
 
@@ -104,7 +105,8 @@ fn both_methods_find_the_textbook_answers() {
 
 /// Splitting and plain simulation must agree on what both can see.
 #[track_caller]
-fn agree(name: &str, scenario: &Scenario, split: u64, plain: u64) {
+fn agree(name: &str, scenario: &Scenario, split: u64, plain: u64) -> RunOutcome {
+    let scenario = &untraced(scenario.clone());
     let run = effort(scenario, split);
     let split = rare::run(scenario, &NoFiles, &run, Method::Splitting, &alone())
         .unwrap_or_else(|e| panic!("{name}: {e}"));
@@ -130,6 +132,7 @@ fn agree(name: &str, scenario: &Scenario, split: u64, plain: u64) {
         let sum: f64 = a.attribution.iter().map(|cause| cause.share).sum();
         assert!((sum - 1.0).abs() < 1e-9, "{:?}", a.attribution);
     }
+    split
 }
 
 /// Lives and repairs of any law; few enough nodes for outages to be seen.
@@ -182,9 +185,8 @@ fn splitting_agrees_with_simulation_where_repairs_wait() {
 #[test]
 fn splitting_agrees_with_simulation_of_moving_addresses() {
     let (scenario, _) = scenarios::load("scenarios/textbook/vip-moves.toml", &[]);
-    agree("vip-moves", &scenario, 40, 400);
+    let found = agree("vip-moves", &scenario, 40, 400);
     let exact = scenarios::solve("scenarios/textbook/vip-moves.toml", &[]);
-    let found = of("scenarios/textbook/vip-moves.toml", Method::Splitting, 40);
     // Moves of seconds, each of which is seen, and losses of all, none of which would be.
     let truth = exact.services[0].1.unavailability;
     let found = found.services[0].1.unavailability;
@@ -211,6 +213,7 @@ fn splitting_finds_a_failure_that_races_with_a_recovery() {
         action = "bootstrap"
         "#,
     );
+    let scenario = untraced(scenario);
     // Five rejoins a year, each with four nodes that can crash during it, and an hour's outage.
     let per_second_of_rejoin = 5.0 * 4.0 * 3600.0 / Nanos::SECONDS_PER_YEAR.powi(2);
     for seed in 1..=4 {
@@ -248,6 +251,7 @@ fn the_result_does_not_depend_on_threads() {
 #[test]
 fn intervals_hold_the_truth_as_often_as_they_say() {
     let (scenario, files) = scenarios::load("scenarios/textbook/two-of-three.toml", &[]);
+    let scenario = untraced(scenario);
     let truth = 2.98e-4;
     for method in [Method::Splitting, Method::Biasing] {
         let held = (1..=40)

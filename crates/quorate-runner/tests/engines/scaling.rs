@@ -3,6 +3,7 @@
 
 use crate::support::cases as scenarios;
 use crate::support::cases::alone;
+use crate::support::untraced;
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 use quorate_core::scenario::{NoFiles, Scenario, read};
@@ -169,7 +170,7 @@ fn splitting_agrees_with_simulation_where_both_can_see() {
         TestRng::from_seed(RngAlgorithm::ChaCha, &[7; 32]),
     );
     let compare = |servers: Servers| {
-        let scenario = servers.scenario("10y");
+        let scenario = untraced(servers.scenario("10y"));
         let plain = runner::run(&scenario, &NoFiles, &effort(&scenario, 300), &alone());
         let plain = unavailability(&plain.expect("plays"));
         let split = effort(&scenario, 40);

@@ -12,6 +12,7 @@ use quorate_engine::engine::record::ReplicationRecord;
 use quorate_engine::engine::simulate::Simulator;
 use quorate_model::model::{Model, build};
 use quorate_runner::experiment::part::Read;
+use std::collections::BTreeMap;
 
 const REPLICATIONS: u64 = 3;
 
@@ -56,8 +57,14 @@ fn check_words<const W: usize>(path: &str, scenario: Scenario, files: DiskFiles)
             "{path}, measures alone"
         );
     }
+    // Services that depend on the same automata have the same slice.
+    let mut slices = BTreeMap::new();
     for (place, service) in whole.services().iter().enumerate() {
-        let slice = built(&scenario).restricted_to(whole.needed_by(place));
+        let slice = slices
+            .entry(whole.needed_by(place))
+            .or_insert_with_key(|needed| {
+                play(&built(&scenario).restricted_to(*needed), &scenario, true)
+            });
         let part = Read::downtime_of(&service.name).of(&scenario, &files);
         let there = part
             .services
@@ -65,8 +72,8 @@ fn check_words<const W: usize>(path: &str, scenario: Scenario, files: DiskFiles)
             .position(|one| one.name == service.name);
         let there = there.expect("the service is in its part");
         let ways = [
-            ("slice", play(&slice, &scenario, true), place),
-            ("part", play(&built(&part), &scenario, true), there),
+            ("slice", &*slice, place),
+            ("part", &play(&built(&part), &scenario, true), there),
         ];
         for (way, played, at) in &ways {
             for (one, whole) in played.iter().zip(&expected) {

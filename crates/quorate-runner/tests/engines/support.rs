@@ -16,3 +16,25 @@ pub mod paths;
 pub mod scenarios;
 
 pub use lab::*;
+
+use quorate_core::scenario::Scenario;
+use quorate_runner::runner::{self, RunConfig, RunOutcome};
+
+/// The scenario without root causes and lost writes, which take time and change no other estimate.
+pub fn untraced(mut scenario: Scenario) -> Scenario {
+    (scenario.traces_causes, scenario.counts_data_loss) = (false, false);
+    scenario
+}
+
+/// Like `cases::run_with`, for tests that read neither root causes nor lost writes.
+pub fn run_untraced(
+    path: &str,
+    set: &[(&str, &str)],
+    change: impl FnOnce(&mut RunConfig),
+) -> RunOutcome {
+    let (scenario, files) = cases::load(path, set);
+    let mut effort = cases::effort(&scenario);
+    change(&mut effort);
+    runner::run(&untraced(scenario), &files, &effort, &cases::alone())
+        .unwrap_or_else(|e| panic!("{path}: {e}"))
+}

@@ -4,8 +4,8 @@
 //! the value, which `data/textbook.py` derives without any part of this program. `solve`
 //! must give it to the last digits, `simulate` must have it within its 99.9% interval.
 
-use crate::support::cases::{load, repository, run_with, shipped, solve};
-use crate::support::elimination;
+use crate::support::cases::{load, repository, shipped, solve};
+use crate::support::{elimination, run_untraced};
 use quorate_engine::estimate::Estimate;
 use quorate_runner::runner::RunOutcome;
 use quorate_runner::runner::outcome::ServiceOutcome;
@@ -184,7 +184,7 @@ fn solve_has_every_digit() {
 #[test]
 fn simulate_has_every_value_in_its_interval() {
     let outcomes = run_all("simulate", |path, set| {
-        run_with(path, set, |effort| effort.confidence = CONFIDENCE)
+        run_untraced(path, set, |effort| effort.confidence = CONFIDENCE)
     });
     check("simulate", &outcomes, |case, found| {
         let inside = found.low <= case.value && case.value <= found.high;
@@ -247,7 +247,7 @@ fn solve_and_simulate_agree_in_every_number() {
             false => &[],
         };
         let solved = numbers(&solve(&path, set));
-        let simulated = run_with(&path, set, |effort| {
+        let simulated = run_untraced(&path, set, |effort| {
             effort.confidence = SURE;
             let cheap = (REPLICATIONS as f64 / long.min(1.0)) as u64;
             effort.replications = effort.replications.min(cheap);

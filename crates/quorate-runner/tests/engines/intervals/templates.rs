@@ -2,6 +2,7 @@
 //! come from long plain simulations: `tests/data/template-downtime.toml`.
 
 use super::{alone, effort, exponential, nodes, scenario};
+use crate::support::untraced;
 use quorate_core::scenario::template::{Answers, TEMPLATES, Template};
 use quorate_core::scenario::{NoFiles, Scenario};
 use quorate_engine::estimate::{Estimate, Moments, mean};
@@ -65,7 +66,8 @@ fn design(template: &Template, rates: &Rates) -> Scenario {
 
 fn split(design: &Scenario, replications: u64, seed: u64) -> RunOutcome {
     let effort = effort(design, replications, seed);
-    rare::run(design, &NoFiles, &effort, Method::Splitting, &alone()).expect("runs")
+    let design = untraced(design.clone());
+    rare::run(&design, &NoFiles, &effort, Method::Splitting, &alone()).expect("runs")
 }
 
 /// `quorate run` without options.
