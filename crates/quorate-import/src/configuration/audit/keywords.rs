@@ -9,6 +9,7 @@ use crate::data;
 use crate::scenario::nearest;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
 
 /// The code of a misspelt keyword.
 pub const MISSPELT: &str = "Q0002";
@@ -37,23 +38,25 @@ struct Language {
 }
 
 /// By format.
-fn languages() -> BTreeMap<String, Language> {
+static LANGUAGES: LazyLock<BTreeMap<String, Language>> = LazyLock::new(|| {
     let files = data::files("keywords.toml");
     files
         .flat_map(data::File::parse::<BTreeMap<String, Language>>)
         .collect()
-}
+});
 
 /// The keywords of all daemons, separated by whitespace.
 pub(crate) fn all_words() -> String {
-    let languages = languages().into_values();
-    languages.map(|language| language.words + "\n").collect()
+    let languages = LANGUAGES.values();
+    languages
+        .map(|language| language.words.clone() + "\n")
+        .collect()
 }
 
 /// Everything that looks like a slip of the finger, and values that do not fit.
 pub fn findings(site: &Site) -> Vec<Finding> {
     let mut found = Vec::new();
-    for (name, language) in &languages() {
+    for (name, language) in LANGUAGES.iter() {
         let words: BTreeSet<&str> = language.words.split_whitespace().collect();
         for file in site.files().filter(|file| file.format.name == name) {
             let look = Look {
