@@ -25,7 +25,6 @@ use crate::experiment::part::Read;
 pub use crate::experiment::replay_cache::Design;
 use crate::experiment::replay_cache::{Course, Observed, ReplayCache};
 use crate::runner::{ProgressObserver, RunError};
-use crate::scenario::Files;
 use crate::scenario::claims::language::{
     CourseTest, CourseTime, LossOrder, LossTest, Statement, When, Who, Word,
 };

@@ -5,7 +5,6 @@ pub use crate::diagnostic::wrap::{WIDTH, display_width, wrapped};
 use crate::diagnostic::{Diagnostic, message};
 use crate::runner::RunOutcome;
 use comfy_table::{Cell, Column, ColumnConstraint, LineStyle, Table, TableStyle, Width};
-use unicode_width::UnicodeWidthStr;
 
 /// Names in a sentence at most.
 const LISTED: usize = 3;
