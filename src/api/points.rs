@@ -158,6 +158,12 @@ impl FinishedRows<'_> {
         (self.batch.points, &self.batch.columns)
     }
 
+    /// Names the points that an earlier model computed.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn earlier_model_warning(&self) -> Option<Diagnostic> {
+        self.store.earlier_model_warning()
+    }
+
     /// What the points assume and leave out.
     pub fn assumed(&self) -> Assumed {
         self.batch.assumed()

@@ -128,6 +128,10 @@ fn add_folder(found: &mut Results, folder: &Path) -> Result<(), Failure> {
         say::diagnostic(&left_out.value("file", path.display().to_string()));
     }
     if files.is_empty() && others.is_empty() {
+        if folder.join("study.json").is_file() {
+            let advice = message("report-of-study").value("folder", &place);
+            return Err(Failure::Other(advice.text(say::FLAGS)));
+        }
         let names: Vec<String> = kinds().map(|kind| format!("{kind}.json")).collect();
         return Err(Failure::Other(format!(
             "there is no result in {place} (none of {}); save one with, for example, \

@@ -9,6 +9,7 @@ use crate::render::{sweep_summary, sweep_table};
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::text::assumptions;
 use quorate_analysis::report::text::summary::scores::{Scores, Space};
+use quorate_core::diagnostic::message;
 use std::io::{IsTerminal, stdout};
 use std::path::PathBuf;
 
@@ -132,7 +133,13 @@ impl Printer<'_> {
                 is_complete: scores.is_complete(),
             })
         });
-        let summary = |wording| sweep_summary::of(&scores, wording);
+        let summary = |wording| {
+            let mut summary = sweep_summary::of(&scores, wording);
+            if let Some(warning) = rows.earlier_model_warning() {
+                summary.caution(&warning);
+            }
+            summary
+        };
         Ok(presentation::human_assuming(
             &rows.assumed(),
             summary,
@@ -178,6 +185,13 @@ impl PointSink for Printer<'_> {
 
     fn end(&mut self, rows: &FinishedRows<'_>) -> Result<(), Error> {
         self.progress.clear();
+        // Saved text must say so too, not only stderr.
+        let caution = rows
+            .earlier_model_warning()
+            .map_or_else(String::new, |warning| {
+                let warning = message("sweep-caution").value("caution", warning);
+                format!("\n{}.\n", warning.text(presentation::wording()))
+            });
         let text = match (self.options.format, &self.options.out) {
             (Format::Parquet, None) => {
                 let written = rows.write_parquet(&mut stdout());
@@ -188,9 +202,10 @@ impl PointSink for Printer<'_> {
             (Format::Human, out) => {
                 let table = rows.table(out.as_ref().map_or(usize::MAX, |_| self.limit))?;
                 sweep_table::human(&table)
+                    + &caution
                     + &assumptions::details(&rows.assumed(), presentation::wording())
             }
-            (Format::Md, _) => sweep_table::markdown(&rows.table(usize::MAX)?),
+            (Format::Md, _) => sweep_table::markdown(&rows.table(usize::MAX)?) + &caution,
         };
         Ok(output::print(&text)?)
     }

@@ -57,11 +57,19 @@ fn of_manifest(path: &Path) -> Option<Vec<Fingerprints>> {
 }
 
 impl Manifest {
-    /// Writes the file into a folder. That of another study is put aside, as its rows are.
+    /// Writes the file into a folder. That of another study is put aside, as its rows are, and so
+    /// is the only record that an earlier model computed some rows.
     pub fn put(&self, folder: &Path) -> Result<(), Failure> {
         let path = folder.join(NAME);
         let failed = |error| format!("cannot write {}: {error}", path.display());
-        let is_same = |old: &Manifest| old.schema == self.schema && old.difference(self).is_none();
+        let is_same = |old: &Manifest| {
+            old.schema == self.schema
+                && old.difference(self).is_none()
+                && old
+                    .earlier_fingerprints
+                    .is_subset(&self.earlier_fingerprints)
+                && (old.revision == self.revision || !self.earlier_fingerprints.is_empty())
+        };
         if path.exists() && !Manifest::read(folder).is_ok_and(|old| is_same(&old)) {
             put_aside(&path, folder).map_err(failed)?;
         }

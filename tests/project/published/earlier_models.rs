@@ -81,6 +81,7 @@ fn shards_of_3dfc9b9_merge_whole_and_are_marked_in_both_languages() {
     let ran = succeeds(&format!("{line} --lang ko"), &out);
     let korean = "조합 6개(1..6)는 이전 모델로";
     assert!(ran.stderr.contains(korean), "{}", ran.stderr);
+    assert!(ran.stdout.contains(korean), "{}", ran.stdout);
     let parts = rows(&data("study-5/part-1")) + &rows(&data("study-5/part-2"));
     assert_eq!(
         BTreeSet::from_iter(rows(&out).lines()),
@@ -119,6 +120,8 @@ fn rows_stay_marked_through_merges_until_they_are_computed_again() {
     assert!(resumed.points.iter().all(|point| point.run.is_some()));
     assert!((resumed.diagnostics.iter()).any(|note| note.is("study-models-corrected")));
     assert_eq!(previous_rows(&out), rows(&old));
+    let manifest = fs::read_to_string(out.join("study.previous.json")).expect("the old manifest");
+    assert!(manifest.contains("earlier_fingerprints"));
     assert_eq!(named(&merge(&[&out], None), EARLIER), Value::Null);
 }
 
