@@ -36,7 +36,6 @@ jobs:
       - name: Collect the archive, the wheel and the lab
         if: github.ref_type == 'tag'
         run: |
-          rm -r target/archive
           .ci/long release
           cp lab/dist/quorate-lab.html target/archive/
       - uses: actions/upload-artifact@v4
