@@ -9,6 +9,7 @@ pub mod configuration;
 pub mod diagnostic;
 pub mod engine;
 pub mod estimate;
+mod lab;
 pub mod model;
 pub mod protocol;
 mod renamed;

@@ -1,6 +1,5 @@
 //! The texts of the lab in English or Korean, from `models/*/words.toml` and `assets/lab/korean.toml`.
 
-use quorate_core::automaton::Reason;
 use quorate_core::data::words;
 use quorate_core::diagnostic;
 use quorate_core::scenario::Scenario;
@@ -56,11 +55,6 @@ impl Language {
         if self.is_korean { "ko" } else { "en" }
     }
 
-    /// Why something does not work.
-    pub fn reason<const W: usize>(&self, reason: &Reason<'_, W>) -> String {
-        text::reason(reason, self.of_texts())
-    }
-
     /// A step of a fault script.
     pub fn fault(&self, words: &FaultWords) -> String {
         match self.is_korean {
@@ -70,7 +64,7 @@ impl Language {
     }
 
     /// The language as the library names it.
-    pub(super) fn of_texts(&self) -> diagnostic::Language {
+    pub(crate) fn of_texts(&self) -> diagnostic::Language {
         diagnostic::Language::from_code(self.code()).unwrap_or_default()
     }
 
@@ -146,7 +140,7 @@ impl Language {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_core::automaton::NodeSet;
+    use quorate_core::automaton::{NodeSet, Reason};
     use quorate_model::protocol::{CATALOGUE, about};
 
     fn korean() -> Language {

@@ -65,14 +65,11 @@ pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathB
     let mut last: Option<Manifest> = None;
     let mut has_earlier_build = false;
     let mut begun = Vec::new();
-    let manifests = || {
-        parts
-            .iter()
-            .filter_map(|folder| Manifest::read(folder).ok())
-    };
-    let shipped =
-        (manifests().find(Manifest::has_present_shipped_files)).or_else(|| manifests().next());
-    for folder in parts {
+    let manifests = Vec::from_iter(parts.iter().map(|folder| Manifest::read(folder)));
+    let valid = || manifests.iter().flatten();
+    let shipped = valid().find(|manifest| manifest.has_present_shipped_files());
+    let shipped = shipped.or_else(|| valid().next()).cloned();
+    for (folder, manifest) in parts.iter().zip(manifests) {
         let place = folder.display();
         if folder.join(store::NAME).exists() {
             begun.push(folder.clone());
@@ -82,7 +79,7 @@ pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathB
                 continue;
             }
         }
-        let mut other = Manifest::read(folder)?;
+        let mut other = manifest?;
         if let Some(shipped) = &shipped {
             other = other.with_shipped_files_of(shipped);
         }

@@ -63,8 +63,7 @@ fn nothing_above_the_runner_knows_the_width_of_node_sets() {
     sources.retain(|source| above.iter().any(|folder| source.path.starts_with(folder)));
     let signs = ["with_width!", "const W:", "build::model", "<1>", "<16>"];
     let found = lines_where(&sources, |line| {
-        // `lab::language::Language::reason` is released, and runs no engine.
-        signs.iter().any(|sign| line.contains(sign)) && !line.contains("pub fn reason<")
+        signs.iter().any(|sign| line.contains(sign))
     });
     assert!(
         found.is_empty(),

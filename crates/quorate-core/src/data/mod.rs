@@ -99,6 +99,27 @@ impl<T: DeserializeOwned + Default> PerFolder<T> {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::Value;
+
+    fn has_null(tree: &Value) -> bool {
+        match tree {
+            Value::Array(items) => items.iter().any(has_null),
+            Value::Object(entries) => entries.values().any(has_null),
+            other => other.is_null(),
+        }
+    }
+
+    #[test]
+    fn no_file_has_a_number_that_parsing_would_lose() {
+        assert!(has_null(&toml::from_str("limit = [inf]").unwrap()));
+        for file in quorate_model_files::of_simulator() {
+            let file = super::file(&file.folder, &file.name).unwrap();
+            if file.path.ends_with(".toml") {
+                assert!(!has_null(&file.tree()), "{} has inf or nan", file.path);
+            }
+        }
+    }
+
     #[test]
     fn every_file_is_embedded() {
         for file in quorate_model_files::of_simulator() {
