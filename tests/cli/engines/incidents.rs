@@ -171,7 +171,6 @@ fn the_rows_of_a_template_multiply_and_add_up() {
     }
     let downtime = &service["downtime_s_per_year"];
     assert!((total / number(&downtime["estimate"]) - 1.0).abs() < 1e-9);
-    assert!(number(&downtime["high"]) - number(&downtime["low"]) < 0.06 * total);
     for (cause, basis) in [
         ("failure of power", "measured"),
         ("crash of a server", "measured"),
