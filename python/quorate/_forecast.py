@@ -36,12 +36,17 @@ class Forecast:
     """As in `Estimate`. The forecast of a service is a `share`: its unavailability."""
     mean: float | None = field(default=None, compare=False)
     """The expected value over the ranges, by which targets are judged; `None` in nines."""
+    mean_interval: tuple[float, float] | None = field(default=None, compare=False)
+    """The 95% confidence interval of `mean`."""
 
     @classmethod
     def read(cls, raw: dict[str, Any], unit: str = "share", scale: float = 1.0) -> Forecast:
         """Read a forecast from the engine's JSON."""
         mean = None if raw.get("mean") is None else scale * raw["mean"]
-        return cls(scale * raw["low"], scale * raw["median"], scale * raw["high"], unit, mean)
+        ends = raw.get("mean_interval")
+        interval = None if ends is None else (scale * ends[0], scale * ends[1])
+        low, median, high = (scale * raw[key] for key in ("low", "median", "high"))
+        return cls(low, median, high, unit, mean, interval)
 
     @property
     def errors(self) -> tuple[float, float]:

@@ -115,6 +115,15 @@ class Causes:
     raw: dict[str, Any]
 
     @property
+    def expected(self) -> Causes | None:
+        """The breakdown of the mean over the ranges; `None` without a forecast."""
+        if "expected" not in self.raw:
+            return None
+        causes = Causes()
+        causes.raw = self.raw["expected"]
+        return causes
+
+    @property
     def main_cause(self) -> str | None:
         """The main cause in an English sentence; `None` without downtime or a known root cause."""
         return english(self.raw.get("main_cause"))

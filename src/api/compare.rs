@@ -241,8 +241,23 @@ pub fn compare(
         costs: &costs,
         has_example_prices: options.cost.is_none(),
     };
+    let decide =
+        |outcomes: &[RunOutcome]| decision::decide(&entrants, outcomes, &question, progress.stop());
+    let mut decision = decide(&outcomes);
+    let doubtful = decision
+        .as_ref()
+        .map(Decision::in_doubt)
+        .unwrap_or_default();
+    if let Some(forecaster) = forecaster.filter(|_| !doubtful.is_empty()) {
+        let forecaster = forecaster.with_more_effort();
+        for index in doubtful {
+            forecaster.complete(&mut outcomes[index], uncertain[index], &Silent(progress))?;
+            main_service::renew(&mut outcomes[index]);
+        }
+        decision = decide(&outcomes);
+    }
     Ok(Compared {
-        decision: decision::decide(&entrants, &outcomes, &question, progress.stop()),
+        decision,
         assumed: Assumed::merged(&assumed_by_design),
         assumed_by_design,
         asked: options.service.clone(),

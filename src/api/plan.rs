@@ -17,7 +17,7 @@ use quorate_analysis::analysis::plan::sizes::NodeCounts;
 use quorate_analysis::analysis::plan::tiers::{Space, search};
 use quorate_analysis::analysis::plan::{Further, Targets};
 use quorate_analysis::analysis::planning_year::{BusiestDay, stated_limit};
-use quorate_analysis::analysis::uncertain::{ServiceForecaster, shared_effort, unless_interrupted};
+use quorate_analysis::analysis::uncertain::{ServiceForecaster, unless_interrupted};
 use quorate_analysis::report::text::plan::Making;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::experiment::loss_scope::LossScope;
@@ -301,7 +301,7 @@ fn utilisation_limit(goal: &Goal, options: &PlanOptions) -> Option<(f64, usize)>
     (options.utilisation.map(|limit| (limit, options.lost))).or(stated)
 }
 
-/// Forecasts the designs that the report shows, for the replications that the search has spent.
+/// Forecasts the designs that the report shows.
 fn add_forecasts(
     report: &mut PlanReport,
     base: &Design,
@@ -309,11 +309,8 @@ fn add_forecasts(
     progress: &dyn Progress,
 ) -> Result<(), Error> {
     let wanted = report.to_forecast(base.scenario());
-    let runs = report.designs.iter().flat_map(|one| &one.central);
-    let spent = runs.map(|central| central.run.replications).sum();
-    let config = shared_effort(config, spent, wanted.len());
     let (designs, target) = ([(base.scenario(), base.files() as _)], &report.target);
-    let Some(forecaster) = ServiceForecaster::new(&designs, &target.service, &config, wanted.len())
+    let Some(forecaster) = ServiceForecaster::new(&designs, &target.service, config, wanted.len())
     else {
         return Ok(());
     };

@@ -136,7 +136,8 @@ impl Printer<'_> {
         let summary = |wording| {
             let mut summary = sweep_summary::of(&scores, wording);
             if let Some(warning) = rows.earlier_model_warning() {
-                summary.caution(&warning);
+                // Only the first caution is shown.
+                summary.finding(&message("sweep-caution").value("caution", warning));
             }
             summary
         };

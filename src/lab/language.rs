@@ -156,7 +156,7 @@ mod tests {
                 let key: &'static str = format!("{folder}.{key}").leak();
                 let reason = Reason::keyed(key, NodeSet::<1>::EMPTY).about("web");
                 assert_eq!(reason.sentence(), text.en);
-                let translated = korean.reason(&reason);
+                let translated = text::reason(&reason, korean.of_texts());
                 assert_eq!(translated, reason.told_as(&text.ko));
                 assert!(!translated.contains('{'), "{key}: {translated}");
                 count += 1;
@@ -168,11 +168,17 @@ mod tests {
     #[test]
     fn numbers_stand_where_the_language_has_them() {
         let reason = Reason::keyed("galera.no_majority", NodeSet::<1>::EMPTY).with([2, 4]);
-        assert_eq!(korean().reason(&reason), "4표 중 2표는 과반수가 아닙니다");
+        assert_eq!(
+            text::reason(&reason, korean().of_texts()),
+            "4표 중 2표는 과반수가 아닙니다"
+        );
         let english = Language::named("en").expect("sound texts");
-        assert_eq!(english.reason(&reason), "2 of 4 votes is not a majority");
+        assert_eq!(
+            text::reason(&reason, english.of_texts()),
+            "2 of 4 votes is not a majority"
+        );
         let own = Reason::new("{} left", NodeSet::<1>::EMPTY).with([2]);
-        assert_eq!(korean().reason(&own), "2 left");
+        assert_eq!(text::reason(&own, korean().of_texts()), "2 left");
     }
 
     #[test]

@@ -79,8 +79,8 @@ pub(super) fn study(request: &Request, context: &Context<'_>) -> Result<Value, F
             "failover_steps": thinned(&steps),
             "failovers": failovers,
             "because": found.attribution.first().map(|first| &first.cause),
-            "main_cause": causes::main_cause(&found.causes, language.of_texts()),
-            "root_cause": found.causes.root_causes.first().map(|root| root_cause(root, language)),
+            "main_cause": causes::main_cause(found.expected_causes(), language.of_texts()),
+            "root_cause": found.expected_causes().root_causes.first().map(|root| root_cause(root, language)),
         })
     });
     let mut answer = json!({

@@ -8,7 +8,6 @@ use super::points::Points;
 use super::remarks::{self, Remarks};
 use super::store::{Plan, Store};
 use quorate_analysis::report::files::sweep::{Columns, Making, Row};
-use quorate_core::data::parameters;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use quorate_core::scenario::error::Result as ScenarioResult;
@@ -150,12 +149,9 @@ impl Batch<'_> {
         let making = self.making(index, &scenario, fingerprints);
         let mut plan = Plan::new(making, &values, services).known_by(fingerprints, &values);
         plan.remarks = Arc::new(Remarks::of(&scenario));
-        let kinds = scenario
-            .protocols
-            .iter()
-            .map(|one| parameters::of(&one.kind));
-        plan.revision =
-            (kinds.map(|kind| kind.revision)).fold(scenario.environment.profile_revision, u32::max);
+        plan.revision = scenario
+            .revision()
+            .max(scenario.environment.profile_revision);
         plan.has_forecast = self.has_forecast(index, &scenario);
         plan.has_latency = self.scripts.is_empty()
             && (scenario.behaviours()).any(|(_, one)| one.clients.latency.is_some());

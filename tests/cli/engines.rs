@@ -2,6 +2,7 @@
 
 mod data_loss;
 mod determinism;
+mod expected;
 mod forecast;
 mod incidents;
 mod overload;

@@ -251,7 +251,7 @@ fn results_are_what_the_command_line_prints() {
     assert_printed(&["run", FILE, "--set", "nodes=2"], &run);
     assert_eq!(
         json!(run.settings),
-        json!({ "files": [FILE], "set": ["nodes=2"], "replications": 8, "horizon": "1y" })
+        json!({ "files": [FILE], "set": ["nodes=2"], "replications": 8, "horizon": "1y", "model-revision": quorate_core::data::revision::LATEST })
     );
     let compared = api::compare(&[pair.clone(), pair], &few(json!({})), progress).unwrap();
     assert_eq!(compared.comparison.differences.len(), 3);

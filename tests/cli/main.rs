@@ -35,6 +35,7 @@ mod library_analyses;
 mod measure;
 mod measured;
 mod new;
+mod oracle;
 mod overload_scope;
 mod plan;
 mod planning_library;

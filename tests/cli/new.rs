@@ -220,7 +220,7 @@ fn the_list_has_one_line_for_each_family_and_leads_to_every_design() {
 
 #[test]
 #[ignore = "long: many simulations"]
-fn a_forecast_from_few_runs_gives_up_splitting_on_any_number_of_threads() {
+fn a_forecast_from_few_runs_is_the_same_on_any_number_of_threads() {
     let folder = empty_folder("new-few-runs");
     succeeds(&folder, &["new", "galera"]);
     let [serial, parallel] = ["--threads=1", "--threads=3"].map(|threads| {
@@ -230,6 +230,6 @@ fn a_forecast_from_few_runs_gives_up_splitting_on_any_number_of_threads() {
             &[designs, ["--replications=4", "--format=json", threads]].concat(),
         )
     });
-    assert!(serial.contains("forecast-without-splitting"));
+    assert!(serial.contains("mean_interval"));
     assert!(serial == parallel);
 }

@@ -76,7 +76,7 @@ pub(crate) fn estimate(
                         language,
                     )
                 }),
-            Stage::Refined => main_cause(&found.causes, language.of_texts()),
+            Stage::Refined => main_cause(found.expected_causes(), language.of_texts()),
         };
         let target = scenario.targets.get(name).copied();
         json!({
@@ -219,7 +219,7 @@ fn omitted(scenario: &Scenario, assumed: &Assumed) -> Vec<String> {
 
 fn causes(found: &ServiceOutcome, omitted: &[String]) -> Value {
     let roots = found
-        .causes
+        .expected_causes()
         .root_causes
         .iter()
         .filter(|root| root.kind != UNKNOWN);
@@ -235,7 +235,7 @@ fn causes(found: &ServiceOutcome, omitted: &[String]) -> Value {
 /// The rows of the risk table that cause downtime, each with the `risk` that the request `incident` takes.
 fn risks(service: &str, found: &ServiceOutcome, language: &Language) -> Value {
     let rows = found
-        .risks
+        .expected_risks()
         .iter()
         .filter(|row| row.downtime_s_per_year.estimate > 0.0);
     let rows = rows.map(|row| {

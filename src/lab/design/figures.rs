@@ -16,7 +16,7 @@ pub(super) fn shown(found: &ServiceOutcome, language: Language) -> Value {
                 Spread::from(found).nines(language),
             ],
             [
-                forecast::downtime(found.mean),
+                forecast::mean_downtime(found),
                 Spread::from(found).downtime(language),
             ],
         ),

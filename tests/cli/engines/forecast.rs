@@ -99,11 +99,11 @@ fn a_sum_of_causes_is_not_a_power_law() {
 }
 
 #[test]
-fn rare_outages_are_forecast_by_splitting() {
+fn rare_outages_are_forecast_from_incidents() {
     let node = format!("{MTBF}\nrepair = {{ dist = 'lognormal', sigma = 1.0, mean = {TIME} }}");
     let rest = "[process.app]\n[maintenance.m]\nevery = '99y'\ndo = 'restart'";
     let run = run(&text(3, &node, "majority(proc.app)", rest));
-    assert_eq!(engine(&run), "rare");
+    assert_eq!(engine(&run), "simulate");
     let expected = percentiles(400_000, |draw| 3.0 * node_down(draw).powi(2));
     assert_close(forecast(&run), expected, 0.15);
 }

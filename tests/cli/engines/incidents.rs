@@ -2,6 +2,7 @@
 
 use crate::support::program::{folder, run, succeeds};
 use quorate::api::{self, Design, Estimate, NoProgress, RunOptions};
+use quorate::estimate::Moments;
 use quorate::runner::outcome::ServiceOutcome;
 use quorate::runner::{RunConfig, select};
 use quorate::scenario::template::TEMPLATES;
@@ -171,6 +172,8 @@ fn the_rows_of_a_template_multiply_and_add_up() {
     }
     let downtime = &service["downtime_s_per_year"];
     assert!((total / number(&downtime["estimate"]) - 1.0).abs() < 1e-9);
+    let [low, high] = [0, 1].map(|end| number(&service["forecast"]["mean_interval"][end]));
+    assert!(high < 1.25 * low, "{low} {high}");
     for (cause, basis) in [
         ("failure of power", "measured"),
         ("crash of a server", "measured"),
@@ -182,6 +185,29 @@ fn the_rows_of_a_template_multiply_and_add_up() {
     ] {
         assert_eq!(rates[cause], basis, "{cause}");
     }
+}
+
+#[test]
+fn causes_keep_their_names_where_an_input_changes_the_model() {
+    let path = written("layout", &template("hyperconverged", &[]));
+    let result = json(&["run", &path, "--effort=quick"]);
+    let (_, service) = result["services"]
+        .as_object()
+        .unwrap()
+        .iter()
+        .next()
+        .unwrap();
+    let roots = service["expected"]["root_causes"]
+        .as_array()
+        .unwrap()
+        .iter();
+    let named = roots.filter(|root| root["kind"] != "unknown");
+    assert!(
+        named
+            .map(|root| root["share"].as_f64().unwrap())
+            .sum::<f64>()
+            > 0.97
+    );
 }
 
 #[test]
@@ -280,6 +306,7 @@ fn downtime_and_lost_writes_agree_with_plain_simulation() {
     let text = template("redis-sentinel", &[]);
     let scenario = scenario(&text, None);
     let [sampled, plain] = [None, Some(600)].map(|runs| central(&scenario, 1, runs).remove(0));
+    assert!(sampled.unavailability.relative_half_width() < 0.05);
     let measures = |one: &ServiceOutcome| {
         let lost = one.lost_writes.unwrap();
         [
@@ -431,6 +458,48 @@ fn forecast(text: &str, seed: Option<u64>) -> Forecast {
     run.outcome.services[0].1.forecast.clone().unwrap()
 }
 
+/// The first service's unavailability at unweighted Sobol points.
+fn at_drawn_inputs(scenario: &Scenario, count: u32, plain: Option<u64>) -> Vec<f64> {
+    quorate_runner::runner::parallel::map(&Vec::from_iter(0..count), |&point| {
+        let score = |input| normal_quantile(sobol_burley::sample(point, input, 3).into());
+        let scores = Vec::from_iter((0..scenario.ranges().len() as u32).map(score));
+        let place = |name: &str| scenario.ranges().iter().position(|one| one.name == name);
+        let score = |name: &str| place(name).map_or(0.0, |place| scores[place]);
+        let drawn = quorate_core::scenario::read::drawn(scenario, &NoFiles, &score).unwrap();
+        central(&drawn, point.into(), plain)[0]
+            .unavailability
+            .estimate
+    })
+}
+
+#[test]
+#[ignore = "half an hour of CPU time in a release build"]
+fn five_seeds_of_each_template_agree_with_nested_plain_simulation() {
+    let mut failures = Vec::new();
+    for name in TEMPLATES.iter().map(|template| template.name) {
+        let text = template(name, &[]);
+        let scenario = scenario(&text, None);
+        let (draws, factor) = match scenario.services[0].demand {
+            Some(_) => (512, 1.25),
+            None => (1024, 1.15),
+        };
+        let (mut seeds, mut plain) = (Moments::new(), Moments::new());
+        (1..=5).for_each(|seed| seeds.push(forecast(&text, Some(seed)).mean));
+        at_drawn_inputs(&scenario, draws, Some(1))
+            .into_iter()
+            .for_each(|value| plain.push(value));
+        let (spread, ratio) = (seeds.max() / seeds.min(), seeds.mean() / plain.mean());
+        let error = plain.standard_error().hypot(seeds.standard_error()) / plain.mean();
+        println!(
+            "{name}: seeds within {spread:.3}, ratio {ratio:.3} with a standard error of {error:.3}"
+        );
+        if spread > factor || (ratio - 1.0).abs() > 3.0 * error {
+            failures.push(name);
+        }
+    }
+    assert!(failures.is_empty(), "{failures:?}");
+}
+
 /// The ascending estimates of a template's text at `count` points. With independent draws
 /// instead of 1,024 Sobol points, the 95th percentile of this reference would be off by up to 10%.
 fn nested(text: &str, count: u32) -> Vec<f64> {
@@ -438,16 +507,7 @@ fn nested(text: &str, count: u32) -> Vec<f64> {
         &text.replace("replications = 300", "replications = 12"),
         None,
     );
-    let mut values = Vec::from_iter((0..count).map(|point| {
-        let score = |input| normal_quantile(sobol_burley::sample(point, input, 3).into());
-        let scores = Vec::from_iter((0..scenario.ranges().len() as u32).map(score));
-        let place = |name: &str| scenario.ranges().iter().position(|one| one.name == name);
-        let score = |name: &str| place(name).map_or(0.0, |place| scores[place]);
-        let drawn = quorate_core::scenario::read::drawn(&scenario, &NoFiles, &score).unwrap();
-        central(&drawn, point.into(), None)[0]
-            .unavailability
-            .estimate
-    }));
+    let mut values = at_drawn_inputs(&scenario, count, None);
     values.sort_by(f64::total_cmp);
     values
 }
@@ -476,7 +536,7 @@ fn thresholds_do_not_inflate_the_mean_of_a_forecast() {
     for seed in 1..=8 {
         let ratio = forecast(&text, Some(seed)).mean / expected;
         println!("{ratio:.3}");
-        assert!((ratio - 1.0).abs() < 0.3, "seed {seed}: {ratio}");
+        assert!((ratio - 1.0).abs() < 0.15, "seed {seed}: {ratio}");
     }
 }
 

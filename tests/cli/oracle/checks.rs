@@ -51,14 +51,11 @@ pub fn check_run(case: &Case, score: &mut Score) {
     let (design, service) = (&case.design, &result["services"]["x"]);
     let (line, mut outcomes) = figures(design, service, Measure::Time, &case.downtime);
     let causes = if design.has_ranges() {
-        "expected_causes"
+        &service["expected"]["root_causes"]
     } else {
-        "root_causes"
+        &service["root_causes"]
     };
-    outcomes.push((
-        Check::MainCause,
-        has_main_cause(&service[causes], &case.downtime),
-    ));
+    outcomes.push((Check::MainCause, has_main_cause(causes, &case.downtime)));
     outcomes.extend(risks_add_up(design, service).map(|do_add_up| (Check::RisksAddUp, do_add_up)));
     score.record(line, Measure::Time, &outcomes);
 
@@ -143,7 +140,7 @@ fn has_main_cause(rows: &Value, truth: &Truth) -> bool {
 /// `None` without a risk table, which only sampled incidents give.
 fn risks_add_up(design: &Design, service: &Value) -> Option<bool> {
     let (rows, mean) = if design.has_ranges() {
-        (&service["expected_risks"], &service["forecast"]["mean"])
+        (&service["expected"]["risks"], &service["forecast"]["mean"])
     } else {
         (&service["risks"], &service["unavailability"]["estimate"])
     };

@@ -30,7 +30,6 @@ use crate::runner::{
 };
 use crate::scenario::snapshot::Snapshot;
 use crate::scenario::{Files, Scenario};
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// The pilot run uses the requested replications divided by this.
@@ -140,14 +139,10 @@ pub fn search(
     progress: &dyn ProgressObserver,
 ) -> Result<Advice, RunError> {
     let (baseline, sampling) = ((baseline, None), (config, adaptive));
-    Ok(search_from(service, baseline, candidates, files, sampling, progress)?.0)
+    search_from(service, baseline, candidates, files, sampling, progress)
 }
 
-/// The incidents of each tried candidate, where they were sampled.
-type Samples = Vec<Option<Arc<Sample>>>;
-
-/// [`search`] with the baseline's [`pilot_run`], if that exists already. Also returns the incidents
-/// of the ranked service for each tried candidate.
+/// [`search`] with the baseline's [`pilot_run`], if that exists already.
 fn search_from(
     service: Option<&str>,
     (baseline, pilot): (&Scenario, Option<RunOutcome>),
@@ -155,7 +150,7 @@ fn search_from(
     files: &dyn Files,
     (config, adaptive): (&RunConfig, bool),
     progress: &dyn ProgressObserver,
-) -> Result<(Advice, Samples), RunError> {
+) -> Result<Advice, RunError> {
     let files = &files_of(baseline, &candidates, files);
     let shares = Shares::new(progress, 0, 1 + candidates.len()).of_at_least(config.replications);
     let baseline_progress = shares.begin("as it is");
@@ -182,7 +177,7 @@ fn search_from(
         (!is_stopped()).then_some(tried)
     });
     let interrupted = is_interrupted || tried.iter().any(Option::is_none);
-    let (tried, incidents) = tried.into_iter().flatten().unzip();
+    let tried = tried.into_iter().flatten().collect();
     let advice = Advice {
         baseline: variants.baseline(),
         interrupted,
@@ -190,7 +185,7 @@ fn search_from(
         failed_share: None,
         ranks_by_requests: false,
     };
-    Ok((advice, incidents))
+    Ok(advice)
 }
 
 /// The run configuration of a pilot run.
@@ -288,8 +283,6 @@ struct VariantRunner<'a> {
 #[derive(Default)]
 struct Work {
     replications: u64,
-    /// Those of the ranked service.
-    incidents: Option<Arc<Sample>>,
 }
 
 impl<'a> VariantRunner<'a> {
@@ -337,14 +330,13 @@ impl<'a> VariantRunner<'a> {
         self.all.service(service)?.incidents.as_deref()
     }
 
-    /// The savings of those `affected` services that the baseline's plan of incidents can tell, and
-    /// the incidents of the ranked one.
+    /// The savings of those `affected` services that the baseline's plan of incidents can tell.
     fn by_incidents(
         &self,
         scenario: &Scenario,
         affected: &[&str],
         progress: &dyn ProgressObserver,
-    ) -> Result<(Vec<Worth>, Option<Arc<Sample>>), RunError> {
+    ) -> Result<Vec<Worth>, RunError> {
         let ranked = affected.iter().filter(|name| **name == self.name);
         let mut names = ranked.chain(affected);
         let Some(first) = names.find_map(|name| Some((*name, self.sample_of(name)?))) else {
@@ -359,7 +351,7 @@ impl<'a> VariantRunner<'a> {
             config: self.config,
             observer: progress,
         };
-        let mut samples = incidents.of_variant(first)?;
+        let samples = incidents.of_variant(first)?;
         let worth = |name: &&str| {
             let (before, after) = (self.sample_of(name)?, samples.get(*name)?);
             Some(Worth {
@@ -368,8 +360,7 @@ impl<'a> VariantRunner<'a> {
                 saved_minutes: before.minus(after).scaled(MINUTES),
             })
         };
-        let savings = affected.iter().filter_map(worth).collect();
-        Ok((savings, samples.remove(&self.name)))
+        Ok(affected.iter().filter_map(worth).collect())
     }
 
     /// Estimates the downtime of the ranked service with the most suitable engine.
@@ -397,11 +388,7 @@ impl<'a> VariantRunner<'a> {
         }
     }
 
-    fn evaluate(
-        &self,
-        candidate: &Candidate,
-        progress: &dyn ProgressObserver,
-    ) -> (Tried, Option<Arc<Sample>>) {
+    fn evaluate(&self, candidate: &Candidate, progress: &dyn ProgressObserver) -> Tried {
         let mut work = Work::default();
         let scenario = candidate.scenario.as_ref().map_err(String::clone);
         let found = scenario.and_then(|scenario| {
@@ -413,15 +400,14 @@ impl<'a> VariantRunner<'a> {
                     .map_err(|error| error.to_string()),
             }
         });
-        let tried = Tried {
+        Tried {
             id: candidate.id.clone(),
             text: candidate.text.clone(),
             cost_per_year: candidate.cost_per_year,
             replications: work.replications,
             found,
             requests: None,
-        };
-        (tried, work.incidents)
+        }
     }
 
     /// The saving for each service. Services whose model slice is unchanged are not simulated.
@@ -440,11 +426,7 @@ impl<'a> VariantRunner<'a> {
             .filter(is_affected)
             .map(|(name, _)| &**name)
             .collect();
-        let (sampled, incidents) = self.by_incidents(scenario, &affected, progress)?;
-        work.incidents = match affected.contains(&&*self.name) {
-            true => incidents,
-            false => (self.all.service(&self.name)).and_then(|one| one.incidents.clone()),
-        };
+        let sampled = self.by_incidents(scenario, &affected, progress)?;
         if !sampled.is_empty() {
             work.replications = self.all.replications;
         }

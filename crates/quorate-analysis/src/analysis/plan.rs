@@ -463,6 +463,7 @@ impl<'a> Search<'a> {
         let effort = Effort {
             budget: &Budget::AMONG_MANY,
             plan: sample.flatten().map(|sample| &sample.plan),
+            is_coarse: false,
             with_distributions: base.is_none() || self.targets.failover_s.is_some(),
         };
         let asked = &|name: &str| name == service;

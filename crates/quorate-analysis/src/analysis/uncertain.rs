@@ -5,14 +5,10 @@ use super::objective;
 use crate::diagnostic::Diagnostic;
 use crate::runner::forecast::Forecast;
 use crate::runner::forecaster::{Design, Forecaster, Forecasts};
-use crate::runner::incidents::Sample;
+use crate::runner::incidents::Breakdown;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
-
-/// However many forecasts share a budget, each gets the requested replications divided by this.
-const SMALLEST_SHARE: u64 = 8;
 
 /// The forecasts of one service of one design.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -26,6 +22,9 @@ pub struct DesignForecast {
     /// The requests that miss the latency objective, if the service has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub latency_forecast: Option<LatencyForecast>,
+    /// The causes, risks and lost writes behind the mean of `forecast`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) expected: Option<Breakdown>,
 }
 
 /// The forecast of the share of requests that miss a latency objective.
@@ -58,6 +57,7 @@ impl DesignForecast {
     pub(crate) fn take(all: &mut Forecasts, service: &str) -> Option<DesignForecast> {
         all.services.remove(service).map(|found| DesignForecast {
             forecast: found.unavailability,
+            expected: found.expected,
             request_forecast: found.failed_requests,
             latency_forecast: (found.missed_latency).map(|(missed_share, allowed)| {
                 LatencyForecast {
@@ -103,7 +103,7 @@ pub(crate) type Forecasted<T = DesignForecast> = (Option<T>, Vec<Diagnostic>);
 
 /// Forecasts one service of a design and of its variants.
 pub struct ServiceForecaster<'a> {
-    forecaster: Forecaster<'a>,
+    forecaster: Forecaster,
     files: &'a (dyn Files + Sync),
     service: String,
 }
@@ -123,7 +123,7 @@ impl<'a> ServiceForecaster<'a> {
         })
     }
 
-    /// The best forecast of one design: its own run at the central values sharpens the level.
+    /// The forecast of one design, given its run at the central values.
     pub fn alone(
         &self,
         scenario: &Scenario,
@@ -131,7 +131,7 @@ impl<'a> ServiceForecaster<'a> {
         progress: &dyn ProgressObserver,
     ) -> Result<Forecasted, RunError> {
         let (design, services) = ((scenario, self.files), [self.service.clone()]);
-        let mut all = (self.forecaster).forecast(design, &services, Some(central), progress)?;
+        let mut all = (self.forecaster).forecast(design, &services, central, progress)?;
         let found = DesignForecast::take(&mut all, &self.service);
         Ok((found, all.diagnostics))
     }
@@ -149,28 +149,21 @@ impl<'a> ServiceForecaster<'a> {
         Ok((found, diagnostics))
     }
 
-    /// A forecast that shares its sampling error with the others of the same `baseline`, the run
-    /// of the unchanged design. `incidents` are the variant's own, if they were sampled.
+    /// The forecast of a variant, which shares its sampling error with that of the unchanged design.
     pub(crate) fn paired(
         &self,
         scenario: &Scenario,
-        (baseline, incidents): (&RunOutcome, Option<Arc<Sample>>),
+        baseline: &DesignForecast,
         progress: &dyn ProgressObserver,
     ) -> Result<Forecasted, RunError> {
         let (design, service) = ((scenario, self.files), &self.service);
-        let mut all =
-            (self.forecaster).forecast_variant(design, service, (baseline, incidents), progress)?;
+        let mut all = (self.forecaster).forecast_variant(
+            design,
+            service,
+            (&baseline.forecast, baseline.request_forecast.as_ref()),
+            progress,
+        )?;
         Ok((DesignForecast::take(&mut all, service), all.diagnostics))
-    }
-}
-
-/// The effort of each of `count` forecasts that together may simulate `spent` replications, as many
-/// as the analysis took at the central values.
-pub fn shared_effort(config: &RunConfig, spent: u64, count: usize) -> RunConfig {
-    let fewest = config.replications.div_ceil(SMALLEST_SHARE);
-    RunConfig {
-        replications: (spent / count.max(1) as u64).clamp(fewest, config.replications),
-        ..*config
     }
 }
 

@@ -1,8 +1,11 @@
 //! Revisions of the built-in models, by which stored results are known to predate a correction.
 //! `models/common/metadata.toml` says when to raise one.
 
-/// The highest revision of any system or profile.
-pub const LATEST: u32 = 3;
+/// The highest revision of any system, profile or estimator.
+pub const LATEST: u32 = 4;
+
+/// The revision in which forecasts or incident sampling were last corrected.
+pub(crate) const OF_ESTIMATORS: u32 = 4;
 
 /// The last revision that fingerprints and saved results do not record, so that those of commit
 /// 13ca2ad4 stay valid.

@@ -1,4 +1,5 @@
 //! A response surface: the expected value of a non-negative response as a sum of log-linear parts.
+//! It smooths percentiles and ranks inputs. Its tails are extrapolated, so it never gives a mean.
 //!
 //! Each part is a quasi-likelihood regression with a log link, whose terms are chosen by forward
 //! selection. Its sampling error comes from a multiplier bootstrap of the scores. See
@@ -10,20 +11,18 @@
 mod calibration;
 mod difference;
 mod regression;
-mod strata;
 
 use calibration::Calibration;
 use regression::{Design, Fit, ScoreTest, Term};
-use std::sync::Arc;
-use strata::Structure;
-pub use strata::{Cause, Causes};
 
 /// Number of bootstrap replicates.
 pub const REPLICATES: usize = 64;
 /// A part that is positive at fewer points is pooled with the rest.
 const MIN_POINTS: usize = 10;
-/// A part with a smaller share of the total is pooled with the rest.
-const MIN_SHARE: f64 = 0.002;
+/// So is one whose mean share of a point is smaller.
+const MIN_SHARE: f64 = 0.005;
+/// A rest with a smaller mean share follows the other parts.
+const SMALL_REST: f64 = 0.02;
 /// Where a response may bend, in standard deviations of an input.
 const KNOTS: [f64; 9] = [-2.0, -1.5, -1.0, -0.5, 0.0, 0.5, 1.0, 1.5, 2.0];
 /// A curved term in a noisy response needs this squared t statistic, and this robust one: a single
@@ -52,14 +51,53 @@ pub struct Observations {
     pub is_exact: bool,
 }
 
+impl Observations {
+    /// The response at each point.
+    pub fn totals(&self) -> Vec<f64> {
+        let total = |point: usize| self.parts.iter().map(|part| part[point].abs()).sum();
+        (0..self.points.len()).map(total).collect()
+    }
+}
+
+fn mean_share(values: &[f64], totals: &[f64]) -> f64 {
+    let pairs = values.iter().zip(totals).filter(|(_, total)| **total > 0.0);
+    pairs
+        .clone()
+        .map(|(value, total)| value.abs() / total)
+        .sum::<f64>()
+        / pairs.count().max(1) as f64
+}
+
+/// The inputs on which the logarithm of some values significantly depends, each with its slope.
+pub fn slopes(values: &[f64], points: &[Vec<f64>], sigmas: &[f64]) -> Vec<(usize, f64)> {
+    let Some((design, _)) = Design::normalised(values, points, sigmas) else {
+        return Vec::new();
+    };
+    let fit = select_terms(&design, Shape::Linear);
+    let slope = |(term, slope): (Term, f64)| match term {
+        Term::Linear(input) => Some((input, slope)),
+        _ => None,
+    };
+    fit.terms
+        .into_iter()
+        .zip(fit.coefficients)
+        .filter_map(slope)
+        .collect()
+}
+
+/// Which terms a fit may have.
+#[derive(Clone, Copy, PartialEq)]
+enum Shape {
+    Linear,
+    Curved,
+    /// Curved, for values without sampling error.
+    Exact,
+}
+
 /// The fitted sum of parts. Without parts it is zero.
 #[derive(Clone, Debug, Default)]
 pub struct Surface {
     parts: Vec<Part>,
-    /// Whether its shape follows from known structure, and its level from a separate sample.
-    pub has_known_structure: bool,
-    /// What it was then fitted to, and the factor by which it has been scaled since.
-    structure: Option<(Arc<Structure>, f64)>,
 }
 
 #[derive(Clone, Debug)]
@@ -69,37 +107,33 @@ struct Part {
     coefficients: Vec<f64>,
     replicates: Vec<Vec<f64>>,
     calibration: Option<Calibration>,
-    /// An upper bound, in units of `scale`.
-    ceiling: Option<Arc<Part>>,
     /// In each replicate, the factor by which its level is off; empty if the fit has set the level.
     levels: Vec<f64>,
-    cause: Option<usize>,
 }
 
 impl Surface {
     /// Fits the observations. `sigmas` are the inputs' standard deviations on the log scale, which
     /// bound how steep a plausible response is. An input with a sigma of zero has no effect.
     pub fn fit(observations: &Observations, sigmas: &[f64]) -> Surface {
-        let total: f64 = observations.parts.iter().flatten().sum();
+        let totals = observations.totals();
         let mut rest = vec![0.0; observations.points.len()];
         let mut parts = Vec::new();
         for values in &observations.parts {
             let positive = values.iter().filter(|value| **value > 0.0).count();
-            if positive >= MIN_POINTS && values.iter().sum::<f64>() >= MIN_SHARE * total {
+            if positive >= MIN_POINTS && mean_share(values, &totals) >= MIN_SHARE {
                 parts.extend(Part::fit(values, observations, sigmas));
             } else {
                 rest.iter_mut().zip(values).for_each(|(sum, v)| *sum += v);
             }
         }
-        parts.extend(Part::fit(&rest, observations, sigmas));
-        Surface {
-            parts,
-            ..Surface::default()
+        // A flat fit to a small rest would be a floor under a steep response.
+        match mean_share(&rest, &totals) {
+            share if share < SMALL_REST => {
+                parts.iter_mut().for_each(|part| part.scale /= 1.0 - share)
+            }
+            _ => parts.extend(Part::fit(&rest, observations, sigmas)),
         }
-    }
-
-    pub fn is_zero(&self) -> bool {
-        self.parts.is_empty()
+        Surface { parts }
     }
 
     /// The expected response at these scores.
@@ -114,55 +148,24 @@ impl Surface {
         })
     }
 
-    /// The expected response, and the same with the error of the levels alone, for the parts that
-    /// have a separate one.
-    pub fn with_level_error(&self, replicate: usize, scores: &[f64]) -> (f64, f64) {
-        let (mut plain, mut noisy) = (0.0, 0.0);
-        for part in &self.parts {
-            let value = part.value(&part.coefficients, scores);
-            plain += value;
-            noisy += match part.levels.get(replicate) {
-                Some(level) => level * value,
-                None => part.value(&part.replicates[replicate], scores),
-            };
-        }
-        (f64::max(plain, 0.0), f64::max(noisy, 0.0))
-    }
-
-    /// The parts of a difference can be negative.
     fn sum(&self, value: impl Fn(&Part) -> f64) -> f64 {
-        self.parts.iter().map(value).sum::<f64>().max(0.0)
-    }
-
-    #[must_use]
-    pub fn scaled(mut self, factor: f64) -> Surface {
-        self.parts.iter_mut().for_each(|part| part.scale *= factor);
-        self.parts.retain(|part| part.scale > 0.0);
-        (self.structure.iter_mut()).for_each(|(_, own)| *own *= factor);
-        self
-    }
-
-    #[must_use]
-    pub fn plus(mut self, other: Surface) -> Surface {
-        self.parts.extend(other.parts);
-        self
+        self.parts
+            .iter()
+            .map(value)
+            .fold(0.0, |sum, value| sum + value)
     }
 }
 
 impl Part {
     /// None if all values are zero.
     fn fit(values: &[f64], observations: &Observations, sigmas: &[f64]) -> Option<Part> {
-        let scale = values.iter().sum::<f64>() / values.len() as f64;
-        if scale <= 0.0 || !scale.is_finite() {
-            return None;
-        }
-        let design = Design {
-            points: &observations.points,
-            values: values.iter().map(|value| value / scale).collect(),
-            sigmas,
-            has_constant_error: observations.is_exact && values.iter().all(|value| *value > 0.0),
+        let (design, scale) = Design::normalised(values, &observations.points, sigmas)?;
+        let shape = if observations.is_exact {
+            Shape::Exact
+        } else {
+            Shape::Curved
         };
-        let fit = select_terms(&design, observations.is_exact, NEGLIGIBLE_DISPERSION);
+        let fit = select_terms(&design, shape);
         Some(Part::of(fit, &design, scale, observations))
     }
 
@@ -176,10 +179,8 @@ impl Part {
         Part {
             scale,
             calibration: Calibration::of(means.zip(design.values.iter().copied()).collect()),
-            ceiling: None,
             replicates: replicates.collect(),
             levels: Vec::new(),
-            cause: None,
             terms: fit.terms,
             coefficients: fit.coefficients,
         }
@@ -187,20 +188,17 @@ impl Part {
 
     fn value(&self, coefficients: &[f64], scores: &[f64]) -> f64 {
         let mean = regression::mean(&self.terms, coefficients, scores);
-        let mut mean = (self.calibration.as_ref()).map_or(mean, |link| link.apply(mean));
-        if let Some(ceiling) = &self.ceiling {
-            mean = mean.min(ceiling.value(&ceiling.coefficients, scores));
-        }
+        let mean = (self.calibration.as_ref()).map_or(mean, |link| link.apply(mean));
         self.scale * mean
     }
 }
 
-/// Forward selection, until no term is significant or the residual variance is `negligible`.
-fn select_terms(design: &Design<'_>, is_exact: bool, negligible: f64) -> Fit {
+/// Forward selection, until no term is significant or the residual variance is negligible.
+fn select_terms(design: &Design<'_>, shape: Shape) -> Fit {
     let mut fit = Fit::constant(design);
-    while fit.terms.len() < max_terms(&design.values, is_exact)
-        && fit.dispersion > negligible
-        && let Some(term) = best_term(&fit, design, is_exact)
+    while fit.terms.len() < max_terms(&design.values, shape == Shape::Exact)
+        && fit.dispersion > NEGLIGIBLE_DISPERSION
+        && let Some(term) = best_term(&fit, design, shape)
     {
         fit = fit.with(term, design);
     }
@@ -218,15 +216,17 @@ fn max_terms(values: &[f64], is_exact: bool) -> usize {
 }
 
 /// The significant term that improves the fit most, if there is one.
-fn best_term(fit: &Fit, design: &Design<'_>, is_exact: bool) -> Option<Term> {
+fn best_term(fit: &Fit, design: &Design<'_>, shape: Shape) -> Option<Term> {
     // The risk inflation criterion: about the largest statistic among inputs without effect.
     let inputs = (0..design.sigmas.len()).filter(|input| design.sigmas[*input] > 0.0);
     let inputs = Vec::from_iter(inputs);
     let linear_threshold = 2.0 * libm::log(inputs.len() as f64);
-    let tests = candidates(fit, &inputs).filter_map(|term| {
-        let ScoreTest { plain, robust, .. } = fit.score_test(term, design)?;
+    let is_linear = |term: &Term| matches!(term, Term::Linear(_));
+    let allowed = candidates(fit, &inputs).filter(|term| shape != Shape::Linear || is_linear(term));
+    let tests = allowed.filter_map(|term| {
+        let ScoreTest { plain, robust } = fit.score_test(term, design)?;
         let is_significant = match term {
-            _ if is_exact => plain > EXACT_THRESHOLD,
+            _ if shape == Shape::Exact => plain > EXACT_THRESHOLD,
             Term::Linear(_) => plain > linear_threshold,
             _ => plain > CURVED_THRESHOLDS.0 && robust > CURVED_THRESHOLDS.1,
         };
@@ -234,7 +234,6 @@ fn best_term(fit: &Fit, design: &Design<'_>, is_exact: bool) -> Option<Term> {
     });
     let all: Vec<(Term, f64)> = tests.collect();
     // A power law is the expected shape, and curved terms can imitate one.
-    let is_linear = |term: &Term| matches!(term, Term::Linear(_));
     let rank =
         |(term, statistic): &(Term, f64)| statistic * if is_linear(term) { 4.0 } else { 1.0 };
     let best = all.iter().max_by(|a, b| rank(a).total_cmp(&rank(b)));

@@ -475,6 +475,7 @@ impl Accumulator {
             claim_probability: None,
             has_ranges: false,
             forecast_basis: None,
+            expected: None,
             risks: Vec::new(),
             incidents: None,
             request_availability: failed.complement(),

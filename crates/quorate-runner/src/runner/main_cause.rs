@@ -4,9 +4,9 @@
 //! The share that it quotes is that of the root cause, which does not depend on how the service's
 //! expression is written.
 
-use super::causes::{self, RootCause, UNKNOWN};
+use super::causes::{self, Causes, RootCause, UNKNOWN};
 use super::conditions;
-use super::outcome::{RunOutcome, ServiceOutcome};
+use super::outcome::{CauseShare, RunOutcome};
 use crate::data::words::{self, SinglePoint, Text, phrase};
 use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::document::Value;
@@ -213,20 +213,39 @@ impl RunOutcome {
             service.label = scenario.labels.get(name).cloned();
             service.fails_only_by_load =
                 (scenario.services.iter()).any(|spec| spec.name == *name && spec.success.is_none());
-            for share in &mut service.attribution {
-                share.text = Some(conditions::describe(scenario, name, &share.cause));
-            }
-            service.causes.main_cause = main_cause(scenario, name, service);
+            describe(
+                scenario,
+                name,
+                &mut service.causes,
+                &mut service.attribution,
+            );
         }
     }
 }
 
-fn main_cause(scenario: &Scenario, name: &str, service: &ServiceOutcome) -> Option<Text> {
-    let root = service.causes.root_causes.first()?;
+/// Adds the text of each failed condition of a service, and its main cause.
+pub(super) fn describe(
+    scenario: &Scenario,
+    name: &str,
+    causes: &mut Causes,
+    attribution: &mut [CauseShare],
+) {
+    for share in attribution.iter_mut() {
+        share.text = Some(conditions::describe(scenario, name, &share.cause));
+    }
+    causes.main_cause = main_cause(scenario, name, causes, attribution.first());
+}
+
+fn main_cause(
+    scenario: &Scenario,
+    name: &str,
+    causes: &Causes,
+    failed: Option<&CauseShare>,
+) -> Option<Text> {
+    let root = causes.root_causes.first()?;
     let wait = root.mechanisms.first().filter(|wait| wait.kind != UNKNOWN);
-    let failed = service.attribution.first();
     let evidence = Evidence {
-        service: (service.label.clone()).unwrap_or_else(|| Text::same(name)),
+        service: (scenario.labels.get(name).cloned()).unwrap_or_else(|| Text::same(name)),
         kind: root.kind,
         subject: &root.subject,
         share: root.share,
@@ -235,7 +254,7 @@ fn main_cause(scenario: &Scenario, name: &str, service: &ServiceOutcome) -> Opti
     };
     let cause = failed.map_or("", |one| &one.cause);
     (evidence.single_point(scenario, cause))
-        .or_else(|| evidence.with_sites(scenario, &service.causes.root_causes))
+        .or_else(|| evidence.with_sites(scenario, &causes.root_causes))
         .or_else(|| evidence.sentence())
 }
 

@@ -36,6 +36,18 @@ pub fn add<'a>(outcomes: &mut [RunOutcome], stated: impl Iterator<Item = Option<
     }
 }
 
+/// Copies the repeated service again, after its result has changed.
+pub fn renew(outcome: &mut RunOutcome) {
+    let repeated = outcome
+        .repeated_service()
+        .and_then(|name| outcome.service(name))
+        .cloned();
+    if let Some((result, main)) = repeated.zip(outcome.service_mut(MAIN)) {
+        *main = result;
+        main.label = None;
+    }
+}
+
 impl RunOutcome {
     /// Without a `stated` service, the least available one is taken.
     fn repeat_as_main(&mut self, stated: Option<&str>) {

@@ -6,6 +6,7 @@ use super::data_loss::{DataLossOutcome, LostWrites};
 use super::disaster::DisasterRecovery;
 use super::failover_time::Crashes;
 use super::forecast::{Forecast, ForecastBasis};
+use super::incidents::Breakdown;
 use super::incidents::risks::Risk;
 use super::incidents::sample::Sample;
 use super::latency::{LatencyDistribution, LatencyObjectiveOutcome, LatencyQuantiles};
@@ -387,6 +388,10 @@ pub struct ServiceOutcome {
     /// How `forecast` was computed, and which inputs make it wide.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub forecast_basis: Option<ForecastBasis>,
+    /// The causes, risks and lost writes behind the mean of `forecast`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub expected: Option<Breakdown>,
     /// Share of requests that succeed. With a demand it is the complement of
     /// [`DemandOutcome::failed_share`], overload included; without one, requests come evenly.
     pub request_availability: Estimate,

@@ -21,6 +21,8 @@ use std::sync::Arc;
 const CUT_ORDER: usize = 2;
 /// An absorbing failure gets a warning if it may add this fraction to the mean downtime.
 const NOTABLE: f64 = 0.1;
+/// Faults in quick succession are so rare that they matter only beyond six nines.
+const CHECKED_BELOW: f64 = 1e-6;
 /// Relative floating-point error of an exact solution.
 const ROUNDING: f64 = 1e-9;
 
@@ -186,10 +188,48 @@ impl<'a> Refiner<'a> {
         let (part, config) = (self.restricted_to(&services), self.sized(replications));
         let result = rare::run(&part, self.files, &config, Method::Splitting, self.observer);
         let is_merged = self.merge(outcome, result, EngineKind::Rare, &services)?;
+        if is_merged {
+            self.check_splitting(outcome, &services, replications)?;
+        }
         for cut in cuts.iter().filter(|_| is_merged) {
             allow_for_absorbing_failure(outcome, &cut.service, cut.absorbing_bound);
         }
         Ok(is_merged)
+    }
+
+    /// Splitting follows cut sets, and can miss faults that stop cluster software only in quick
+    /// succession. Incident sampling needs no cut sets.
+    pub fn check_splitting(
+        &self,
+        outcome: &mut RunOutcome,
+        services: &[String],
+        replications: u64,
+    ) -> Result<(), RunError> {
+        let mut rare = services.to_vec();
+        rare.retain(|name| {
+            outcome
+                .service(name)
+                .is_some_and(|service| service.unavailability.estimate < CHECKED_BELOW)
+        });
+        if self.scenario.protocols.is_empty() || rare.is_empty() || outcome.interrupted {
+            return Ok(());
+        }
+        let incidents = Incidents {
+            scenario: &self.restricted_to(&rare),
+            files: self.files,
+            config: &self.sized(replications),
+            observer: self.observer,
+        };
+        match incidents.estimate(None) {
+            Ok(Ok(mut estimates)) => {
+                estimates.services.retain(|(name, _)| rare.contains(name));
+                estimates.correct_splitting(outcome);
+            }
+            Ok(Err(_)) => {}
+            Err(RunError::Interrupted) => outcome.interrupted = true,
+            Err(other) => return Err(other),
+        }
+        Ok(())
     }
 
     /// Refines by a longer simulation of these services alone.

@@ -53,11 +53,14 @@ const MAX_PILOT_MULTIPLE: f64 = 200.0;
 
 /// A service with a larger unavailability would keep incidents from ending. Plain simulation
 /// measures it well.
-const MOSTLY_UP: f64 = 0.05;
+pub(super) const MOSTLY_UP: f64 = 0.05;
 /// The fewest replications of a simulation beside incident sampling.
 const FEW_REPLICATIONS: u64 = 8;
 /// Its replications double until it has this many events for each that was configured.
 const SHORT_EVENTS: u64 = 1_500;
+
+/// Coarse means get the incidents of the replications divided by this.
+const COARSE: u64 = 20;
 
 /// A mean needs no refinement if its interval extends at most this fraction of it to each side.
 const PRECISE_ENOUGH: f64 = 0.2;
@@ -137,6 +140,10 @@ impl EngineChoice {
         observer: &dyn ProgressObserver,
     ) -> Result<RunOutcome, RunError> {
         let outcome = match self.engine {
+            Engine::Auto if starts_with_incidents(scenario, config, self.counted) => {
+                let effort = Effort::beside_forecast(&Budget::ALONE, scenario);
+                by_incidents(scenario, files, config, &|_| true, effort, observer)
+            }
             Engine::Auto => auto_refined(scenario, files, config, self.counted, observer),
             _ => self.run(scenario, files, config, true, observer),
         };
@@ -172,7 +179,7 @@ impl EngineChoice {
         if self.engine != Engine::Auto || self.counted || !takes_incidents(scenario, config) {
             return self.among_many(scenario, files, config, observer);
         }
-        let effort = Effort::new(&Budget::AMONG_MANY);
+        let effort = Effort::beside_forecast(&Budget::AMONG_MANY, scenario);
         let run = by_incidents(scenario, files, config, &|_| true, effort, observer)?;
         Ok(with_design_diagnostics(run, scenario))
     }
@@ -199,7 +206,7 @@ impl EngineChoice {
                     outcome.diagnose_first(warning.value("component", component));
                     return Ok(outcome);
                 }
-                rare::run(scenario, files, config, method, observer)?
+                checked_rare(scenario, files, config, method, observer)?
             }
             Engine::Solve { states } => {
                 let limits = Limits {
@@ -214,10 +221,34 @@ impl EngineChoice {
     }
 }
 
+fn checked_rare(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    method: Method,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    let mut outcome = rare::run(scenario, files, config, method, observer)?;
+    if method == Method::Splitting {
+        let (services, replications) = (service_names(&outcome, |_, _| true), outcome.replications);
+        Refiner::new(scenario, files, config, observer).check_splitting(
+            &mut outcome,
+            &services,
+            replications,
+        )?;
+    }
+    Ok(outcome)
+}
+
 fn with_design_diagnostics(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutcome {
     outcome.diagnose(scenario.diagnostics.iter().cloned());
     outcome.put_into_words(scenario);
     outcome.of(scenario)
+}
+
+/// The chain of a design without maintenance may be small enough to solve.
+fn starts_with_incidents(scenario: &Scenario, config: &RunConfig, fixed_sample_size: bool) -> bool {
+    !fixed_sample_size && takes_incidents(scenario, config) && solve::omission(scenario).is_some()
 }
 
 /// [`auto`], followed by [`refine`] unless the user fixed the sample size or the precision.
@@ -228,11 +259,7 @@ pub fn auto_refined(
     fixed_sample_size: bool,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
-    // The chain of a design without maintenance may be small enough to solve.
-    if !fixed_sample_size
-        && takes_incidents(scenario, config)
-        && solve::omission(scenario).is_some()
-    {
+    if starts_with_incidents(scenario, config, fixed_sample_size) {
         let effort = Effort::new(&Budget::ALONE);
         return by_incidents(scenario, files, config, &|_| true, effort, observer);
     }
@@ -276,7 +303,7 @@ pub fn auto(
         pilot => pilot.and_then(|pilot| why_simulation_is_too_slow(&pilot, config)),
     };
     if let Some(too_slow) = too_slow
-        && let Ok(mut outcome) = rare::run(scenario, files, config, Method::Splitting, observer)
+        && let Ok(mut outcome) = checked_rare(scenario, files, config, Method::Splitting, observer)
     {
         let note = Diagnostic::note("auto-took-rare").value("reason", reason);
         outcome.diagnose_first(note.value("simulation", too_slow));
@@ -425,6 +452,8 @@ pub struct Effort<'a> {
     pub plan: Option<&'a Arc<Plan>>,
     /// Whether distributions are read, such as that of failover times.
     pub with_distributions: bool,
+    /// Whether the means are only a detail beside a forecast.
+    pub is_coarse: bool,
 }
 
 impl<'a> Effort<'a> {
@@ -433,6 +462,14 @@ impl<'a> Effort<'a> {
             budget,
             plan: None,
             with_distributions: true,
+            is_coarse: false,
+        }
+    }
+
+    fn beside_forecast(budget: &'a Budget, scenario: &Scenario) -> Effort<'a> {
+        Effort {
+            is_coarse: !scenario.ranges().is_empty(),
+            ..Effort::new(budget)
         }
     }
 }
@@ -458,7 +495,19 @@ pub fn by_incidents(
     };
     let short = simulate(None, FEW_REPLICATIONS, &|run| run.events >= events)?;
     let mut run = short.in_full();
-    let refiner = Refiner::new(scenario, files, config, observer);
+    let replications = match effort.is_coarse {
+        true => (config.replications / COARSE).max(config.replications.min(FEW_REPLICATIONS)),
+        false => config.replications,
+    };
+    let refiner = Refiner::new(
+        scenario,
+        files,
+        &RunConfig {
+            replications,
+            ..*config
+        },
+        observer,
+    );
     let names = mostly_up(&run, wanted);
     let estimates = match names.is_empty() || run.interrupted {
         true => None,
@@ -467,7 +516,9 @@ pub fn by_incidents(
     let is_sampled = |name: &String| {
         let mut all = estimates.iter().flat_map(|estimates| &estimates.services);
         all.any(|(known, means)| {
-            known == name && means.unavailability.estimate > 0.0 && is_narrow(&means.unavailability)
+            known == name
+                && means.unavailability.estimate > 0.0
+                && (effort.is_coarse || is_narrow(&means.unavailability))
         })
     };
     let is_complete = service_names(&run, |name, _| wanted(name))
@@ -584,7 +635,7 @@ fn service_names(run: &RunOutcome, keep: impl Fn(&str, &ServiceOutcome) -> bool)
     kept.map(|(name, _)| name.clone()).collect()
 }
 
-pub(super) fn is_precise(service: &ServiceOutcome) -> bool {
+fn is_precise(service: &ServiceOutcome) -> bool {
     is_narrow(&service.unavailability)
 }
 

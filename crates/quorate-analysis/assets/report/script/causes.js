@@ -14,18 +14,18 @@ const bars = (shares) => shares.map(({ name, mechanism, share }) => make("div", 
 const RISKS = 8;
 const RATES = { measured: "rate_measured", assumed: "rate_assumed", user: "rate_user" };
 const riskTable = (service) => {
-  const risks = service.risks ?? [];
+  const risks = (service.expected ?? service).risks ?? [];
   if (!risks.length) return null;
   const sum = (list, of) => list.reduce((total, risk) => total + of(risk), 0);
   const yearly = (risk) => risk.downtime_s_per_year.estimate;
-  const row = (name, often, down, ...rest) => [name, [digits(often), often], [time(down / often, 3), down / often], [time(down, 3), down], ...rest];
+  const row = (name, often, down, ...rest) => [name, [digits(often), often], [time(down / often), down / often], [time(down), down], ...rest];
   const rows = risks.slice(0, RISKS).map((risk) => row(capitalised(phrase(risk.cause)), risk.per_year, yearly(risk),
     range(risk.downtime_s_per_year.low, risk.downtime_s_per_year.high), word(RATES[risk.rate_basis])));
   const others = risks.slice(RISKS);
   if (others.length) rows.push(row(word("other_risks", others.length), sum(others, (risk) => risk.per_year), sum(others, yearly), "", ""));
   const common = sum(risks.filter((risk) => risk.is_common_to_all_nodes), yearly);
   return [table(["risk", "times_a_year", "down_each", "down_yearly", "interval", "rate"].map((key) => word(key)), rows),
-    common > 0 ? make("p", { class: "soft" }, word("risk_floor", time(common, 3), percent(common / sum(risks, yearly)))) : null];
+    common > 0 ? make("p", { class: "soft" }, word("risk_floor", time(common), percent(common / sum(risks, yearly)))) : null];
 };
 const picker = () => (services.length < 2 ? null : make("label", { class: "screen" }, word("service"), " ",
   make("select", { id: "service", on: { change: (event) => { state.service = event.target.value; draw("service"); } } },
@@ -33,12 +33,15 @@ const picker = () => (services.length < 2 ? null : make("label", { class: "scree
 const why = () => {
   if (!designs.length) return null;
   const shown = designs.filter((design) => !design.claim && lack(design, state.service));
-  return section("why", picker(), make("p", {}, word("why_text", quoted(state.service)), hasForecasts ? ` ${word("at_central_values")}` : null), shown.map((design) => {
+  // Results of earlier releases have causes only for the central values.
+  const isCentral = hasForecasts && shown.some((design) => !design.services[state.service].expected);
+  return section("why", picker(), make("p", {}, word("why_text", quoted(state.service)), isCentral ? ` ${word("at_central_values")}` : null), shown.map((design) => {
     const service = design.services[state.service];
-    const causes = causesOf(service).filter((one) => one.share >= 0.001).slice(0, 5);
-    const lost = service.nodes_down.filter((one) => one.share >= 0.005)
+    const causes = causesOf(service.expected ?? service).filter((one) => one.share >= 0.001).slice(0, 5);
+    const down = service.expected ? time(service.forecast.mean * YEAR_S) : downtime(service.unavailability);
+    const lost = (service.expected ? [] : service.nodes_down).filter((one) => one.share >= 0.005)
       .map((one) => word(one.nodes === 3 ? "with_many_down" : "with_down", percent(one.share), one.nodes));
-    return make("div", { class: "whole" }, make("h3", {}, called(design), ": ", word("down_a_year", downtime(service.unavailability))),
+    return make("div", { class: "whole" }, make("h3", {}, called(design), ": ", word("down_a_year", down)),
       causes.length ? bars(causes) : make("p", { class: "soft" }, word("no_downtime")),
       riskTable(service),
       lost.length ? make("p", { class: "soft" }, word("nodes_down", lost.join(", "))) : null);
@@ -93,6 +96,7 @@ const reasonsOf = (found) => {
     .map((one) => ({ name: one.part ? capitalised(phrase(one.words)) : word("not_over"), share: one.share.estimate }));
   return [
     riskTable(found),
+    found.expected ? make("p", { class: "soft" }, word("central_below")) : null,
     waited.length ? make("p", {}, word("waited_text", quoted(found.service), found.scenario)) : null,
     waited.length ? bars(waited) : null,
     make("p", {}, word("matters_text", quoted(found.service), found.scenario)),

@@ -7,8 +7,10 @@ const comparison = () => {
     const u = lack(design, service);
     if (!u) return ["\u2013", Infinity];
     const forecast = design.services[service].forecast;
-    const lines = forecast ? [spread(forecast), word("central", downtime(u))] : [downtime(u)];
-    return [make("span", {}, lines[0], [...lines.slice(1), range(u.low * YEAR_S, u.high * YEAR_S)].map((line) => [make("br"), make("span", { class: "soft" }, line)]),
+    const interval = forecast?.mean_interval;
+    const lines = forecast ? [spread(forecast), interval ? word("expected", time(forecast.mean * YEAR_S)) : word("central", downtime(u))] : [downtime(u)];
+    const [low, high] = interval ?? [u.low, u.high];
+    return [make("span", {}, lines[0], [...lines.slice(1), range(low * YEAR_S, high * YEAR_S)].map((line) => [make("br"), make("span", { class: "soft" }, line)]),
       ...requests(design, service)), forecast?.median ?? u.estimate];
   })]);
   const drawn = data.figure ? `data:image/svg+xml;charset=utf-8,${encodeURIComponent(data.figure)}` : null;

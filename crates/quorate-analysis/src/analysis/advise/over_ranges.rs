@@ -2,17 +2,15 @@
 //! random numbers. See docs/explanation/methods.md#decisions-over-ranges.
 
 use super::{Advice, MINUTES, Tried};
-use crate::analysis::uncertain::{DesignForecast, ServiceForecaster, shared_effort};
+use crate::analysis::uncertain::{DesignForecast, ServiceForecaster};
 use crate::diagnostic::Diagnostic;
 use crate::runner::forecast::{BreakEven, Forecast};
 use crate::runner::forecaster::Design;
-use crate::runner::incidents::Sample;
 use crate::runner::share::Shares;
 use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::scenario::Scenario;
 use crate::sort::{Sort, sort_numbers};
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
 
 /// The changes that get a forecast, at most.
 const MAX_CHANGES: usize = 12;
@@ -77,45 +75,32 @@ pub struct OverRanges {
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// A changed design, with its incidents at the central values if they were sampled.
-type Changed<'a> = (&'a Scenario, Option<Arc<Sample>>);
-
 /// Empty without ranges. `changed` follows `advice.tried`.
 pub(super) fn forecast(
     advice: &Advice,
     service: &str,
-    (baseline, changed): (Design<'_>, &[Option<Changed<'_>>]),
+    (baseline, changed): (Design<'_>, &[Option<&Scenario>]),
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<OverRanges, RunError> {
     let chosen = that_matter(advice, service, changed);
     let mut designs = vec![baseline];
-    designs.extend(
-        chosen
-            .iter()
-            .map(|(_, (scenario, _))| (*scenario, baseline.1)),
-    );
-    let spent: u64 = advice.tried.iter().map(|one| one.replications).sum();
-    let config = shared_effort(config, spent + advice.baseline.replications, designs.len());
-    let Some(forecaster) = ServiceForecaster::new(&designs, service, &config, designs.len()) else {
+    designs.extend(chosen.iter().map(|(_, scenario)| (*scenario, baseline.1)));
+    // Only the unchanged design gets a whole forecast.
+    let Some(forecaster) = ServiceForecaster::new(&designs, service, config, 1) else {
         return Ok(OverRanges::default());
     };
     let shares = Shares::new(progress, 0, designs.len());
-    let paired = |(scenario, incidents): &Changed<'_>| {
-        let share = shares.begin("forecasts");
-        let found = forecaster.paired(scenario, (&advice.baseline, incidents.clone()), &share);
-        share.end();
-        found
-    };
-    let incidents = (advice.baseline.service(service)).and_then(|one| one.incidents.as_ref());
-    // A forecast from incidents pairs as it is; any other would be scaled to its own run.
-    let (before, diagnostics) = match incidents {
-        Some(_) => forecaster.alone(baseline.0, &advice.baseline, &shares.begin("forecasts"))?,
-        None => paired(&(baseline.0, None))?,
-    };
+    let (before, diagnostics) =
+        forecaster.alone(baseline.0, &advice.baseline, &shares.begin("forecasts"))?;
     let mut changes = Vec::new();
     if let Some(before) = &before {
-        let all = parallel::try_map(&chosen, |(_, changed)| paired(changed))?;
+        let all = parallel::try_map(&chosen, |(_, changed)| {
+            let share = shares.begin("forecasts");
+            let found = forecaster.paired(changed, before, &share);
+            share.end();
+            found
+        })?;
         for ((tried, _), (after, _)) in chosen.iter().zip(all) {
             let effect = |after| ChangeForecast::of(before, after, advice.ranks_by_requests);
             changes.extend(after.map(|after| (tried.id.clone(), effect(after))));
@@ -133,15 +118,15 @@ pub(super) fn forecast(
 fn that_matter<'a>(
     advice: &'a Advice,
     service: &str,
-    changed: &'a [Option<Changed<'a>>],
-) -> Vec<(&'a Tried, &'a Changed<'a>)> {
-    let with_gain = |(tried, scenario): (&'a Tried, &'a Option<Changed<'a>>)| {
+    changed: &'a [Option<&'a Scenario>],
+) -> Vec<(&'a Tried, &'a Scenario)> {
+    let with_gain = |(tried, scenario): (&'a Tried, &'a Option<&'a Scenario>)| {
         let mut services = tried.found.iter().flatten();
         let gain = match advice.ranks_by_requests {
             true => tried.requests?.saved_share,
             false => services.find(|one| one.service == service)?.saved_minutes,
         };
-        (gain.estimate != 0.0).then_some((gain, tried, scenario.as_ref()?))
+        (gain.estimate != 0.0).then_some((gain, tried, (*scenario)?))
     };
     let mut all = Vec::from_iter(advice.tried.iter().zip(changed).filter_map(with_gain));
     all.order_by(|(a, ..), (b, ..)| {

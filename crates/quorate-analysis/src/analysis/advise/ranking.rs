@@ -78,8 +78,7 @@ impl Question<'_> {
         let candidates = Vec::from_iter(alternatives.iter().map(|one| one.candidate(scenario)));
         let ranked = Some(service.as_str());
         let (baseline, sampling) = ((scenario, pilot), (config, adaptive));
-        let (mut advice, incidents) =
-            search_from(ranked, baseline, candidates, files, sampling, progress)?;
+        let mut advice = search_from(ranked, baseline, candidates, files, sampling, progress)?;
         let mut excess_failures = None;
         if !advice.interrupted && objective::has_demand(scenario, &service) {
             let changed: Vec<_> = alternatives.iter().map(Alternative::changed).collect();
@@ -91,16 +90,19 @@ impl Question<'_> {
         }
         let mut over_ranges = None;
         if !advice.interrupted {
-            let scenarios = alternatives.iter().map(|one| one.changed().scenario);
-            let changed = scenarios.zip(incidents).map(|(one, own)| Some((one?, own)));
-            let changed = Vec::from_iter(changed);
+            let changed = Vec::from_iter(alternatives.iter().map(|one| one.changed().scenario));
             let designs = ((scenario, self.files), &changed[..]);
             let found = over_ranges::forecast(&advice, &service, designs, config, progress);
             over_ranges = unless_interrupted(found)?;
             advice.interrupted = over_ranges.is_none();
         }
+        let is_lacking = over_ranges.is_none() && !scenario.ranges().is_empty();
+        let mut over_ranges = over_ranges.unwrap_or_default();
+        over_ranges
+            .diagnostics
+            .extend(is_lacking.then(|| Diagnostic::warning("forecast-interrupted")));
         Ok(Ranking {
-            over_ranges: over_ranges.unwrap_or_default(),
+            over_ranges,
             excess_failures,
             advice,
             service,

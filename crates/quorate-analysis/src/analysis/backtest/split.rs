@@ -47,7 +47,7 @@ pub(super) fn forecast(
         return Err(RunError::Interrupted);
     }
     let services: Vec<String> = fitted.services.iter().map(|one| one.name.clone()).collect();
-    forecaster.forecast((&fitted, files), &services, Some(&central), progress)
+    forecaster.forecast((&fitted, files), &services, &central, progress)
 }
 
 /// The design with the profile's failures in place of all its own causes. It keeps the ranges that

@@ -13,6 +13,24 @@ pub(crate) fn downtime_cost(price: f64, share: f64) -> f64 {
 }
 
 impl Decision {
+    /// The designs whose sampling error could change the choice, by index.
+    #[doc(hidden)]
+    pub fn in_doubt(&self) -> Vec<usize> {
+        let close = Vec::from_iter(
+            self.close_rival
+                .iter()
+                .chain(self.close_rival.as_ref().and(self.recommended.as_ref())),
+        );
+        let chosen = self.recommended.as_ref().and_then(|name| self.design(name));
+        let is_in_doubt = |index: &usize| {
+            let design = &self.designs[*index];
+            close.contains(&&design.name)
+                || design.targets == Some(TargetStatus::Undecided)
+                    && chosen.is_none_or(|chosen| design.cost_per_year < chosen.cost_per_year)
+        };
+        (0..self.designs.len()).filter(is_in_doubt).collect()
+    }
+
     fn rule(&self) -> Rule {
         match (self.downtime_cost_per_hour, self.rule) {
             (Some(price), _) => Rule::TotalCost(downtime_cost(price, 1.0)),

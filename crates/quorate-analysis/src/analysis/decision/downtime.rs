@@ -8,9 +8,6 @@ use crate::runner::RunOutcome;
 use crate::runner::forecast::Forecast;
 use crate::runner::outcome::ServiceOutcome;
 
-/// An error of scale cannot change the sign of a difference.
-const MAX_FORECAST_ERROR: f64 = 0.5;
-
 /// Gives the paired difference between two designs in a service, by requests or by time.
 pub(crate) type Paired<'a> = dyn Fn(usize, usize, &str, bool) -> Option<Estimate> + 'a;
 
@@ -48,13 +45,10 @@ impl<'a> Downtimes<'a> {
         let results = || outcomes.iter().map(|one| one.service(service));
         let expected = |by_requests: bool| {
             let all = || results().map(|one| Some(measured(one?, by_requests)));
-            let forecasts = all().filter_map(|one| one?.1);
-            let best = forecasts.min_by(|a, b| a.median.total_cmp(&b.median));
-            let expected =
-                |(central, forecast): (Estimate, Option<&Forecast>)| match best.zip(forecast) {
-                    Some((best, own)) => own.expected_beside(best, central.confidence),
-                    None => central.clamped(0.0, 1.0),
-                };
+            let expected = |(central, forecast): (Estimate, Option<&Forecast>)| match forecast {
+                Some(forecast) => forecast.expected(central.confidence),
+                None => central.clamped(0.0, 1.0),
+            };
             let is_known = |share: &Estimate| !share.estimate.is_nan();
             Vec::from_iter(all().map(|one| one.map(expected).filter(is_known)))
         };
@@ -91,35 +85,30 @@ impl<'a> Downtimes<'a> {
         shares.reduce(f64::min).unwrap_or_default()
     }
 
-    /// [`Self::judged`] of `a` minus that of `b`, with the sampling error of the paired difference
-    /// at the central values.
+    /// [`Self::judged`] of `a` minus that of `b`.
     pub fn excess(&self, a: usize, b: usize) -> Estimate {
-        let (of_a, of_b) = (&self.outcomes[a], &self.outcomes[b]);
-        let paired = (self.paired)(a, b, self.service, self.is_by_requests);
-        let central = |outcome: &RunOutcome| {
-            Some(measured(outcome.service(self.service)?, self.is_by_requests).0)
+        let confidence = self.outcomes[a].confidence;
+        let Some((of_a, of_b)) = self.judged(a).zip(self.judged(b)) else {
+            return Estimate::exact(0.0, confidence);
         };
-        let known = central(of_a).zip(central(of_b));
-        let Some(((central_a, central_b), (a, b))) = known.zip(self.judged(a).zip(self.judged(b)))
-        else {
-            return Estimate::exact(0.0, of_a.confidence);
+        let forecast = |design: usize| {
+            measured(
+                self.outcomes[design].service(self.service)?,
+                self.is_by_requests,
+            )
+            .1
         };
-        let paired = paired.unwrap_or_else(|| independent_difference(&central_a, &central_b));
-        let scale = (a.estimate + b.estimate) / (central_a.estimate + central_b.estimate);
-        let scale = if scale.is_normal() { scale } else { 1.0 };
-        let estimate = a.estimate - b.estimate;
-        // The error of a forecast scales its differences too.
-        let forecasts = [of_a, of_b].map(|one| one.service(self.service)?.forecast.as_ref());
-        let errors = forecasts
-            .into_iter()
-            .flatten()
-            .map(|one| one.mean_margin(paired.confidence) - 1.0);
-        let of_forecast = estimate * errors.fold(0.0, f64::max).min(MAX_FORECAST_ERROR);
-        let reach = |end: f64| libm::hypot(scale * (end - paired.estimate), of_forecast);
+        let paired = match (forecast(a), forecast(b)) {
+            (Some(a), Some(b)) => Some(a.minus(b, confidence)),
+            (None, None) => (self.paired)(a, b, self.service, self.is_by_requests),
+            _ => None,
+        };
+        let paired = paired.unwrap_or_else(|| independent_difference(&of_a, &of_b));
+        let estimate = of_a.estimate - of_b.estimate;
         let excess = Estimate {
             estimate,
-            low: estimate - reach(paired.low),
-            high: estimate + reach(paired.high),
+            low: estimate - (paired.estimate - paired.low),
+            high: estimate + (paired.high - paired.estimate),
             ..paired
         };
         excess.clamped(-1.0, 1.0)

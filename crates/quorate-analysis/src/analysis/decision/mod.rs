@@ -203,7 +203,14 @@ impl DesignFigures {
 
     /// Services share replicated systems, so their losses do not add up.
     fn add_lost_writes(&mut self, outcome: &RunOutcome, services: &[&str]) {
-        let lost = |name: &&str| Some(outcome.service(name)?.lost_writes?.data_loss_events);
+        let lost = |name: &&str| {
+            Some(
+                outcome
+                    .service(name)?
+                    .expected_lost_writes()?
+                    .data_loss_events,
+            )
+        };
         let all = services.iter().filter_map(lost);
         self.lost_writes_per_year = (all.filter(|one| one.high.is_finite()))
             .max_by(|a, b| a.estimate.total_cmp(&b.estimate));

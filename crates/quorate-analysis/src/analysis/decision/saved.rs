@@ -56,7 +56,7 @@ pub(crate) fn decide_again(
     Some(decision)
 }
 
-/// Saved forecasts cannot be paired again, so they take the paired means of the earlier decision.
+/// Earlier releases decided by paired means, which only the decision has stored.
 fn adopt_means(outcomes: &mut [RunOutcome], saved: &Decision) {
     let share = |yearly: Option<Estimate>| Some(yearly?.estimate / Nanos::SECONDS_PER_YEAR);
     for (index, (outcome, figures)) in outcomes.iter_mut().zip(&saved.designs).enumerate() {

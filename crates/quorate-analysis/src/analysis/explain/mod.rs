@@ -8,11 +8,13 @@
 //! `outage` reconstructs one outage instead. Each stage cites its method; docs/explanation/methods.md has an
 //! overview.
 
+mod elasticity;
 pub mod outage;
 pub mod uncertainty;
 
 use super::uncertain::{DesignForecast, unless_interrupted};
 use crate::analysis::assumptions::Assumed;
+use crate::automaton::Nanos;
 use crate::data::words::Text;
 #[cfg(feature = "terminal")]
 use crate::diagnostic::Language;
@@ -25,6 +27,7 @@ use crate::experiment::explain::{Subject, importance, sensitivity};
 use crate::experiment::explore::{self, ShortCuts};
 use crate::experiment::part::Read;
 use crate::runner::causes::Causes;
+use crate::runner::incidents::Breakdown;
 use crate::runner::incidents::risks::Risk;
 use crate::runner::outcome::{CauseShare, SCHEMA};
 use crate::runner::requests::ExcessFailures;
@@ -79,6 +82,9 @@ pub fn run(
     if !interrupted {
         let answered = question.answer(&mut explanation, &run, config, progress);
         explanation.interrupted = unless_interrupted(answered)?.is_none();
+    }
+    if explanation.interrupted && explanation.forecast.is_none() && !scenario.ranges().is_empty() {
+        explanation.diagnose_first(Diagnostic::warning("forecast-interrupted"));
     }
     Ok(explanation)
 }
@@ -186,6 +192,32 @@ impl Explanation {
     #[cfg(feature = "terminal")]
     pub(crate) fn label(&self, language: Language) -> &str {
         (self.label.as_ref()).map_or(&self.service, |label| label.get(language))
+    }
+
+    /// The headline in seconds per year, and what it consists of.
+    pub(crate) fn expected(&self) -> (Option<Estimate>, Breakdown) {
+        if let Some(DesignForecast {
+            forecast,
+            expected: Some(expected),
+            ..
+        }) = &self.forecast
+        {
+            return (
+                Some(
+                    forecast
+                        .expected(self.confidence)
+                        .scaled(Nanos::SECONDS_PER_YEAR),
+                ),
+                expected.clone(),
+            );
+        }
+        let central = Breakdown {
+            causes: self.causes.clone(),
+            attribution: self.attribution.clone(),
+            risks: self.risks.clone(),
+            ..Breakdown::default()
+        };
+        (self.downtime_s_per_year, central)
     }
 
     /// Combines the results of the three stages.

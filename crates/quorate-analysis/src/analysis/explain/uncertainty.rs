@@ -2,21 +2,19 @@
 //! docs/explanation/methods.md#decisions-over-ranges.
 
 use super::Explanation;
+use super::elasticity::{self, Paired};
 use crate::analysis::advise::over_ranges::ChangeForecast;
 use crate::analysis::uncertain::{DesignForecast, ServiceForecaster};
 use crate::analysis::{modification, objective};
 use crate::diagnostic::Diagnosed;
-use crate::experiment::part::Read;
+use crate::experiment::explain::sensitivity::Sensitivity;
 use crate::runner::forecast::{BreakEven, Forecast, InputShare};
 use crate::runner::forecaster::Design;
-use crate::runner::incidents::Incidents;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::Scenario;
 use crate::scenario::advice::Variant;
 use serde::Serialize;
 
-/// The design alone, and paired with one node more and one fewer.
-const FORECASTS: usize = 4;
 /// The most nines that stand in for a target.
 const MAX_NINES: f64 = 12.0;
 
@@ -36,6 +34,8 @@ pub struct Uncertainty {
     pub decision: Decision,
     /// Without a target: the designs with one node more and one fewer.
     pub alternatives: Vec<Alternative>,
+    /// The elasticities of the expected downtime for the leading settings, the strongest first.
+    pub sensitivity: Vec<Sensitivity>,
 }
 
 /// An availability target, judged over the ranges.
@@ -106,9 +106,7 @@ impl Question<'_> {
         let spec = scenario.services.iter().find(|one| one.name == *service);
         let given = self.target.map(|target| (target, TargetSource::Option));
         let given = given.or_else(|| Some((spec?.claimed?, TargetSource::Claimed)));
-        let count = if given.is_some() { 1 } else { FORECASTS };
-        let Some(forecaster) = ServiceForecaster::new(&[self.design], service, config, count)
-        else {
+        let Some(forecaster) = ServiceForecaster::new(&[self.design], service, config, 1) else {
             return Ok(());
         };
         let (found, diagnostics) = forecaster.alone(scenario, central, progress)?;
@@ -136,29 +134,15 @@ impl Question<'_> {
                 break_evens: forecast.break_evens(1.0 - target),
             },
             alternatives: Vec::new(),
+            sensitivity: Vec::new(),
         });
-        explanation.forecast = Some(found);
+        let baseline = &*explanation.forecast.insert(found);
+        let paired = |design: &Scenario| Ok(forecaster.paired(design, baseline, progress)?.0);
+        let known = (&baseline.forecast, &explanation.sensitivity[..]);
+        uncertainty.sensitivity =
+            elasticity::over_ranges((scenario, &self.variant), known, &paired, config.confidence)?;
         if given.is_none() {
-            let sample = (central.service(service)).and_then(|one| one.incidents.as_deref());
-            let paired = |design: &Scenario| {
-                let variant = Incidents {
-                    scenario: &Read::downtime_of(service).of(design, self.design.1),
-                    files: self.design.1,
-                    config,
-                    observer: progress,
-                };
-                let all = sample.map(|sample| variant.of_variant((service, sample)));
-                let incidents = all.transpose()?.and_then(|mut all| all.remove(service));
-                Ok(forecaster.paired(design, (central, incidents), progress)?.0)
-            };
-            // A forecast from incidents pairs as it is; any other has been scaled to its own run.
-            let baseline = match sample {
-                Some(_) => explanation.forecast.clone(),
-                None => paired(scenario)?,
-            };
-            if let Some(baseline) = &baseline {
-                uncertainty.alternatives = self.alternatives(baseline, &paired, by_requests)?;
-            }
+            uncertainty.alternatives = self.alternatives(baseline, &paired, by_requests)?;
         }
         Ok(())
     }
@@ -167,7 +151,7 @@ impl Question<'_> {
     fn alternatives(
         &self,
         baseline: &DesignForecast,
-        paired: &dyn Fn(&Scenario) -> Result<Option<DesignForecast>, RunError>,
+        paired: &Paired<'_>,
         by_requests: bool,
     ) -> Result<Vec<Alternative>, RunError> {
         let scenario = self.design.0;

@@ -17,7 +17,7 @@ const COMPARED_CASES: usize = 4;
 pub(super) struct Designs<'a> {
     pub all: Vec<Design<'a>>,
     /// None without ranges.
-    pub forecaster: Option<Forecaster<'a>>,
+    pub forecaster: Option<Forecaster>,
 }
 
 impl<'a> Designs<'a> {

@@ -20,6 +20,9 @@ use crate::scenario::Scenario;
 use std::ops::Range;
 use std::sync::atomic::Ordering;
 
+/// Enough to tell a forecast which services are often down.
+const CENTRAL_RUNS: u64 = 8;
+
 /// Runs engines on one design of a gate at a time. `side` is its place in [`Designs`].
 pub(super) struct Engines<'a> {
     pub designs: &'a Designs<'a>,
@@ -114,9 +117,15 @@ impl Engines<'_> {
             ..self.config
         };
         let run = rare::run(&part, files, &config, Method::Splitting, self.observer);
-        let Some(run) = self.answer(run)? else {
+        let Some(mut run) = self.answer(run)? else {
             return Ok((None, 0));
         };
+        let services = std::slice::from_ref(&check.service);
+        Refiner::new(&part, files, &config, self.observer).check_splitting(
+            &mut run,
+            services,
+            replications,
+        )?;
         let is_doubtful = (run.diagnostics.iter())
             .any(|one| one.severity != Severity::Note && one.concerns(&check.service));
         let lasting = lasting_bound((&part, files), &check.service, order, &config)?;
@@ -133,7 +142,7 @@ impl Engines<'_> {
         &self,
         side: usize,
         check: &GateCheck,
-        (replications, refine): (u64, bool),
+        replications: u64,
     ) -> Result<(Option<Forecast>, u64), RunError> {
         let config = RunConfig {
             replications,
@@ -145,19 +154,23 @@ impl Engines<'_> {
             return Ok((None, 0));
         };
         let (scenario, files) = (self.designs.at(side, None)?, self.designs.files(side));
-        let wanted = |name: &str| refine && name == check.service;
-        let (budget, observer) = (&Budget::ALONE, self.observer);
-        let central = select::estimate(&scenario, files, &config, &wanted, budget, observer)?;
+        let (few, observer) = (
+            RunConfig {
+                replications: CENTRAL_RUNS,
+                ..config
+            },
+            self.observer,
+        );
+        let central = crate::runner::run(&scenario, files, &few, observer)?;
         if central.interrupted {
             return Err(RunError::Interrupted);
         }
         let services = std::slice::from_ref(&check.service);
         let design = self.designs.all[side];
-        let mut all = forecaster.forecast(design, services, Some(&central), observer)?;
+        let mut all = forecaster.forecast(design, services, &central, observer)?;
         let found = DesignForecast::take(&mut all, &check.service);
         let found = found.map(|found| found.of(check.measure == GateMeasure::Requests).clone());
-        // A forecast simulates about as much as the plain run.
-        let events = 2 * central.events;
+        let events = central.events + all.events;
         Ok((found.filter(|one| one.sampling_error().is_finite()), events))
     }
 

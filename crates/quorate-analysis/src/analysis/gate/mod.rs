@@ -248,7 +248,7 @@ impl<'a> Search<'a> {
                     self.analyse(one, &sample.series(place), look)?;
                 }
             }
-            self.consult_incidents(&open, &mut incidents, look)?;
+            self.consult_incidents(&open, &mut incidents)?;
             let is_open = |one: &Open| self.checks[one.index].verdict == GateVerdict::Undecided;
             // The next analysis costs as much as all before it.
             if self.has_failed() || !open.iter().any(is_open) || !self.affords(self.events - before)
@@ -284,13 +284,18 @@ impl<'a> Search<'a> {
         }
         let mut known = [None; 2];
         if let Some(required) = self.required_probability(check) {
-            return Ok((!self.by_forecast(check, required)?).then_some(known));
+            return Ok((!self.by_forecast(check, Some(required))?).then_some(known));
         }
         let Some(states) = self.question.states else {
             return Ok(Some(known));
         };
         if designs.forecaster.is_some() {
-            return Ok((!self.by_solved_cases(check)?).then_some(known));
+            // Unweighted cases miss the tails of the ranges, which can hold most of the mean.
+            let is_judged = match check.kind {
+                GateCheckKind::Target => self.by_forecast(check, None)?,
+                _ => self.fails_by_forecasts(check)?,
+            };
+            return Ok((!is_judged && !self.by_solved_cases(check)?).then_some(known));
         }
         for (side, slot) in known.iter_mut().enumerate().take(check.sides()) {
             let solved = self.engines.solve((side, None), check, states)?;
@@ -303,25 +308,52 @@ impl<'a> Search<'a> {
         Ok((check.verdict == GateVerdict::Undecided).then_some(known))
     }
 
-    /// Judges a target by the share of a forecast that meets it. False if there is no forecast.
-    fn by_forecast(&mut self, check: &mut GateCheck, required: f64) -> Result<bool, RunError> {
-        let refine = self.question.states.is_some();
+    /// Judges a target by the mean of a forecast, or by the `required` share of its cases.
+    /// False if there is no forecast.
+    fn by_forecast(
+        &mut self,
+        check: &mut GateCheck,
+        required: Option<f64>,
+    ) -> Result<bool, RunError> {
         for size in self.sizes.iter().step_by(2) {
-            let (forecast, events) = self.engines.forecast(0, check, (*size, refine))?;
+            let (forecast, events) = self.engines.forecast(0, check, *size)?;
             self.events += events;
             let Some(forecast) = forecast else {
                 break;
             };
             self.runs = self.runs.max(*size);
-            check.value = Some(forecast.expected(self.engines.config.confidence));
-            check.method = Some(GateMethod::Forecast);
-            let share = self.engines.share_within(&forecast, rule::allowed(check));
-            rule::by_probability(check, share, required);
+            let mean = forecast.expected(self.engines.config.confidence);
+            self.rule.by_estimates(check, &[mean], GateMethod::Forecast);
+            if let Some(required) = required {
+                let share = self.engines.share_within(&forecast, rule::allowed(check));
+                rule::by_probability(check, share, required);
+            }
             if check.verdict != GateVerdict::Undecided || !self.affords(4 * events) {
                 break;
             }
         }
         Ok(check.method.is_some())
+    }
+
+    /// Whether the forecasts of both designs show a regression. Smaller ones need paired runs.
+    fn fails_by_forecasts(&mut self, check: &mut GateCheck) -> Result<bool, RunError> {
+        let mut means = Vec::new();
+        for side in 0..check.sides() {
+            let (forecast, events) = self.engines.forecast(side, check, self.sizes[0])?;
+            self.events += events;
+            let Some(forecast) = forecast else {
+                return Ok(false);
+            };
+            means.push(forecast.expected(self.engines.config.confidence));
+        }
+        let mut judged = check.clone();
+        self.rule
+            .by_estimates(&mut judged, &means, GateMethod::Forecast);
+        let has_failed = judged.verdict == GateVerdict::Fail;
+        if has_failed {
+            *check = judged;
+        }
+        Ok(has_failed)
     }
 
     /// Judges a check by the exact solutions of plausible cases. False if there are none.
@@ -409,7 +441,6 @@ impl<'a> Search<'a> {
         &mut self,
         open: &[Open],
         sample: &mut Option<IncidentSample<'a>>,
-        look: usize,
     ) -> Result<(), RunError> {
         let mut indices = Vec::from_iter(open.iter().map(|one| one.index));
         indices.retain(|index| self.suits_incidents(&self.checks[*index]) && !self.has_failed());
@@ -418,11 +449,7 @@ impl<'a> Search<'a> {
             config,
             observer,
         } = self.engines;
-        // The mean over plausible cases mostly varies with their inputs, which a forecast removes.
-        let is_forecast =
-            |check: &GateCheck| designs.forecaster.is_some() && check.kind == GateCheckKind::Target;
-        let mut checks = Vec::from_iter(indices.iter().map(|index| self.checks[*index].clone()));
-        checks.retain(|check| !is_forecast(check));
+        let checks = Vec::from_iter(indices.iter().map(|index| self.checks[*index].clone()));
         if !checks.is_empty() {
             let sample = match sample {
                 Some(sample) => sample,
@@ -436,12 +463,6 @@ impl<'a> Search<'a> {
             let mut check = self.checks[index].clone();
             if let Some(sides) = sample.as_ref().and_then(|sample| sample.series(&check)) {
                 (self.rule).by_samples(&mut check, sides, GateMethod::Incidents);
-            } else if is_forecast(&check) && look == 0 && !self.has_failed() {
-                let (forecast, events) = self.engines.forecast(0, &check, (self.runs, true))?;
-                self.events += events;
-                if let Some(mean) = forecast.map(|one| one.expected(config.confidence)) {
-                    (self.rule).by_estimates(&mut check, &[mean], GateMethod::Forecast);
-                }
             }
             if check.verdict == rule::leaning(&self.checks[index]) {
                 self.checks[index] = check;
@@ -463,7 +484,7 @@ impl<'a> Search<'a> {
             if engines.designs.needs_load(check) || look % 2 == 1 {
                 return Ok(());
             }
-            let (forecast, events) = engines.forecast(side, check, (self.runs, true))?;
+            let (forecast, events) = engines.forecast(side, check, self.runs)?;
             let mean = forecast.map(|one| {
                 (
                     one.expected(engines.config.confidence),

@@ -61,7 +61,7 @@ pub(super) fn add(
         return Ok(());
     };
     let names = Vec::from_iter(report.services.iter().map(|(name, _)| name.clone()));
-    let mut forecasts = forecaster.forecast(design, &names, Some(central), progress)?;
+    let mut forecasts = forecaster.forecast(design, &names, central, progress)?;
     let replications = central.replications / DIVISOR;
     // A power of two of Sobol points covers the inputs evenly.
     let points = 1 << replications.clamp(POINTS.0, POINTS.1).ilog2();

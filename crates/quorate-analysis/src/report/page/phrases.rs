@@ -36,10 +36,16 @@ impl Phrases {
             Body::Runs { runs, .. } => {
                 for (_, service) in runs.iter().flat_map(|run| &run.outcome.services) {
                     self.add_causes(&service.causes, &service.risks, &service.attribution);
+                    if let Some(parts) = &service.expected {
+                        self.add_causes(&parts.causes, &parts.risks, &parts.attribution);
+                    }
                 }
             }
             Body::Reasons(found) => {
                 self.add_causes(&found.causes, &found.risks, &found.attribution);
+                if let Some(parts) = &found.expected {
+                    self.add_causes(&parts.causes, &parts.risks, &parts.attribution);
+                }
                 for setting in found.sensitivity.iter().chain(&found.flips) {
                     self.add(
                         &setting.parameter,

@@ -29,6 +29,15 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
     };
     let all = &in_figures(designs);
     let leading = caption("Availability by design", first, designs);
+    let mut of_causes = caption("Root causes of downtime", first, designs);
+    if rows(designs).any(|(.., service)| service.expected.is_some()) {
+        of_causes.subtitle = format!(
+            "Expected downtime, averaged over the ranges of the inputs · seed {}",
+            first.seed
+        );
+    } else if rows(designs).any(|(.., service)| service.has_ranges) {
+        of_causes.subtitle += AT_CENTRAL_VALUES;
+    }
     let caption = |title: &str| {
         let mut caption = caption(title, first, designs);
         if rows(designs).any(|(.., service)| service.has_ranges) {
@@ -41,10 +50,7 @@ pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
             "availability",
             availability(designs, all, leading, first.confidence),
         ),
-        (
-            "attribution",
-            attribution(designs, caption("Root causes of downtime")),
-        ),
+        ("attribution", attribution(designs, of_causes)),
         (
             "planned-unplanned",
             planned(
@@ -203,10 +209,12 @@ fn common_claim(designs: &[RunOutcome]) -> Option<f64> {
 
 fn attribution(designs: &[RunOutcome], caption: Caption) -> Option<Chart> {
     let bases = rows(designs).map(|(design, _, service)| Basis {
-        downtime: digits::duration(&service.downtime_s_per_year),
-        is_bound: digits::is_bound(&service.downtime_s_per_year),
-        outages: (design.engine == "simulate" && service.outages_after_fault.is_some())
-            .then(|| service.outage_s.map_or(0, |lengths| lengths.count)),
+        downtime: digits::duration(&service.expected_s_per_year()),
+        is_bound: digits::is_bound(&service.expected_s_per_year()),
+        outages: (design.engine == "simulate"
+            && service.outages_after_fault.is_some()
+            && service.expected.is_none())
+        .then(|| service.outage_s.map_or(0, |lengths| lengths.count)),
     });
     Attribution {
         caption,
@@ -215,12 +223,12 @@ fn attribution(designs: &[RunOutcome], caption: Caption) -> Option<Chart> {
                 design: design.scenario.clone(),
                 service: label(designs, name),
                 causes: service
-                    .causes
+                    .expected_causes()
                     .root_causes
                     .iter()
                     .map(|root| Cause {
                         name: cause_name(designs, root),
-                        downtime: root.share * service.downtime_s_per_year.estimate,
+                        downtime: root.share * service.expected_s_per_year().estimate,
                     })
                     .collect(),
             })
@@ -232,7 +240,7 @@ fn attribution(designs: &[RunOutcome], caption: Caption) -> Option<Chart> {
 /// The name decides the colour, so it says what a cause waits for only if that is so in every row.
 fn cause_name(designs: &[RunOutcome], root: &RootCause) -> String {
     let legend = causes::legend(root, Language::English);
-    let all = rows(designs).flat_map(|(.., service)| &service.causes.root_causes);
+    let all = rows(designs).flat_map(|(.., service)| &service.expected_causes().root_causes);
     let mut same = all.filter(|other| (other.kind, &other.subject) == (root.kind, &root.subject));
     match same.all(|other| causes::legend(other, Language::English) == legend) {
         true => legend,

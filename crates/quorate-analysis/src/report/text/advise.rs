@@ -173,6 +173,11 @@ pub struct ServiceChange {
 }
 
 impl AdviceReport {
+    /// The causes of the ranked service's downtime over the ranges, if it has a forecast.
+    pub(crate) fn expected_causes(&self) -> Option<&Causes> {
+        Some(&self.forecast.as_ref()?.expected.as_ref()?.causes)
+    }
+
     /// A report that ranks by one service: the one that is down for the longest time where
     /// none is asked for.
     pub fn new(advice: Advice, service: Option<&str>, currency: &str) -> AdviceReport {

@@ -226,6 +226,15 @@ pub(crate) fn rounded(value: f64, digits: i32) -> f64 {
     (value / step).round() * step
 }
 
+/// A number with at most three digits, the last of which this error moves by three at most.
+pub(crate) fn supported(value: f64, error: f64) -> f64 {
+    let error = (3.0 * error).max(1e-3 * value).min(value);
+    rounded(
+        value,
+        (Place::leading(value).0 - Place::leading(error).0 + 1).min(3),
+    )
+}
+
 /// The estimate, or the upper bound where that is shown instead.
 pub(crate) fn shown_value(value: &Estimate) -> f64 {
     if is_bound(value) {

@@ -1,13 +1,11 @@
 //! Forecasts, probabilities and uncertain inputs as short texts, with at most two digits.
-//!
-//! Everything takes plain numbers, so that live and saved results read the same.
 
 use super::digits::{self, range};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
 use crate::report::ranking::{ClaimStatus, Experienced};
-use crate::runner::forecast::{BreakEven, Forecast};
+use crate::runner::forecast::{BreakEven, FORECAST_CONFIDENCE, Forecast, InputShare};
 use crate::runner::outcome::ServiceOutcome;
 use crate::sort::sort_numbers;
 use serde::{Deserialize, Serialize};
@@ -105,13 +103,36 @@ pub fn downtime(unavailability: f64) -> String {
     digits::duration(&rough(unavailability * Nanos::SECONDS_PER_YEAR))
 }
 
-/// The downtime by which every command judges a design: `1.1 h of expected downtime per year`. A
-/// mean over ranges keeps two digits.
+/// The mean of a forecast as downtime per year, with the digits that its interval supports.
+pub fn mean_downtime(forecast: &Forecast) -> String {
+    digits::duration(
+        &forecast
+            .expected(FORECAST_CONFIDENCE)
+            .scaled(Nanos::SECONDS_PER_YEAR),
+    )
+}
+
+/// The same in percent.
+pub(crate) fn mean_percent(forecast: &Forecast) -> String {
+    digits::percent(&forecast.expected(FORECAST_CONFIDENCE))
+}
+
+/// The share of an input in the variance, with its sampling error: `26 to 35%`.
+pub(crate) fn input_share(input: &InputShare, language: Language) -> String {
+    let [low, high] = [-1.0, 1.0].map(|side| {
+        (100.0 * (input.share + side * input.share_error))
+            .clamp(0.0, 100.0)
+            .round()
+    });
+    match high - low > 2.0 {
+        true => range(&low.to_string(), &format!("{high}%"), language),
+        false => probability_cell(input.share),
+    }
+}
+
+/// The downtime by which every command judges a design: `1.1 h of expected downtime per year`.
 pub(crate) fn expected_downtime(share: Estimate, has_ranges: bool) -> Diagnostic {
-    let time = match has_ranges && !digits::is_bound(&share) {
-        true => downtime(share.estimate),
-        false => digits::duration(&share.scaled(Nanos::SECONDS_PER_YEAR)),
-    };
+    let time = digits::duration(&share.scaled(Nanos::SECONDS_PER_YEAR));
     message("expected-downtime")
         .value("time", time)
         .value("expected", has_ranges)

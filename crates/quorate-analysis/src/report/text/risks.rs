@@ -59,7 +59,7 @@ pub(crate) fn rows(risks: &[Risk], count: usize, wording: Wording) -> Vec<Vec<St
 /// The sum of the table.
 #[cfg(feature = "terminal")]
 pub(crate) fn total(downtime: &Estimate, wording: Wording) -> Diagnostic {
-    (message("risk-total").value("downtime", time(downtime.estimate))).value(
+    (message("risk-total").value("downtime", digits::duration(downtime))).value(
         "interval",
         digits::duration_interval(downtime, wording.language()),
     )

@@ -2,7 +2,8 @@
 
 use super::Surroundings;
 use super::profile::Profile;
-use crate::data::{parameters, revision};
+use crate::data::parameters;
+use crate::data::revision;
 use crate::scenario::document::Item;
 use crate::scenario::error::Result;
 use crate::scenario::meaning::{Meaning, entries};
@@ -34,16 +35,28 @@ pub(super) fn fingerprint(
     if let Some(profile) = profile.reader()? {
         meaning.document(profile.entries().map(|(key, _, item)| (key, item)), &[]);
     }
-    if let Some(revision) = recorded_revision(&scenario.protocols) {
+    if let Some(revision) = recorded_revision(scenario) {
         meaning.word(&revision);
     }
     Ok(meaning.hash())
 }
 
-/// A correction of a model's rules changes no input, so its revision counts as one.
-fn recorded_revision(protocols: &[ProtocolSpec]) -> Option<String> {
-    let revisions = (protocols.iter()).map(|protocol| parameters::of(&protocol.kind).revision);
-    revision::recorded(revisions.max()?).map(|revision| format!("revision {revision}"))
+impl Scenario {
+    /// The last revision of its systems, and of the estimators that it takes.
+    #[doc(hidden)]
+    pub fn revision(&self) -> u32 {
+        let is_estimated = !self.ranges().is_empty() || !self.environment.applied.is_empty();
+        let systems = self
+            .protocols
+            .iter()
+            .map(|protocol| parameters::of(&protocol.kind).revision);
+        systems.fold(revision::OF_ESTIMATORS * u32::from(is_estimated), u32::max)
+    }
+}
+
+/// A correction of a model or an estimator changes no input, so its revision counts as one.
+pub(super) fn recorded_revision(scenario: &Scenario) -> Option<String> {
+    revision::recorded(scenario.revision()).map(|revision| format!("revision {revision}"))
 }
 
 /// Reads each file once, and keeps it.
@@ -95,8 +108,6 @@ impl<'a> Witness<'a> {
         for file in seen.iter() {
             parts.extend([file.path.as_bytes(), SEPARATOR, &file.bytes, SEPARATOR]);
         }
-        let revision = recorded_revision(protocols);
-        parts.extend(revision.as_deref().map(str::as_bytes));
         parts.into_iter().map(<[u8]>::to_vec).collect()
     }
 

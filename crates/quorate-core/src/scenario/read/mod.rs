@@ -188,7 +188,7 @@ fn read_at(
     text: &str,
     around: &Surroundings<'_>,
     scores: Scores<'_>,
-    inputs: Option<&mut Vec<Vec<u8>>>,
+    mut inputs: Option<&mut Vec<Vec<u8>>>,
 ) -> Result<Scenario> {
     let witness = Witness::new(around.files);
     let around = &Surroundings {
@@ -311,7 +311,7 @@ fn read_at(
         groups,
         nodes,
     };
-    if let Some(inputs) = inputs {
+    if let Some(inputs) = inputs.as_deref_mut() {
         *inputs = witness.inputs(text, around, &profile, &scenario.protocols, &applied);
     }
     let of_vms = vms::read(&r, &mut scenario, &node_sets, files)?;
@@ -348,6 +348,9 @@ fn read_at(
     warnings.extend(resizes.clone().flat_map(|one| one.warnings(&scenario)));
     let resized: Vec<Diagnostic> = resizes.filter_map(|one| one.summary(&scenario)).collect();
     scenario.diagnostics = [super::refused::diagnostics(&scenario), warnings, resized].concat();
+    if let Some(inputs) = inputs {
+        inputs.extend(fingerprint::recorded_revision(&scenario).map(String::into_bytes));
+    }
     scenario.fingerprint = fingerprint(&scenario, &item, &profile, around)?;
     Ok(scenario)
 }

@@ -125,6 +125,42 @@ impl Setting {
         (self.uncertain.as_ref()).map(|item| ranges::scaled(item, factor))
     }
 
+    /// Its value, if that may be a probability above a half.
+    fn high_probability(&self) -> Option<f64> {
+        let share = share(&self.value).filter(|_| self.kind == Kind::Quantity);
+        share.filter(|share| *share > 0.5 && *share < 1.0)
+    }
+
+    /// The factor for a finite difference. Downtime follows the complement of a probability near 1,
+    /// so that is divided by the `usual` factor instead.
+    #[doc(hidden)]
+    pub fn step(&self, usual: f64) -> f64 {
+        self.high_probability()
+            .map_or(usual, |share| (1.0 - (1.0 - share) / usual) / share)
+    }
+
+    /// The value that is one [`Self::step`] larger. Its ranges move with it and keep their draws.
+    #[doc(hidden)]
+    pub fn stepped(&self, usual: f64) -> Option<String> {
+        let Some(item) = &self.uncertain else {
+            return self.scaled(self.step(usual));
+        };
+        let closer = self
+            .high_probability()
+            .and_then(|_| ranges::closer_to_one(item, usual));
+        closer.or_else(|| self.scaled_ranges(self.step(usual)))
+    }
+
+    /// Whether it contains the range with this label.
+    #[doc(hidden)]
+    pub fn has_range(&self, label: &str) -> bool {
+        let mut found = Vec::new();
+        self.uncertain
+            .clone()
+            .is_some_and(|mut item| range::draw(&mut item, "", &|_| 0.0, &mut found).is_ok())
+            && found.iter().any(|range| range.label() == label)
+    }
+
     /// Its value, if that is a whole number.
     pub fn count(&self) -> Option<u64> {
         match self.kind {
@@ -192,6 +228,15 @@ fn quantity(text: &str) -> Option<(f64, &str)> {
     let is_unit = unit.chars().all(|c| c.is_alphabetic() || " %/".contains(c));
     let number: f64 = number.parse().ok()?;
     (is_unit && number > 0.0).then_some((number, unit))
+}
+
+/// A plain number or a percentage.
+fn share(text: &str) -> Option<f64> {
+    match quantity(text)? {
+        (number, "") => Some(number),
+        (number, "%") => Some(number / 100.0),
+        _ => None,
+    }
 }
 
 /// All that can be turned in a scenario, nodes first, and what cannot be reached.

@@ -10,18 +10,29 @@ use std::collections::BTreeMap;
 /// A short pilot misses rare outages. So each incident is assumed to have a long one with this
 /// probability, on its usual course and after a deviation.
 const UNSEEN: (f64, f64) = (2e-5, 3e-3);
+/// That assumption gets at most this much work for each unit that the observed variance gets. In a
+/// very reliable design it would otherwise take nearly all.
+const MAX_UNSEEN_WORK: f64 = 0.5;
 /// A few replications may agree by chance, so this share of the second moment counts as variance:
 /// in a large replication, and in a small one.
 const LEAST_VARIANCE: (f64, f64) = (0.03, 0.3);
-/// Second faults go with the square of the rates, so over wide ranges their variance grows this much
-/// more than that of other strata.
-const SECOND_FAULTS_OVER_RANGES: f64 = 32.0;
+/// A stratum gets at most this multiple of its count where its exposure is unusually large.
+const MAX_MULTIPLE: f64 = 16.0;
 /// The share of the work that is spread evenly over the strata.
 const EVEN_SHARE: f64 = 0.15;
 /// The weight of the number of lost-write events, beside that of a service's downtime.
 const LOSS_WEIGHT: f64 = 0.1;
 /// Deviations need enough different usual courses to start from.
 const DEVIATIONS_PER_COURSE: f64 = 8.0;
+
+/// How the variance of a stratum is estimated.
+#[derive(Clone, Copy)]
+enum Variance {
+    /// Plus this share of the second moment.
+    BetweenReplications(f64),
+    /// The second moment alone, for replications with different inputs.
+    PerExposure,
+}
 
 /// How many incidents each stratum gets in a replication.
 #[derive(Clone, Debug, PartialEq)]
@@ -30,6 +41,8 @@ pub struct Allocation {
     counts: BTreeMap<String, f64>,
     /// For a stratum that the pilot did not have.
     otherwise: f64,
+    /// Where counts follow the inputs: the exposure for which each holds.
+    exposures: BTreeMap<String, f64>,
 }
 
 impl Allocation {
@@ -38,23 +51,54 @@ impl Allocation {
         Allocation {
             counts: BTreeMap::new(),
             otherwise: f64::from(count),
+            exposures: BTreeMap::new(),
         }
     }
 
     /// Divides this many events of a replication, from the replications of a pilot.
     pub fn neyman(pilot: &[IncidentTotals], events: f64) -> Allocation {
-        Allocation::of(pilot, events, LEAST_VARIANCE.0, 1.0)
+        Allocation::of(
+            pilot,
+            events,
+            Variance::BetweenReplications(LEAST_VARIANCE.0),
+        )
     }
 
     /// The same for a small replication that must show every cause. It gains less from stratified
     /// durations.
     pub fn small(pilot: &[IncidentTotals], events: f64) -> Allocation {
-        Allocation::of(pilot, events, LEAST_VARIANCE.1, 1.0).at_least_one()
+        Allocation::of(
+            pilot,
+            events,
+            Variance::BetweenReplications(LEAST_VARIANCE.1),
+        )
+        .at_least_one()
     }
 
-    /// The same for inputs that are drawn from their ranges, while the pilot had the central ones.
+    /// The same for inputs that are drawn from their ranges, from weighted replications at such
+    /// inputs. Each usual course is simulated at least once: other inputs may make it an outage.
     pub fn over_ranges(pilot: &[IncidentTotals], events: f64) -> Allocation {
-        Allocation::of(pilot, events, LEAST_VARIANCE.1, SECOND_FAULTS_OVER_RANGES).at_least_one()
+        let mut allocation = Allocation::of(pilot, events, Variance::PerExposure);
+        allocation.otherwise = allocation.otherwise.max(1.0);
+        for totals in pilot.iter().flat_map(|totals| &totals.strata) {
+            if let Some(count) = allocation.counts.get_mut(&totals.name) {
+                *count = count.max(f64::from(totals.stratum.course == Course::Usual));
+                *allocation.exposures.entry(totals.name.clone()).or_default() +=
+                    totals.exposure / pilot.len() as f64;
+            }
+        }
+        allocation
+    }
+
+    /// For drawn inputs with this likelihood ratio.
+    #[must_use]
+    pub fn weighted(&self, weight: f64) -> Allocation {
+        let mut weighted = self.clone();
+        weighted
+            .exposures
+            .values_mut()
+            .for_each(|usual| *usual /= weight);
+        weighted
     }
 
     fn at_least_one(mut self) -> Allocation {
@@ -63,27 +107,28 @@ impl Allocation {
         self
     }
 
-    fn of(
-        pilot: &[IncidentTotals],
-        events: f64,
-        least_variance: f64,
-        second_fault_weight: f64,
-    ) -> Allocation {
+    fn of(pilot: &[IncidentTotals], events: f64, variance: Variance) -> Allocation {
         let mut strata: BTreeMap<&str, Vec<&StratumTotals>> = BTreeMap::new();
         for one in pilot.iter().flat_map(|totals| &totals.strata) {
             strata.entry(&one.name).or_default().push(one);
         }
         strata.retain(|_, samples| samples.iter().any(|one| one.samples > 0));
         let scales = Scales::of(pilot);
-        let strata = Vec::from_iter(
+        let strata = Vec::from_iter(strata.values().map(|all| Pilot::of(all, &scales, variance)));
+        let work = |variance: fn(&Pilot<'_>) -> f64| -> f64 {
             strata
-                .values()
-                .map(|all| Pilot::of(all, &scales, least_variance)),
-        );
-        let effort = |one: &Pilot<'_>| match one.first.stratum.course {
-            Course::SecondFault => (second_fault_weight * one.variance * one.cost).sqrt(),
-            _ => (one.variance * one.cost).sqrt(),
+                .iter()
+                .map(|pilot| (variance(pilot) * pilot.cost).sqrt())
+                .sum()
         };
+        let ratio = MAX_UNSEEN_WORK * work(|pilot| pilot.variance) / work(|pilot| pilot.unseen);
+        let of_unseen = if ratio > 0.0 {
+            (ratio * ratio).min(1.0)
+        } else {
+            1.0
+        };
+        let effort =
+            |pilot: &Pilot<'_>| ((pilot.variance + of_unseen * pilot.unseen) * pilot.cost).sqrt();
         let total: f64 = strata.iter().map(effort).sum();
         let even = 1.0 / strata.len() as f64;
         let wanted = |one: &Pilot<'_>| {
@@ -113,18 +158,24 @@ impl Allocation {
         Allocation {
             otherwise: sorted.get(sorted.len() / 2).copied().unwrap_or(1.0),
             counts,
+            exposures: BTreeMap::new(),
         }
     }
 
     /// A power of two. Below one it is the probability of a single incident.
-    pub(super) fn count(&self, stratum: &str) -> f64 {
-        *self.counts.get(stratum).unwrap_or(&self.otherwise)
+    pub(super) fn count(&self, stratum: &str, exposure: f64) -> f64 {
+        let count = *self.counts.get(stratum).unwrap_or(&self.otherwise);
+        self.exposures.get(stratum).map_or(count, |usual| {
+            // Half the work follows the exposure, as the mean asks. Percentiles need the other half.
+            let multiple = (0.5 + 0.5 * exposure / usual).min(MAX_MULTIPLE);
+            rounded(count * multiple).max(count.min(1.0))
+        })
     }
 }
 
 /// The nearest power of two. Sobol sequences are balanced at these, and similar designs then get
 /// the same counts, which keeps their incidents paired.
-fn rounded(count: f64) -> f64 {
+pub(super) fn rounded(count: f64) -> f64 {
     libm::exp2(libm::round(libm::log2(count))).clamp(1.0 / 1024.0, f64::from(MAX_SAMPLES))
 }
 
@@ -164,40 +215,70 @@ struct Pilot<'a> {
     first: &'a StratumTotals,
     /// The relative variance that the stratum would add with one incident per replication.
     variance: f64,
+    /// The same for the outages that the pilot may have missed.
+    unseen: f64,
     /// Events per incident.
     cost: f64,
 }
 
 impl<'a> Pilot<'a> {
-    fn of(all: &[&'a StratumTotals], scales: &Scales, least_variance: f64) -> Pilot<'a> {
-        let sum = |value: &dyn Fn(&StratumTotals) -> f64| all.iter().map(|one| value(one)).sum();
+    fn of(all: &[&'a StratumTotals], scales: &Scales, method: Variance) -> Pilot<'a> {
+        let sum =
+            |value: &dyn Fn(&StratumTotals) -> f64| all.iter().map(|one| value(one)).sum::<f64>();
         let samples: f64 = sum(&|one| f64::from(one.samples));
         let (each, replications) = (samples / all.len() as f64, scales.replications as f64);
-        let variance = |value: &dyn Fn(&StratumTotals) -> f64, squares: f64| {
+        let second_moment = |squares: &dyn Fn(&StratumTotals) -> f64| match method {
+            Variance::BetweenReplications(_) => each * sum(squares) / replications,
+            Variance::PerExposure => {
+                let per_exposure = sum(&|totals| {
+                    totals.count * squares(totals) / totals.exposure.max(f64::MIN_POSITIVE)
+                });
+                per_exposure * sum(&|totals| totals.exposure) / (replications * replications)
+            }
+        };
+        let variance = |value: &dyn Fn(&StratumTotals) -> f64, second_moment: f64| {
+            let Variance::BetweenReplications(least) = method else {
+                return second_moment;
+            };
             let mut totals = Moments::new();
             all.iter().for_each(|one| totals.push(value(one)));
             (all.len()..scales.replications).for_each(|_| totals.push(0.0));
-            each * (totals.variance() + least_variance * squares / replications)
+            each * totals.variance() + least * second_moment
         };
         let unseen = match all[0].stratum.course {
             Course::Usual => UNSEEN.0,
             _ => UNSEEN.1,
         };
-        let unseen = unseen * each * sum(&|one| one.unseen.squares) / replications;
-        let mut total = 0.0;
+        let of_long_outages = second_moment(&|totals| totals.unseen.squares);
+        let unseen = unseen * of_long_outages;
+        let (mut total, mut total_unseen) = (0.0, 0.0);
         for (at, scale) in (scales.failed_s.iter().enumerate()).filter(|(_, one)| **one > 0.0) {
-            let seen = variance(&|one| failed_s(one, at), sum(&|one| one.failed[at].squares));
-            total += (seen + unseen) / (scale * scale);
+            let seen = variance(
+                &|one| failed_s(one, at),
+                second_moment(&|one| one.failed[at].squares),
+            );
+            // Over wide ranges a few points hold most of the variance, and may have had no outage. All
+            // points tell how much of a long outage an incident has.
+            let severity = sum(&|totals| {
+                (totals.failed[at].squares / totals.unseen.squares.max(f64::MIN_POSITIVE)).min(1.0)
+            });
+            let seen = match method {
+                Variance::PerExposure => seen.max(of_long_outages * severity / all.len() as f64),
+                Variance::BetweenReplications(_) => seen,
+            };
+            total += seen / (scale * scale);
+            total_unseen += unseen / (scale * scale);
         }
         if scales.failed_s.iter().all(|scale| *scale <= 0.0) {
-            total = unseen;
+            total_unseen = unseen;
         } else if scales.losses > 0.0 {
-            let seen = variance(&losses, sum(&|one| one.lost_events.squares));
+            let seen = variance(&losses, second_moment(&|one| one.lost_events.squares));
             total += LOSS_WEIGHT * seen / (scales.losses * scales.losses);
         }
         Pilot {
             first: all[0],
             variance: total,
+            unseen: total_unseen,
             cost: sum(&|one| one.work as f64) / samples,
         }
     }

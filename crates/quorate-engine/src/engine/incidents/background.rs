@@ -29,6 +29,14 @@ pub(super) struct RandomTimer {
     pub timer: Timer,
     /// See [`Sources::list`].
     pub source: u32,
+    pub kind: Kind,
+}
+
+impl RandomTimer {
+    /// Maintenance that comes due during an incident is no fault.
+    pub fn is_routine(&self) -> bool {
+        self.kind == Kind::Maintenance
+    }
 }
 
 impl Background {
@@ -58,6 +66,7 @@ impl Background {
         let with_source = |timer| RandomTimer {
             timer,
             source: sources.source_of(timer),
+            kind: sources.kind(timer),
         };
         let mut random = Vec::from_iter(timers().filter(|one| is_random(*one)).map(with_source));
         random.order_by_key(|one| one.source);

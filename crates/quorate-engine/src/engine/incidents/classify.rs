@@ -25,7 +25,7 @@ pub struct Classifier<'m, const W: usize> {
 impl<'m, const W: usize> Classifier<'m, W> {
     pub fn new(model: &'m Model<W>, sources: &'m Sources<W>, max_events: u64) -> Self {
         Classifier {
-            trajectory: Trajectory::new(model, sources, max_events),
+            trajectory: Trajectory::new(model, sources, Nanos::ZERO, max_events),
             sources,
         }
     }
@@ -42,7 +42,8 @@ impl<'m, const W: usize> Classifier<'m, W> {
         let (mut all, mut open) = (Vec::new(), None::<(Stratum, Nanos)>);
         while let Some((time, timer)) = trajectory.next_event(horizon) {
             let is_fault = trajectory.is_fault(timer);
-            let mut deviation = (is_fault && open.is_some()).then_some(Course::SecondFault);
+            let is_second = open.is_some() && trajectory.is_further_fault(timer);
+            let mut deviation = is_second.then_some(Course::SecondFault);
             let initiator = Initiator {
                 source: self.sources.source_of(timer),
                 is_scheduled: !is_fault,

@@ -10,8 +10,7 @@ use crate::engine::delays::pick;
 use crate::engine::memo::Scheduler;
 use crate::engine::streams::Streams;
 
-/// A mishap is always the unlikely branch of its choice. Any other is up to this probability: most
-/// are harmless, and a fault after one would no longer be forced.
+/// A mishap is always the unlikely branch of its choice. Any other is up to this probability.
 const UNLIKELY: f64 = 0.01;
 
 /// How a trajectory samples.
@@ -21,7 +20,7 @@ pub(super) enum Mode {
     Plain,
     /// The usual course of an incident, which takes no unlikely branch.
     Usual,
-    /// An incident after its deviation, in which anything may happen.
+    /// An incident after its deviation, which may take any branch.
     Deviated,
 }
 

@@ -3,31 +3,45 @@
 use super::background::RandomTimer;
 use super::driver::Mode;
 use super::starts::Initiator;
+use super::timers::Period;
 use super::totals::Losses;
 use super::trajectory::{Snapshot, Trajectory};
 use super::variates::{Decision, Point};
 use crate::automaton::{Nanos, Timer};
 use crate::engine::SimulationError;
-use crate::engine::causes::{Origin, Sources, Tracer};
+use crate::engine::causes::{Kind, Origin, Sources, Tracer};
 use crate::engine::delays::pick;
 use crate::engine::observation::{Observation, ServiceTotals, WeightedTotals};
 use crate::engine::readings::ReadingCache;
 use std::sync::Arc;
 
-/// Where an incident leaves its usual course.
+/// After this many deviations an incident goes on as a plain simulation.
+pub(super) const MAX_DEVIATIONS: usize = 7;
+/// Most other faults are over in minutes, so crashes of nodes are forced this many times as often.
+const NODE_PREFERENCE: f64 = 4.0;
+
+/// Where an incident leaves its course.
 #[derive(Clone, Copy)]
 pub(super) enum Deviation {
     /// At the unlikely branch with this index.
     Branch(usize),
-    /// By a second fault, at a random moment of a usual course that lasts this long.
-    Fault(Nanos),
+    /// By a further fault, at a random moment of this period.
+    Fault(Period),
+}
+
+/// The time between two events of a course, in which a further fault could have occurred.
+#[derive(Clone, Copy)]
+pub(super) struct Window {
+    pub period: Period,
+    /// The faults that were open in it, at least one.
+    pub open_faults: usize,
 }
 
 /// How an incident ended.
 pub(super) struct Ending {
     pub duration: Nanos,
-    /// The likelihood ratio of its measures; zero for a usual course that met a second fault, since
-    /// the deviations stand for that.
+    /// The likelihood ratio of its measures; zero for a course that met a further fault, since
+    /// its deviations stand for that.
     pub likelihood: f64,
     /// Whether it lasted to the end of the horizon.
     pub is_cut_off: bool,
@@ -35,7 +49,10 @@ pub(super) struct Ending {
 
 pub(super) struct IncidentSimulator<'m, const W: usize> {
     pub trajectory: Trajectory<'m, W>,
+    warm_up: Nanos,
     end: Nanos,
+    /// Those of the last incident, after its last deviation.
+    pub windows: Vec<Window>,
     began: Nanos,
     observation: Observation,
     measures: WeightedTotals,
@@ -49,13 +66,15 @@ pub(super) struct IncidentSimulator<'m, const W: usize> {
 }
 
 impl<'m, const W: usize> IncidentSimulator<'m, W> {
-    pub fn new(trajectory: Trajectory<'m, W>, end: Nanos) -> Self {
-        let mut measures = WeightedTotals::new(Nanos::ZERO, end);
+    pub fn new(trajectory: Trajectory<'m, W>, warm_up: Nanos, end: Nanos) -> Self {
+        let mut measures = WeightedTotals::new(warm_up, end);
         IncidentSimulator {
             observation: measures.begin_up(trajectory.model),
             measures,
             trajectory,
+            warm_up,
             end,
+            windows: Vec::new(),
             began: Nanos::ZERO,
             readings: ReadingCache::default(),
             tracer: None,
@@ -66,7 +85,7 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
     }
 
     pub fn trace(&mut self, sources: Arc<Sources<W>>) {
-        self.tracer = Some(Tracer::new(self.trajectory.model, sources, Nanos::ZERO));
+        self.tracer = Some(Tracer::new(self.trajectory.model, sources, self.warm_up));
     }
 
     /// The measures of the incident that has just ended.
@@ -101,34 +120,31 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         (self.losses).extend(ledgers.map(|ledger| Losses::until(ledger, Nanos::ZERO)));
     }
 
-    /// Simulates the usual course.
-    pub fn run(&mut self) -> Result<Ending, SimulationError> {
+    /// Simulates the incident with these deviations, each with the random numbers that follow it.
+    /// Only the first can be a branch. Also returns the factor by which the prior weight of the last
+    /// must be corrected.
+    pub fn run(
+        &mut self,
+        deviations: &[(Deviation, Point)],
+    ) -> Result<(Ending, f64), SimulationError> {
+        let mut correction = 1.0;
+        for &(deviation, point) in deviations {
+            match deviation {
+                Deviation::Branch(index) => self.trajectory.sampling.fork = Some((index, point)),
+                Deviation::Fault(period) => correction = self.run_to_fault(period, point)?,
+            }
+        }
         self.step_if_due()?;
-        self.run_to_end()
+        Ok((self.run_to_end(deviations.len())?, correction))
     }
 
-    /// Simulates the usual course up to a deviation, and goes on from there with the random numbers
-    /// of `point`. Also returns the factor by which the deviation's prior weight must be corrected.
-    pub fn run_with(
-        &mut self,
-        deviation: Deviation,
-        point: Point,
-    ) -> Result<(Ending, f64), SimulationError> {
-        let duration = match deviation {
-            Deviation::Fault(duration) => duration,
-            Deviation::Branch(index) => {
-                self.trajectory.sampling.fork = Some((index, point));
-                return Ok((self.run()?, 1.0));
-            }
-        };
-        let after = (point.decide(Decision::Moment) * duration.0 as f64) as u64;
-        let moment = self.began + Nanos(after.min(duration.0 - 1));
-        while let Some((time, timer)) = self.trajectory.next_event(moment + Nanos(1)) {
+    fn run_to_fault(&mut self, period: Period, point: Point) -> Result<f64, SimulationError> {
+        while let Some((time, timer)) = self.trajectory.next_event(period.from + Nanos(1)) {
             self.step(time, timer)?;
         }
         let correction = self.trajectory.sampling.likelihood * self.force_fault(point);
         self.trajectory.sampling.begin(Mode::Deviated, point);
-        Ok((self.run_to_end()?, correction))
+        Ok(correction)
     }
 
     /// Forces a fault before the next event, and returns the rate per second that it stands for.
@@ -139,7 +155,10 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             ..
         } = &mut self.trajectory;
         let period = current.timers.quiet_period(self.end);
-        let hazard = |slot| current.timers.hazard(background, slot, period);
+        let hazard = |slot: usize| match background.random[slot].is_routine() {
+            true => 0.0,
+            false => current.timers.hazard(background, slot, period),
+        };
         self.hazards.clear();
         (self.hazards).extend((0..background.random.len()).map(hazard));
         // Rare sources tend to do more harm, so each is chosen by the square root of its rate.
@@ -148,7 +167,12 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         for same in background.random.chunk_by(is_same) {
             let hazards = &self.hazards[self.weights.len()..][..same.len()];
             let root = hazards.iter().sum::<f64>().sqrt().max(f64::MIN_POSITIVE);
-            (self.weights).extend(hazards.iter().map(|hazard| hazard / root));
+            let preference = if same[0].kind == Kind::Node {
+                NODE_PREFERENCE
+            } else {
+                1.0
+            };
+            (self.weights).extend(hazards.iter().map(|hazard| preference * hazard / root));
         }
         let total: f64 = self.weights.iter().sum();
         if total <= 0.0 {
@@ -159,17 +183,34 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         self.hazards[slot] * total / self.weights[slot] / period.seconds()
     }
 
-    fn run_to_end(&mut self) -> Result<Ending, SimulationError> {
+    fn run_to_end(&mut self, deviations: usize) -> Result<Ending, SimulationError> {
+        let forces_more = deviations < MAX_DEVIATIONS;
+        self.windows.clear();
         while !self.trajectory.is_healthy() {
-            let Some((time, timer)) = self.trajectory.next_event(self.end) else {
+            let next = self.trajectory.next_event(self.end);
+            if forces_more && self.trajectory.sampling.fork.is_none() {
+                self.add_window(next.map_or(self.end, |(time, _)| time), deviations);
+            }
+            let Some((time, timer)) = next else {
                 return Ok(self.finish(self.end, self.trajectory.sampling.likelihood));
             };
-            if self.trajectory.sampling.mode == Mode::Usual && self.trajectory.is_fault(timer) {
+            if forces_more && self.trajectory.is_further_fault(timer) {
                 return Ok(self.finish(time, 0.0));
             }
             self.step(time, timer)?;
         }
         Ok(self.finish(self.trajectory.now(), self.trajectory.sampling.likelihood))
+    }
+
+    fn add_window(&mut self, to: Nanos, deviations: usize) {
+        let from = self.trajectory.now();
+        if to > from {
+            let open_faults = self.trajectory.open_faults().clamp(1, deviations + 1);
+            self.windows.push(Window {
+                period: Period { from, to },
+                open_faults,
+            });
+        }
     }
 
     fn step_if_due(&mut self) -> Result<(), SimulationError> {

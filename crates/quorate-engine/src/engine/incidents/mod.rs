@@ -10,10 +10,11 @@
 //!    without the unlikely branch of a choice, such as a failed failover. Their weight includes the
 //!    probability of that course.
 //! 3. Some of these are replayed up to a random point, where a second fault or an unlikely branch
-//!    is forced. From there on they are plain simulations.
+//!    is forced. Third and later faults are forced in the same way.
 //!
-//! Every incident is either usual or has exactly one first deviation, so the weighted totals have
-//! the expectation of plain simulation, for any numbers of samples. Replications are independent.
+//! A course that meets a fault by chance counts as zero, because the forced ones stand for it. So the
+//! weighted totals have the expectation of plain simulation, for any numbers of samples.
+//! Replications are independent.
 //!
 //! See `docs/explanation/methods.md`.
 
@@ -22,7 +23,9 @@ mod background;
 mod classify;
 mod driver;
 mod incident;
+mod later_faults;
 mod sampler;
+mod selection;
 mod starts;
 mod timers;
 mod totals;

@@ -1,19 +1,20 @@
 //! One replication: samples the usual incidents of each initiator, and then their deviations.
 
 use super::allocation::Allocation;
-use super::incident::{Deviation, Ending, IncidentSimulator};
+use super::incident::{Deviation, Ending, IncidentSimulator, MAX_DEVIATIONS};
+use super::later_faults::{FaultWindows, Stakes};
+use super::selection::{Opportunity, Path, Selection, total_weight};
 use super::starts::{Initiator, Start, Starts};
-use super::totals::{Course, IncidentTotals, Losses, Spread, Stratum, StratumTotals};
+use super::totals::{Course, IncidentTotals, Losses, Stratum, StratumTotals, unseen_outage_s};
 use super::trajectory::Trajectory;
-use super::variates::{Decision, Point};
 use crate::automaton::fnv::fnv1a;
 use crate::automaton::{Nanos, StreamId};
 use crate::engine::SimulationError;
-use crate::engine::causes::Sources;
-use crate::engine::observation::ServiceTotals;
+use crate::engine::causes::{Kind, Sources};
 use crate::engine::streams::split_mix;
 use crate::model::Model;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
@@ -24,9 +25,12 @@ const TIMERS_PER_EVENT: u64 = 100;
 
 /// Below this share of healthy time, faults overlap so often that plain simulation does as well.
 const MIN_HEALTHY: f64 = 0.4;
-/// An outage that the sample lacks is assumed to last as long as its incident, up to the slowest
-/// repair, but at least as long as an operator takes to respond: an hour.
-const SHORTEST_UNSEEN: Nanos = Nanos(3_600 * Nanos::SECOND.0);
+
+/// A course with later faults is likely from this fraction of the mean weight in its stratum.
+const LIKELY: f64 = 0.1;
+
+/// The places at which usual courses could take another course.
+type Deviations = (Course, Vec<Opportunity>);
 
 /// Simulates replications of one model in sequence.
 pub struct IncidentSampler<'m, const W: usize> {
@@ -34,49 +38,9 @@ pub struct IncidentSampler<'m, const W: usize> {
     starts: Starts<'m, W>,
     sources: Arc<Sources<W>>,
     seed: u64,
-    horizon: Nanos,
-}
-
-/// A point at which a usual course could deviate.
-#[derive(Clone, Copy)]
-struct Opportunity {
-    snapshot: usize,
-    /// The random numbers of the usual course.
-    course: Point,
-    deviation: Deviation,
-    /// The weight by which it is selected, and the part of that which only guides the selection.
-    weight: f64,
-    guide: f64,
-}
-
-/// The samples of one stratum: some of `items`, selected in proportion to their weights.
-struct Selection<T> {
-    chosen: Vec<(T, Point)>,
-    /// The weight that each stands for.
-    each: f64,
-}
-
-impl<T: Copy> Selection<T> {
-    /// A `count` below one is the probability of a single sample.
-    fn of(items: &[T], weight: fn(&T) -> f64, count: f64, seed: u64) -> Selection<T> {
-        let sums = items.iter().scan(0.0, |sum, item| {
-            *sum += weight(item);
-            Some(*sum)
-        });
-        let sums = Vec::from_iter(sums);
-        let total = sums.last().copied().unwrap_or(0.0);
-        let points = (0..count.ceil() as u32).map(|index| Point { seed, index });
-        let points = points.filter(|point| point.decide(Decision::Roulette) < count.min(1.0));
-        let select = |point: Point| {
-            let wanted = point.decide(Decision::Origin) * total;
-            let index = sums.partition_point(|sum| *sum <= wanted);
-            (items[index.min(items.len() - 1)], point)
-        };
-        Selection {
-            chosen: points.filter(|_| total > 0.0).map(select).collect(),
-            each: total / count,
-        }
-    }
+    end: Nanos,
+    /// The rate of faults in the healthy states of the current replication.
+    faults_per_s: f64,
 }
 
 impl<'m, const W: usize> IncidentSampler<'m, W> {
@@ -85,16 +49,18 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         model: &'m Model<W>,
         sources: Arc<Sources<W>>,
         seed: u64,
-        horizon: Nanos,
+        (warm_up, horizon): (Nanos, Nanos),
         max_events: u64,
     ) -> Self {
-        let trajectory = Trajectory::new(model, &sources, max_events);
+        let trajectory = Trajectory::new(model, &sources, warm_up, max_events);
+        let end = warm_up + horizon;
         IncidentSampler {
-            simulator: IncidentSimulator::new(trajectory, horizon),
+            simulator: IncidentSimulator::new(trajectory, warm_up, end),
             starts: Starts::default(),
             sources,
             seed,
-            horizon,
+            end,
+            faults_per_s: 0.0,
         }
     }
 
@@ -119,31 +85,90 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         replication: u64,
         allocation: &Allocation,
     ) -> Result<Option<IncidentTotals>, SimulationError> {
-        let seed = split_mix(split_mix(!self.seed) ^ replication);
+        let is_suitable = self.begin(replication)?;
+        is_suitable
+            .then(|| self.sample(replication, allocation))
+            .transpose()
+    }
+
+    /// Collects the start states of a replication, and returns whether the cluster was healthy at
+    /// the start and for enough of the time.
+    pub fn begin(&mut self, replication: u64) -> Result<bool, SimulationError> {
+        let seed = self.seed_of(replication);
         let trajectory = &mut self.simulator.trajectory;
         trajectory.begin(self.seed, replication)?;
         if !trajectory.is_healthy() {
-            return Ok(None);
+            return Ok(false);
         }
-        (self.starts).collect(trajectory, &self.sources, self.horizon, seed)?;
-        if self.starts.healthy.seconds() < MIN_HEALTHY * self.horizon.seconds() {
-            return Ok(None);
-        }
+        (self.starts).collect(trajectory, &self.sources, self.end, seed)?;
+        Ok(self.starts.healthy.seconds() >= MIN_HEALTHY * self.end.seconds())
+    }
+
+    /// Samples the incidents of the replication that has just begun in a healthy state.
+    pub fn sample(
+        &mut self,
+        replication: u64,
+        allocation: &Allocation,
+    ) -> Result<IncidentTotals, SimulationError> {
+        let seed = self.seed_of(replication);
+        self.faults_per_s = self.fault_rate();
         let mut totals = IncidentTotals {
-            strata: Vec::new(),
-            plain_events: trajectory.events,
-            events: 0,
-            longest_open: Nanos::ZERO,
+            plain_events: self.simulator.trajectory.events,
+            ..IncidentTotals::default()
         };
+        let mut later = Vec::new();
         for (initiator, starts) in std::mem::take(&mut self.starts.by_initiator) {
-            let deviations = self.usual(initiator, &starts, (allocation, seed), &mut totals)?;
-            for (course, opportunities) in deviations {
-                let stratum = Stratum { initiator, course };
-                self.deviated(stratum, &opportunities, (allocation, seed), &mut totals)?;
+            let (usual, deviations) = self.usual(initiator, &starts, allocation, seed)?;
+            totals.strata.push(usual);
+            for (course, places) in deviations {
+                let mut sums = self.empty(
+                    Stratum { initiator, course },
+                    total_weight(&places),
+                    allocation,
+                );
+                let (size, mut windows) = (
+                    (sums.count, seed_of(seed, &sums.name)),
+                    FaultWindows::default(),
+                );
+                (sums.samples, sums.incidents) =
+                    self.deviate(&places, size, &mut sums, &mut windows)?;
+                later.push((totals.strata.len(), windows));
+                totals.strata.push(sums);
+            }
+        }
+        for depth in 1..MAX_DEVIATIONS {
+            later.retain(|(_, windows)| !windows.is_empty());
+            let stakes = Stakes {
+                faults_per_s: self.faults_per_s,
+                slowest_repair: self.simulator.trajectory.model.slowest_repair(),
+                downtime_s: totals.least_downtime_s(),
+            };
+            for (index, windows) in &mut later {
+                let sums = &mut totals.strata[*index];
+                for (open_faults, places, count) in windows.take(sums, &stakes) {
+                    let seed = seed_of(seed ^ (depth << 8 | open_faults) as u64, &sums.name);
+                    self.deviate(&places, (count, seed), sums, windows)?;
+                }
             }
         }
         totals.events = self.simulator.trajectory.events;
-        Ok(Some(totals))
+        Ok(totals)
+    }
+
+    fn seed_of(&self, replication: u64) -> u64 {
+        split_mix(split_mix(!self.seed) ^ replication)
+    }
+
+    fn fault_rate(&self) -> f64 {
+        let faults = self.starts.by_initiator.iter().filter(|(initiator, _)| {
+            !initiator.is_scheduled
+                && self.sources.list()[initiator.source as usize].kind != Kind::Maintenance
+        });
+        let faults: f64 = faults
+            .flat_map(|(_, starts)| starts)
+            .map(|start| start.incidents)
+            .sum();
+        faults / self.starts.healthy.max(Nanos(1)).seconds()
     }
 
     /// Samples the usual course of an initiator's incidents, and returns where they could deviate.
@@ -151,117 +176,135 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         &mut self,
         initiator: Initiator,
         starts: &[Start],
-        (allocation, seed): (&Allocation, u64),
-        totals: &mut IncidentTotals,
-    ) -> Result<Vec<(Course, Vec<Opportunity>)>, SimulationError> {
-        let course = Course::Usual;
-        let mut sums = self.empty(Stratum { initiator, course });
-        let (count, seed) = (allocation.count(&sums.name), seed_of(seed, &sums.name));
-        let selection = Selection::of(starts, |start| start.incidents, count, seed);
-        sums.incidents = starts.iter().map(|start| start.incidents).sum();
+        allocation: &Allocation,
+        seed: u64,
+    ) -> Result<(StratumTotals, Vec<Deviations>), SimulationError> {
+        let (course, weights) = (Course::Usual, starts.iter().map(|start| start.incidents));
+        let mut sums = self.empty(
+            Stratum { initiator, course },
+            weights.clone().sum(),
+            allocation,
+        );
+        let selection = Selection::of(weights, sums.count, seed_of(seed, &sums.name));
+        (sums.samples, sums.incidents) = (selection.chosen.len() as u32, sums.exposure);
         let mut branches: BTreeMap<Result<usize, usize>, (StreamId, Vec<_>)> = BTreeMap::new();
-        let mut faults = Vec::new();
-        for (Start { snapshot, .. }, point) in selection.chosen {
-            let before = self.simulator.trajectory.events;
-            (self.simulator).begin(&self.starts.snapshots[snapshot], initiator, point);
-            let ending = self.simulator.run()?;
-            self.add(&mut sums, totals, (&ending, selection.each), before);
-            let sampling = &self.simulator.trajectory.sampling;
-            let opportunity = |deviation, size: f64, guide: f64| Opportunity {
-                snapshot,
-                course: point,
-                deviation,
-                weight: selection.each * size * guide,
-                guide,
-            };
-            for (index, branch) in sampling.branches.iter().enumerate() {
+        let mut faults = FaultWindows::default();
+        for (index, usual) in selection.chosen {
+            let path = Rc::new(Path {
+                snapshot: starts[index].snapshot,
+                usual,
+                deviations: Vec::new(),
+                emphasis: 1.0,
+            });
+            self.simulate(&path, selection.each, &mut sums, &mut faults)?;
+            for (index, branch) in self
+                .simulator
+                .trajectory
+                .sampling
+                .branches
+                .iter()
+                .enumerate()
+            {
                 let of_stream = branches.entry(branch.stream.place());
                 let (_, same) = of_stream.or_insert((branch.stream, Vec::new()));
-                same.push(opportunity(
-                    Deviation::Branch(index),
-                    branch.probability,
-                    1.0,
-                ));
-            }
-            if ending.duration > Nanos::ZERO {
-                let (deviation, seconds) =
-                    (Deviation::Fault(ending.duration), ending.duration.seconds());
-                let guide = sampling.likelihood.max(f64::EPSILON);
-                faults.push(opportunity(deviation, seconds, guide));
+                same.push(Opportunity {
+                    path: path.clone(),
+                    deviation: Deviation::Branch(index),
+                    weight: selection.each * branch.probability,
+                    guide: 1.0,
+                    emphasis: 1.0,
+                });
             }
         }
-        totals.strata.push(sums);
         let model = self.simulator.trajectory.model;
         let branches = (branches.into_values())
             .map(|(stream, opportunities)| (Course::branch(model, stream), opportunities));
-        let faults = (!faults.is_empty()).then_some((Course::SecondFault, faults));
-        Ok(branches.chain(faults).collect())
+        let faults = (!faults.is_empty()).then(|| (Course::SecondFault, faults.into_all()));
+        Ok((sums, branches.chain(faults).collect()))
     }
 
-    fn deviated(
+    /// Forces `count` deviations at these places. Returns the samples, and the incidents that they
+    /// stand for.
+    fn deviate(
         &mut self,
-        stratum: Stratum,
-        opportunities: &[Opportunity],
-        (allocation, seed): (&Allocation, u64),
-        totals: &mut IncidentTotals,
-    ) -> Result<(), SimulationError> {
-        let initiator = stratum.initiator;
-        let mut sums = self.empty(stratum);
-        let (count, seed) = (allocation.count(&sums.name), seed_of(seed, &sums.name));
-        let selection = Selection::of(opportunities, |one| one.weight, count, seed);
-        for (one, point) in selection.chosen {
-            let before = self.simulator.trajectory.events;
-            (self.simulator).begin(&self.starts.snapshots[one.snapshot], initiator, one.course);
-            let (ending, correction) = self.simulator.run_with(one.deviation, point)?;
-            let weight = selection.each * correction / one.guide;
-            sums.incidents += weight;
-            self.add(&mut sums, totals, (&ending, weight), before);
-        }
-        totals.strata.push(sums);
-        Ok(())
-    }
-
-    fn empty(&self, stratum: Stratum) -> StratumTotals {
-        let trajectory = &self.simulator.trajectory;
-        let services = trajectory.model.services();
-        StratumTotals {
-            name: stratum.name(&self.sources),
-            stratum,
-            incidents: 0.0,
-            samples: 0,
-            work: 0,
-            services: services.iter().map(ServiceTotals::of).collect(),
-            losses: vec![Losses::default(); trajectory.current.ledgers.len()],
-            failed: vec![Spread::default(); services.len()],
-            outages: vec![0.0; services.len()],
-            lost_seconds: Spread::default(),
-            lost_events: Spread::default(),
-            unseen: Spread::default(),
-        }
-    }
-
-    /// Adds the incident that has just ended. It began after `before` events of the replication.
-    fn add(
-        &self,
+        places: &[Opportunity],
+        (count, seed): (f64, u64),
         sums: &mut StratumTotals,
-        totals: &mut IncidentTotals,
-        (ending, weight): (&Ending, f64),
-        before: u64,
-    ) {
-        let trajectory = &self.simulator.trajectory;
+        windows: &mut FaultWindows,
+    ) -> Result<(u32, f64), SimulationError> {
+        let selection = Selection::of(places.iter().map(|place| place.weight), count, seed);
+        let mut incidents = 0.0;
+        for &(index, point) in &selection.chosen {
+            let place = &places[index];
+            let mut path = Path::clone(&place.path);
+            path.deviations.push((place.deviation, point));
+            path.emphasis = place.emphasis;
+            incidents +=
+                self.simulate(&Rc::new(path), selection.each / place.guide, sums, windows)?;
+        }
+        Ok((selection.chosen.len() as u32, incidents))
+    }
+
+    fn empty(&self, stratum: Stratum, exposure: f64, allocation: &Allocation) -> StratumTotals {
+        let name = stratum.name(&self.sources);
+        StratumTotals {
+            exposure,
+            count: allocation.count(&name, exposure),
+            ..StratumTotals::new(stratum, name, self.simulator.trajectory.model)
+        }
+    }
+
+    /// Simulates an incident with this prior weight, and returns the incidents that it stands for.
+    fn simulate(
+        &mut self,
+        path: &Rc<Path>,
+        weight: f64,
+        sums: &mut StratumTotals,
+        windows: &mut FaultWindows,
+    ) -> Result<f64, SimulationError> {
+        let simulator = &mut self.simulator;
+        let before = simulator.trajectory.events;
+        simulator.begin(
+            &self.starts.snapshots[path.snapshot],
+            sums.stratum.initiator,
+            path.usual,
+        );
+        let (ending, correction) = simulator.run(&path.deviations)?;
+        let (trajectory, weight) = (&simulator.trajectory, weight * correction);
         let timers = trajectory.background.timer_count() as u64;
-        sums.samples += 1;
         sums.work += trajectory.events - before + START_EVENTS + timers / TIMERS_PER_EVENT;
-        if ending.is_cut_off {
-            totals.longest_open = totals.longest_open.max(ending.duration);
+        // A very long repair meets many faults. Its windows end at the first, but stand for them all.
+        let end = trajectory
+            .current
+            .timers
+            .end_of_recoveries(&trajectory.background)
+            .min(self.end);
+        let faults = 1.0 + self.faults_per_s * end.since(trajectory.now()).seconds();
+        windows.add(
+            path,
+            &simulator.windows,
+            weight,
+            faults * trajectory.sampling.likelihood,
+        );
+        windows.discarded += u32::from(ending.likelihood == 0.0);
+        // Enough forced faults stop any cluster for good, so only likely courses count.
+        let is_likely =
+            path.deviations.len() < 2 || weight * f64::from(sums.samples) > LIKELY * sums.incidents;
+        if ending.is_cut_off && is_likely {
+            sums.longest_open = sums.longest_open.max(ending.duration);
         }
-        let weight = weight * ending.likelihood;
-        if weight <= 0.0 {
-            return;
+        if weight * ending.likelihood > 0.0 {
+            self.add(sums, &ending, weight * ending.likelihood);
         }
-        let duration = ending.duration.min(trajectory.model.slowest_repair());
+        Ok(weight)
+    }
+
+    /// Adds the measures of the incident that has just ended.
+    fn add(&self, sums: &mut StratumTotals, ending: &Ending, weight: f64) {
+        let slowest_repair = self.simulator.trajectory.model.slowest_repair();
         sums.unseen
-            .add(weight * duration.max(SHORTEST_UNSEEN).seconds());
+            .add(weight * unseen_outage_s(ending.duration, slowest_repair));
+        sums.largest_weight = sums.largest_weight.max(weight);
         for (index, service) in self.simulator.services().iter().enumerate() {
             sums.services[index].add(service, weight);
             sums.failed[index].add(weight * service.failed_s.max(service.down_s));

@@ -18,6 +18,8 @@ pub(super) struct Timers {
     /// For each timer, whether it runs and is not background.
     is_pending: Vec<bool>,
     pending: usize,
+    /// The pending timers that are random: repairs and other recoveries.
+    pub recoveries: usize,
     /// By [`Background::slot`].
     lifetimes: Vec<Option<Lifetime>>,
 }
@@ -41,6 +43,7 @@ impl Timers {
             queue: EventQueue::new(background.timer_count()),
             is_pending: vec![false; background.timer_count()],
             pending: 0,
+            recoveries: 0,
             lifetimes: vec![None; background.random.len()],
         }
     }
@@ -48,7 +51,7 @@ impl Timers {
     pub fn copy_from(&mut self, other: &Timers) {
         self.queue.copy_from(&other.queue);
         self.is_pending.clone_from(&other.is_pending);
-        self.pending = other.pending;
+        (self.pending, self.recoveries) = (other.pending, other.recoveries);
         self.lifetimes.clone_from(&other.lifetimes);
     }
 
@@ -74,6 +77,7 @@ impl Timers {
         if runs && !is_background {
             self.is_pending[timer.0 as usize] = true;
             self.pending += 1;
+            self.recoveries += usize::from(slot.is_some());
         }
         runs
     }
@@ -81,8 +85,10 @@ impl Timers {
     /// Takes note that a timer has expired or was cancelled.
     #[inline]
     pub fn forget(&mut self, of: &Background, timer: Timer) {
-        self.pending -= usize::from(std::mem::take(&mut self.is_pending[timer.0 as usize]));
+        let ended = usize::from(std::mem::take(&mut self.is_pending[timer.0 as usize]));
+        self.pending -= ended;
         if let Some(slot) = of.slot(timer) {
+            self.recoveries -= ended;
             self.lifetimes[slot] = None;
         }
     }
@@ -91,6 +97,25 @@ impl Timers {
     #[inline]
     pub fn is_fault(&self, of: &Background, timer: Timer) -> bool {
         (of.slot(timer)).is_some_and(|slot| self.lifetimes[slot].is_some())
+    }
+
+    /// Whether it is one of those that are forced during an incident.
+    #[inline]
+    pub fn is_further_fault(&self, of: &Background, timer: Timer) -> bool {
+        (of.slot(timer))
+            .is_some_and(|slot| self.lifetimes[slot].is_some() && !of.random[slot].is_routine())
+    }
+
+    /// When the last running recovery ends; now if there is none.
+    pub fn end_of_recoveries(&self, of: &Background) -> Nanos {
+        let pending = of
+            .random
+            .iter()
+            .filter(|random| self.is_pending[random.timer.0 as usize]);
+        let ends = pending
+            .take(self.recoveries)
+            .filter_map(|random| self.queue.time_of(random.timer));
+        ends.fold(self.queue.now(), Nanos::max)
     }
 
     /// The period from now to the next event, or to `end`.

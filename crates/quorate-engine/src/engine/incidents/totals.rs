@@ -2,10 +2,17 @@
 
 use super::starts::Initiator;
 use crate::automaton::{Nanos, StreamId};
-use crate::engine::causes::Sources;
+use crate::engine::causes::{Root, Sources};
 use crate::engine::observation::ServiceTotals;
+use crate::engine::record::ReplicationRecord;
 use crate::engine::replication_lag::LagTracker;
 use crate::model::Model;
+
+/// An outage that the sample lacks is assumed to last as long as its incident, up to the slowest
+/// repair, but at least as long as an operator takes to respond: an hour.
+pub(super) fn unseen_outage_s(incident: Nanos, slowest_repair: Nanos) -> f64 {
+    incident.min(slowest_repair).seconds().max(3_600.0)
+}
 
 /// A class of incidents that is sampled by itself.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,6 +31,15 @@ pub enum Course {
 }
 
 impl Stratum {
+    /// All outages of a plain simulation, which does not tell incidents apart.
+    pub const UNDIVIDED: Stratum = Stratum {
+        initiator: Initiator {
+            source: Root::START.source,
+            is_scheduled: true,
+        },
+        course: Course::Usual,
+    };
+
     /// See [`StratumTotals::name`].
     pub(super) fn name<const W: usize>(&self, sources: &Sources<W>) -> String {
         let source = &sources.list()[self.initiator.source as usize];
@@ -86,6 +102,11 @@ impl Spread {
         self.squares += value * value;
         self.largest = self.largest.max(value);
     }
+
+    fn add_all(&mut self, other: Spread, weight: f64) {
+        self.squares += weight * weight * other.squares;
+        self.largest = self.largest.max(weight * other.largest);
+    }
 }
 
 /// The weighted sums over the incidents of one stratum.
@@ -96,7 +117,14 @@ pub struct StratumTotals {
     pub name: String,
     /// The expected number of incidents. That of a usual course includes its deviations.
     pub incidents: f64,
-    /// Incidents that were simulated, and their cost in events.
+    /// The total weight of the places among which they were selected, and the allocated count.
+    pub(super) exposure: f64,
+    pub(super) count: f64,
+    /// The most incidents that one sample stands for.
+    pub largest_weight: f64,
+    /// The longest incident that was still open at the end of the horizon.
+    pub longest_open: Nanos,
+    /// Incidents that were simulated, and their cost in events, with that of their later faults.
     pub samples: u32,
     pub work: u64,
     pub services: Vec<ServiceTotals>,
@@ -113,18 +141,155 @@ pub struct StratumTotals {
     pub(super) unseen: Spread,
 }
 
+impl StratumTotals {
+    pub(super) fn new<const W: usize>(stratum: Stratum, name: String, model: &Model<W>) -> Self {
+        let services = model.services().iter().map(ServiceTotals::of).collect();
+        StratumTotals::zero(stratum, name, services, model.replicated().len())
+    }
+
+    fn zero(stratum: Stratum, name: String, services: Vec<ServiceTotals>, systems: usize) -> Self {
+        StratumTotals {
+            stratum,
+            name,
+            incidents: 0.0,
+            exposure: 0.0,
+            count: 0.0,
+            largest_weight: 0.0,
+            longest_open: Nanos::ZERO,
+            samples: 0,
+            work: 0,
+            losses: vec![Losses::default(); systems],
+            failed: vec![Spread::default(); services.len()],
+            outages: vec![0.0; services.len()],
+            services,
+            lost_seconds: Spread::default(),
+            lost_events: Spread::default(),
+            unseen: Spread::default(),
+        }
+    }
+
+    fn add(&mut self, other: &StratumTotals, weight: f64) {
+        self.incidents += weight * other.incidents;
+        self.exposure += weight * other.exposure;
+        self.count += other.count;
+        self.largest_weight = self.largest_weight.max(weight * other.largest_weight);
+        self.longest_open = self.longest_open.max(other.longest_open);
+        self.samples += other.samples;
+        self.work += other.work;
+        for (index, service) in other.services.iter().enumerate() {
+            self.services[index].add(service, weight);
+            self.failed[index].add_all(other.failed[index], weight);
+            self.outages[index] = self.outages[index].max(weight * other.outages[index]);
+        }
+        for (sum, losses) in self.losses.iter_mut().zip(&other.losses) {
+            sum.add(*losses, weight);
+        }
+        self.lost_seconds.add_all(other.lost_seconds, weight);
+        self.lost_events.add_all(other.lost_events, weight);
+        self.unseen.add_all(other.unseen, weight);
+    }
+}
+
 /// One replication. Its sums over the strata have the expectation of plain simulation.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct IncidentTotals {
     pub strata: Vec<StratumTotals>,
     /// Events of the plain simulation, and of the incidents too.
     pub plain_events: u64,
     pub events: u64,
-    /// The longest incident that was still open at the end of the horizon.
-    pub longest_open: Nanos,
 }
 
 impl IncidentTotals {
+    /// The downtime, causes and lost writes of a plain replication, as [`Stratum::UNDIVIDED`].
+    pub fn of_plain(record: &ReplicationRecord) -> IncidentTotals {
+        let seconds = |nanos: &u64| Nanos(*nanos).seconds();
+        let services = record.services.iter().map(|service| ServiceTotals {
+            down_s: seconds(&service.down_ns),
+            planned_s: seconds(&service.planned_ns),
+            failed_s: service.failed_s,
+            outages: service.outages_ns.len() as f64,
+            cause_s: service.cause_ns.iter().map(seconds).collect(),
+            root_causes: service.root_causes.clone(),
+            ..ServiceTotals::default()
+        });
+        let mut all = StratumTotals::zero(
+            Stratum::UNDIVIDED,
+            String::new(),
+            services.collect(),
+            record.ledgers.len(),
+        );
+        all.largest_weight = 1.0;
+        for (spread, service) in all.failed.iter_mut().zip(&all.services) {
+            spread.add(service.down_s);
+        }
+        for (sum, ledger) in all.losses.iter_mut().zip(&record.ledgers) {
+            for seconds in ledger.losses.iter().map(|loss| loss.lost.seconds()) {
+                sum.add(
+                    Losses {
+                        events: 1.0,
+                        seconds,
+                    },
+                    1.0,
+                );
+                all.lost_events.add(1.0);
+                all.lost_seconds.add(seconds);
+            }
+        }
+        IncidentTotals {
+            strata: vec![all],
+            plain_events: record.events,
+            events: record.events,
+        }
+    }
+
+    /// Adds the results of another replication with a weight. Its work counts in full.
+    pub fn add(&mut self, other: &IncidentTotals, weight: f64) {
+        self.plain_events += other.plain_events;
+        self.events += other.events;
+        for added in &other.strata {
+            let known = self
+                .strata
+                .iter()
+                .position(|own| own.stratum == added.stratum);
+            let index = known.unwrap_or_else(|| {
+                let services = vec![ServiceTotals::default(); added.services.len()];
+                let (stratum, name) = (added.stratum.clone(), added.name.clone());
+                self.strata.push(StratumTotals::zero(
+                    stratum,
+                    name,
+                    services,
+                    added.losses.len(),
+                ));
+                self.strata.len() - 1
+            });
+            self.strata[index].add(added, weight);
+        }
+    }
+
+    #[must_use]
+    pub fn scaled(&self, weight: f64) -> IncidentTotals {
+        let mut scaled = IncidentTotals::default();
+        scaled.add(self, weight);
+        scaled
+    }
+
+    /// About the downtime if every overlap of two faults were a long outage.
+    pub fn overlap_s(&self) -> f64 {
+        let overlaps = self.strata.iter().filter(|totals| {
+            totals.stratum.course == Course::SecondFault && !totals.stratum.initiator.is_scheduled
+        });
+        overlaps
+            .map(|totals| (totals.count * totals.unseen.squares).sqrt())
+            .sum()
+    }
+
+    /// The downtime of the most available service.
+    pub(super) fn least_downtime_s(&self) -> f64 {
+        let services = self.strata.first().map_or(0, |first| first.services.len());
+        let all = (0..services).map(|service| self.sum(service, |totals| totals.down_s));
+        all.fold(f64::INFINITY, f64::min)
+    }
+
     /// The sum of one measure of a service over all strata.
     pub fn sum(&self, service: usize, measure: impl Fn(&ServiceTotals) -> f64) -> f64 {
         let strata = self.strata.iter();

@@ -43,14 +43,14 @@ pub(super) struct Trajectory<'m, const W: usize> {
 }
 
 impl<'m, const W: usize> Trajectory<'m, W> {
-    pub fn new(model: &'m Model<W>, sources: &Sources<W>, max_events: u64) -> Self {
+    pub fn new(model: &'m Model<W>, sources: &Sources<W>, warm_up: Nanos, max_events: u64) -> Self {
         let (blueprint, background) = (model.blueprint(), Background::new(model, sources));
         Trajectory {
             model,
             current: Snapshot {
                 state: blueprint.blank_state(),
                 timers: Timers::new(&background),
-                ledgers: LagTracker::all(model, Nanos::ZERO),
+                ledgers: LagTracker::all(model, warm_up),
                 views: Vec::new(),
             },
             background,
@@ -119,6 +119,20 @@ impl<'m, const W: usize> Trajectory<'m, W> {
     #[inline]
     pub fn is_fault(&self, timer: Timer) -> bool {
         self.current.timers.is_fault(&self.background, timer)
+    }
+
+    /// See [`Timers::is_further_fault`].
+    #[inline]
+    pub fn is_further_fault(&self, timer: Timer) -> bool {
+        self.current
+            .timers
+            .is_further_fault(&self.background, timer)
+    }
+
+    /// About how many faults await their repair. A node that waits for a crew has no timer.
+    pub fn open_faults(&self) -> usize {
+        let up = self.current.state.set(self.model.node_up()).len();
+        (self.model.blueprint().nodes() - up).max(self.current.timers.recoveries)
     }
 
     #[inline]

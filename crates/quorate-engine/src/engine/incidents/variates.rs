@@ -28,7 +28,6 @@ pub(super) struct Point {
 pub(super) enum Decision {
     Roulette,
     Origin,
-    Moment,
     Timer,
     Time,
 }

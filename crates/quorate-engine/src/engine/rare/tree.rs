@@ -205,17 +205,11 @@ impl<'m, const W: usize> Splitter<'m, W> {
 
     /// Tunes the levels in a pilot run and returns them. The pilot's replications are not part of
     /// any estimate.
-    pub fn tune(self) -> Result<Levels, TreeError> {
-        Ok(self.tune_within(PILOT_EVENTS)?.0)
-    }
-
-    /// [`Splitter::tune`] with a pilot run of about this many events. Also returns their number.
-    #[doc(hidden)]
-    pub fn tune_within(mut self, max_events: u64) -> Result<(Levels, u64), TreeError> {
+    pub fn tune(mut self) -> Result<Levels, TreeError> {
         self.pilot = Some(Pilot::default());
         let mut events = 0;
         for replication in 0..PILOT_REPLICATIONS {
-            if events >= max_events {
+            if events >= PILOT_EVENTS {
                 break;
             }
             self.replicate(u64::MAX - replication)?;
@@ -224,7 +218,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 self.levels.tune(pilot.counts());
             }
         }
-        Ok((self.levels, events))
+        Ok(self.levels)
     }
 
     /// Simulates one replication with all its clones. The totals do not depend on earlier

@@ -1,35 +1,114 @@
 //! Corrects a regression that ranks the points well but has the wrong shape, as at the threshold of
-//! an overload: a single-index model whose link is interpolated between the observations.
+//! an overload: a single-index model whose link is an isotonic regression of the observations.
 
 /// A calibration must cut the cross-validated squared error to this fraction. On noise it raises it.
 const MAX_ERROR_RATIO: f64 = 0.25;
+/// Or else one of this many groups of neighbours must be off by this much on the log scale, plus
+/// three standard errors.
+const GROUPS: (usize, f64) = (8, 0.4);
+/// Where many observations are zero, a mean needs this many others.
+const MIN_POSITIVE: usize = 6;
+/// A run of zeros that is less probable than this lies below a threshold.
+const CHANCE: f64 = 0.01;
 
 /// Fitted means in ascending order, each with the observed value.
 #[derive(Clone, Debug)]
 pub(super) struct Calibration(Vec<(f64, f64)>);
 
+/// Neighbouring observations that share their mean.
+#[derive(Clone, Copy)]
+struct Block {
+    count: usize,
+    positive: usize,
+    sum: f64,
+}
+
+impl Block {
+    fn mean(self) -> f64 {
+        self.sum / self.count as f64
+    }
+
+    fn hit_rate(self) -> f64 {
+        self.positive as f64 / self.count as f64
+    }
+}
+
+/// Merges neighbours until no two are left that `belong_together`.
+fn pooled(
+    blocks: impl Iterator<Item = Block>,
+    belong_together: fn(Block, Block) -> bool,
+) -> Vec<Block> {
+    let mut all: Vec<Block> = Vec::new();
+    for mut block in blocks {
+        while let Some(lower) = all.pop_if(|lower| belong_together(*lower, block)) {
+            block.count += lower.count;
+            block.positive += lower.positive;
+            block.sum += lower.sum;
+        }
+        all.push(block);
+    }
+    all
+}
+
 impl Calibration {
-    /// None unless an observation's neighbours predict it much better than its fitted mean does.
+    /// None unless the fitted means are clearly off.
     pub fn of(mut pairs: Vec<(f64, f64)>) -> Option<Calibration> {
         pairs.sort_by(|a, b| a.0.total_cmp(&b.0));
-        let (mut fitted, mut interpolated) = (0.0, 0.0);
-        for window in pairs.windows(3) {
-            let (mean, value) = window[1];
-            let error = |predicted: f64| (value - predicted) * (value - predicted) / mean;
-            fitted += error(mean);
-            interpolated += error(between(window[0], window[2], mean));
+        if !neighbours_predict_better(&pairs)
+            && !pairs.chunks(pairs.len().div_ceil(GROUPS.0)).any(is_off)
+        {
+            return None;
         }
-        (interpolated < MAX_ERROR_RATIO * fitted).then_some(Calibration(pairs))
+        let single = pairs.iter().map(|&(_, sum)| Block {
+            count: 1,
+            positive: usize::from(sum > 0.0),
+            sum,
+        });
+        let ascending = pooled(single, |lower, upper| lower.mean() >= upper.mean());
+        let supported = pooled(ascending.into_iter(), |lower, upper| match lower.positive {
+            0 => libm::pow(1.0 - upper.hit_rate(), lower.count as f64) > CHANCE,
+            positive => positive < MIN_POSITIVE.min(lower.count) && upper.positive < upper.count,
+        });
+        let means = supported
+            .iter()
+            .flat_map(|block| std::iter::repeat_n(block.mean(), block.count));
+        Some(Calibration(
+            pairs.iter().map(|(fitted, _)| *fitted).zip(means).collect(),
+        ))
     }
 
     pub fn apply(&self, mean: f64) -> f64 {
         let above = self.0.partition_point(|(known, _)| *known < mean);
-        if (1..self.0.len()).contains(&above) {
-            return between(self.0[above - 1], self.0[above], mean);
+        match (1..self.0.len()).contains(&above) {
+            true => between(self.0[above - 1], self.0[above], mean),
+            false => self.0[above.saturating_sub(1)].1,
         }
-        let (known, value) = self.0[above.saturating_sub(1)];
-        mean * value / known
     }
+}
+
+fn neighbours_predict_better(pairs: &[(f64, f64)]) -> bool {
+    let (mut fitted, mut interpolated) = (0.0, 0.0);
+    for window in pairs.windows(3) {
+        let (mean, value) = window[1];
+        let error = |predicted: f64| (value - predicted) * (value - predicted) / mean;
+        fitted += error(mean);
+        interpolated += error(between(window[0], window[2], mean));
+    }
+    interpolated < MAX_ERROR_RATIO * fitted
+}
+
+fn is_off(group: &[(f64, f64)]) -> bool {
+    let (fitted, observed) = group
+        .iter()
+        .fold((0.0, 0.0), |sums, pair| (sums.0 + pair.0, sums.1 + pair.1));
+    let residuals = group
+        .iter()
+        .map(|(mean, value)| value / observed - mean / fitted);
+    let error = residuals
+        .map(|residual| residual * residual)
+        .sum::<f64>()
+        .sqrt();
+    observed > 0.0 && libm::log(observed / fitted).abs() > GROUPS.1 + 3.0 * error
 }
 
 fn between(below: (f64, f64), above: (f64, f64), mean: f64) -> f64 {

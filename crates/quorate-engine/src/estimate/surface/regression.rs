@@ -45,17 +45,6 @@ impl Term {
         }
     }
 
-    /// The same function, where input `i` has the index `places[i]`.
-    pub fn renumbered(self, places: &[usize]) -> Term {
-        match self {
-            Term::Constant => self,
-            Term::Linear(input) => Term::Linear(places[input]),
-            Term::Product(first, second) => Term::Product(places[first], places[second]),
-            Term::Triple(a, b, c) => Term::Triple(places[a], places[b], places[c]),
-            Term::Hinge(input, knot) => Term::Hinge(places[input], knot),
-        }
-    }
-
     /// The weight of the prior near this coefficient.
     fn prior_precision(self, coefficient: f64, sigmas: &[f64]) -> f64 {
         let scale = match self {
@@ -65,17 +54,6 @@ impl Term {
         };
         2.0 / (scale * scale + coefficient * coefficient)
     }
-}
-
-/// The index of a term, which is appended if it is new.
-pub(super) fn place_of(term: Term, terms: &mut Vec<Term>) -> usize {
-    terms
-        .iter()
-        .position(|known| *known == term)
-        .unwrap_or_else(|| {
-            terms.push(term);
-            terms.len() - 1
-        })
 }
 
 pub(super) fn mean(terms: &[Term], coefficients: &[f64], scores: &[f64]) -> f64 {
@@ -104,7 +82,23 @@ struct Contribution {
     weight: f64,
 }
 
-impl Design<'_> {
+impl<'a> Design<'a> {
+    /// The values divided by their mean, and that mean; none if it is zero.
+    pub fn normalised(
+        values: &[f64],
+        points: &'a [Vec<f64>],
+        sigmas: &'a [f64],
+    ) -> Option<(Design<'a>, f64)> {
+        let scale = values.iter().sum::<f64>() / values.len() as f64;
+        let design = Design {
+            points,
+            values: values.iter().map(|value| value / scale).collect(),
+            sigmas,
+            has_constant_error: values.iter().all(|value| *value > 0.0),
+        };
+        (scale > 0.0 && scale.is_finite()).then_some((design, scale))
+    }
+
     fn contributions(&self, terms: &[Term], coefficients: &[f64]) -> Vec<Contribution> {
         let one = |(point, value): (&Vec<f64>, &f64)| {
             let mean = mean(terms, coefficients, point);
@@ -138,8 +132,6 @@ pub(super) struct ScoreTest {
     /// Its squared t statistic, with the model's variance and with the sandwich estimate.
     pub plain: f64,
     pub robust: f64,
-    /// Its coefficient after one Newton step.
-    pub slope: f64,
 }
 
 /// A fitted regression.
@@ -253,7 +245,6 @@ impl Fit {
             ScoreTest {
                 plain: square / (self.dispersion * information),
                 robust: square / dot(&scores, &scores),
-                slope: score / information,
             }
         })
     }

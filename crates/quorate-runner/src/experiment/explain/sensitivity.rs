@@ -73,6 +73,17 @@ pub struct Sensitivity {
     pub elasticity: Estimate,
 }
 
+impl Sensitivity {
+    /// Whether it is about an MTBF or an MTTR, which a design takes as given.
+    #[doc(hidden)]
+    pub fn is_assumption(&self) -> bool {
+        matches!(
+            self.parameter.rsplit('.').next(),
+            Some("failure" | "repair" | "mtbf" | "mttr")
+        )
+    }
+}
+
 /// The effect of another value of an option or a count.
 #[derive(Clone, Debug, Serialize)]
 pub struct Flip {
@@ -388,7 +399,7 @@ impl VariantRunner<'_> {
         };
         let mut trials = Vec::new();
         if setting.is_continuous() {
-            let near = by(FACTORS[0]);
+            let near = by(setting.step(FACTORS[0]));
             let is_invalid = |one: &Variant<W>| matches!(one, Variant::Invalid);
             trials.push(match near.variants.iter().all(is_invalid) {
                 true => by(FACTORS[1]),

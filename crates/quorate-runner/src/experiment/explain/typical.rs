@@ -10,6 +10,7 @@ use crate::engine::outage_timeline::{self, Outage, Replication};
 use crate::experiment::error::AnalysisError;
 use crate::experiment::part::Read;
 use crate::model::{build, with_width};
+use crate::runner::forecaster::{Design, Forecaster};
 use crate::runner::incidents::risks::Risk;
 use crate::runner::select::{self, Budget};
 use crate::runner::{ProgressObserver, RunConfig, RunError};
@@ -34,7 +35,7 @@ pub struct Typical {
 /// `row` counts from 1 in the table that `explain` shows with this configuration. Also returns a note
 /// that names the row.
 pub fn outage(
-    (scenario, files): (&Scenario, &dyn Files),
+    (scenario, files): Design<'_>,
     service: &str,
     row: u64,
     config: &RunConfig,
@@ -42,8 +43,14 @@ pub fn outage(
 ) -> Result<(Typical, Diagnostic), AnalysisError> {
     let slice = &Read::downtime_of(service).with_causes().of(scenario, files);
     let is_subject = |name: &str| name == service;
-    let run = select::estimate(slice, files, config, &is_subject, &Budget::ALONE, progress)?;
-    let risks = run.service(service).map_or(&[][..], |one| &one.risks);
+    let mut run = select::estimate(slice, files, config, &is_subject, &Budget::ALONE, progress)?;
+    if let Some(forecaster) = Forecaster::new(&[(scenario, files)], config) {
+        run.services.retain(|(name, _)| name == service);
+        forecaster.complete(&mut run, (scenario, files), progress)?;
+    }
+    let risks = run
+        .service(service)
+        .map_or(&[][..], |found| found.expected_risks());
     let harmful = risks.partition_point(|risk| risk.downtime_s_per_year.estimate > 0.0);
     let refusal = |code| Diagnostic::error(code).service(service).value("row", row);
     let Some(risk) = risks[..harmful].get((row as usize).wrapping_sub(1)) else {

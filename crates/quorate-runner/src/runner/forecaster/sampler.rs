@@ -1,352 +1,435 @@
-//! Evaluates one design at points of its input space, with one of the three engines.
+//! Samples one design over its inputs: a pilot, the plan that follows from it, and the points that
+//! are averaged. The pilot stays out of the mean, which it would bias.
 
-use super::space::{self, Sequence};
-use crate::automaton::Nanos;
-use crate::engine::causes::{CauseTimes, Mechanism, Root, Sources};
-use crate::engine::incidents::StratumTotals;
-use crate::engine::record::ReplicationRecord;
-use crate::engine::simulate::Simulator;
-use crate::engine::solve::Limits;
-use crate::estimate::surface::Observations;
-use crate::model::{Model, build, with_width};
-use crate::runner::rare::{self, Guide};
-use crate::runner::refine::Refiner;
-use crate::runner::solve;
-use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
-use crate::scenario::{Files, Scenario, read};
-use std::collections::BTreeMap;
+use super::effort::Effort;
+use super::evaluator::{Evaluation, Evaluator, Method, Work};
+use super::layout::Layout;
+use super::points::{Measure, Point, Series};
+use super::proposal::{Proposal, effective_points};
+use super::space::SobolPoint;
+use crate::engine::incidents::{Allocation, IncidentTotals};
+use crate::estimate::Moments;
+use crate::runner::forecast::{Mean, SCRAMBLINGS};
+use crate::runner::{RunError, parallel};
+use crate::scenario::range::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// The most points of one design. Point `p` has the replications `p`, `p + MAX_POINTS` and so on,
-/// so that designs share random numbers whatever their sample size.
-pub(super) const MAX_POINTS: usize = 256;
+/// The numbers of the pilot's points and of repeated points begin here.
+const FIRST_PILOT: usize = 1 << 24;
+const FIRST_REPEAT: usize = 2 << 24;
+/// A pilot gets up to this many rounds, while its last one has less than this share of effective points.
+const PILOT_ROUNDS: (usize, f64) = (3, 0.125);
+/// The fewest incidents of each stratum at a point of its first round.
+const PILOT_INCIDENTS: u32 = 2;
+/// Reading and building a design takes about as long as this many events.
+const POINT_EVENTS: u64 = 1_000;
+/// Extreme inputs can leave software retrying until the horizon. So a point is given up at this
+/// multiple of the usual events.
+const RUNAWAY: u64 = 200;
+/// Points are added in multiples of this, and a thread keeps the totals of no more.
+const BATCH: usize = 32;
 
-/// One service at one point, as shares of the time.
-#[derive(Clone, Default)]
+/// The error of a difference may be that of a forecast this many times its size, or of this fraction
+/// of the unchanged design's.
+const PAIRED: (f64, f64) = (3.0, 0.4);
+
+/// Where a design is evaluated, and how. Variants follow that of their design, which pairs them.
+pub(in crate::runner) struct Plan {
+    proposal: Proposal,
+    work: Work,
+}
+
 pub(super) struct Sample {
-    /// Downtime by root cause and mechanism; a solution has one entry for all.
-    down: CauseTimes,
-    /// Failed requests.
-    failed: f64,
-    /// Requests that miss the latency objective, including those that fail.
-    missed: f64,
-    /// Its index in [`Evaluation::strata`], and the factor from their seconds to shares.
-    pub strata: Option<(usize, f64)>,
+    pub plan: Arc<Plan>,
+    /// Those of the pilot, and from `first_averaged` on the others.
+    pub points: Vec<Point>,
+    pub first_averaged: usize,
+    /// The points drawn after the pilot, including those that could not be evaluated.
+    pub drawn: usize,
+    /// The weight of each of those, and the reason.
+    pub failures: Vec<(f64, RunError)>,
+    /// The weighted sum over each scrambling.
+    totals: Vec<IncidentTotals>,
 }
 
 impl Sample {
-    pub fn down(&self) -> f64 {
-        self.down.0.iter().map(|(_, share)| share).sum()
-    }
-
-    pub fn add(&mut self, down: &CauseTimes, failed: f64) {
-        self.down.add_all(down);
-        self.failed += failed;
-    }
-
-    pub fn divide(&mut self, seconds: f64) {
-        (self.down.0.iter_mut()).for_each(|(_, time)| *time /= seconds);
-        self.failed /= seconds;
-        self.missed /= seconds;
-    }
-}
-
-/// The samples of some services by name, and the events or states that they cost.
-pub(super) struct Evaluation {
-    pub services: BTreeMap<String, Sample>,
-    pub work: u64,
-    /// Empty unless incidents were sampled.
-    pub strata: Vec<StratumTotals>,
-}
-
-/// Evaluations at several points.
-pub(super) struct Samples {
-    numbers: Vec<usize>,
-    points: Vec<Vec<f64>>,
-    pub evaluations: Vec<Evaluation>,
-    /// Why the other points could not be evaluated.
-    pub failures: Vec<RunError>,
-}
-
-impl Samples {
-    fn of<'a>(&'a self, service: &'a str) -> impl Iterator<Item = &'a Sample> {
-        (self.evaluations.iter()).map(move |evaluation| &evaluation.services[service])
-    }
-
-    pub fn observations(&self, parts: Vec<Vec<f64>>, is_exact: bool) -> Observations {
-        Observations {
-            numbers: self.numbers.clone(),
-            points: self.points.clone(),
-            parts,
-            is_exact,
-        }
-    }
-
-    /// A service's downtime, with one part for each root cause and mechanism. Each of those is
-    /// close to a power law in a few inputs, which their sum is not.
-    pub fn downtime(&self, service: &str, is_exact: bool, keep: fn(&Root) -> bool) -> Observations {
-        let mut parts: BTreeMap<(Root, Mechanism), Vec<f64>> = BTreeMap::new();
-        for (index, sample) in self.of(service).enumerate() {
-            for (key, share) in sample.down.0.iter().filter(|((root, _), _)| keep(root)) {
-                let zeros = || vec![0.0; self.points.len()];
-                parts.entry(*key).or_insert_with(zeros)[index] = *share;
-            }
-        }
-        self.observations(parts.into_values().collect(), is_exact)
-    }
-
-    /// A service's failed requests: the fraction of its downtime in which they fail, and those
-    /// that fail while it is up.
-    pub fn failed_requests(&self, service: &str, is_exact: bool) -> (f64, Observations) {
-        let sum = |value: fn(&Sample) -> f64| self.of(service).map(value).sum::<f64>();
-        let (down, failed) = (sum(Sample::down), sum(|one| one.failed.min(one.down())));
-        let excess = self.of(service).map(|one| {
-            let excess = one.failed - one.down();
-            // Anything less is rounding.
-            excess * f64::from(excess > 1e-6 * one.failed)
-        });
-        let fraction = if down > 0.0 { failed / down } else { 1.0 };
-        (
-            fraction,
-            self.observations(vec![excess.collect()], is_exact),
-        )
-    }
-
-    /// The requests of a service that miss its latency objective: the slow and the failed ones.
-    pub fn missed_requests(&self, service: &str) -> Observations {
-        let slow = self
-            .of(service)
-            .map(|one| (one.missed - one.failed).max(0.0));
-        let failed = self.of(service).map(|one| one.failed.min(one.missed));
-        self.observations(vec![slow.collect(), failed.collect()], false)
-    }
-}
-
-/// One design with its place in the input space.
-pub(super) struct Sampler<'a> {
-    pub scenario: &'a Scenario,
-    pub files: &'a (dyn Files + Sync),
-    pub dimensions: Vec<usize>,
-    pub config: RunConfig,
-    pub observer: &'a dyn ProgressObserver,
-}
-
-impl Sampler<'_> {
-    /// The design with its inputs at one point.
-    pub fn at(&self, point: usize) -> Result<Scenario, RunError> {
-        let scores = space::scores(Sequence::Design, point, &self.dimensions);
-        let score = |name: &str| {
-            let place = self.scenario.ranges().iter().position(|r| r.name == name);
-            place.map_or(0.0, |place| scores[place])
-        };
-        read::drawn(self.scenario, self.files, &score).map_err(RunError::Scenario)
-    }
-
-    /// Evaluates the first `count` points.
-    pub fn sample(
-        &self,
-        count: usize,
-        evaluate: &(dyn Fn(usize, &Scenario) -> Result<Evaluation, RunError> + Sync),
-    ) -> Result<Samples, RunError> {
-        let done = AtomicU64::new(0);
-        let results = parallel::try_count(count, &|point| {
-            let result = self.at(point).and_then(|drawn| evaluate(point, &drawn));
-            if self.observer.stop().load(Ordering::Relaxed) {
-                return Err(RunError::Interrupted);
-            }
-            (self.observer).progress(done.fetch_add(1, Ordering::Relaxed) + 1, count as u64);
-            Ok(result)
-        })?;
-        let mut samples = Samples {
-            numbers: Vec::new(),
-            points: Vec::new(),
-            evaluations: Vec::new(),
+    fn after(pilot: Vec<Point>, plan: Arc<Plan>) -> Sample {
+        Sample {
+            plan,
+            first_averaged: pilot.len(),
+            points: pilot,
+            drawn: 0,
             failures: Vec::new(),
-        };
-        for (point, result) in results.into_iter().enumerate() {
-            match result {
-                Ok(evaluation) => {
-                    samples.numbers.push(point);
-                    (samples.points).push(space::scores(Sequence::Design, point, &self.dimensions));
-                    samples.evaluations.push(evaluation);
-                }
-                Err(error) => samples.failures.push(error),
-            }
+            totals: vec![IncidentTotals::default(); SCRAMBLINGS],
         }
-        Ok(samples)
     }
 
-    /// A scenario with only these services, and without other measures.
-    pub fn part(&self, scenario: &Scenario, services: &[String]) -> Scenario {
-        Refiner::new(scenario, self.files, &self.config, self.observer).restricted_to(services)
+    pub fn is_solved(&self) -> bool {
+        matches!(self.plan.work.method, Method::Solve)
     }
 
-    pub fn solve(
-        &self,
-        scenario: &Scenario,
-        services: &[String],
-        limits: &Limits,
-    ) -> Result<Evaluation, RunError> {
-        let part = self.part(scenario, services);
-        let (shares, states) =
-            solve::steady_state(&part, self.files, &self.config, limits, self.observer)?;
-        let services = shares.into_iter().map(|(name, shares)| {
-            let all = (Root::UNKNOWN, Mechanism::Unknown);
-            let sample = Sample {
-                down: CauseTimes(vec![(all, shares.down)]),
-                failed: shares.failed,
-                ..Sample::default()
-            };
-            (name, sample)
-        });
-        Ok(Evaluation {
-            services: services.collect(),
-            work: states as u64,
-            strata: Vec::new(),
+    /// The probability of the inputs that could not be evaluated.
+    pub fn failed_share(&self) -> f64 {
+        let failed: f64 = self.failures.iter().map(|(weight, _)| weight).sum();
+        let others: f64 = self.points[self.first_averaged..]
+            .iter()
+            .map(|point| point.weight)
+            .sum();
+        failed / (failed + others)
+    }
+
+    /// The weighted value of each drawn point. Their mean is that over the valid inputs.
+    pub fn weighted(&self, series: &Series) -> Vec<f64> {
+        let (mut values, valid) = (vec![0.0; self.drawn], 1.0 - self.failed_share());
+        for (point, value) in self
+            .points
+            .iter()
+            .zip(&series.unbiased)
+            .skip(self.first_averaged)
+        {
+            values[point.number] = point.weight * value / valid;
+        }
+        values
+    }
+
+    /// The plain replications that stand for the tenth of the cases around an end of the range.
+    pub fn replications_at_end(&self) -> f64 {
+        0.1 * self.points.len() as f64 * self.plan.work.rounds as f64
+    }
+
+    /// The work of all its points, in events.
+    pub fn events(&self) -> u64 {
+        let simulated: u64 = self.totals.iter().map(|totals| totals.events).sum();
+        self.points.len() as u64 * (POINT_EVENTS + simulated / self.drawn as u64)
+    }
+
+    fn mean_totals(&self) -> Vec<IncidentTotals> {
+        let points = (self.drawn / SCRAMBLINGS) as f64 * (1.0 - self.failed_share());
+        self.totals
+            .iter()
+            .map(|totals| totals.scaled(1.0 / points))
+            .collect()
+    }
+}
+
+/// A point without its results, and those.
+type Evaluated = (Point, Result<Evaluation, RunError>);
+
+pub(super) struct Sampler<'a> {
+    pub evaluator: Evaluator<'a>,
+    dimensions: &'a [usize],
+    effort: Effort,
+    /// The work of a simulated point before any pilot.
+    even: Work,
+    /// At the central values.
+    layout: Layout,
+    done: AtomicU64,
+}
+
+impl<'a> Sampler<'a> {
+    /// Measures the cost of a point at the central values.
+    pub fn new(
+        evaluator: Evaluator<'a>,
+        dimensions: &'a [usize],
+        takes_incidents: bool,
+    ) -> Result<Sampler<'a>, RunError> {
+        let method = |count, rounds| match takes_incidents {
+            true => Method::Incidents {
+                allocation: Allocation::even(count),
+                rounds,
+                has_trial: false,
+            },
+            false => Method::Simulate,
+        };
+        let least = Work {
+            method: method(1, 1),
+            max_events: u64::MAX,
+            rounds: 1,
+        };
+        let probe =
+            evaluator.evaluate(&vec![0.0; dimensions.len()], (FIRST_PILOT - 1, 1.0), &least)?;
+        let effort = Effort::new(
+            evaluator.scenario,
+            evaluator.config.replications,
+            probe.totals.plain_events,
+        );
+        let cost: u64 = probe.totals.strata.iter().map(|totals| totals.work).sum();
+        let count = if cost > 0 {
+            (effort.events / cost as f64) as u32
+        } else {
+            0
+        };
+        let max_events = RUNAWAY * (probe.totals.events + effort.events as u64);
+        Ok(Sampler {
+            even: Work {
+                method: method(1 << count.max(PILOT_INCIDENTS).ilog2(), effort.rounds),
+                rounds: effort.plain_rounds,
+                max_events,
+            },
+            layout: probe.layout,
+            evaluator,
+            dimensions,
+            effort,
+            done: AtomicU64::new(0),
         })
     }
 
-    /// Simulates `rounds` replications of one point; `with_load` also follows requests.
-    pub fn simulate(
-        &self,
-        (point, scenario): (usize, &Scenario),
-        (services, with_load): (&[String], bool),
-        rounds: u64,
-    ) -> Result<Evaluation, RunError> {
-        let mut part = self.part(scenario, services);
-        if with_load {
-            part.services.clone_from(&scenario.services);
-        }
-        with_width!(&part, W => self.simulate_part::<W>(&part, point, with_load, rounds))
+    /// The measures that a service has.
+    pub fn measures(&self, service: usize) -> Vec<Measure> {
+        let (scenario, name) = (self.evaluator.scenario, &self.evaluator.services[service]);
+        let has_requests = scenario
+            .services
+            .iter()
+            .any(|spec| spec.name == *name && (spec.demand.is_some() || spec.success.is_some()));
+        let mut all = vec![Measure::Downtime];
+        all.extend(has_requests.then_some(Measure::FailedRequests));
+        all.extend(self.allowed_misses(service).map(|_| Measure::MissedLatency));
+        all
     }
 
-    fn simulate_part<const W: usize>(
-        &self,
-        part: &Scenario,
-        point: usize,
-        with_load: bool,
-        rounds: u64,
-    ) -> Result<Evaluation, RunError> {
-        let model: Model<W> = build::model(part, self.files).map_err(RunError::Scenario)?;
-        let model = match with_load {
-            true => model.for_measures(),
-            false => model.without_load().for_measures(),
+    /// The share of a service's requests that may miss its latency objective.
+    pub fn allowed_misses(&self, service: usize) -> Option<f64> {
+        let mut demands = self.evaluator.scenario.behaviours();
+        let (_, demand) = demands.find(|(name, _)| *name == self.evaluator.services[service])?;
+        Some(1.0 - demand.clients.latency?.share)
+    }
+
+    pub fn series(&self, points: &[Point], (service, measure): (usize, Measure)) -> Series {
+        let scenario = self.evaluator.scenario;
+        let reads_load = measure != Measure::Downtime || scenario.load_feeds_back();
+        let sigma = |range: &Range| range.sigma() * f64::from(reads_load || !range.is_of_load);
+        Series::of(
+            points,
+            (service, measure),
+            scenario.ranges().iter().map(sigma).collect(),
+        )
+    }
+
+    fn all_series(&self, points: &[Point]) -> Vec<Series> {
+        let of_service = |service| {
+            self.measures(service)
+                .into_iter()
+                .map(move |measure| self.series(points, (service, measure)))
         };
-        let RunConfig { seed, horizon, .. } = self.config;
-        let (warm_up, max_events) = (self.config.warm_up, self.config.max_events);
-        let mut simulator = Simulator::new(&model, seed, warm_up, horizon, max_events)
-            .heeding(self.observer.stop())
-            .tracing(Arc::new(Sources::new(&model, part)));
-        let mut samples = vec![Sample::default(); part.services.len()];
-        let mut events = 0;
-        for replication in replications(point).take(rounds as usize) {
-            let record = (simulator.replicate(replication))
-                .map_err(|error| RunError::of_replication(replication, error))?;
-            events += record.events;
-            for (index, sample) in samples.iter_mut().enumerate() {
-                let (failed_s, missed_s) = requests_s(&model, &record, index, horizon);
-                sample.missed += missed_s;
-                sample.add(&record.services[index].root_causes, failed_s);
+        (0..self.evaluator.services.len())
+            .flat_map(of_service)
+            .collect()
+    }
+
+    /// Samples until every measure is precise, or the effort is spent.
+    pub fn sample(&self) -> Result<Sample, RunError> {
+        let mut sample = self.pilot()?;
+        self.extend(&mut sample, self.effort.first_points)?;
+        while sample.drawn < self.effort.most_points && !self.is_precise(&sample) {
+            let more = (sample.drawn / 8).next_multiple_of(BATCH);
+            self.extend(&mut sample, more)?;
+        }
+        Ok(sample)
+    }
+
+    /// Evaluates the points of another design, until their difference in this measure is precise.
+    pub fn follow(&self, baseline: &Mean, measure: Measure) -> Result<Sample, RunError> {
+        let other = &baseline.plan;
+        let suits = match other.work.method {
+            Method::Solve => self.evaluator.is_solvable(),
+            Method::Incidents { .. } => matches!(self.even.method, Method::Incidents { .. }),
+            Method::Simulate => true,
+        };
+        let mut sample = Sample::after(
+            Vec::new(),
+            if suits {
+                other.clone()
+            } else {
+                self.simulated(other)
+            },
+        );
+        while sample.drawn == 0
+            || sample.drawn < baseline.values.len()
+                && !self.tells_difference(&sample, baseline, measure)
+        {
+            self.extend(&mut sample, BATCH)?;
+        }
+        Ok(sample)
+    }
+
+    fn tells_difference(&self, sample: &Sample, baseline: &Mean, measure: Measure) -> bool {
+        let (mut differences, mut others) = (Moments::new(), Moments::new());
+        for (own, other) in sample
+            .weighted(&self.series(&sample.points, (0, measure)))
+            .into_iter()
+            .zip(&baseline.values)
+        {
+            differences.push(own - other);
+            others.push(*other);
+        }
+        let size = (PAIRED.0 * differences.mean().abs()).max(PAIRED.1 * others.mean());
+        differences.standard_error() <= self.effort.error * size
+    }
+
+    /// The mean of each scrambling, by cause. A solution has no causes, so incidents supply them.
+    pub fn mean_totals(&self, sample: &Sample) -> Result<Vec<IncidentTotals>, RunError> {
+        if !sample.is_solved() {
+            return Ok(sample.mean_totals());
+        }
+        let mut simulated = Sample::after(Vec::new(), self.simulated(&sample.plan));
+        self.extend(&mut simulated, self.effort.pilot_points)?;
+        Ok(simulated.mean_totals())
+    }
+
+    fn simulated(&self, plan: &Plan) -> Arc<Plan> {
+        Arc::new(Plan {
+            proposal: plan.proposal.clone(),
+            work: self.even.clone(),
+        })
+    }
+
+    /// Evaluates a point again with other random numbers.
+    pub fn repeat(&self, point: &Point, plan: &Plan) -> Option<Point> {
+        let (number, weight) = (FIRST_REPEAT + point.number, point.weight);
+        let services = self
+            .evaluator
+            .evaluate(&point.scores, (number, weight), &plan.work)
+            .ok()?
+            .services;
+        Some(Point {
+            number,
+            scores: point.scores.clone(),
+            weight,
+            services,
+        })
+    }
+
+    /// Its first round has the same inputs and incidents in all similar designs.
+    fn pilot(&self) -> Result<Sample, RunError> {
+        let mut plan = Plan {
+            proposal: Proposal::wide(self.dimensions),
+            work: self.even.clone(),
+        };
+        if self.evaluator.is_solvable() {
+            plan.work.method = Method::Solve;
+        }
+        let (mut points, size) = (Vec::new(), self.effort.pilot_points);
+        let (mut totals, mut overlaps, mut undivided) = (Vec::new(), Vec::new(), false);
+        for round in 0..PILOT_ROUNDS.0 {
+            let (first, before) = (FIRST_PILOT + round * size, points.len());
+            for (point, result) in self.evaluate(first..first + size, &plan)? {
+                if let Ok(evaluation) = result {
+                    undivided |= evaluation.is_undivided();
+                    overlaps.push(evaluation.totals.overlap_s());
+                    totals.push(evaluation.totals.scaled(point.weight));
+                    points.push(Point {
+                        services: evaluation.services,
+                        ..point
+                    });
+                }
+            }
+            let measures = self.all_series(&points);
+            plan.proposal = Proposal::fitted(self.dimensions, &points, &measures, &overlaps);
+            if let Method::Incidents {
+                allocation,
+                has_trial,
+                ..
+            } = &mut plan.work.method
+            {
+                (*allocation, *has_trial) = (
+                    Allocation::over_ranges(&totals, self.effort.events),
+                    undivided,
+                );
+            }
+            let is_known = |series: &Series| {
+                effective_points(&series.unbiased[before..], &points[before..])
+                    >= PILOT_ROUNDS.1 * size as f64
+            };
+            if measures.iter().all(is_known) {
+                break;
             }
         }
-        Ok(self.averaged(part, samples, rounds, events))
+        Ok(Sample::after(points, Arc::new(plan)))
     }
 
-    /// Simulates the first `count` points by importance splitting, each for about `events` events.
-    ///
-    /// A point takes at least one whole replication, whose clones can cost far more than that.
-    /// Returns none if all points together exceed `limit`, which does not depend on the order in
-    /// which threads finish.
-    pub fn split(
-        &self,
-        count: usize,
-        target: (&[String], &Guide),
-        events: u64,
-        limit: u64,
-    ) -> Result<Option<Samples>, RunError> {
-        let spent = AtomicU64::new(0);
-        let is_over = || spent.load(Ordering::Relaxed) > limit;
-        let samples = self.sample(count, &|point, drawn| {
-            let over_budget = || RunError::Rare("over budget".to_owned());
-            if is_over() {
-                return Err(over_budget());
-            }
-            let done = self.split_point((point, drawn), target, events, limit)?;
-            let work = done.as_ref().map_or(limit + 1, |done| done.work);
-            spent.fetch_add(work, Ordering::Relaxed);
-            done.ok_or_else(over_budget)
-        })?;
-        Ok((!is_over()).then_some(samples))
-    }
-
-    fn split_point(
-        &self,
-        (point, scenario): (usize, &Scenario),
-        (services, guide): (&[String], &Guide),
-        events: u64,
-        limit: u64,
-    ) -> Result<Option<Evaluation>, RunError> {
-        let part = self.part(scenario, services);
-        let config = RunConfig {
-            max_events: self.config.max_events.min(limit),
-            ..self.config
-        };
-        let run = (&config, self.observer);
-        let guided = rare::guided(&part, self.files, guide, replications(point), events, run)?;
-        let Some((all, tuning_events)) = guided else {
-            return Ok(None);
-        };
-        let mut samples = vec![Sample::default(); part.services.len()];
-        for totals in &all {
-            for (sample, service) in samples.iter_mut().zip(&totals.services) {
-                sample.add(&service.root_causes, service.failed_s);
+    fn extend(&self, sample: &mut Sample, count: usize) -> Result<(), RunError> {
+        let (end, size) = (
+            sample.drawn + count,
+            BATCH * parallel::current_num_threads(),
+        );
+        for first in (sample.drawn..end).step_by(size) {
+            for (point, result) in self.evaluate(first..end.min(first + size), &sample.plan)? {
+                match result {
+                    Ok(mut evaluation) => {
+                        evaluation
+                            .layout
+                            .translate(&mut evaluation.totals, &self.layout);
+                        sample.totals[point.number % SCRAMBLINGS]
+                            .add(&evaluation.totals, point.weight);
+                        sample.points.push(Point {
+                            services: evaluation.services,
+                            ..point
+                        });
+                    }
+                    Err(error) => sample.failures.push((point.weight, error)),
+                }
             }
         }
-        let events = tuning_events + all.iter().map(|totals| totals.events).sum::<u64>();
-        Ok(Some(self.averaged(
-            &part,
-            samples,
-            all.len() as u64,
-            events,
-        )))
+        sample.drawn = end;
+        Ok(())
     }
 
-    fn averaged(&self, part: &Scenario, sums: Vec<Sample>, rounds: u64, work: u64) -> Evaluation {
-        let services = part.services.iter().zip(sums).map(|(spec, mut sample)| {
-            sample.divide(rounds as f64 * self.config.horizon.seconds());
-            (spec.name.clone(), sample)
-        });
-        Evaluation {
-            services: services.collect(),
-            work,
-            strata: Vec::new(),
-        }
+    /// Judged as if the points were independent. The few scramblings would agree by chance, and
+    /// stopping then would make their interval too narrow.
+    fn is_precise(&self, sample: &Sample) -> bool {
+        self.all_series(&sample.points).iter().all(|series| {
+            let mut values = Moments::new();
+            sample
+                .weighted(series)
+                .into_iter()
+                .for_each(|value| values.push(value));
+            values.standard_error() < self.effort.error * values.mean()
+        })
+    }
+
+    fn evaluate(
+        &self,
+        numbers: std::ops::Range<usize>,
+        plan: &Plan,
+    ) -> Result<Vec<Evaluated>, RunError> {
+        let Evaluator {
+            observer, config, ..
+        } = &self.evaluator;
+        let most = (PILOT_ROUNDS.0 * self.effort.pilot_points + self.effort.most_points) as u64;
+        parallel::try_count(numbers.len(), &|index| {
+            let number = numbers.start + index;
+            let (scores, weight) = plan.draw(config.seed, number, self.dimensions);
+            let result = self
+                .evaluator
+                .evaluate(&scores, (number, weight), &plan.work);
+            if observer.stop().load(Ordering::Relaxed) {
+                return Err(RunError::Interrupted);
+            }
+            observer.progress(
+                (self.done.fetch_add(1, Ordering::Relaxed) + 1).min(most),
+                most,
+            );
+            Ok((
+                Point {
+                    number,
+                    scores,
+                    weight,
+                    services: Vec::new(),
+                },
+                result,
+            ))
+        })
     }
 }
 
-fn replications(point: usize) -> impl Iterator<Item = u64> {
-    (point as u64..).step_by(MAX_POINTS)
-}
-
-/// The requests of a service that fail, and those that miss its latency objective, as seconds of
-/// full outage.
-fn requests_s<const W: usize>(
-    model: &Model<W>,
-    record: &ReplicationRecord,
-    service: usize,
-    horizon: Nanos,
-) -> (f64, f64) {
-    let demand = model
-        .load()
-        .zip(record.load.as_ref())
-        .and_then(|(load, seen)| {
-            let place = load.demands.iter().position(|one| one.service == service)?;
-            Some(&seen.demands[place])
-        });
-    demand.map_or((record.services[service].failed_s, 0.0), |demand| {
-        let seconds =
-            |count: f64| horizon.seconds() * count / demand.requests.max(f64::MIN_POSITIVE);
-        (seconds(demand.failed), seconds(demand.missed))
-    })
+impl Plan {
+    /// The scores of a point and its weight. The scramblings take turns; the pilot has its own.
+    pub(super) fn draw(&self, seed: u64, number: usize, dimensions: &[usize]) -> (Vec<f64>, f64) {
+        let point = match number.checked_sub(FIRST_PILOT) {
+            Some(index) => SobolPoint::new(seed, SCRAMBLINGS, index),
+            None => SobolPoint::new(seed, number % SCRAMBLINGS, number / SCRAMBLINGS),
+        };
+        self.proposal.draw(point, dimensions)
+    }
 }

@@ -1,20 +1,14 @@
 //! The uncertain inputs of the designs that are compared, as dimensions of a Sobol sequence.
 
 use crate::automaton::special::normal_quantile;
+use crate::engine::streams::split_mix;
 use crate::scenario::Scenario;
 use crate::scenario::range::Range;
 
-/// Simulated points stay within this score: further out, a draw is more often invalid than useful.
-const MAX_DESIGN_SCORE: f64 = 2.8;
-
-/// Independent scramblings of the sequence.
-#[derive(Clone, Copy)]
-pub(super) enum Sequence {
-    /// Where designs are evaluated.
-    Design,
-    /// Where their response surfaces are evaluated.
-    Cases,
-}
+/// The points of one scrambling; further ones come from another.
+const LENGTH: usize = 1 << 16;
+/// Half the resolution of a coordinate, which keeps it above zero.
+const HALF_STEP: f64 = 1.0 / (1 << 24) as f64;
 
 #[derive(Clone, Default)]
 pub(super) struct Space {
@@ -64,17 +58,35 @@ impl Space {
     }
 }
 
-/// The standard normal scores of one point in these dimensions.
-pub(super) fn scores(sequence: Sequence, point: usize, dimensions: &[usize]) -> Vec<f64> {
-    let score = |dimension: &usize| {
-        let (dimension, available) = (*dimension as u32, sobol_burley::NUM_DIMENSIONS);
-        let seed = 2 * (dimension / available) + sequence as u32;
-        let uniform = sobol_burley::sample(point as u32, dimension % available, seed);
-        let score = normal_quantile(f64::from(uniform).clamp(1e-6, 1.0 - 1e-6));
-        match sequence {
-            Sequence::Design => score.clamp(-MAX_DESIGN_SCORE, MAX_DESIGN_SCORE),
-            Sequence::Cases => score,
+/// A point of an Owen-scrambled Sobol sequence.
+#[derive(Clone, Copy)]
+pub(super) struct SobolPoint {
+    seed: u64,
+    index: u32,
+}
+
+impl SobolPoint {
+    pub fn new(seed: u64, scrambling: usize, index: usize) -> SobolPoint {
+        let block = ((index / LENGTH) as u64) << 32;
+        SobolPoint {
+            seed: split_mix(split_mix(seed) ^ scrambling as u64 ^ block),
+            index: (index % LENGTH) as u32,
         }
-    };
-    dimensions.iter().map(score).collect()
+    }
+
+    /// A uniform number that belongs to no input.
+    pub fn selector(self) -> f64 {
+        self.coordinate(0)
+    }
+
+    /// The standard normal score of an input.
+    pub fn score(self, dimension: usize) -> f64 {
+        normal_quantile(self.coordinate(dimension as u32 + 1))
+    }
+
+    fn coordinate(self, axis: u32) -> f64 {
+        let available = sobol_burley::NUM_DIMENSIONS;
+        let seed = (self.seed as u32).wrapping_add(axis / available);
+        f64::from(sobol_burley::sample(self.index, axis % available, seed)) + HALF_STEP
+    }
 }

@@ -1,8 +1,8 @@
 //! Turns the replications of incident sampling into estimates, and merges them into a plain run.
 
+use super::breakdown::Breakdown;
 use super::plan::Plan;
 use super::replications::Replications;
-use super::risks::{self, Risk};
 use super::sample::Sample;
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic, message};
@@ -11,12 +11,12 @@ use crate::engine::incidents::IncidentTotals;
 use crate::engine::rare::ServiceTotals;
 use crate::estimate::Estimate;
 use crate::model::Model;
-use crate::runner::causes::{Causes, Names};
-use crate::runner::data_loss::{self, LostWrites};
+use crate::runner::causes::Names;
+use crate::runner::data_loss::LostWrites;
 use crate::runner::outcome::{
-    CauseShare, NodesDown, PlannedOutcome, RunOutcome, ServiceOutcome, restrict_warnings,
+    NodesDown, PlannedOutcome, RunOutcome, ServiceOutcome, restrict_warnings,
 };
-use crate::runner::rare::{attribution, nodes_down};
+use crate::runner::rare::nodes_down;
 use crate::runner::{RunConfig, requests};
 use crate::scenario::Scenario;
 use std::collections::BTreeMap;
@@ -41,11 +41,8 @@ pub struct Means {
     read_only: Estimate,
     pub outages_per_year: Estimate,
     planned: PlannedOutcome,
-    lost_writes: Option<LostWrites>,
-    causes: Causes,
-    attribution: Vec<CauseShare>,
+    breakdown: Breakdown,
     nodes_down: Vec<NodesDown>,
-    risks: Vec<Risk>,
     pub sample: Arc<Sample>,
 }
 
@@ -70,10 +67,6 @@ impl Estimates {
                 let seconds = per_year(of, largest_s);
                 (seconds.scaled(1.0 / Nanos::SECONDS_PER_YEAR)).clamped(0.0, 1.0)
             };
-            let mut sum = ServiceTotals::default();
-            runs.strata()
-                .for_each(|one| sum.add(&one.services[service], 1.0));
-            let systems = data_loss::systems_of(model, service);
             let sample = Sample::of(runs, service, share(|one| one.down_s), plan.clone());
             Means {
                 unavailability: sample.mean,
@@ -92,14 +85,8 @@ impl Estimates {
                         largest,
                     ),
                 },
-                lost_writes: (!systems.is_empty()).then(|| runs.lost_writes(&systems)),
-                causes: match sum.root_causes.0.is_empty() && sum.down_s > 0.0 {
-                    true => Causes::unknown(),
-                    false => names.causes(&sum.root_causes),
-                },
-                attribution: attribution(model.services()[service].blame.causes(), &sum.cause_s),
-                nodes_down: nodes_down(&sum.lost_s),
-                risks: risks::table(runs, service, (scenario, &names)),
+                breakdown: Breakdown::of(runs, service, (scenario, model, &names)),
+                nodes_down: nodes_down(&runs.sum(service).lost_s),
                 sample: Arc::new(sample),
             }
         };
@@ -150,6 +137,31 @@ impl Estimates {
         outcome.diagnose([note].into_iter().chain(remarks));
     }
 
+    /// Corrects the means of splitting that lie below these. Significantly higher ones take their
+    /// place, and others widen their intervals.
+    pub(crate) fn correct_splitting(self, outcome: &mut RunOutcome) {
+        for (name, means) in self.services {
+            let own = means.unavailability;
+            let Some(service) = outcome
+                .service_mut(&name)
+                .filter(|service| own.estimate > service.unavailability.high)
+            else {
+                continue;
+            };
+            if own.low > service.unavailability.estimate {
+                means.replace_in(service);
+                // Variants of this design are not sampled by incidents, so nothing pairs with these.
+                service.incidents = None;
+                outcome.diagnose([Diagnostic::note("splitting-below-incidents").service(&name)]);
+            } else {
+                service.put_downtime(Estimate {
+                    high: own.high,
+                    ..service.unavailability
+                });
+            }
+        }
+    }
+
     /// The replications of each service.
     pub(super) fn samples(self) -> BTreeMap<String, Arc<Sample>> {
         let services = self.services.into_iter();
@@ -166,13 +178,13 @@ impl Means {
         service.read_only = service.read_only.and(Some(self.read_only));
         service.outages_per_year = self.outages_per_year;
         service.planned = service.planned.take().and(Some(self.planned));
-        if let Some((own, plain)) = self.lost_writes.zip(service.lost_writes) {
+        if let Some((own, plain)) = self.breakdown.lost_writes.zip(service.lost_writes) {
             service.lost_writes = Some(with_observed(own, plain));
         }
-        service.causes = self.causes;
-        service.attribution = self.attribution;
+        service.causes = self.breakdown.causes;
+        service.attribution = self.breakdown.attribution;
         service.nodes_down = self.nodes_down;
-        service.risks = self.risks;
+        service.risks = self.breakdown.risks;
         service.incidents = Some(self.sample);
     }
 }

@@ -3,6 +3,7 @@
 //!
 //! See docs/explanation/methods.md#incident-sampling.
 
+mod breakdown;
 mod estimates;
 mod plan;
 mod replications;
@@ -15,11 +16,13 @@ use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, message};
 use crate::engine::SimulationError;
 use crate::engine::causes::Sources;
-use crate::engine::incidents::{Allocation, IncidentSampler, IncidentTotals};
+use crate::engine::incidents::{Allocation, IncidentSampler, IncidentTotals, StratumTotals};
 use crate::model::{Model, build, with_width};
 use crate::scenario::{Files, Scenario};
+pub use breakdown::Breakdown;
 pub(crate) use estimates::Estimates;
 pub(crate) use plan::Plan;
+pub(crate) use replications::Replications;
 pub use sample::Sample;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -30,7 +33,7 @@ const PILOT: (u64, u32) = (6, 8);
 /// Fewer configured replications than this ask for a rough answer, whose pilot is smaller.
 const FEW_RUNS: u64 = 16;
 const SMALL_PILOT: (u64, u32) = (3, 2);
-/// The first replication of the pilot and of a forecast, which are independent of the estimate.
+/// The first replication of the pilot and of a plausible case, which are independent of the estimate.
 const FIRST_PILOT: u64 = 1 << 48;
 const FIRST_POINT: u64 = 2 << 48;
 /// An incident that is open for this share of the horizon is taken to be permanent.
@@ -83,7 +86,7 @@ impl Incidents<'_> {
     }
 
     fn estimate_with_width<const W: usize>(&self, plan: Option<&Arc<Plan>>) -> Applied<Estimates> {
-        let (model, sources) = self.model::<W>()?;
+        let (model, sources) = model::<W>(self.scenario, self.files)?;
         let (config, stop) = (self.config, self.observer.stop());
         let traces = self.scenario.traces_causes;
         let pool = Pool::new(|| sampler(&model, &sources, config, traces).heeding(stop));
@@ -152,19 +155,22 @@ impl Incidents<'_> {
     /// One replication with root causes, for a plausible case.
     pub fn replicate(&self, replication: u64, allocation: &Allocation) -> Applied<IncidentTotals> {
         with_width!(self.scenario, W => {
-            let (model, sources) = self.model::<W>()?;
+            let (model, sources) = model::<W>(self.scenario, self.files)?;
             let mut sampler = sampler(&model, &sources, self.config, true).heeding(self.observer.stop());
             checked(sampler.replicate(FIRST_POINT + replication, allocation), replication)
         })
     }
+}
 
-    fn model<const W: usize>(&self) -> Result<(Model<W>, Arc<Sources<W>>), RunError> {
-        let model: Model<W> =
-            build::model(self.scenario, self.files).map_err(RunError::Scenario)?;
-        let model = model.without_load().for_measures();
-        let sources = Arc::new(Sources::new(&model, self.scenario));
-        Ok((model, sources))
-    }
+/// The model without load, and its sources of events.
+pub(crate) fn model<const W: usize>(
+    scenario: &Scenario,
+    files: &dyn Files,
+) -> Result<(Model<W>, Arc<Sources<W>>), RunError> {
+    let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let model = model.without_load().for_measures();
+    let sources = Arc::new(Sources::new(&model, scenario));
+    Ok((model, sources))
 }
 
 pub(crate) fn sampler<'m, const W: usize>(
@@ -173,9 +179,9 @@ pub(crate) fn sampler<'m, const W: usize>(
     config: &RunConfig,
     traces: bool,
 ) -> IncidentSampler<'m, W> {
-    let (seed, horizon) = (config.seed, config.horizon);
+    let (seed, period) = (config.seed, (config.warm_up, config.horizon));
     let limit = config.max_events.min(MAX_EVENTS);
-    let sampler = IncidentSampler::new(model, sources.clone(), seed, horizon, limit);
+    let sampler = IncidentSampler::new(model, sources.clone(), seed, period, limit);
     match traces {
         true => sampler.tracing(),
         false => sampler,
@@ -204,8 +210,12 @@ fn suitable(
     config: &RunConfig,
 ) -> Result<Vec<IncidentTotals>, Diagnostic> {
     let is_permanent =
-        |one: &IncidentTotals| one.longest_open.seconds() > PERMANENT * config.horizon.seconds();
-    match pilot.iter().any(is_permanent) {
+        |one: &StratumTotals| one.longest_open.seconds() > PERMANENT * config.horizon.seconds();
+    match pilot
+        .iter()
+        .flat_map(|totals| &totals.strata)
+        .any(is_permanent)
+    {
         true => Err(message("incidents-permanent")),
         false => Ok(pilot),
     }

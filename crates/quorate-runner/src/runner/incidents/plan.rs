@@ -90,11 +90,6 @@ impl Plan {
         self.for_events(share * self.events)
     }
 
-    /// The same for a point of a forecast.
-    pub fn over_ranges(&self, share: f64) -> Allocation {
-        Allocation::over_ranges(&self.pilot, share * self.events)
-    }
-
     /// For a small replication of this many events.
     pub fn for_events(&self, events: f64) -> Allocation {
         Allocation::small(&self.pilot, events)

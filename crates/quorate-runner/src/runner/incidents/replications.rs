@@ -1,14 +1,14 @@
 //! Means and intervals over the replications of incident sampling.
 
-use crate::engine::incidents::{IncidentTotals, Losses, StratumTotals};
+use crate::engine::incidents::{Course, IncidentTotals, Losses, Stratum, StratumTotals};
+use crate::engine::rare::ServiceTotals;
 use crate::estimate::{Estimate, Moments, weighted_total};
 use crate::runner::RunConfig;
 use crate::runner::data_loss::LostWrites;
-use std::collections::BTreeMap;
 
 /// The replications of one design.
 #[derive(Clone, Copy)]
-pub(super) struct Replications<'a> {
+pub(crate) struct Replications<'a> {
     pub all: &'a [IncidentTotals],
     pub config: &'a RunConfig,
 }
@@ -22,20 +22,11 @@ impl Replications<'_> {
         (self.all.iter()).map(move |one| one.strata.iter().map(measure).sum())
     }
 
-    /// A measure in each replication, for the strata that have any of it.
-    pub fn by_stratum(
-        &self,
-        measure: &dyn Fn(&StratumTotals) -> f64,
-    ) -> BTreeMap<String, Vec<f64>> {
-        let mut all: BTreeMap<String, Vec<f64>> = BTreeMap::new();
-        for (replication, totals) in self.all.iter().enumerate() {
-            for one in totals.strata.iter().filter(|one| measure(one) > 0.0) {
-                let values = all.entry(one.name.clone()).or_default();
-                values.resize(self.all.len(), 0.0);
-                values[replication] = measure(one);
-            }
-        }
-        all
+    pub fn sum(&self, service: usize) -> ServiceTotals {
+        let mut sum = ServiceTotals::default();
+        self.strata()
+            .for_each(|totals| sum.add(&totals.services[service], 1.0));
+        sum
     }
 
     pub fn largest(&self, of: impl Fn(&StratumTotals) -> f64) -> f64 {
@@ -63,15 +54,32 @@ impl Replications<'_> {
         }
     }
 
+    /// Losses need a fault in a short window, which a sample can miss. So the upper bounds allow for
+    /// one among the second faults that are sampled most thinly.
     pub fn lost_writes(&self, systems: &[usize]) -> LostWrites {
         let sum = |one: &StratumTotals, of: fn(&Losses) -> f64| -> f64 {
             systems.iter().map(|system| of(&one.losses[*system])).sum()
         };
         let events = self.largest(|one| one.lost_events.largest);
         let seconds = self.largest(|one| one.lost_seconds.largest);
-        LostWrites {
+        let mut lost = LostWrites {
             data_loss_events: self.per_year(&|one| sum(one, |lost| lost.events), events),
             lost_seconds: self.per_year(&|one| sum(one, |lost| lost.seconds), seconds),
+        };
+        let mut all = IncidentTotals::default();
+        self.all.iter().for_each(|totals| all.add(totals, 1.0));
+        let weights = all.strata.iter().map(|totals| match totals.stratum.course {
+            _ if totals.stratum == Stratum::UNDIVIDED => totals.largest_weight,
+            Course::SecondFault => totals.incidents / f64::from(totals.samples.max(1)),
+            _ => 0.0,
+        });
+        let unseen = weights.fold(0.0, f64::max);
+        let unseen = self.per_year(&|_| 0.0, unseen).high;
+        let (events, seconds) = (&mut lost.data_loss_events, &mut lost.lost_seconds);
+        let seconds_each = seconds.estimate / events.estimate.max(f64::MIN_POSITIVE);
+        for (mean, unseen) in [(events, unseen), (seconds, unseen * seconds_each)] {
+            mean.high = mean.estimate + libm::hypot(mean.high - mean.estimate, unseen);
         }
+        lost
     }
 }

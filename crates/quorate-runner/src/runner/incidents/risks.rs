@@ -83,7 +83,10 @@ pub(super) fn table(
     let mut strata: BTreeMap<&Stratum, Sums> = BTreeMap::new();
     for one in runs.strata() {
         let sums = strata.entry(&one.stratum).or_default();
-        sums.incidents += one.incidents;
+        sums.incidents += match one.stratum == Stratum::UNDIVIDED {
+            true => one.services[service].outages,
+            false => one.incidents,
+        };
         sums.down_s += one.services[service].down_s;
     }
     let (mut rows, mut row_of) = (BTreeMap::<Row, f64>::new(), BTreeMap::new());
@@ -144,6 +147,9 @@ pub(super) fn table(
 /// An unlikely branch of the environment is a risk of its own. One inside a protocol is part of
 /// the fault that it reacts to.
 fn row(stratum: &Stratum, (scenario, names): (&Scenario, &Names)) -> Row {
+    if *stratum == Stratum::UNDIVIDED {
+        return (("seldom_healthy", String::new()), false);
+    }
     let mut initiator = names.root(Root {
         source: stratum.initiator.source,
         manner: Manner::Plain,

@@ -1,11 +1,10 @@
-//! What a result keeps of its incidents, for paired differences and forecasts.
+//! What a result keeps of its incidents, for paired differences.
 
 use super::plan::Plan;
 use super::replications::Replications;
 use crate::engine::incidents::StratumTotals;
 use crate::estimate::{Estimate, independent_difference, open_difference};
 use crate::runner::RunConfig;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A difference allows for an unobserved incident of this fraction of the largest one. Most of an
@@ -20,9 +19,6 @@ pub struct Sample {
     pub plan: Arc<Plan>,
     pub mean: Estimate,
     down: Vec<f64>,
-    /// The same by the name of the stratum.
-    pub by_stratum: BTreeMap<String, Vec<f64>>,
-    pub incidents_per_s: BTreeMap<String, f64>,
     /// The largest contribution of one incident, in seconds.
     largest_s: f64,
     config: RunConfig,
@@ -37,16 +33,10 @@ impl Sample {
     ) -> Sample {
         let horizon_s = runs.config.horizon.seconds();
         let down = |one: &StratumTotals| one.services[service].down_s / horizon_s;
-        let incidents = runs
-            .by_stratum(&|one| one.incidents / horizon_s)
-            .into_iter();
-        let average = |all: Vec<f64>| all.iter().sum::<f64>() / all.len() as f64;
         Sample {
-            incidents_per_s: incidents.map(|(name, all)| (name, average(all))).collect(),
             plan,
             mean,
             down: runs.totals(&down).collect(),
-            by_stratum: runs.by_stratum(&down),
             largest_s: runs.largest(|one| one.failed[service].largest),
             config: *runs.config,
         }

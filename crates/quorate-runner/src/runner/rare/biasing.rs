@@ -259,6 +259,7 @@ impl Sum {
             claim_probability: None,
             has_ranges: false,
             forecast_basis: None,
+            expected: None,
             risks: Vec::new(),
             incidents: None,
             request_availability: self.share(&self.failed).complement(),

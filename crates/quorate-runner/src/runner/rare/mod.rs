@@ -13,7 +13,6 @@ use super::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::model::with_width;
 use crate::scenario::{Files, Scenario};
-pub(super) use splitting::guide::{Guide, guided, guides};
 pub(super) use sums::{attribution, nodes_down};
 
 /// The variance-reduction method.

@@ -4,8 +4,6 @@
 //! Reference: Villén-Altamirano and Villén-Altamirano, RESTART: a method for accelerating rare
 //! event simulations, 1991.
 
-pub(super) mod guide;
-
 use super::sums::{self, Scale, ServiceSum, TallySum};
 use super::{empty_outcome, roles};
 use crate::automaton::Nanos;
@@ -75,7 +73,7 @@ pub fn run<const W: usize>(
     let runner = Runner::<W>::new(scenario, files, config, observer)?;
     let target = target(config, scenario.services.len(), most_rows(scenario))?;
     let mut passes = Vec::new();
-    let groups = runner.groups(&|service| runner.cuts(service, CutLimits::default()))?;
+    let groups = runner.groups()?;
     let count = groups.len() as u64;
     for (index, group) in groups.into_iter().enumerate() {
         let before = index as u64 * target;
@@ -123,14 +121,11 @@ impl<'a, const W: usize> Runner<'a, W> {
         Levels::new(blueprint, distance, services)
     }
 
-    fn groups(
-        &self,
-        cuts: &dyn Fn(usize) -> Result<Cuts, RunError>,
-    ) -> Result<Vec<Group>, RunError> {
+    fn groups(&self) -> Result<Vec<Group>, RunError> {
         let mut groups: Vec<Group> = Vec::new();
         for service in 0..self.whole.services().len() {
             let needed = self.needed(service);
-            let cuts = cuts(service)?;
+            let cuts = self.cuts(service, CutLimits::default())?;
             let same = |group: &&mut Group| group.needed == needed && group.cuts.cuts == cuts.cuts;
             match groups.iter_mut().find(same) {
                 Some(group) => group.services.push(service),

@@ -145,6 +145,7 @@ impl ServiceSum {
             claim_probability: None,
             has_ranges: false,
             forecast_basis: None,
+            expected: None,
             risks: Vec::new(),
             incidents: None,
             request_availability: scale.share(&self.failed).complement(),

@@ -104,6 +104,7 @@ impl<const W: usize> Solver<'_, W> {
             claim_probability: None,
             has_ranges: false,
             forecast_basis: None,
+            expected: None,
             risks: Vec::new(),
             incidents: None,
             request_availability: failed.complement(),

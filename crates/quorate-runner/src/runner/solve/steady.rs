@@ -10,31 +10,27 @@ use crate::model::with_width;
 use crate::runner::{ProgressObserver, RunConfig};
 use crate::scenario::{Files, Scenario};
 
-/// Generating one state costs as much as eliminating so many pairs of states.
-const PAIRS_PER_STATE: usize = 400;
-
-/// The steady-state measures of each service by name, and their cost in generated states.
+/// The steady-state measures of each service by name.
 pub(in crate::runner) fn steady_state(
     scenario: &Scenario,
     files: &dyn Files,
     config: &RunConfig,
     limits: &Limits,
     observer: &dyn ProgressObserver,
-) -> Result<(Vec<(String, Shares)>, usize), SolveError> {
+) -> Result<Vec<(String, Shares)>, SolveError> {
     with_width!(scenario, W => {
         Solver::<W>::new(scenario, files, config, limits, observer)?.steady_state()
     })
 }
 
 impl<const W: usize> Solver<'_, W> {
-    fn steady_state(&self) -> Result<(Vec<(String, Shares)>, usize), SolveError> {
-        let (stop, mut all, mut work) = (self.observer.stop(), Vec::new(), 0);
+    fn steady_state(&self) -> Result<Vec<(String, Shares)>, SolveError> {
+        let (stop, mut all) = (self.observer.stop(), Vec::new());
         for (needed, services) in self.groups() {
             let model = self.model(needed)?;
             let chain = generate_traced(&model, None, self.limits, stop)?.chain;
             let states = chain.len();
             let chain = merged_heeding(chain, stop)?;
-            work += states + chain.len() * chain.len() / PAIRS_PER_STATE;
             let run = stationary::long_run_heeding(&chain, stop)?;
             let worst = self.worst_truncation(&model, &chain, &run, &services);
             if let Some(known) = worst.filter(|known| known.is_useless()) {
@@ -46,6 +42,6 @@ impl<const W: usize> Solver<'_, W> {
                 all.push((self.name(service).to_owned(), shares));
             }
         }
-        Ok((all, work))
+        Ok(all)
     }
 }

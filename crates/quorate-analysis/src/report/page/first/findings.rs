@@ -23,10 +23,16 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
     }
     let items = main_causes(page, designs);
     if !items.is_empty() {
-        let title = match designs.has_forecasts() {
-            true => message("report-causes-at-central-values"),
-            false => message("report-causes"),
-        };
+        // Earlier releases stored no causes over the ranges.
+        let mut services = designs
+            .all
+            .iter()
+            .flat_map(|design| &design.run.outcome.services);
+        let title =
+            match services.any(|(_, found)| found.forecast.is_some() && found.expected.is_none()) {
+                true => message("report-causes-at-central-values"),
+                false => message("report-causes"),
+            };
         sheet.lists.push(List {
             title: words.text(title),
             items,
@@ -92,7 +98,7 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
                 .map(|(service, found)| Subject {
                     design: design.name.clone(),
                     service,
-                    causes: &found.causes,
+                    causes: found.expected_causes(),
                     excess: design.run.outcome.excess_failures(service),
                 }),
         );
@@ -113,14 +119,22 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
                 .iter()
                 .find(|(name, _)| *name == report.service)
         {
-            subjects.push(subject(design, service.as_str(), &now.causes));
+            subjects.push(subject(
+                design,
+                service.as_str(),
+                report.expected_causes().unwrap_or(&now.causes),
+            ));
         }
     }
-    subjects.extend(
-        page.found
-            .reasons()
-            .map(|(design, one)| subject(design, &one.service, &one.causes)),
-    );
+    subjects.extend(page.found.reasons().map(|(design, one)| {
+        subject(
+            design,
+            &one.service,
+            one.expected
+                .as_ref()
+                .map_or(&one.causes, |parts| &parts.causes),
+        )
+    }));
     subjects
 }
 

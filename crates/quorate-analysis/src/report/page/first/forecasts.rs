@@ -7,6 +7,7 @@ use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::saved::others::Reasons;
 use crate::report::page::sheet::{Cell, Chart, Sheet, Table, Tone, quoted, target};
 use crate::report::page::uncertain;
+use crate::report::text::forecast::input_share;
 use crate::report::text::forecast::{probability, probability_cell, status_by_probability};
 use crate::runner::forecast::InputShare;
 
@@ -71,7 +72,7 @@ fn effect(page: &Composer<'_>, input: &InputShare) -> String {
 fn measure_next(page: &Composer<'_>, input: &InputShare) -> Diagnostic {
     (message("report-measure-next").value("input", uncertain::input_name(&input.input, page.words)))
         .value("range", uncertain::input_range(input, page.words))
-        .value("share", probability(input.share))
+        .value("share", input_share(input, page.words.language()))
         .value("downtime", effect(page, input))
 }
 

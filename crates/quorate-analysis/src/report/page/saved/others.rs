@@ -6,6 +6,7 @@ use crate::data::words::Text;
 use crate::estimate::Estimate;
 use crate::runner::causes::{Causes, MechanismShare, RootCause};
 use crate::runner::forecast::{BreakEven, Forecast, InputShare};
+use crate::runner::incidents::Breakdown;
 use crate::runner::incidents::risks::Risk;
 use crate::runner::outcome::CauseShare;
 use serde::Deserialize;
@@ -36,6 +37,7 @@ pub struct Reasons {
     #[serde(flatten)]
     pub causes: Causes,
     pub risks: Vec<Risk>,
+    pub expected: Option<Breakdown>,
     pub attribution: Vec<CauseShare>,
     pub uncertainty: Option<Uncertainty>,
     pub sensitivity: Vec<Setting>,

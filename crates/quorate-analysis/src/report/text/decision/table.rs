@@ -4,10 +4,10 @@ use super::Weight::{self, Decisive, Detail, Plain};
 use super::{Row, label, name};
 use crate::analysis::decision::{
     Decision, DecisionRule, DesignFigures, FailoverTime, MATERIAL_S, MATERIAL_SHARE, OtherService,
-    TargetStatus,
+    Step, TargetStatus, downtime_cost,
 };
 use crate::automaton::Nanos;
-use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::layout::listed;
@@ -18,11 +18,24 @@ use std::collections::BTreeSet;
 
 /// The steps that get a sentence each. More get a row.
 const SPOKEN_STEPS: usize = 3;
+/// A price with a larger relative error is shown as a range.
+const PRECISE_PRICE: f64 = 0.1;
 const NONE: &str = "-";
 
 pub(super) fn has_step_row(decision: &Decision) -> bool {
     let steps = decision.designs.iter().filter(|one| one.step.is_some());
     steps.count() > SPOKEN_STEPS
+}
+
+/// The price of an hour from which a step pays off; a range unless the saving is precise.
+pub(super) fn break_even(step: &Step, language: Language) -> Option<String> {
+    let (price, saved) = (step.break_even_per_hour?, step.saved_s_per_year);
+    let [low, high] =
+        [saved.high, saved.low].map(|end| forecast::number(price * saved.estimate / end));
+    Some(match saved.relative_half_width() > PRECISE_PRICE {
+        true => digits::range(&low, &high, language),
+        false => forecast::number(price),
+    })
 }
 
 pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
@@ -107,21 +120,12 @@ impl Table<'_> {
         }
     }
 
-    /// A mean over ranges keeps two digits: its differences are more precise than its level.
-    fn shown(&self) -> impl Fn(Estimate) -> Estimate + use<> {
-        let has_ranges = self.has_ranges;
-        move |value| match has_ranges && !digits::is_bound(&value) {
-            true => forecast::rough(value.estimate),
-            false => value,
-        }
-    }
-
     fn add_downtime(&mut self) {
-        let (shown, language) = (self.shown(), self.wording.language());
+        let language = self.wording.language();
         let brief = message("decision-downtime-brief").value("expected", self.has_ranges);
         let title = message("decision-downtime").value("expected", self.has_ranges);
         self.add(Decisive, [title, brief], |one| {
-            Some(digits::duration(&shown(one.downtime_s_per_year?)))
+            Some(digits::duration(&one.downtime_s_per_year?))
         });
         let first = self
             .decision
@@ -148,7 +152,7 @@ impl Table<'_> {
             message("column-failed-requests"),
         ];
         self.add(Decisive, titles, |one| {
-            Some(digits::percent(&shown(one.failed_share?)))
+            Some(digits::percent(&one.failed_share?))
         });
     }
 
@@ -273,8 +277,14 @@ impl Table<'_> {
         let titles = ["decision-total", "decision-total-brief"];
         let titles = titles.map(|code| message(code).value("price", &price));
         self.add(Decisive, titles, |one| {
-            // Downtime is known to two digits at best.
-            Some(money(digits::rounded(one.total_cost_per_year?, 3)))
+            let yearly = one
+                .downtime_s_per_year
+                .map(|time| time.scaled(1.0 / Nanos::SECONDS_PER_YEAR));
+            let error = downtime_cost(
+                decision.downtime_cost_per_hour?,
+                one.failed_share.or(yearly)?.half_width(),
+            );
+            Some(money(digits::supported(one.total_cost_per_year?, error)))
         });
         let titles = [
             message("decision-break-even"),
@@ -282,21 +292,25 @@ impl Table<'_> {
         ];
         self.add(Plain, titles, |one| {
             let step = one.step.as_ref().filter(|_| has_step_row(decision))?;
-            let price = step
-                .break_even_per_hour
-                .map(|price| money(digits::rounded(price, 2)));
+            // A cell has no room for a range.
+            let price = step.break_even_per_hour.map(|price| {
+                match step.saved_s_per_year.relative_half_width() > PRECISE_PRICE {
+                    true => format!("~{}", money(digits::rounded(price, 1))),
+                    false => money(digits::rounded(price, 2)),
+                }
+            });
             Some(price.unwrap_or_else(|| message("frequency-never").text(wording)))
         });
     }
 
     fn add_service(&mut self, other: &OtherService) {
-        let (shown, language) = (self.shown(), self.wording.language());
+        let language = self.wording.language();
         let cell = |downtime: &Option<Estimate>| match *downtime {
             None => NONE.to_owned(),
             Some(time) if other.is_by_requests => {
-                digits::percent(&shown(time.scaled(1.0 / Nanos::SECONDS_PER_YEAR)))
+                digits::percent(&time.scaled(1.0 / Nanos::SECONDS_PER_YEAR))
             }
-            Some(time) => digits::duration(&shown(time)),
+            Some(time) => digits::duration(&time),
         };
         let title = match other.is_by_requests {
             true => message("compare-row-requests"),

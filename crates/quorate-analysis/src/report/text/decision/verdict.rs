@@ -1,6 +1,6 @@
 //! The sentences of a decision: the choice, the price of each step, overload and lost writes.
 
-use super::table::has_step_row;
+use super::table::{break_even, has_step_row};
 use super::{Standing, label, name};
 use crate::analysis::decision::{Decision, DesignFigures, TargetStatus};
 use crate::diagnostic::{Diagnostic, Language, message};
@@ -73,7 +73,7 @@ pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diag
             )
         }
     };
-    sentences.extend(steps(decision, subject));
+    sentences.extend(steps(decision, subject, language));
     sentences.extend(chosen.and_then(|chosen| same_price(decision, chosen)));
     sentences.extend(overload(decision, subject));
     sentences.extend(subject.and_then(lost_writes));
@@ -123,7 +123,11 @@ fn doubts(decision: &Decision, chosen: &DesignFigures) -> impl Iterator<Item = D
 }
 
 /// Every step, or with many designs the steps to and from the `subject`.
-fn steps(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnostic> {
+fn steps(
+    decision: &Decision,
+    subject: Option<&DesignFigures>,
+    language: Language,
+) -> Vec<Diagnostic> {
     let mut designs = Vec::from_iter(&decision.designs);
     let cost = |one: &DesignFigures| one.cost_per_year.unwrap_or_default();
     designs.order_by(|a, b| {
@@ -141,10 +145,10 @@ fn steps(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnostic
         let loads = to.utilisation_one_lost.zip(from.utilisation_one_lost);
         let adds_capacity = loads.is_some_and(|(to, from)| to < 0.99 * from);
         let factor = share(decision, to) / share(decision, from);
-        let sentence = match step.break_even_per_hour {
-            Some(price) => (message("decision-step-pays").value("price", forecast::number(price)))
+        let sentence = match break_even(step, language) {
+            Some(price) => (message("decision-step-pays").value("price", price))
                 .value("currency", &decision.currency),
-            None if step.saved_s_per_year.estimate > 0.0 => {
+            None if step.saved_s_per_year.estimate != 0.0 && step.saved_s_per_year.high > 0.0 => {
                 message("decision-step-unmeasured").value("capacity", adds_capacity)
             }
             None if step.saved_s_per_year.high < 0.0 && factor.is_finite() && factor >= WORSE => {

@@ -11,6 +11,7 @@ use crate::report::causes::{condition, with_mechanism};
 use crate::report::escape::{csv_cell, markdown_cell};
 use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::{layout, numbers, risks};
+use crate::runner::incidents::risks::Risk;
 use std::fmt::{self, Write};
 
 /// The maximum number of rows in each table for people.
@@ -21,6 +22,16 @@ impl fmt::Display for Explanation {
         f.write_str(&human(self))?;
         write!(f, "{}", self.assumed)
     }
+}
+
+fn risk_table(all: &[Risk]) -> String {
+    if all.is_empty() {
+        return String::new();
+    }
+    let header = risks::header(Wording::NEUTRAL);
+    let header = Vec::from_iter(header.iter().map(String::as_str));
+    let rows = risks::rows(all, all.len(), Wording::NEUTRAL);
+    table(&header, rows.into_iter()) + &folded(&format!("{}.\n", risks::floor(all)))
 }
 
 /// The tables for people, in the order of the stages, and the notes.
@@ -34,6 +45,32 @@ pub fn human(explanation: &Explanation) -> String {
             text.trim_end(),
             table(&uncertainty::HEADER, inputs)
         );
+        text += &risk_table(&explanation.expected().1.risks);
+        let all = explanation
+            .uncertainty
+            .iter()
+            .flat_map(|found| &found.sensitivity);
+        let rows = all.map(|found| {
+            let Estimate {
+                estimate,
+                low,
+                high,
+                ..
+            } = found.elasticity;
+            vec![
+                found.parameter.clone(),
+                format!("{estimate:+.2}"),
+                format!("{low:+.2}..{high:+.2}"),
+            ]
+        });
+        text += &table(
+            &[
+                "setting",
+                "elasticity of the\nexpected downtime",
+                "interval",
+            ],
+            rows,
+        );
         text.push_str("With every input at its central value:\n");
     }
     text += &format!(
@@ -45,16 +82,8 @@ pub fn human(explanation: &Explanation) -> String {
         let _ = write!(text, " {value} per year ({interval})");
     }
     text.push('\n');
-    if !explanation.risks.is_empty() {
-        let header = risks::header(Wording::NEUTRAL);
-        let rows = risks::rows(
-            &explanation.risks,
-            explanation.risks.len(),
-            Wording::NEUTRAL,
-        );
-        let header = Vec::from_iter(header.iter().map(String::as_str));
-        text.push_str(&table(&header, rows.into_iter()));
-        text.push_str(&folded(&format!("{}.\n", risks::floor(&explanation.risks))));
+    if explanation.forecast.is_none() {
+        text += &risk_table(&explanation.risks);
     }
     let down = explanation
         .downtime_s_per_year
@@ -261,14 +290,11 @@ pub fn markdown(explanation: &Explanation) -> String {
             e.high
         );
     }
-    if !explanation.risks.is_empty() {
+    let all = explanation.expected().1.risks;
+    if !all.is_empty() {
         let header = risks::header(Wording::NEUTRAL);
         let rule = vec!["---".to_owned(); header.len()];
-        let rows = risks::rows(
-            &explanation.risks,
-            explanation.risks.len(),
-            Wording::NEUTRAL,
-        );
+        let rows = risks::rows(&all, all.len(), Wording::NEUTRAL);
         text.push('\n');
         for row in [header, rule].into_iter().chain(rows) {
             let cells = Vec::from_iter(row.iter().map(|cell| markdown_cell(cell)));

@@ -27,7 +27,7 @@ pub(crate) fn lead(
         .value("service", service)
         .value("design", &explanation.scenario)
         .value("range", Spread::from(found).downtime(language));
-    Some(sentence.value("mean", forecast::downtime(found.mean)))
+    Some(sentence.value("mean", forecast::mean_downtime(found)))
 }
 
 /// What to measure next, and what would flip the decision.
@@ -43,7 +43,7 @@ pub(crate) fn sentences(explanation: &Explanation, language: Language) -> Vec<Di
             sentences.push(
                 message("explain-measure-next")
                     .value("input", forecast::input(&name(first), &first.between))
-                    .value("share", whole_percent(first.share))
+                    .value("share", forecast::input_share(first, language))
                     .value("is_time", means == Meaning::Time)
                     .value(
                         "before",
@@ -51,7 +51,9 @@ pub(crate) fn sentences(explanation: &Explanation, language: Language) -> Vec<Di
                     )
                     .value("after", amount(narrowed, means, language)),
             );
-            let share = |one: &InputShare| format!("{} {}", name(one), whole_percent(one.share));
+            let share = |one: &InputShare| {
+                format!("{} {}", name(one), forecast::input_share(one, language))
+            };
             let others = Vec::from_iter(others.iter().take(OTHER_INPUTS).map(share));
             if !others.is_empty() {
                 sentences.push(message("explain-other-inputs").value("inputs", others));

@@ -1,8 +1,7 @@
 //! The total costs in a plan whose downtime has a price.
 
-use super::{DesignReport, Meaning, PlanReport};
+use super::PlanReport;
 use crate::analysis::decision::downtime_cost;
-use crate::runner::forecast::Forecast;
 
 impl PlanReport {
     /// Recommends the lowest expected total cost among the designs that meet the targets.
@@ -21,21 +20,12 @@ impl PlanReport {
         let Some(per_hour) = self.downtime_cost_per_hour else {
             return;
         };
-        let by_requests = self.target.means == Meaning::Requests;
-        let forecast =
-            |one: &DesignReport| Some(one.forecast.as_ref()?.design.of(by_requests).clone());
-        let all = self.designs.iter().filter_map(forecast);
-        let best: Option<Forecast> = all.min_by(|a, b| a.median.total_cmp(&b.median));
         for design in &mut self.designs {
             let (Some(share), None) = (design.expected_share, design.total_cost_per_year) else {
                 continue;
             };
-            let paired = forecast(design).zip(best.as_ref());
-            let share = paired.map_or(share, |(own, best)| {
-                own.expected_beside(best, share.confidence)
-            });
             let total = design.cost_per_year + downtime_cost(per_hour, share.estimate);
-            (design.expected_share, design.total_cost_per_year) = (Some(share), Some(total));
+            design.total_cost_per_year = Some(total);
         }
     }
 }

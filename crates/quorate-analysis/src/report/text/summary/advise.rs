@@ -42,7 +42,9 @@ pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
         summary.cause(&message("advise-main-cause").value("cause", cause));
     }
     let now = advice.now().filter(|_| report.ranked_by == Meaning::Time);
-    if let Some(cause) = now.and_then(|now| causes::main_cause(&now.causes, language)) {
+    if let Some(cause) = now.and_then(|now| {
+        causes::main_cause(report.expected_causes().unwrap_or(&now.causes), language)
+    }) {
         summary.cause(&message("advise-main-cause").value("cause", cause));
     }
     if let Some(omitted) = advice.omitted() {
@@ -175,9 +177,9 @@ impl Advice<'_> {
             let now = now.of(!is_time);
             let range = over_ranges::amount(now, report.ranked_by, self.language);
             let mean = if is_time {
-                forecast::downtime(now.mean)
+                forecast::mean_downtime(now)
             } else {
-                forecast::percent(now.mean)
+                forecast::mean_percent(now)
             };
             let lead = message("advise-forecast-lead")
                 .value("service", self.service())

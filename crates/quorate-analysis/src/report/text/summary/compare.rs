@@ -238,7 +238,7 @@ fn main_cause(summary: &mut Summary, compared: &Compared<'_>, language: Language
         summary.cause(&finding.value("cause", cause));
         finding = message("run-main-cause-of-downtime");
     }
-    if let Some(cause) = causes::main_cause(&service.causes, language) {
+    if let Some(cause) = causes::main_cause(service.expected_causes(), language) {
         summary.cause(&finding.value("cause", cause));
     }
 }

@@ -9,6 +9,7 @@ pub(super) use crate::report::text::layout::listed;
 use crate::report::text::layout::{WIDTH, display_width};
 use crate::report::text::numbers::trimmed_percent;
 use crate::runner::RunOutcome;
+use crate::runner::forecast::InputShare;
 use crate::runner::main_cause::whole_percent;
 use crate::runner::outcome::{EngineKind, ServiceOutcome};
 use crate::runner::requests::ExcessFailures;
@@ -131,37 +132,35 @@ pub(super) fn forecast_headers(confidence: f64) -> Vec<Diagnostic> {
         message("column-nines"),
         message("column-downtime"),
         message("column-expected"),
-        message("column-central").value("level", trimmed_percent(confidence)),
+        interval_header(confidence),
     ]
 }
 
-/// The forecast of a service, then its downtime at the central values.
+/// The range of a forecast, then its mean with an interval.
 pub(super) fn forecast_figures(
     summary: &Summary,
     service: &ServiceOutcome,
     language: Language,
 ) -> Vec<String> {
-    let downtime = &service.downtime_s_per_year;
-    let central = match digits::duration_interval(downtime, language) {
-        interval if interval.is_empty() || digits::is_bound(downtime) => digits::duration(downtime),
-        interval => {
-            let ends = interval.rsplit_once(' ').map_or("", |(ends, _unit)| ends);
-            format!("{} ({ends})", digits::duration(downtime))
-        }
-    };
     let Some(found) = &service.forecast else {
-        let (none, dash) = (summary.text(&message("cell-no-forecast")), || {
-            "-".to_owned()
-        });
-        return vec![dash(), dash(), none, dash(), central];
+        let central =
+            message("cell-central").value("time", digits::duration(&service.downtime_s_per_year));
+        let dash = || "-".to_owned();
+        return vec![
+            dash(),
+            dash(),
+            summary.text(&message("cell-no-forecast")),
+            summary.text(&central),
+            dash(),
+        ];
     };
     let range = Spread::from(found);
     vec![
         range.availability(language),
         range.nines(language),
         range.downtime(language),
-        forecast::downtime(found.mean),
-        central,
+        forecast::mean_downtime(found),
+        digits::duration_interval(&service.expected_s_per_year(), language),
     ]
 }
 
@@ -181,18 +180,42 @@ pub(super) fn largest_uncertainty(
 ) -> Option<Diagnostic> {
     let found = service.experienced_forecast()?;
     let shares = found.input_shares();
-    let largest = shares.first().filter(|_| found.has_significant_width())?;
-    let name = settings::input(&largest.input, language);
-    let sentence =
-        message("run-largest-uncertainty").value("input", forecast::input(&name, &largest.between));
-    Some(sentence.value("share", forecast::probability(largest.share)))
+    let name = |input: &InputShare| settings::input(&input.input, language);
+    match InputShare::leading(&shares)[..] {
+        _ if !found.has_significant_width() => None,
+        [largest] => {
+            let sentence = message("run-largest-uncertainty")
+                .value("input", forecast::input(&name(largest), &largest.between));
+            Some(sentence.value("share", forecast::input_share(largest, language)))
+        }
+        // With more rivals the sample supports no ranking.
+        ref tied @ ([_, _] | [_, _, _]) => {
+            let with_share = |input: &&InputShare| {
+                format!(
+                    "{} ({})",
+                    name(input),
+                    forecast::input_share(input, language)
+                )
+            };
+            Some(
+                message("run-largest-uncertainties")
+                    .value("inputs", Vec::from_iter(tied.iter().map(with_share))),
+            )
+        }
+        _ => None,
+    }
 }
 
 /// How the figures were obtained.
 pub(super) fn method(summary: &Summary, designs: &[&RunOutcome]) -> Vec<String> {
     let is_sampled = |design: &&&RunOutcome| design.engine_kind() != EngineKind::Solve;
     let sampled = designs.iter().filter(is_sampled);
+    let services = designs.iter().flat_map(|design| &design.services);
+    let points = services
+        .filter_map(|(_, service)| Some(service.forecast_basis.as_ref()?.points))
+        .min();
     let how = match sampled.min_by_key(|design| design.replications) {
+        _ if points > Some(0) => message("method-forecast").value("points", points),
         None => message("method-solved"),
         Some(design) if design.engine_kind() == EngineKind::Rare => message("method-rare"),
         Some(design) => {
@@ -283,12 +306,16 @@ pub(super) fn cautions(design: &RunOutcome, language: Language) -> Vec<Diagnosti
 fn is_superseded(warning: &Diagnostic, design: &RunOutcome) -> bool {
     let is_unseen = warning.code.starts_with("no-downtime-");
     let has_own_basis = |name: &String| {
-        let basis = design
+        design
             .service(name)
-            .and_then(|one| one.forecast_basis.as_ref());
-        basis.is_some_and(|basis| is_unseen || basis.engine != EngineKind::Simulate.name())
+            .is_some_and(|service| service.forecast.is_some())
     };
-    (is_unseen || warning.code.starts_with("downtime-concentrated"))
+    // Without such a note, the user may have asked for that very run.
+    let is_automatic = design
+        .diagnostics
+        .iter()
+        .any(|note| note.code.starts_with("auto-took-") || note.code.starts_with("refined-"));
+    (is_unseen || is_automatic && warning.code.starts_with("downtime-concentrated"))
         && !warning.services.is_empty()
         && warning.services.iter().all(has_own_basis)
 }
@@ -328,13 +355,16 @@ pub(super) fn delayed_without_limit(design: &RunOutcome) -> Option<Estimate> {
 
 /// The systems that lost acknowledged writes, with their losses per year, most frequent first.
 pub(super) fn losses(design: &RunOutcome) -> Vec<(&str, Estimate)> {
-    let systems = design
-        .data_loss
-        .iter()
-        .filter(|(_, found)| found.rpo_s.is_some());
-    let mut losses: Vec<_> = systems
-        .map(|(name, found)| (name.as_str(), found.per_year.data_loss_events))
-        .collect();
+    let per_year = design.data_loss.iter().filter_map(|(name, found)| {
+        let expected = design
+            .services
+            .iter()
+            .find_map(|(_, service)| service.expected.as_ref()?.data_loss.get(name));
+        let events = expected.unwrap_or(&found.per_year).data_loss_events;
+        (found.rpo_s.is_some() || !digits::is_bound(&events) && events.estimate > 0.0)
+            .then_some((name.as_str(), events))
+    });
+    let mut losses = Vec::from_iter(per_year);
     losses.order_by(|(_, a), (_, b)| b.estimate.total_cmp(&a.estimate));
     losses
 }

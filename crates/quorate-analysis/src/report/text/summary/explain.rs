@@ -11,6 +11,7 @@ use crate::report::text::numbers::{significant, trimmed_percent};
 use crate::report::text::risks;
 use crate::report::{causes, settings};
 use crate::runner::causes::RootCause;
+use crate::runner::incidents::Breakdown;
 use crate::runner::main_cause::whole_percent;
 use crate::scenario::dependency::DEPENDENCY;
 
@@ -42,25 +43,29 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
     for sentence in uncertainty::sentences(explanation, language) {
         summary.finding(&sentence);
     }
-    match &explanation.downtime_s_per_year {
+    let (downtime, parts) = &explanation.expected();
+    match downtime {
         Some(downtime) if downtime.estimate > 0.0 => {
             let interval = digits::duration_interval(downtime, language);
             let verdict = match interval.is_empty() {
-                _ if lead.is_some() => message("explain-central"),
                 true => about(message("explain-downtime-exact")),
                 false => (about(message("explain-downtime")).value("interval", interval))
                     .value("level", trimmed_percent(explanation.confidence)),
             };
             let verdict = verdict.value("downtime", digits::duration(downtime));
-            summary.verdict(Tone::Neutral, &verdict);
-            summary.verdict(Tone::Neutral, &why(explanation, language));
-            if explanation.risks.is_empty() {
-                summary.table(root_causes(&summary, explanation, downtime, language));
-            } else {
-                summary.verdict(Tone::Neutral, &risks::floor(&explanation.risks));
-                summary.table(risk_table(explanation, downtime, wording));
+            if lead.is_none() {
+                summary.verdict(Tone::Neutral, &verdict);
             }
-            for finding in strongest(explanation, language).chain(component(explanation)) {
+            summary.verdict(Tone::Neutral, &why(parts, language));
+            if parts.risks.is_empty() {
+                summary.table(root_causes(&summary, parts, downtime, language));
+            } else {
+                summary.verdict(Tone::Neutral, &risks::floor(&parts.risks));
+                summary.table(risk_table(parts, downtime, wording));
+            }
+            // Importance is measured at the central values, so it may not explain a forecast.
+            let component = component(explanation).filter(|_| lead.is_none());
+            for finding in strongest(explanation, language).chain(component) {
                 summary.finding(&finding);
             }
         }
@@ -82,9 +87,9 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
 }
 
 /// The main cause, or else the condition that fails.
-fn why(explanation: &Explanation, language: Language) -> Diagnostic {
-    let main_cause = causes::main_cause(&explanation.causes, language);
-    match (main_cause, explanation.attribution.first()) {
+fn why(parts: &Breakdown, language: Language) -> Diagnostic {
+    let main_cause = causes::main_cause(&parts.causes, language);
+    match (main_cause, parts.attribution.first()) {
         (Some(sentence), _) => message("explain-main-cause").value("sentence", sentence),
         (None, Some(failed)) => message("explain-condition")
             .value("condition", causes::condition(failed, language))
@@ -93,10 +98,10 @@ fn why(explanation: &Explanation, language: Language) -> Diagnostic {
     }
 }
 
-fn risk_table(explanation: &Explanation, downtime: &Estimate, wording: Wording) -> SummaryTable {
+fn risk_table(parts: &Breakdown, downtime: &Estimate, wording: Wording) -> SummaryTable {
     SummaryTable {
         header: risks::header(wording),
-        rows: risks::rows(&explanation.risks, RISKS, wording),
+        rows: risks::rows(&parts.risks, RISKS, wording),
         numeric: risks::NUMERIC.into(),
         legend: vec![risks::total(downtime, wording).text(wording)],
     }
@@ -104,7 +109,7 @@ fn risk_table(explanation: &Explanation, downtime: &Estimate, wording: Wording) 
 
 fn root_causes(
     summary: &Summary,
-    explanation: &Explanation,
+    parts: &Breakdown,
     downtime: &Estimate,
     language: Language,
 ) -> SummaryTable {
@@ -133,7 +138,7 @@ fn root_causes(
     ];
     SummaryTable {
         header: header.iter().map(|label| summary.text(label)).collect(),
-        rows: explanation.causes.root_causes.iter().map(row).collect(),
+        rows: parts.causes.root_causes.iter().map(row).collect(),
         numeric: vec![1, 2],
         legend: Vec::new(),
     }
@@ -152,13 +157,15 @@ fn strongest(explanation: &Explanation, language: Language) -> impl Iterator<Ite
         let is_significant = one.elasticity.low > 0.0 || one.elasticity.high < 0.0;
         is_significant && one.elasticity.estimate.abs() >= NOTABLE_ELASTICITY
     };
-    let is_assumption = |one: &&Sensitivity| {
-        let field = one.parameter.rsplit('.').next();
-        matches!(field, Some("failure" | "repair" | "mtbf" | "mttr"))
-    };
-    let notable = || explanation.sensitivity.iter().filter(is_notable);
-    let assumption = notable().find(is_assumption);
-    let setting = notable().find(|one| !is_assumption(one));
+    let all = explanation
+        .uncertainty
+        .as_ref()
+        .map_or(&explanation.sensitivity, |over_ranges| {
+            &over_ranges.sensitivity
+        });
+    let notable = || all.iter().filter(is_notable);
+    let assumption = notable().find(|found| found.is_assumption());
+    let setting = notable().find(|found| !found.is_assumption());
     let sentences = [
         assumption.map(|one| effect(message("explain-assumption"), one, language)),
         setting.map(|one| effect(message("explain-setting"), one, language)),
@@ -169,7 +176,8 @@ fn strongest(explanation: &Explanation, language: Language) -> impl Iterator<Ite
 fn effect(sentence: Diagnostic, one: &Sensitivity, language: Language) -> Diagnostic {
     let elasticity = &one.elasticity;
     let is_precise = elasticity.high - elasticity.low < 0.2 * elasticity.estimate.abs();
-    let effect = match is_precise {
+    // Near a probability of 1 there is no value that is 1% higher.
+    let effect = match is_precise && elasticity.estimate > -100.0 {
         true => message("explain-effect").value("size", significant(elasticity.estimate.abs(), 2)),
         false => message("explain-direction"),
     };
@@ -198,7 +206,19 @@ fn component(explanation: &Explanation) -> Option<Diagnostic> {
 
 /// The warnings, then the notes without which the figures would be misread.
 fn cautions(explanation: &Explanation, service: &str) -> Vec<Diagnostic> {
-    let listed = || explanation.diagnostics.iter();
+    // These concern the run at the central values, which a forecast replaces.
+    let is_replaced = |remark: &Diagnostic| {
+        explanation.forecast.is_some()
+            && ["no-downtime-", "downtime-concentrated", "downtime-partly-"]
+                .iter()
+                .any(|start| remark.code.starts_with(start))
+    };
+    let listed = || {
+        explanation
+            .diagnostics
+            .iter()
+            .filter(|remark| !is_replaced(remark))
+    };
     let is_warning = |one: &&Diagnostic| {
         let is_repeated = !one.is_about_input()
             || design::is_unplaced_demand(one) && one.concerns(&explanation.service);

@@ -33,7 +33,7 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
             if let Some(cause) = cause_of_failed_requests(outcome, explained_name, language) {
                 summary.cause(&message("run-main-cause").value("cause", cause));
             }
-            if let Some(cause) = causes::main_cause(&explained.causes, language) {
+            if let Some(cause) = causes::main_cause(explained.expected_causes(), language) {
                 let finding = match explained.failures_beyond_downtime() {
                     Some(_) => message("run-main-cause-of-downtime"),
                     None => message("run-main-cause"),
@@ -102,9 +102,9 @@ fn headline(
         let (tone, sentence, mean) = match service.forecast_beyond_downtime() {
             Some(failed) => {
                 let range = Spread::from(failed).percent(language);
-                let mean = forecast::percent(failed.mean);
+                let mean = forecast::mean_percent(failed);
                 // Overload does not depend on failure rates, so it may leave no range.
-                let sentence = match range == mean {
+                let sentence = match range == forecast::percent(failed.median) {
                     true => message("run-requests-fail"),
                     false => message("run-forecast-requests"),
                 };
@@ -113,12 +113,12 @@ fn headline(
             None if is_stated => (
                 Tone::Neutral,
                 message("run-forecast-downtime"),
-                forecast::downtime(found.mean),
+                forecast::mean_downtime(found),
             ),
             None => (
                 Tone::Neutral,
                 message("run-forecast"),
-                forecast::downtime(found.mean),
+                forecast::mean_downtime(found),
             ),
         };
         let sentence = (sentence.value("subject", subject).value("mean", mean))
@@ -179,9 +179,12 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
             },
         ),
         (message("column-planned"), |_, service, _| {
-            Some(digits::duration(
-                &service.planned.as_ref()?.planned_downtime_s_per_year,
-            ))
+            let central = service.planned.as_ref()?.planned_downtime_s_per_year;
+            let expected = service
+                .expected
+                .as_ref()
+                .and_then(|parts| parts.planned_downtime_s_per_year);
+            Some(digits::duration(&expected.unwrap_or(central)))
         }),
         (message("column-claim"), |summary, service, _| {
             let status = summary.text(&claim::status_text(claim::status(service)?));
@@ -203,7 +206,7 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
     }
     rows.insert(0, header.iter().map(|title| summary.text(title)).collect());
     // Nines repeat the availability, so they go first where the line is too narrow; then outages.
-    // Of a forecast, the availability is the wider of the two; then the central value goes.
+    // Of a forecast, the availability is the wider of the two; then the interval goes.
     design::drop_to_fit(&mut rows, if has_forecast { &[1, 4, 1] } else { &[2, 4] });
     SummaryTable {
         header: rows.remove(0),

@@ -1,6 +1,6 @@
 //! Settings that contain ranges: shown by their central values, and scaled with their ranges.
 
-use super::{SHAPES, TIMES, quantity, short_time, three_digits};
+use super::{SHAPES, TIMES, quantity, share, short_time, three_digits};
 use crate::scenario::document::{self, Item, Value};
 use crate::scenario::{Files, NoFiles, range, shorthand, units};
 
@@ -64,6 +64,19 @@ pub(crate) fn scaled(item: &Item, factor: f64) -> String {
             item.toml()
         ),
     }
+}
+
+/// A range of probabilities whose complements are divided by `factor`, as TOML.
+pub(super) fn closer_to_one(item: &Item, factor: f64) -> Option<String> {
+    let mut copy = item.clone();
+    let Value::Array(ends) = &mut copy.at_mut("between")?.value else {
+        return None;
+    };
+    for end in ends {
+        let probability = share(&as_argument(end)).filter(|share| *share < 1.0)?;
+        end.value = Value::Float(1.0 - (1.0 - probability) / factor);
+    }
+    Some(copy.toml())
 }
 
 /// With three digits. None for a distribution that has more than times and shapes.

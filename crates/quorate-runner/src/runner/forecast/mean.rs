@@ -1,0 +1,90 @@
+//! The mean of a forecast: a weighted average, with an interval from independent scramblings.
+
+use super::Forecast;
+use crate::estimate::{self, Estimate, Moments, weighted_total};
+use crate::runner::forecaster::Plan;
+use std::sync::Arc;
+
+/// Point `n` belongs to scrambling `n % SCRAMBLINGS`.
+pub(in crate::runner) const SCRAMBLINGS: usize = 8;
+
+pub(in crate::runner) struct Mean {
+    pub plan: Arc<Plan>,
+    /// The weighted value of each point.
+    pub values: Vec<f64>,
+    /// The estimate of each scrambling.
+    estimates: [f64; SCRAMBLINGS],
+}
+
+impl std::fmt::Debug for Mean {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.estimates.fmt(f)
+    }
+}
+
+fn by_scrambling(values: &[f64]) -> [f64; SCRAMBLINGS] {
+    let each = (values.len() / SCRAMBLINGS) as f64;
+    std::array::from_fn(|first| values[first..].iter().step_by(SCRAMBLINGS).sum::<f64>() / each)
+}
+
+fn moments(values: impl IntoIterator<Item = f64>) -> Moments {
+    let mut moments = Moments::new();
+    values.into_iter().for_each(|value| moments.push(value));
+    moments
+}
+
+impl Mean {
+    /// A variant has only the first points of its `baseline`. The others improve it through the
+    /// downtime that both designs have, as a control variate.
+    pub fn new(values: Vec<f64>, plan: Arc<Plan>, baseline: Option<&Forecast>) -> Mean {
+        let mut estimates = by_scrambling(&values);
+        if let Some(baseline) = baseline.and_then(|forecast| forecast.average.as_ref())
+            && let Some(shared) = baseline.values.get(..values.len())
+        {
+            let common: f64 = values
+                .iter()
+                .zip(shared)
+                .map(|(own, other)| own.min(*other))
+                .sum();
+            let slope =
+                (common / shared.iter().sum::<f64>().max(f64::MIN_POSITIVE)).clamp(0.0, 1.0);
+            for (index, of_shared) in by_scrambling(shared).into_iter().enumerate() {
+                estimates[index] =
+                    (estimates[index] - slope * of_shared) + slope * baseline.estimates[index];
+            }
+        }
+        Mean {
+            plan,
+            values,
+            estimates,
+        }
+    }
+
+    /// The upper bound allows for one more point as far above the mean as the largest.
+    pub(super) fn estimate(&self, confidence: f64) -> Estimate {
+        let points = moments(self.values.iter().copied());
+        let largest =
+            (points.max() - points.mean()).max(0.0) / (self.values.len() / SCRAMBLINGS) as f64;
+        weighted_total(&moments(self.estimates), largest, confidence).clamped(0.0, 1.0)
+    }
+
+    /// By the delta method.
+    pub(super) fn log_ratio(&self, other: &Mean, confidence: f64) -> Estimate {
+        let [own, of_other] = [self, other].map(|mean| moments(mean.estimates).mean());
+        let linearised = self
+            .estimates
+            .iter()
+            .zip(other.estimates)
+            .map(|(a, b)| libm::log(own / of_other) + a / own - b / of_other);
+        estimate::mean(&moments(linearised), confidence)
+    }
+
+    pub(super) fn minus(&self, other: &Mean, confidence: f64) -> Estimate {
+        let differences = self
+            .estimates
+            .iter()
+            .zip(other.estimates)
+            .map(|(own, other)| own - other);
+        estimate::mean(&moments(differences), confidence).clamped(-1.0, 1.0)
+    }
+}

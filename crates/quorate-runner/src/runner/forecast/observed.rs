@@ -1,0 +1,161 @@
+//! The evaluated points behind a response: what it is fitted to, checked against and paired by.
+
+use crate::estimate::surface::{Observations, Surface};
+use crate::runner::forecaster::{Point, Series};
+use crate::sort::Sort;
+use std::collections::BTreeMap;
+
+/// Points with a smaller weight lie so far out that they matter to the mean alone.
+const MIN_WEIGHT: f64 = 0.02;
+/// On each side of a surface this many points are evaluated again, and it must predict this many of them.
+const CHECKS: (usize, usize) = (6, 2);
+/// Worst misses within this fraction move a percentile less than the error of a sample quantile.
+const CLOSE_ENOUGH: f64 = 0.25;
+/// Two designs are paired if they share this many points.
+const MIN_SHARED: usize = 16;
+
+/// Evaluates the point with this index again, with other random numbers.
+pub(in crate::runner) type Repeat<'a> = dyn Fn(usize) -> Option<f64> + 'a;
+
+pub(super) struct Observed {
+    pub fitted: Observations,
+    /// For each of its parts, the name of the cause.
+    causes: Vec<u64>,
+    /// For each of its points, the index in the sample and the weight.
+    places: Vec<(usize, f64)>,
+}
+
+/// The difference of two non-negative values as a fraction of the larger.
+fn relative(a: f64, b: f64) -> f64 {
+    (a - b) / a.max(b).max(f64::MIN_POSITIVE)
+}
+
+impl Observed {
+    pub fn new(points: &[Point], series: &Series, is_exact: bool) -> Observed {
+        let weights = points.iter().map(|point| point.weight).enumerate();
+        let places = Vec::from_iter(weights.filter(|(_, weight)| *weight >= MIN_WEIGHT));
+        let kept = || places.iter().map(|(index, _)| *index);
+        Observed {
+            fitted: Observations {
+                numbers: kept().map(|index| points[index].number).collect(),
+                points: kept().map(|index| points[index].scores.clone()).collect(),
+                parts: series
+                    .causes
+                    .values()
+                    .map(|values| kept().map(|index| values[index]).collect())
+                    .collect(),
+                is_exact,
+            },
+            causes: series.causes.keys().map(|(name, _)| *name).collect(),
+            places,
+        }
+    }
+
+    /// Whether the misses of a surface are noise. The points that it misses most are evaluated again:
+    /// if their first values predict the new ones better than it does, its shape is wrong.
+    pub fn confirms(&self, surface: &Surface, repeat: &Repeat<'_>) -> bool {
+        let totals = self.fitted.totals();
+        let predicted = Vec::from_iter(
+            self.fitted
+                .points
+                .iter()
+                .map(|scores| surface.value(scores)),
+        );
+        let miss = |at: usize| relative(totals[at], predicted[at]) * self.places[at].1.min(1.0);
+        let mut order = Vec::from_iter(0..totals.len());
+        order.order_by(|a, b| miss(*a).total_cmp(&miss(*b)));
+        let is_predicted = |at: &&usize| {
+            let (first, predicted) = (totals[**at], predicted[**at]);
+            repeat(self.places[**at].0).is_some_and(|new| {
+                // Where outages are rare, two zeros say nothing.
+                new + first == 0.0
+                    || (new - predicted).abs() <= (new - first).abs().max(CLOSE_ENOUGH * new)
+            })
+        };
+        let passes = |worst: &mut dyn Iterator<Item = &usize>| {
+            worst
+                .take(CHECKS.0)
+                .filter(is_predicted)
+                .nth(CHECKS.1 - 1)
+                .is_some()
+        };
+        passes(&mut order.iter()) && passes(&mut order.iter().rev())
+    }
+
+    /// The values by cause at a point.
+    fn by_cause(&self, at: usize) -> impl Iterator<Item = (u64, f64)> {
+        self.causes
+            .iter()
+            .zip(&self.fitted.parts)
+            .map(move |(cause, values)| (*cause, values[at]))
+    }
+
+    /// This design minus the `reference`, by cause, where both had the same inputs; and the sum of
+    /// both there. The inputs are those of the reference, followed by the others; `places` are its own.
+    pub fn minus(
+        &self,
+        reference: &Observed,
+        places: &[usize],
+    ) -> Option<(Observations, Vec<f64>)> {
+        let others = BTreeMap::from_iter(reference.fitted.numbers.iter().zip(0usize..));
+        let shared = self
+            .fitted
+            .numbers
+            .iter()
+            .enumerate()
+            .filter_map(|(own, number)| {
+                let other = *others.get(number)?;
+                let mut scores = reference.fitted.points[other].clone();
+                for (score, place) in self.fitted.points[own].iter().zip(places) {
+                    match scores.get(*place) {
+                        Some(known) if known != score => return None,
+                        Some(_) => {}
+                        None => scores.push(*score),
+                    }
+                }
+                Some((own, other, scores))
+            });
+        let shared = Some(Vec::from_iter(shared)).filter(|shared| shared.len() >= MIN_SHARED)?;
+        let (mut parts, mut sums) = (BTreeMap::new(), vec![0.0; shared.len()]);
+        for (at, (own, other, _)) in shared.iter().enumerate() {
+            let subtracted = reference
+                .by_cause(*other)
+                .map(|(cause, value)| (cause, -value));
+            for (cause, value) in self.by_cause(*own).chain(subtracted) {
+                parts
+                    .entry(cause)
+                    .or_insert_with(|| vec![0.0; shared.len()])[at] += value;
+                sums[at] += value.abs();
+            }
+        }
+        let differences = Observations {
+            numbers: shared
+                .iter()
+                .map(|(own, ..)| self.fitted.numbers[*own])
+                .collect(),
+            points: shared.into_iter().map(|(.., scores)| scores).collect(),
+            parts: parts.into_values().collect(),
+            is_exact: self.fitted.is_exact && reference.fitted.is_exact,
+        };
+        Some((differences, sums))
+    }
+}
+
+/// This many equally spaced quantiles of the weighted points, and their effective number.
+pub(super) fn quantiles(points: &[Point], series: &Series, count: usize) -> (Vec<f64>, f64) {
+    let mut pairs = Vec::from_iter(
+        points
+            .iter()
+            .enumerate()
+            .map(|(at, point)| (series.total(at), point.weight)),
+    );
+    pairs.order_by(|a, b| a.0.total_cmp(&b.0));
+    let total: f64 = pairs.iter().map(|(_, weight)| weight).sum();
+    let (mut all, mut below, mut squares) = (Vec::new(), 0.0, 0.0);
+    for (value, weight) in pairs {
+        below += weight;
+        squares += weight * weight;
+        all.resize((count as f64 * below / total).round() as usize, value);
+    }
+    (all, total * total / squares)
+}

@@ -1,0 +1,73 @@
+//! How much work a forecast gets. It counts points and events, not seconds, so results do not depend
+//! on the machine.
+
+use super::evaluator::MAX_ROUNDS;
+use crate::scenario::Scenario;
+
+/// The figures below hold for this many configured replications, those of a template.
+const USUAL_REPLICATIONS: f64 = 300.0;
+const POINTS: f64 = 128.0;
+/// The relative standard error at which sampling stops.
+const ERROR: f64 = 0.035;
+/// Until then the points may grow by this factor, or by half of it where they are costly.
+const GROWTH: f64 = 4.0;
+/// The events of a point's incidents; at least this share of those of its plain simulation.
+const EVENTS: (f64, f64) = (5_000.0, 0.4);
+/// Starting a plain replication, and one of incidents, costs about this many events.
+const START_EVENTS: (f64, f64) = (50.0, 500.0);
+/// With more plain events at a point, as in a whole stack, the normal precision is at most that of this
+/// many replications.
+const COSTLY: (f64, f64) = (50_000.0, 100.0);
+const FEWEST_POINTS: usize = 32;
+
+#[derive(Clone, Copy)]
+pub(super) struct Effort {
+    pub pilot_points: usize,
+    pub first_points: usize,
+    pub most_points: usize,
+    pub error: f64,
+    /// The plain replications of a point.
+    pub plain_rounds: u64,
+    /// Its replications of incidents, and the events of each.
+    pub rounds: u64,
+    pub events: f64,
+}
+
+impl Effort {
+    /// For a design whose plain replication has this many events.
+    pub fn new(scenario: &Scenario, replications: u64, plain_events: u64) -> Effort {
+        let (asked, plain) = (
+            (replications as f64 / USUAL_REPLICATIONS).sqrt(),
+            plain_events as f64,
+        );
+        // A demand takes a second plain simulation.
+        let has_demand = scenario.services.iter().any(|spec| spec.demand.is_some());
+        let is_costly = plain * (1.0 + f64::from(has_demand)) > COSTLY.0;
+        let scale = match is_costly {
+            true => {
+                asked
+                    * (COSTLY.1 / scenario.run.replications as f64)
+                        .min(1.0)
+                        .sqrt()
+            }
+            false => asked,
+        };
+        // Sobol points are balanced at powers of two.
+        let first_points =
+            (libm::exp2(libm::round(libm::log2(POINTS * scale))) as usize).max(FEWEST_POINTS);
+        let events = (EVENTS.0 * scale.min(1.0)).max(EVENTS.1 * plain);
+        // Only where the configured replications are costly do the points grow in proportion to them.
+        let growth = asked.max(asked * asked * (plain / EVENTS.0).min(1.0));
+        let most = growth * POINTS * GROWTH / (1.0 + f64::from(is_costly));
+        let rounds = ((events / (4.0 * plain + START_EVENTS.1)) as u64).max(1);
+        Effort {
+            pilot_points: (first_points / 2).clamp(FEWEST_POINTS, POINTS as usize),
+            first_points,
+            most_points: first_points.max(most as usize),
+            error: ERROR / scale,
+            plain_rounds: ((events / (plain + START_EVENTS.0)) as u64).clamp(1, MAX_ROUNDS),
+            rounds,
+            events: events / rounds as f64,
+        }
+    }
+}

@@ -1,0 +1,374 @@
+//! Evaluates some services of one design at given inputs, over the full horizon.
+
+use super::layout::Layout;
+use super::points::{Requests, ServiceShares};
+use crate::engine::SimulationError;
+use crate::engine::causes::Sources;
+use crate::engine::incidents::{Allocation, IncidentTotals, Stratum};
+use crate::engine::simulate::Simulator;
+use crate::engine::solve::Limits;
+use crate::model::{Model, build, with_width};
+use crate::runner::causes::Names;
+use crate::runner::incidents::{self, Breakdown, Replications};
+use crate::runner::refine::Refiner;
+use crate::runner::{ProgressObserver, RunConfig, RunError, main_cause, solve};
+use crate::scenario::{Files, Scenario, read};
+use std::sync::Arc;
+
+/// The largest chain that costs no more than a simulated point.
+const MAX_STATES: usize = 200;
+/// The steady state stands for the horizon if they differ by less than this fraction.
+const MAX_TRANSIENT: f64 = 1e-3;
+/// A node is often down from this ratio of MTTR to MTBF on.
+const OFTEN_DOWN: f64 = 0.05;
+/// Replications of a forecast begin here, apart from those at the central values.
+const FIRST_REPLICATION: u64 = 3 << 48;
+/// The most replications of one point.
+pub(super) const MAX_ROUNDS: u64 = 1 << 8;
+
+/// How the downtime of a point is computed.
+#[derive(Clone)]
+pub(super) enum Method {
+    Solve,
+    Incidents {
+        allocation: Allocation,
+        rounds: u64,
+        /// Whether a separate simulation decides between incidents and plain simulation. Where that
+        /// choice is often close, making it from the result itself would bias the result.
+        has_trial: bool,
+    },
+    Simulate,
+}
+
+/// The work at each point.
+#[derive(Clone)]
+pub(super) struct Work {
+    pub method: Method,
+    /// The replications of any plain simulation.
+    pub rounds: u64,
+    /// Incidents with more events give way to plain simulation, and that to an error.
+    pub max_events: u64,
+}
+
+#[derive(Default)]
+pub(super) struct Evaluation {
+    pub services: Vec<ServiceShares>,
+    /// Empty for a solution.
+    pub totals: IncidentTotals,
+    pub layout: Layout,
+}
+
+impl Evaluation {
+    pub fn is_undivided(&self) -> bool {
+        self.totals
+            .strata
+            .iter()
+            .any(|totals| totals.stratum == Stratum::UNDIVIDED)
+    }
+}
+
+/// A scenario with its ranges at these scores.
+pub(super) fn at_scores(
+    scenario: &Scenario,
+    files: &dyn Files,
+    scores: &[f64],
+) -> Result<Scenario, RunError> {
+    let score = |name: &str| {
+        let place = scenario
+            .ranges()
+            .iter()
+            .position(|range| range.name == name);
+        place.map_or(0.0, |place| scores[place])
+    };
+    read::drawn(scenario, files, &score).map_err(RunError::Scenario)
+}
+
+/// Incident sampling would take the repairs of such nodes for lives.
+fn often_down_nodes(scenario: &Scenario) -> usize {
+    let nodes = scenario.nodes.iter();
+    nodes
+        .filter(|node| node.repair.mean() > OFTEN_DOWN * node.failure.mean())
+        .count()
+}
+
+fn index_of(service: &str, scenario: &Scenario) -> usize {
+    let index = scenario
+        .services
+        .iter()
+        .position(|spec| spec.name == service);
+    index.expect("only services of the design are evaluated")
+}
+
+pub(super) struct Evaluator<'a> {
+    pub scenario: &'a Scenario,
+    pub files: &'a (dyn Files + Sync),
+    pub services: Vec<String>,
+    pub config: RunConfig,
+    pub observer: &'a dyn ProgressObserver,
+}
+
+impl Evaluator<'_> {
+    /// A scenario with only these services and their lost writes.
+    fn part(&self, scenario: &Scenario) -> Scenario {
+        let mut part = Refiner::new(scenario, self.files, &self.config, self.observer)
+            .restricted_to(&self.services);
+        part.counts_data_loss = self.scenario.counts_data_loss;
+        part
+    }
+
+    fn limits() -> Limits {
+        Limits {
+            states: MAX_STATES,
+            exact: true,
+            ..Limits::default()
+        }
+    }
+
+    /// Whether the design has a small exact chain, which is in its steady state for nearly all of
+    /// the horizon.
+    pub fn is_solvable(&self) -> bool {
+        let part = self.part(self.scenario);
+        // Finding out that the chain of a protocol is too large can take longer than a forecast.
+        if !part.protocols.is_empty() || solve::omission(&part).is_some() {
+            return false;
+        }
+        let (config, limits) = (&self.config, &Self::limits());
+        let Ok(steady) = solve::steady_state(&part, self.files, config, limits, self.observer)
+        else {
+            return false;
+        };
+        solve::try_run(&part, self.files, config, limits, self.observer).is_ok_and(|full| {
+            steady.iter().all(|(name, shares)| {
+                let down = full
+                    .service(name)
+                    .map_or(f64::NAN, |service| service.unavailability.estimate);
+                (shares.down - down).abs() <= MAX_TRANSIENT * down + solve::SMALLEST
+            })
+        })
+    }
+
+    /// An unbiased estimate at these scores. `number` selects the random numbers, and `weight` only
+    /// guides the allocation.
+    pub fn evaluate(
+        &self,
+        scores: &[f64],
+        (number, weight): (usize, f64),
+        work: &Work,
+    ) -> Result<Evaluation, RunError> {
+        let scenario = at_scores(self.scenario, self.files, scores)?;
+        let (part, first) = (
+            self.part(&scenario),
+            FIRST_REPLICATION + number as u64 * MAX_ROUNDS,
+        );
+        let solved = matches!(work.method, Method::Solve).then(|| self.solve(&part));
+        with_width!(&scenario, W => {
+            let mut evaluation = match solved.flatten() {
+                Some(solved) => solved,
+                None => self.sample::<W>(&part, (first, weight), work)?,
+            };
+            self.add_requests::<W>(scenario, first..first + work.rounds, &mut evaluation.services)?;
+            Ok(evaluation)
+        })
+    }
+
+    fn solve(&self, part: &Scenario) -> Option<Evaluation> {
+        let all = solve::steady_state(
+            part,
+            self.files,
+            &self.config,
+            &Self::limits(),
+            self.observer,
+        )
+        .ok()?;
+        let services = self.services.iter().map(|service| {
+            let (_, shares) = all.iter().find(|(name, _)| name == service)?;
+            Some(ServiceShares::solved(shares.down, shares.failed))
+        });
+        Some(Evaluation {
+            services: services.collect::<Option<_>>()?,
+            ..Evaluation::default()
+        })
+    }
+
+    fn simulator<'m, const W: usize>(
+        &'m self,
+        model: &'m Model<W>,
+        max_events: u64,
+    ) -> Simulator<'m, W> {
+        let RunConfig {
+            seed,
+            warm_up,
+            horizon,
+            ..
+        } = self.config;
+        Simulator::new(
+            model,
+            seed,
+            warm_up,
+            horizon,
+            max_events.min(self.config.max_events),
+        )
+        .heeding(self.observer.stop())
+    }
+
+    fn sample<const W: usize>(
+        &self,
+        part: &Scenario,
+        (first, weight): (u64, f64),
+        work: &Work,
+    ) -> Result<Evaluation, RunError> {
+        let (model, sources) = incidents::model::<W>(part, self.files)?;
+        let is_extreme = often_down_nodes(part) > often_down_nodes(self.scenario);
+        let method = if is_extreme {
+            &Method::Simulate
+        } else {
+            &work.method
+        };
+        // Plain simulation reports an error of the model if it meets it too.
+        let totals = match self.incidents(
+            (&model, &sources),
+            (first, weight),
+            (method, work.max_events),
+        ) {
+            Ok(Some(totals)) => totals,
+            _ => {
+                let mut simulator = self
+                    .simulator(&model, work.max_events)
+                    .tracing(sources.clone());
+                let mut totals = IncidentTotals::default();
+                for replication in first..first + work.rounds {
+                    let record = simulator
+                        .replicate(replication)
+                        .map_err(|error| RunError::of_replication(replication, error))?;
+                    totals.add(&IncidentTotals::of_plain(&record), 1.0 / work.rounds as f64);
+                }
+                totals
+            }
+        };
+        let horizon_s = self.config.horizon.seconds();
+        let shares = |name: &String| {
+            ServiceShares::sampled(&totals, index_of(name, part), sources.list(), horizon_s)
+        };
+        Ok(Evaluation {
+            services: self.services.iter().map(shares).collect(),
+            layout: Layout::of(&model, &sources),
+            totals,
+        })
+    }
+
+    /// None with another method, or if the cluster is seldom healthy at these inputs.
+    fn incidents<const W: usize>(
+        &self,
+        (model, sources): (&Model<W>, &Arc<Sources<W>>),
+        (first, weight): (u64, f64),
+        (method, max_events): (&Method, u64),
+    ) -> Result<Option<IncidentTotals>, SimulationError> {
+        let Method::Incidents {
+            allocation,
+            rounds,
+            has_trial,
+        } = method
+        else {
+            return Ok(None);
+        };
+        // Other random numbers than those of the plain simulation that may take its place.
+        let first = !first;
+        let config = RunConfig {
+            max_events: self.config.max_events.min(max_events),
+            ..self.config
+        };
+        let mut sampler =
+            incidents::sampler(model, sources, &config, true).heeding(self.observer.stop());
+        if !sampler.begin(first - rounds * u64::from(*has_trial))? {
+            return Ok(None);
+        }
+        let (allocation, mut totals) = (allocation.weighted(weight), IncidentTotals::default());
+        for round in 0..*rounds {
+            if round > 0 || *has_trial {
+                sampler.begin(first - round)?;
+            }
+            totals.add(
+                &sampler.sample(first - round, &allocation)?,
+                1.0 / *rounds as f64,
+            );
+        }
+        Ok(Some(totals))
+    }
+
+    /// Simulates the requests of the services that have a demand.
+    fn add_requests<const W: usize>(
+        &self,
+        mut scenario: Scenario,
+        replications: std::ops::Range<u64>,
+        all: &mut [ServiceShares],
+    ) -> Result<(), RunError> {
+        let indices = Vec::from_iter(self.services.iter().map(|name| index_of(name, &scenario)));
+        if indices
+            .iter()
+            .all(|index| scenario.services[*index].demand.is_none())
+        {
+            return Ok(());
+        }
+        scenario.tallies.clear();
+        scenario.counts_data_loss = false;
+        let model: Model<W> = build::model(&scenario, self.files).map_err(RunError::Scenario)?;
+        let model = model.for_measures();
+        let (mut simulator, rounds) = (
+            self.simulator(&model, u64::MAX),
+            (replications.end - replications.start) as f64,
+        );
+        for replication in replications {
+            let record = simulator
+                .replicate(replication)
+                .map_err(|error| RunError::of_replication(replication, error))?;
+            let loads = model.load().zip(record.load.as_ref());
+            for (demand, seen) in loads
+                .into_iter()
+                .flat_map(|(load, seen)| load.demands.iter().zip(&seen.demands))
+            {
+                let Some(place) = indices.iter().position(|index| *index == demand.service) else {
+                    continue;
+                };
+                let Requests {
+                    without_load,
+                    failed,
+                    missed,
+                } = &mut all[place].requests;
+                let requests = rounds * seen.requests.max(f64::MIN_POSITIVE);
+                *without_load += record.services[demand.service].failed_s
+                    / (rounds * self.config.horizon.seconds());
+                *failed += seen.failed / requests;
+                *missed += seen.missed / requests;
+            }
+        }
+        Ok(())
+    }
+
+    /// Names the causes and risks of each service, from independent means over the inputs.
+    pub fn breakdowns(&self, means: &[IncidentTotals]) -> Result<Vec<Breakdown>, RunError> {
+        let part = self.part(self.scenario);
+        let runs = Replications {
+            all: means,
+            config: &self.config,
+        };
+        let has_risks = incidents::suits(self.scenario, &self.config)
+            && runs
+                .strata()
+                .any(|totals| totals.stratum != Stratum::UNDIVIDED);
+        let mut all = with_width!(&part, W => {
+            let (model, sources) = incidents::model::<W>(&part, self.files)?;
+            let design = (&part, &model, &Names::new(&model, &part, &sources));
+            Vec::from_iter(self.services.iter().map(|name| Breakdown::of(runs, index_of(name, &part), design)))
+        });
+        for (name, found) in self.services.iter().zip(&mut all) {
+            main_cause::describe(
+                self.scenario,
+                name,
+                &mut found.causes,
+                &mut found.attribution,
+            );
+            found.risks.retain(|_| has_risks);
+        }
+        Ok(all)
+    }
+}

@@ -1,0 +1,59 @@
+//! An input can add or remove parts of a model, which changes the indices that results refer to.
+
+use crate::automaton::Timer;
+use crate::engine::causes::{Mechanism, Root, Source, Sources};
+use crate::engine::incidents::IncidentTotals;
+use crate::model::Model;
+
+/// What the indices of one model stand for.
+#[derive(Default, PartialEq)]
+pub(super) struct Layout {
+    sources: Vec<Source>,
+    timers: Vec<(Timer, String)>,
+}
+
+impl Layout {
+    pub fn of<const W: usize>(model: &Model<W>, sources: &Sources<W>) -> Layout {
+        let named = |timer: &Timer| {
+            (
+                *timer,
+                model.blueprint().timer_info(*timer).name.to_string(),
+            )
+        };
+        Layout {
+            sources: sources.list().to_vec(),
+            timers: sources.rows().iter().map(named).collect(),
+        }
+    }
+
+    /// Gives results of this model the indices of another. What that lacks becomes unknown.
+    pub fn translate(&self, totals: &mut IncidentTotals, other: &Layout) {
+        if self == other {
+            return;
+        }
+        let source = |index: u32| {
+            let place = other
+                .sources
+                .iter()
+                .position(|known| *known == self.sources[index as usize]);
+            place.map_or(Root::UNKNOWN.source, |place| place as u32)
+        };
+        let timer = |mechanism: Mechanism| {
+            let (_, name) = self
+                .timers
+                .iter()
+                .find(|(timer, _)| mechanism == Mechanism::Timer(*timer))?;
+            Some(other.timers.iter().find(|(_, known)| known == name)?.0)
+        };
+        for sums in &mut totals.strata {
+            sums.stratum.initiator.source = source(sums.stratum.initiator.source);
+            for service in &mut sums.services {
+                for ((mut root, mechanism), seconds) in std::mem::take(&mut service.root_causes).0 {
+                    root.source = source(root.source);
+                    let mechanism = timer(mechanism).map_or(Mechanism::Unknown, Mechanism::Timer);
+                    service.root_causes.add((root, mechanism), seconds);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! Turns the sample of a design into the forecasts of its services.
+
+use super::points::{Measure, Series};
+use super::sampler::{Sample, Sampler};
+use super::{Baseline, Forecasts, ServiceForecast};
+use crate::diagnostic::Diagnostic;
+use crate::runner::RunError;
+use crate::runner::forecast::{Cases, FORECAST_CONFIDENCE, Forecast, Mean, Response};
+use crate::runner::outcome::EngineKind;
+use std::sync::Arc;
+
+/// A forecast whose mean or ends have a larger relative error gets a warning.
+const IMPRECISE: f64 = 0.35;
+/// There is no forecast if this share of the inputs cannot be evaluated.
+const MAX_FAILED: f64 = 0.5;
+
+pub(super) struct Summary<'a> {
+    pub sampler: &'a Sampler<'a>,
+    pub sample: Sample,
+    pub cases: &'a Arc<Cases>,
+    /// For a variant, the forecasts of the design whose plan it has followed.
+    pub baseline: Option<Baseline<'a>>,
+}
+
+impl Summary<'_> {
+    pub fn add_to(&self, all: &mut Forecasts) -> Result<(), RunError> {
+        let Summary {
+            sampler, sample, ..
+        } = self;
+        all.events += sample.events();
+        if let Some((_, reason)) = sample.failures.first() {
+            let share = sample.failed_share();
+            let warning = match share < MAX_FAILED {
+                true => Diagnostic::warning("forecast-cases-left-out"),
+                false => Diagnostic::warning("forecast-impossible"),
+            };
+            all.diagnostics.push(
+                warning
+                    .value("share", share)
+                    .value("reason", reason.to_string()),
+            );
+            if share >= MAX_FAILED {
+                return Ok(());
+            }
+        }
+        let mut breakdowns = match self.baseline {
+            None => sampler
+                .evaluator
+                .breakdowns(&sampler.mean_totals(sample)?)?,
+            Some(_) => Vec::new(),
+        };
+        // The incidents beside a solution give shares, but would not add up to it.
+        breakdowns
+            .iter_mut()
+            .for_each(|breakdown| breakdown.risks.retain(|_| !sample.is_solved()));
+        let mut breakdowns = breakdowns.into_iter();
+        for (service, name) in sampler.evaluator.services.iter().enumerate() {
+            let measures = sampler.measures(service);
+            let optional = |measure| {
+                measures
+                    .contains(&measure)
+                    .then(|| self.forecast(service, measure))
+            };
+            let found = ServiceForecast {
+                unavailability: self.forecast(service, Measure::Downtime),
+                failed_requests: optional(Measure::FailedRequests),
+                missed_latency: optional(Measure::MissedLatency)
+                    .zip(sampler.allowed_misses(service)),
+                expected: breakdowns.next(),
+                points: sample.drawn,
+                engine: if sample.is_solved() {
+                    EngineKind::Solve
+                } else {
+                    EngineKind::Simulate
+                },
+            };
+            if found.unavailability.mean <= 0.0 && !sample.is_solved() {
+                all.diagnostics
+                    .push(Diagnostic::warning("forecast-without-outages").service(name));
+                continue;
+            }
+            let means = found.failed_requests.iter().chain([&found.unavailability]);
+            let errors = means
+                .map(|forecast| forecast.expected(FORECAST_CONFIDENCE).high / forecast.mean - 1.0);
+            for (warning, error) in [
+                (
+                    Diagnostic::warning("forecast-mean-imprecise"),
+                    errors.fold(0.0, f64::max),
+                ),
+                (
+                    Diagnostic::warning("forecast-imprecise"),
+                    found.unavailability.sampling_error(),
+                ),
+            ] {
+                all.diagnostics.extend(
+                    (error > IMPRECISE).then(|| warning.service(name).value("factor", 1.0 + error)),
+                );
+            }
+            all.diagnostics.extend(self.unseen_overloads(name, &found));
+            all.services.insert(name.clone(), found);
+        }
+        Ok(())
+    }
+
+    /// Only plain simulation follows load, and it may have missed an overload of an hour.
+    fn unseen_overloads(&self, name: &str, found: &ServiceForecast) -> Option<Diagnostic> {
+        let evaluator = &self.sampler.evaluator;
+        let has_demand = evaluator
+            .scenario
+            .behaviours()
+            .any(|(service, _)| service == name);
+        let resolution =
+            3_600.0 / (evaluator.config.horizon.seconds() * self.sample.replications_at_end());
+        (has_demand && found.failed_requests.as_ref()?.low < resolution)
+            .then(|| Diagnostic::warning("forecast-rare-overloads").service(name))
+    }
+
+    fn forecast(&self, service: usize, measure: Measure) -> Forecast {
+        let Summary {
+            sampler, sample, ..
+        } = self;
+        let series = sampler.series(&sample.points, (service, measure));
+        let baseline = self
+            .baseline
+            .and_then(|(downtime, requests)| match measure {
+                Measure::Downtime => Some(downtime),
+                Measure::FailedRequests => requests,
+                Measure::MissedLatency => None,
+            });
+        let mean = Mean::new(sample.weighted(&series), sample.plan.clone(), baseline);
+        let is_exact = sample.is_solved() && measure == Measure::Downtime;
+        let repeat = |index: usize| {
+            let point = sampler.repeat(&sample.points[index], &sample.plan)?;
+            Some(Series::with_control(&[point], (service, measure), series.control).total(0))
+        };
+        Forecast::new(
+            mean,
+            Response::fit(
+                (&sample.points, &series),
+                is_exact,
+                self.cases.clone(),
+                &repeat,
+            ),
+        )
+    }
+}

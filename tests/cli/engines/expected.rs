@@ -1,0 +1,185 @@
+//! What explains an expected downtime, and how its precision is shown and improved.
+
+use crate::support::paths::{folder, repository};
+use crate::support::program::{run, succeeds};
+use serde_json::Value;
+
+fn json(arguments: &[&str]) -> Value {
+    serde_json::from_str(&succeeds(&[arguments, &["--format", "json"]].concat())).unwrap()
+}
+
+fn hard_case(name: &str) -> String {
+    repository(&format!("tests/data/statistics/{name}.toml"))
+        .display()
+        .to_string()
+}
+
+fn written(name: &str, text: &str) -> String {
+    let path = folder(&format!("expected-{name}")).join("design.toml");
+    std::fs::write(&path, format!("schema = 1\nname = '{name}'\n{text}")).unwrap();
+    path.display().to_string()
+}
+
+#[track_caller]
+fn assert_near(found: &Value, truth: f64, tolerance: f64) {
+    assert!(
+        (found.as_f64().unwrap() / truth - 1.0).abs() < tolerance,
+        "{found} for {truth}"
+    );
+}
+
+fn elasticity<'a>(all: &'a Value, path: &str) -> &'a Value {
+    let found = all
+        .as_array()
+        .unwrap()
+        .iter()
+        .find(|row| row["parameter"] == path);
+    &found.unwrap_or_else(|| panic!("{all}"))["elasticity"]["estimate"]
+}
+
+#[test]
+fn risks_and_sensitivities_are_those_of_the_mean() {
+    let explained = json(&["explain", &hard_case("risks"), "--target", "99.999%"]);
+    assert_eq!(explained["risks"][0]["subject"], "dns");
+    assert_eq!(explained["expected"]["risks"][0]["with_second_fault"], true);
+    assert_near(
+        &explained["expected"]["root_causes"][0]["share"],
+        0.83,
+        0.05,
+    );
+    // That share goes with the inverse square of the MTBF. At the central values it is only 26%.
+    assert_near(
+        elasticity(&explained["uncertainty"]["sensitivity"], "node.s.failure"),
+        -1.6,
+        0.3,
+    );
+}
+
+#[test]
+fn a_deploy_is_no_second_fault() {
+    let run = json(&["run", &hard_case("three-fixed")]);
+    let row = &run["services"]["x"]["risks"][0];
+    // A postponed deploy prolongs some incidents, and a second crash in that time is harmless.
+    assert_near(&row["per_year"], 6.0 * 0.25 * 8.0 / 8766.0, 0.2);
+    assert_near(&row["downtime_s_each"], 4.0 * 3600.0, 0.2);
+}
+
+#[test]
+fn a_probability_near_one_has_the_elasticity_of_its_complement() {
+    let pair = written(
+        "coverage",
+        "run.replications = 30\nnode = [{ name = 'web', count = 2, mtbf = '1y', repair = '4h' }]\n\
+         environment.failover = { works = '99%', intervenes = '1h' }\nservice.s.up = 'any(node.up)'",
+    );
+    let explained = json(&["explain", &pair]);
+    let first = &explained["risks"][0];
+    assert_eq!(first["kind"], "failed_failover");
+    let yearly = |of: &Value| of["downtime_s_per_year"]["estimate"].as_f64().unwrap();
+    let truth = -99.0 * yearly(first) / yearly(&explained);
+    assert_near(
+        elasticity(&explained["sensitivity"], "environment.failover.works"),
+        truth,
+        0.1,
+    );
+}
+
+/// Plain simulation with an MTBF of 10 days, scaled by the order of each cause, gives 9e-11.
+#[test]
+fn reads_on_five_galera_nodes_have_no_false_bound() {
+    let five = written(
+        "galera",
+        "node = [{ name = 'db', count = 5, mtbf = '1y', mttr = '8h', boot = '60s' }]\n\
+         process.mariadb = { restart = 'on-abnormal', ready = 'galera.ready' }\n\
+         protocol.galera.kind = 'galera'\nservice.read.up = 'any(galera.primary)'\n\
+         [operator.dba]\nwhen = 'any(node.up) and not any(galera.primary)'\n\
+         notices = '30min'\nacts = '30min'\nprotocol = 'galera'\naction = 'bootstrap'",
+    );
+    for (engine, seed) in [("auto", "1"), ("rare", "2")] {
+        let run = json(&["run", &five, "--engine", engine, "--seed", seed]);
+        let down = &run["services"]["read"]["unavailability"];
+        assert!(
+            (down["low"].as_f64()..down["high"].as_f64()).contains(&Some(9e-11)),
+            "{down}"
+        );
+    }
+}
+
+fn server(name: &str, count: u32, mttr: &str) -> String {
+    let node = format!(
+        "name = 's', count = {count}, mtbf = {{ between = ['1y', '9y'] }}, mttr = '{mttr}'"
+    );
+    written(
+        name,
+        &format!("run.replications = 75\nnode = [{{ {node} }}]\nservice.x.up = 'any(node.up)'"),
+    )
+}
+
+#[test]
+fn more_effort_narrows_the_interval() {
+    let design = server("effort", 2, "8h");
+    let [normal, thorough] = ["normal", "thorough"].map(|effort| {
+        let run = json(&["run", &design, "--effort", effort]);
+        let ends = &run["services"]["x"]["forecast"]["mean_interval"];
+        ends[1].as_f64().unwrap() - ends[0].as_f64().unwrap()
+    });
+    assert!(thorough < 0.6 * normal, "{normal} {thorough}");
+}
+
+#[test]
+fn a_close_decision_gets_more_points() {
+    let designs = [server("single", 1, "8h"), server("pair", 2, "8h")];
+    let clear = json(&["compare", &designs[0], &designs[1]]);
+    let price = format!(
+        "{}/h",
+        clear["decision"]["designs"][1]["step"]["break_even_per_hour"]
+    );
+    let close = json(&[
+        "compare",
+        &designs[0],
+        &designs[1],
+        "--downtime-cost",
+        &price,
+    ]);
+    let points = |result: &Value| {
+        result["designs"][0]["services"]["x"]["forecast_basis"]["points"]
+            .as_u64()
+            .unwrap()
+    };
+    assert!(points(&close) >= 2 * points(&clear));
+}
+
+#[test]
+fn a_gate_sees_the_tails_of_the_ranges() {
+    let seven = written(
+        "seven",
+        "service.x.up = 'majority(node.up)'\n[[node]]\nname = 's'\ncount = 7\n\
+         mtbf = { between = ['0.5y', '5y'] }\nmttr = { between = ['1h', '24h'] }",
+    );
+    let verdict = |arguments: &[&str]| {
+        let printed = run(&[&["gate", "--format=json"], arguments].concat()).stdout;
+        serde_json::from_str::<Value>(&printed).unwrap()["checks"][0]["verdict"].clone()
+    };
+    // Quadrature gives 763 ms a year; eight nines allow 316 ms.
+    assert_eq!(verdict(&[&seven, "--target=99.999999%"]), "fail");
+    assert_eq!(verdict(&[&seven, "--target=99.999995%"]), "pass");
+    assert_eq!(
+        verdict(&[&hard_case("ups"), "--against", &hard_case("other")]),
+        "fail"
+    );
+}
+
+#[test]
+fn a_warm_up_is_left_out_of_the_mean() {
+    let design = written(
+        "warm-up",
+        "run = { replications = 75, warm_up = '30y', horizon = '10y' }\nservice.x.up = 'any(node.up)'\n\
+         [[node]]\nname = 's'\nfailure = { dist = 'weibull', shape = 2, mean = '10y' }\n\
+         repair = { between = ['7.9h', '8.1h'] }",
+    );
+    // A new server would have 0.62 failures in ten years.
+    assert_near(
+        &json(&["run", &design])["services"]["x"]["forecast"]["mean"],
+        8.0 / 87_660.0,
+        0.1,
+    );
+}
