@@ -3,6 +3,13 @@
 
 use super::{MIN_SHARE, Observations, Part, REPLICATES, Surface, mean_share, sign};
 
+/// Causes without a significant difference are dropped if the others outweigh this multiple of their variance.
+const NOISE_MARGIN: f64 = 4.0;
+
+fn is_significant(sum: f64, variance: f64) -> bool {
+    sum * sum > 4.0 * variance
+}
+
 impl Surface {
     /// Fits observations whose parts are the differences in each cause. A cause is taken to favour
     /// the same design at all inputs.
@@ -12,7 +19,20 @@ impl Surface {
             .parts
             .iter()
             .filter(|values| mean_share(values, &totals) >= MIN_SHARE);
-        let parts = notable.filter_map(|values| Part::of_difference(values, observations, sigmas));
+        // Noise that cannot change the sign of the whole would still decide the cases with the least effect.
+        let net = |values: &[f64]| values.iter().sum::<f64>();
+        let variance = |values: &[f64]| values.iter().map(|value| value * value).sum::<f64>();
+        let (mut kept, noise): (Vec<_>, Vec<_>) =
+            notable.partition(|values| is_significant(net(values), variance(values)));
+        if !is_significant(
+            kept.iter().map(|values| net(values)).sum(),
+            noise.iter().map(|values| variance(values)).sum::<f64>() * NOISE_MARGIN,
+        ) {
+            kept.extend(noise);
+        }
+        let parts = kept
+            .into_iter()
+            .filter_map(|values| Part::of_difference(values, observations, sigmas));
         Surface {
             parts: parts.collect(),
         }
