@@ -14,6 +14,8 @@ pub(in crate::runner) type Cause = (u64, Option<Mechanism>);
 const OTHER: Cause = (0, None);
 /// At least this many ratios are steady if their quartiles lie within this factor.
 const STEADY: (usize, f64) = (8, 1.5);
+/// Engines are mixed if each has this share of the cases.
+const MIXED: f64 = 0.01;
 /// Differences below this fraction are rounding errors.
 const ROUNDING: f64 = 1e-6;
 
@@ -33,6 +35,8 @@ pub(super) struct ServiceShares {
     /// Failed requests, if they came evenly and load failed none.
     failed: BTreeMap<Cause, f64>,
     pub requests: Requests,
+    /// Whether they come from plain simulation, whose causes have other names.
+    is_plain: bool,
 }
 
 /// Shares of the requests in a plain simulation with load; zero without a demand.
@@ -50,7 +54,7 @@ impl ServiceShares {
         ServiceShares {
             down: BTreeMap::from([(OTHER, down)]),
             failed: BTreeMap::from([(OTHER, failed)]),
-            requests: Requests::default(),
+            ..ServiceShares::default()
         }
     }
 
@@ -62,6 +66,7 @@ impl ServiceShares {
     ) -> ServiceShares {
         let mut shares = ServiceShares::default();
         for stratum in &totals.strata {
+            shares.is_plain = stratum.stratum == Stratum::UNDIVIDED;
             let (sums, name) = (&stratum.services[service], fnv1a(stratum.name.bytes()));
             let traced_s: f64 = sums.root_causes.0.iter().map(|(_, seconds)| seconds).sum();
             let failing = (sums.failed_s / sums.down_s).min(1.0);
@@ -70,7 +75,7 @@ impl ServiceShares {
                 *shares.failed.entry(cause).or_default() += failing * seconds / horizon_s;
             };
             for ((root, mechanism), seconds) in &sums.root_causes.0 {
-                let name = match stratum.stratum == Stratum::UNDIVIDED {
+                let name = match shares.is_plain {
                     true => {
                         let Source { kind, subject, .. } = &sources[root.source as usize];
                         fnv1a(
@@ -182,6 +187,13 @@ impl Series {
             control,
         };
         let Control { most, slope } = control;
+        // With two engines, each cause would seem to vanish where the other one takes over.
+        let is_mixed = [false, true].into_iter().all(|is_plain| {
+            let same = points
+                .iter()
+                .filter(|point| point.services[service].is_plain == is_plain);
+            same.map(|point| point.weight).sum::<f64>() > MIXED * points.len() as f64
+        });
         for (index, point) in points.iter().enumerate() {
             let shares = match measure {
                 Measure::Downtime => &point.services[service].down,
@@ -191,7 +203,9 @@ impl Series {
             series
                 .unbiased
                 .push(bad + slope * (shares.values().sum::<f64>() - control));
-            let scaled = shares.iter().map(|(cause, share)| (*cause, slope * share));
+            let scaled = shares
+                .iter()
+                .map(|(cause, share)| (if is_mixed { OTHER } else { *cause }, slope * share));
             for (cause, share) in
                 scaled.chain(excess(bad, most * control).map(|share| (OTHER, share)))
             {
