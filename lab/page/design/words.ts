@@ -61,8 +61,7 @@ const en = {
     missed: "The availability target is not met.",
   },
   risks: "Downtime per year by cause",
-  risks_help: (total: string): string =>
-    `${total} in all. Select a cause to watch it happen.`,
+  risks_help: (total: string): string => `${total} in all. Select a cause to watch it happen.`,
   risk_range: (low: string, high: string): string => `Confidence interval: ${low} to ${high}`,
   other_risks: (count: number, time: string): string => `${count} more: ${time}`,
   current: "Current design",
@@ -130,8 +129,7 @@ const ko: typeof en = {
     missed: "가용성 목표를 충족하지 못합니다.",
   },
   risks: "원인별 연간 다운타임",
-  risks_help: (total) =>
-    `합계 ${total}입니다. 원인을 선택하면 그 사고를 재생합니다.`,
+  risks_help: (total) => `합계 ${total}입니다. 원인을 선택하면 그 사고를 재생합니다.`,
   risk_range: (low, high) => `신뢰구간: ${low}~${high}`,
   other_risks: (count, time) => `그 밖의 ${count}가지: ${time}`,
   current: "현재 설계",
