@@ -169,6 +169,7 @@ fn typed_options(program: &clap::Command, matches: &ArgMatches) -> Option<Settin
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_core::data::revision::LATEST;
     use serde_json::json;
 
     fn asked(line: &str) -> Option<Value> {
@@ -181,17 +182,23 @@ mod tests {
         let run = "quorate run a.toml --set nodes=3 --threads 1 --set x.y=2s --out there --seed 7";
         assert_eq!(
             asked(run),
-            Some(json!({ "files": ["a.toml"], "set": ["nodes=3", "x.y=2s"], "seed": "7" }))
+            Some(
+                json!({ "files": ["a.toml"], "set": ["nodes=3", "x.y=2s"], "seed": "7", "model-revision": LATEST })
+            )
         );
         let explain = "quorate explain a.toml --outage 3 --at-least 1min --all --format json";
         assert_eq!(
             asked(explain),
-            Some(json!({ "files": ["a.toml"], "outage": "3", "at-least": "1min", "all": true }))
+            Some(
+                json!({ "files": ["a.toml"], "outage": "3", "at-least": "1min", "all": true, "model-revision": LATEST })
+            )
         );
         let compare = "quorate compare a.toml b.toml --service x,y";
         assert_eq!(
             asked(compare),
-            Some(json!({ "files": ["a.toml", "b.toml"], "service": ["x", "y"] }))
+            Some(
+                json!({ "files": ["a.toml", "b.toml"], "service": ["x", "y"], "model-revision": LATEST })
+            )
         );
         assert_eq!(
             asked("quorate replay a.toml f.toml").unwrap()["files"],
