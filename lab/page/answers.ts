@@ -18,7 +18,7 @@ export type Question = { language: string; profile?: string } & (
   | { ask: "open"; subject: Subject }
   | { ask: "play"; subject: Subject; faults: string; until_s: number; busiest_hour: boolean }
   | { ask: "year"; subject: Subject }
-  | { ask: "study"; subject: Subject; set?: Record<string, string> }
+  | { ask: "study"; subject: Subject; set?: Record<string, string>; effort?: "quick" }
   | { ask: "exercise"; name: string; text?: string; variation?: number; student?: string }
   | {
       ask: "answer";

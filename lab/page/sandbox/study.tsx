@@ -48,6 +48,8 @@ export function Studies({ menu, subject, title, countsAll, service, studies, kee
         profile: chosen,
         subject,
         ...(isLong && { set: LONG }),
+        // A full forecast would keep a class waiting.
+        ...(!isLong && "template" in subject && chosen !== "none" && { effort: "quick" }),
       });
       const others = studies.filter((one) => one.title !== title);
       keep([...others, { title, found }]);
