@@ -1,7 +1,7 @@
 //! The evaluated points behind a response: what it is fitted to, checked against and paired by.
 
 use crate::estimate::surface::{Observations, Surface};
-use crate::runner::forecaster::{Point, Series};
+use crate::runner::forecaster::{OTHER, Point, Series};
 use crate::sort::Sort;
 use std::collections::BTreeMap;
 
@@ -67,8 +67,9 @@ impl Observed {
         let is_predicted = |at: &&usize| {
             let (first, predicted) = (totals[**at], predicted[**at]);
             repeat(self.places[**at].0).is_some_and(|new| {
-                // Where outages are rare, two zeros say nothing.
+                // Where outages or overloads are rare, two zeros say nothing.
                 new + first == 0.0
+                    || new < predicted && self.lacks_overload(**at)
                     || (new - predicted).abs() <= (new - first).abs().max(CLOSE_ENOUGH * new)
             })
         };
@@ -80,6 +81,11 @@ impl Observed {
                 .is_some()
         };
         passes(&mut order.iter()) && passes(&mut order.iter().rev())
+    }
+
+    /// Whether load fails requests at some points, but did not at this one.
+    fn lacks_overload(&self, at: usize) -> bool {
+        self.causes.len() > 1 && self.by_cause(at).any(|found| found == (OTHER.0, 0.0))
     }
 
     /// The values by cause at a point.

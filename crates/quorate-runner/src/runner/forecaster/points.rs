@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 pub(in crate::runner) type Cause = (u64, Option<Mechanism>);
 
 /// What no named cause accounts for: a whole solution, or the requests that load fails.
-const OTHER: Cause = (0, None);
+pub(in crate::runner) const OTHER: Cause = (0, None);
 /// At least this many ratios are steady if their quartiles lie within this factor.
 const STEADY: (usize, f64) = (8, 1.5);
 /// Engines are mixed if each has this share of the cases.
