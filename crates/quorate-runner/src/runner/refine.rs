@@ -3,7 +3,7 @@
 //!
 //! See docs/explanation/methods.md#engine-selection.
 
-use super::incidents::{Estimates, Incidents, Plan};
+use super::incidents::{self, Estimates, Incidents, Plan};
 use super::outcome::{EngineKind, ServiceOutcome, restrict_warnings};
 use super::rare::{self, Method};
 use super::{ProgressObserver, RunConfig, RunError, RunOutcome, absorbing, solve};
@@ -65,8 +65,24 @@ impl<'a> Refiner<'a> {
 
     /// The scenario with only these services, and without other measures.
     pub fn restricted_to(&self, services: &[String]) -> Scenario {
+        self.part(services, false)
+    }
+
+    /// The same with their lost writes and their requests, which depend on all demands.
+    pub(crate) fn for_incidents(&self, services: &[String]) -> Scenario {
+        let has_demand = self
+            .scenario
+            .services
+            .iter()
+            .any(|spec| spec.demand.is_some() && services.contains(&spec.name));
+        let mut part = self.part(services, has_demand);
+        part.counts_data_loss = self.scenario.counts_data_loss;
+        part
+    }
+
+    fn part(&self, services: &[String], keeps_demands: bool) -> Scenario {
         let mut part = self.scenario.clone();
-        if !part.load_feeds_back() {
+        if !keeps_demands && !part.load_feeds_back() {
             part.services.iter_mut().for_each(|spec| spec.demand = None);
         }
         (part.services).retain(|spec| services.contains(&spec.name) || spec.demand.is_some());
@@ -99,19 +115,14 @@ impl<'a> Refiner<'a> {
         services: &[String],
         plan: Option<&Arc<Plan>>,
     ) -> Result<Option<Estimates>, RunError> {
-        let mut part = self.restricted_to(services);
-        part.counts_data_loss = self.scenario.counts_data_loss;
         let incidents = Incidents {
-            scenario: &part,
+            scenario: &self.for_incidents(services),
             files: self.files,
             config: &self.config,
             observer: self.observer,
         };
-        match incidents.estimate(plan) {
-            Ok(Ok(mut estimates)) => {
-                (estimates.services).retain(|(name, _)| services.contains(name));
-                Ok(Some(estimates))
-            }
+        match incidents.estimate_of(services, plan) {
+            Ok(Ok(estimates)) => Ok(Some(estimates)),
             Ok(Err(reason)) => {
                 outcome.diagnose([Diagnostic::note("incidents-not-used").value("reason", reason)]);
                 Ok(None)
@@ -214,17 +225,50 @@ impl<'a> Refiner<'a> {
         if self.scenario.protocols.is_empty() || rare.is_empty() || outcome.interrupted {
             return Ok(());
         }
+        self.consult_incidents(
+            outcome,
+            (&self.restricted_to(&rare), &rare),
+            replications,
+            Estimates::correct_splitting,
+        )
+    }
+
+    /// Refines by incident sampling, unless that has had its turn.
+    pub(super) fn incidents_last(
+        &self,
+        outcome: &mut RunOutcome,
+        services: &[String],
+        replications: u64,
+    ) -> Result<(), RunError> {
+        if incidents::suits(self.scenario, &self.config)
+            || !incidents::applies(self.scenario, &self.config)
+        {
+            return Ok(());
+        }
+        self.consult_incidents(
+            outcome,
+            (&self.for_incidents(services), services),
+            replications,
+            Estimates::refine_last,
+        )
+    }
+
+    /// Leaves the outcome as it is if the method does not apply.
+    fn consult_incidents(
+        &self,
+        outcome: &mut RunOutcome,
+        (part, services): (&Scenario, &[String]),
+        replications: u64,
+        merge: fn(Estimates, &mut RunOutcome),
+    ) -> Result<(), RunError> {
         let incidents = Incidents {
-            scenario: &self.restricted_to(&rare),
+            scenario: part,
             files: self.files,
             config: &self.sized(replications),
             observer: self.observer,
         };
-        match incidents.estimate(None) {
-            Ok(Ok(mut estimates)) => {
-                estimates.services.retain(|(name, _)| rare.contains(name));
-                estimates.correct_splitting(outcome);
-            }
+        match incidents.estimate_of(services, None) {
+            Ok(Ok(estimates)) => merge(estimates, outcome),
             Ok(Err(_)) => {}
             Err(RunError::Interrupted) => outcome.interrupted = true,
             Err(other) => return Err(other),

@@ -3,12 +3,12 @@
 //!
 //! See docs/explanation/methods.md#load.
 
-use super::forecast::Forecast;
-use super::months::Months;
+use super::forecast::{FORECAST_CONFIDENCE, Forecast};
+
 use super::outcome::ServiceOutcome;
 use super::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::diagnostic::{Diagnosed, Diagnostic};
-use crate::estimate::{Estimate, independent_difference, open_difference};
+use crate::estimate::Estimate;
 use crate::scenario::{Files, Scenario};
 
 /// A request availability that was not computed.
@@ -70,49 +70,8 @@ pub(super) fn simulated(
     Ok(outcome)
 }
 
-/// Corrects the simulated failed requests of a service for a better estimate of its downtime, with
-/// the simulated downtime as a control variate.
-pub(super) fn correct_for_downtime(
-    service: &mut ServiceOutcome,
-    downtime: Estimate,
-    horizon_s: f64,
-) {
-    let Some(load) = &mut service.load else {
-        return;
-    };
-    let shares = |months: &Months| {
-        Vec::from_iter(
-            months
-                .replications()
-                .map(|run| run.iter().sum::<f64>() / horizon_s),
-        )
-    };
-    let (down, failed) = (shares(&service.months), shares(&load.months));
-    let mean = down.iter().sum::<f64>() / down.len() as f64;
-    let moment = |values: &[f64]| -> f64 {
-        let pairs = down.iter().zip(values);
-        pairs.map(|(down, value)| (down - mean) * value).sum()
-    };
-    let slope = moment(&failed) / moment(&down);
-    if down.len() != failed.len() || !(slope > 0.0 && slope.is_finite()) {
-        return;
-    }
-    let rest = failed
-        .iter()
-        .zip(&down)
-        .map(|(failed, down)| failed - slope * down);
-    let rest = open_difference(rest, f64::MIN_POSITIVE, downtime.confidence);
-    let share = independent_difference(&rest, &downtime.scaled(-slope)).clamped(0.0, 1.0);
-    if share.estimate > 0.0 && share.half_width() < load.failed_share.half_width() {
-        let per_year = load.failed_requests_per_year.estimate / load.failed_share.estimate;
-        load.failed_requests_per_year = share.scaled(per_year);
-        load.failed_share = share;
-        service.request_availability = share.complement();
-    }
-}
-
 impl ServiceOutcome {
-    /// The share of requests that fail. It comes from plain simulation, so where that has missed
+    /// The share of requests that fail. Where it comes from plain simulation, and that has missed
     /// outages which another engine has found, it is raised to the downtime.
     #[doc(hidden)]
     pub fn failed_share_with_outages(&self) -> Estimate {
@@ -233,8 +192,12 @@ impl ServiceOutcome {
     #[doc(hidden)]
     pub fn forecast_beyond_downtime(&self) -> Option<&Forecast> {
         let (failed, down) = (self.request_forecast.as_ref()?, self.forecast.as_ref()?);
-        let [at_worst, down] = [failed.high, down.high].map(|end| Estimate::exact(end, 0.95));
-        let exceeds = ServiceOutcome::exceeds_downtime(&at_worst, &down);
+        let ends = [failed.high, down.high].map(|end| Estimate::exact(end, FORECAST_CONFIDENCE));
+        // An overload in under 5% of the cases shows in the mean alone.
+        let means = [failed, down].map(|forecast| forecast.expected(FORECAST_CONFIDENCE));
+        let exceeds = [ends, means]
+            .iter()
+            .any(|[failed, down]| ServiceOutcome::exceeds_downtime(failed, down));
         (exceeds || self.failures_beyond_downtime().is_some()).then_some(failed)
     }
 

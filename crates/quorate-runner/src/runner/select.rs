@@ -16,6 +16,8 @@
 //! 4. importance splitting, if no single event takes the service down;
 //! 5. many more replications of that service alone.
 //!
+//! Downtime or failed requests that are still imprecise then get incident sampling, also without a profile.
+//!
 //! Where incidents give the means, the simulation only supplies distributions, and
 //! [`by_incidents`] cuts it short.
 //!
@@ -586,7 +588,7 @@ pub fn refine(
     refine_others(outcome, (&refiner, scenario), wanted, budget, observer)
 }
 
-/// Refines the means that are still imprecise, by splitting or by more replications.
+/// Refines the means that are still imprecise, by splitting, more replications or incidents.
 fn refine_others(
     outcome: &mut RunOutcome,
     (refiner, scenario): (&Refiner<'_>, &Scenario),
@@ -618,9 +620,20 @@ fn refine_others(
         }
     }
 
-    let replications = replications_needed(outcome, &imprecise).min(affordable);
-    if is_worth_starting(&imprecise) && replications >= 2 * outcome.replications {
-        refiner.simulate(outcome, &imprecise, replications)?;
+    let needed = replications_needed(outcome, &imprecise).min(affordable);
+    if is_worth_starting(&imprecise) && needed >= 2 * outcome.replications {
+        refiner.simulate(outcome, &imprecise, needed)?;
+    }
+
+    let remaining = service_names(outcome, |name, service| {
+        wanted(name) && needs_incidents(service)
+    });
+    // With ranges, these means are only a detail beside the forecast.
+    if is_worth_starting(&remaining)
+        && replications >= MIN_SPLIT_REPLICATIONS
+        && scenario.ranges().is_empty()
+    {
+        refiner.incidents_last(outcome, &remaining, replications)?;
     }
 
     if is_stopped() {
@@ -639,7 +652,16 @@ fn is_precise(service: &ServiceOutcome) -> bool {
     is_narrow(&service.unavailability)
 }
 
-fn is_narrow(down: &Estimate) -> bool {
+fn needs_incidents(service: &ServiceOutcome) -> bool {
+    let down = service.unavailability.estimate;
+    let has_rare_failures = service
+        .load
+        .as_ref()
+        .is_some_and(|load| !is_narrow(&load.failed_share));
+    down < MOSTLY_UP && (has_rare_failures || down > 0.0 && !is_precise(service))
+}
+
+pub(super) fn is_narrow(down: &Estimate) -> bool {
     let extent = (down.high - down.estimate).max(down.estimate - down.low);
     extent <= PRECISE_ENOUGH * down.estimate || down.high <= solve::SMALLEST
 }

@@ -182,6 +182,7 @@ pub(super) fn rounded(count: f64) -> f64 {
 /// The pilot's totals in a replication, by which errors are made relative.
 struct Scales {
     replications: usize,
+    /// By [`StratumTotals::measure`].
     failed_s: Vec<f64>,
     losses: f64,
 }
@@ -192,18 +193,22 @@ impl Scales {
         let mean = |value: &dyn Fn(&StratumTotals) -> f64| {
             strata().map(value).sum::<f64>() / pilot.len() as f64
         };
+        let mut all = IncidentTotals::default();
+        pilot
+            .iter()
+            .for_each(|totals| all.add(totals, 1.0 / pilot.len() as f64));
         let services = strata().next().map_or(0, |one| one.services.len());
+        let healthy_s =
+            std::iter::repeat_n(&0.0, services).chain(all.healthy_requests_s.as_flattened());
         Scales {
             replications: pilot.len(),
-            failed_s: Vec::from_iter((0..services).map(|at| mean(&|one| failed_s(one, at)))),
+            failed_s: healthy_s
+                .enumerate()
+                .map(|(at, healthy_s)| healthy_s + mean(&|totals| totals.measure(at).sum))
+                .collect(),
             losses: mean(&losses),
         }
     }
-}
-
-fn failed_s(totals: &StratumTotals, service: usize) -> f64 {
-    let service = &totals.services[service];
-    service.failed_s.max(service.down_s)
 }
 
 fn losses(totals: &StratumTotals) -> f64 {
@@ -240,9 +245,8 @@ impl<'a> Pilot<'a> {
             let Variance::BetweenReplications(least) = method else {
                 return second_moment;
             };
-            let mut totals = Moments::new();
-            all.iter().for_each(|one| totals.push(value(one)));
-            (all.len()..scales.replications).for_each(|_| totals.push(0.0));
+            let absent = (all.len()..scales.replications).map(|_| 0.0);
+            let totals = Moments::from_iter(all.iter().map(|one| value(one)).chain(absent));
             each * totals.variance() + least * second_moment
         };
         let unseen = match all[0].stratum.course {
@@ -254,13 +258,13 @@ impl<'a> Pilot<'a> {
         let (mut total, mut total_unseen) = (0.0, 0.0);
         for (at, scale) in (scales.failed_s.iter().enumerate()).filter(|(_, one)| **one > 0.0) {
             let seen = variance(
-                &|one| failed_s(one, at),
-                second_moment(&|one| one.failed[at].squares),
+                &|one| one.measure(at).sum,
+                second_moment(&|one| one.measure(at).squares),
             );
             // Over wide ranges a few points hold most of the variance, and may have had no outage. All
             // points tell how much of a long outage an incident has.
             let severity = sum(&|totals| {
-                (totals.failed[at].squares / totals.unseen.squares.max(f64::MIN_POSITIVE)).min(1.0)
+                (totals.measure(at).squares / totals.unseen.squares.max(f64::MIN_POSITIVE)).min(1.0)
             });
             let seen = match method {
                 Variance::PerExposure => seen.max(of_long_outages * severity / all.len() as f64),

@@ -18,6 +18,8 @@ pub(super) struct Background {
     pub delays: Delays,
     /// For each timer, the mean delay from which it counts as background.
     least_mean_s: Vec<f64>,
+    /// For the timer of a node, the stream of its lives. Its repairs may be just as long.
+    lives: Vec<Option<StreamId>>,
     /// The random timers, ordered by source.
     pub random: Vec<RandomTimer>,
     /// For each timer, its index in `random`.
@@ -49,9 +51,9 @@ impl Background {
         let mut initial = InitialTimers(vec![None; blueprint.timer_count()]);
         model.step(&mut blueprint.blank_state(), Cause::Begin, &mut initial);
         let mut shortest_s = vec![f64::INFINITY; sources.rows().len()];
-        for (timer, delay) in timers().zip(initial.0) {
+        for (timer, armed) in timers().zip(&initial.0) {
             let row = &mut shortest_s[sources.row_index(timer)];
-            *row = row.min(delay.map_or(f64::INFINITY, |delay| delays.mean_s(delay)));
+            *row = row.min(armed.map_or(f64::INFINITY, |(delay, _)| delays.mean_s(delay)));
         }
         let least_mean_s = timers().map(|timer| {
             let shortest_s = shortest_s[sources.row_index(timer)];
@@ -61,6 +63,12 @@ impl Background {
                 Kind::Maintenance | Kind::Load | Kind::Process | Kind::Unknown => 0.0,
                 _ => SHORTEST_LIFE * shortest_s,
             }
+        });
+
+        let lives = timers().zip(&initial.0).map(|(timer, armed)| {
+            armed
+                .filter(|_| sources.kind(timer) == Kind::Node)
+                .map(|(_, stream)| stream)
         });
 
         let with_source = |timer| RandomTimer {
@@ -76,6 +84,7 @@ impl Background {
         }
         Background {
             least_mean_s: least_mean_s.collect(),
+            lives: lives.collect(),
             delays,
             random,
             slots,
@@ -87,9 +96,11 @@ impl Background {
     }
 
     #[inline]
-    pub fn includes(&self, timer: Timer, delay: Delay) -> bool {
+    pub fn includes(&self, timer: Timer, delay: Delay, stream: StreamId) -> bool {
         let least_s = self.least_mean_s[timer.0 as usize];
-        least_s.is_finite() && self.delays.mean_s(delay) >= least_s
+        least_s.is_finite()
+            && self.delays.mean_s(delay) >= least_s
+            && self.lives[timer.0 as usize].is_none_or(|lives| lives == stream)
     }
 
     /// The index of a random timer in [`Background::random`].
@@ -106,11 +117,11 @@ impl Background {
 }
 
 /// Records the delays of the timers that run in the initial state.
-struct InitialTimers(Vec<Option<Delay>>);
+struct InitialTimers(Vec<Option<(Delay, StreamId)>>);
 
 impl Driver for InitialTimers {
-    fn arm(&mut self, timer: Timer, delay: Delay, _: StreamId) {
-        self.0[timer.0 as usize] = (delay != Delay::Fixed(Nanos::NEVER)).then_some(delay);
+    fn arm(&mut self, timer: Timer, delay: Delay, stream: StreamId) {
+        self.0[timer.0 as usize] = (delay != Delay::Fixed(Nanos::NEVER)).then_some((delay, stream));
     }
 
     fn cancel(&mut self, timer: Timer) {

@@ -142,15 +142,16 @@ impl Scheduler for IncidentDriver<'_> {
             Delay::Fixed(time) => time,
             _ if sampling.mode == Mode::Plain => sampling.streams.delay(delay, stream),
             _ => background.delays.draw(delay, || {
-                let is_recovery =
-                    || background.slot(timer).is_some() && !background.includes(timer, delay);
+                let is_recovery = || {
+                    background.slot(timer).is_some() && !background.includes(timer, delay, stream)
+                };
                 match sampling.favours_long && is_recovery() {
                     true => sampling.long_uniform(stream),
                     false => sampling.variates.uniform(stream),
                 }
             }),
         };
-        self.timers.start(background, timer, delay, drawn)
+        self.timers.start(background, timer, (delay, stream), drawn)
     }
 }
 

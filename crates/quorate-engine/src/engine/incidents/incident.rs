@@ -110,6 +110,9 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             timers.force(background, slot, period, point.decide(Decision::Time));
         }
         self.began = (trajectory.next_event(self.end)).map_or(self.end, |(time, _)| time);
+        if let Some(requests) = &mut trajectory.requests {
+            requests.start_period(self.began);
+        }
         self.measures.clear(&mut self.observation);
         self.readings.begin();
         if let Some(tracer) = &mut self.tracer {
@@ -230,7 +233,8 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             tracer.after(timer, &step, &current.timers.queue, &current.state);
         }
         let observation = &mut self.observation;
-        let mut touched = (step.measures | step.blames & observation.down) & model.service_bits();
+        let mut touched =
+            (step.measures | step.blames & observation.down) & self.trajectory.measured;
         if let Some(served) = self.trajectory.served().filter(|_| touched != 0) {
             let changed = (self.readings).changed_snapshot(model, &current.state, served);
             touched &= changed.map_or(0, |snapshot| observation.differing(&snapshot.services));
@@ -245,6 +249,9 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
     }
 
     fn finish(&mut self, at: Nanos, likelihood: f64) -> Ending {
+        if let Some(requests) = &mut self.trajectory.requests {
+            requests.end_period(at);
+        }
         let current = &self.trajectory.current;
         self.measures.close(&self.observation, at, 1.0);
         let services = &mut self.measures.totals.services;

@@ -5,7 +5,8 @@
 //! next healthy state, so all downtime lies in incidents. One replication works in three steps:
 //!
 //! 1. A plain simulation of the horizon supplies healthy start states, and the expected number of
-//!    incidents that each source of events initiates in them.
+//!    incidents that each source of events initiates in them. It also counts the requests that fail
+//!    outside incidents.
 //! 2. Incidents of each source are simulated along their *usual course*: without a second fault, and
 //!    without the unlikely branch of a choice, such as a failed failover. Their weight includes the
 //!    probability of that course.
@@ -24,6 +25,7 @@ mod classify;
 mod driver;
 mod incident;
 mod later_faults;
+mod requests;
 mod sampler;
 mod selection;
 mod starts;
@@ -34,6 +36,7 @@ mod variates;
 
 pub use allocation::Allocation;
 pub use classify::{Classified, Classifier};
+pub use requests::BadRequests;
 pub use sampler::IncidentSampler;
 pub use starts::Initiator;
 pub use totals::{Course, IncidentTotals, Losses, Spread, Stratum, StratumTotals};

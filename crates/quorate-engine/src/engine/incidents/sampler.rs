@@ -71,6 +71,13 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         self
     }
 
+    /// Measures only the services in this mask. The others add load, but their outages prolong no incident.
+    #[must_use]
+    pub fn measuring(mut self, services: u64) -> Self {
+        self.simulator.trajectory.measured &= services;
+        self
+    }
+
     /// Enables root-cause tracing.
     #[must_use]
     pub fn tracing(mut self) -> Self {
@@ -114,6 +121,7 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         self.faults_per_s = self.fault_rate();
         let mut totals = IncidentTotals {
             plain_events: self.simulator.trajectory.events,
+            healthy_requests_s: self.starts.requests_s.clone(),
             ..IncidentTotals::default()
         };
         let mut later = Vec::new();
@@ -141,7 +149,7 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             let stakes = Stakes {
                 faults_per_s: self.faults_per_s,
                 slowest_repair: self.simulator.trajectory.model.slowest_repair(),
-                downtime_s: totals.least_downtime_s(),
+                downtime_s: totals.least_downtime_s(self.simulator.trajectory.measured),
             };
             for (index, windows) in &mut later {
                 let sums = &mut totals.strata[*index];
@@ -309,6 +317,16 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             sums.services[index].add(service, weight);
             sums.failed[index].add(weight * service.failed_s.max(service.down_s));
             sums.outages[index] = sums.outages[index].max(weight * service.outages);
+        }
+        let Trajectory {
+            requests, measured, ..
+        } = &self.simulator.trajectory;
+        let bad_s = requests
+            .iter()
+            .flat_map(|requests| requests.seconds(*measured))
+            .flatten();
+        for (sum, seconds) in sums.requests.iter_mut().flatten().zip(bad_s) {
+            sum.add(weight * seconds);
         }
         let mut all = Losses::default();
         for (sum, losses) in sums.losses.iter_mut().zip(&self.simulator.losses) {

@@ -41,6 +41,8 @@ pub(super) struct Starts<'m, const W: usize> {
     used: usize,
     pub by_initiator: BTreeMap<Initiator, Vec<Start>>,
     pub healthy: Nanos,
+    /// See [`IncidentTotals::healthy_requests_s`](super::IncidentTotals::healthy_requests_s).
+    pub requests_s: Vec<[f64; 2]>,
 }
 
 impl<'m, const W: usize> Starts<'m, W> {
@@ -78,9 +80,17 @@ impl<'m, const W: usize> Starts<'m, W> {
                     let place = (generator.next_u64() % *seen) as usize;
                     self.add_scheduled(trajectory, initiator, place);
                 }
+                if let Some(requests) = &mut trajectory.requests {
+                    requests.start_period(period.from);
+                    requests.end_period(period.to);
+                }
             }
             let Some((time, timer)) = next else { break };
             trajectory.step(time, timer)?;
+        }
+        if let Some(requests) = &mut trajectory.requests {
+            requests.finish(end);
+            self.requests_s = requests.seconds(trajectory.measured).collect();
         }
         for (initiator, starts) in &mut self.by_initiator {
             if let Some(seen) = scheduled.get(initiator) {

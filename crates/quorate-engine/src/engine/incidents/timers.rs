@@ -1,7 +1,7 @@
 //! The timers of a trajectory, with the ages from which a fault can be forced.
 
 use super::background::Background;
-use crate::automaton::{Delay, Nanos, Timer};
+use crate::automaton::{Delay, Nanos, StreamId, Timer};
 use crate::engine::event_queue::EventQueue;
 
 /// A running time to failure that has a hazard function.
@@ -63,9 +63,15 @@ impl Timers {
 
     /// Arms a timer to expire after `drawn`, and returns whether it runs.
     #[inline]
-    pub fn start(&mut self, of: &Background, timer: Timer, delay: Delay, drawn: Nanos) -> bool {
+    pub fn start(
+        &mut self,
+        of: &Background,
+        timer: Timer,
+        (delay, stream): (Delay, StreamId),
+        drawn: Nanos,
+    ) -> bool {
         self.forget(of, timer);
-        let is_background = of.includes(timer, delay);
+        let is_background = of.includes(timer, delay, stream);
         let slot = of.slot(timer);
         if let Some(slot) = slot.filter(|_| is_background && of.delays.has_hazard(delay)) {
             // A life that outlasts the clock has a hazard too, so it must stay in the queue.

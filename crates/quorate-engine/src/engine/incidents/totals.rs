@@ -1,5 +1,6 @@
 //! The weighted results of one replication, stratum by stratum.
 
+use super::requests::{BadRequests, seconds_each};
 use super::starts::Initiator;
 use crate::automaton::{Nanos, StreamId};
 use crate::engine::causes::{Root, Sources};
@@ -90,20 +91,23 @@ impl Losses {
     }
 }
 
-/// The sum of squares and the largest of some weighted incidents.
+/// The sum, the sum of squares and the largest of some weighted incidents.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Spread {
+    pub sum: f64,
     pub squares: f64,
     pub largest: f64,
 }
 
 impl Spread {
     pub(super) fn add(&mut self, value: f64) {
+        self.sum += value;
         self.squares += value * value;
         self.largest = self.largest.max(value);
     }
 
     fn add_all(&mut self, other: Spread, weight: f64) {
+        self.sum += weight * other.sum;
         self.squares += weight * weight * other.squares;
         self.largest = self.largest.max(weight * other.largest);
     }
@@ -132,6 +136,8 @@ pub struct StratumTotals {
     pub losses: Vec<Losses>,
     /// For each service, the spread of the seconds of failed requests, which include downtime.
     pub failed: Vec<Spread>,
+    /// For each demand, its [`BadRequests`] in seconds of its mean rate.
+    pub requests: Vec<[Spread; 2]>,
     /// For each service, the most outages that one weighted incident has added.
     pub outages: Vec<f64>,
     /// The spread of the seconds of lost writes and of their number, over all systems.
@@ -144,7 +150,11 @@ pub struct StratumTotals {
 impl StratumTotals {
     pub(super) fn new<const W: usize>(stratum: Stratum, name: String, model: &Model<W>) -> Self {
         let services = model.services().iter().map(ServiceTotals::of).collect();
-        StratumTotals::zero(stratum, name, services, model.replicated().len())
+        let demands = model.load().map_or(0, |load| load.demands.len());
+        StratumTotals {
+            requests: vec![Default::default(); demands],
+            ..StratumTotals::zero(stratum, name, services, model.replicated().len())
+        }
     }
 
     fn zero(stratum: Stratum, name: String, services: Vec<ServiceTotals>, systems: usize) -> Self {
@@ -161,10 +171,19 @@ impl StratumTotals {
             losses: vec![Losses::default(); systems],
             failed: vec![Spread::default(); services.len()],
             outages: vec![0.0; services.len()],
+            requests: Vec::new(),
             services,
             lost_seconds: Spread::default(),
             lost_events: Spread::default(),
             unseen: Spread::default(),
+        }
+    }
+
+    /// The measures by which work is allocated: those of the services, then those of the demands.
+    pub(super) fn measure(&self, index: usize) -> Spread {
+        match index.checked_sub(self.failed.len()) {
+            None => self.failed[index],
+            Some(index) => self.requests.as_flattened()[index],
         }
     }
 
@@ -184,6 +203,16 @@ impl StratumTotals {
         for (sum, losses) in self.losses.iter_mut().zip(&other.losses) {
             sum.add(*losses, weight);
         }
+        self.requests
+            .resize(other.requests.len(), Default::default());
+        for (sum, part) in self
+            .requests
+            .iter_mut()
+            .flatten()
+            .zip(other.requests.as_flattened())
+        {
+            sum.add_all(*part, weight);
+        }
         self.lost_seconds.add_all(other.lost_seconds, weight);
         self.lost_events.add_all(other.lost_events, weight);
         self.unseen.add_all(other.unseen, weight);
@@ -194,14 +223,16 @@ impl StratumTotals {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct IncidentTotals {
     pub strata: Vec<StratumTotals>,
+    /// As [`StratumTotals::requests`], outside incidents.
+    pub healthy_requests_s: Vec<[f64; 2]>,
     /// Events of the plain simulation, and of the incidents too.
     pub plain_events: u64,
     pub events: u64,
 }
 
 impl IncidentTotals {
-    /// The downtime, causes and lost writes of a plain replication, as [`Stratum::UNDIVIDED`].
-    pub fn of_plain(record: &ReplicationRecord) -> IncidentTotals {
+    /// The downtime, causes, requests and lost writes of a plain replication, as [`Stratum::UNDIVIDED`].
+    pub fn of_plain(record: &ReplicationRecord, horizon: Nanos) -> IncidentTotals {
         let seconds = |nanos: &u64| Nanos(*nanos).seconds();
         let services = record.services.iter().map(|service| ServiceTotals {
             down_s: seconds(&service.down_ns),
@@ -235,7 +266,20 @@ impl IncidentTotals {
                 all.lost_seconds.add(seconds);
             }
         }
+        for demand in record.load.iter().flat_map(|load| &load.demands) {
+            let missed = if demand.missed_by_month.is_empty() {
+                0.0
+            } else {
+                demand.missed
+            };
+            all.requests.push([demand.failed, missed].map(|count| {
+                let mut spread = Spread::default();
+                spread.add(count * seconds_each(demand.requests, horizon));
+                spread
+            }));
+        }
         IncidentTotals {
+            healthy_requests_s: vec![[0.0; 2]; all.requests.len()],
             strata: vec![all],
             plain_events: record.events,
             events: record.events,
@@ -246,6 +290,16 @@ impl IncidentTotals {
     pub fn add(&mut self, other: &IncidentTotals, weight: f64) {
         self.plain_events += other.plain_events;
         self.events += other.events;
+        self.healthy_requests_s
+            .resize(other.healthy_requests_s.len(), [0.0; 2]);
+        for (sum, part) in self
+            .healthy_requests_s
+            .iter_mut()
+            .flatten()
+            .zip(other.healthy_requests_s.as_flattened())
+        {
+            *sum += weight * part;
+        }
         for added in &other.strata {
             let known = self
                 .strata
@@ -273,6 +327,13 @@ impl IncidentTotals {
         scaled
     }
 
+    /// Whether it is the result of a plain simulation.
+    pub fn is_undivided(&self) -> bool {
+        self.strata
+            .iter()
+            .any(|totals| totals.stratum == Stratum::UNDIVIDED)
+    }
+
     /// About the downtime if every overlap of two faults were a long outage.
     pub fn overlap_s(&self) -> f64 {
         let overlaps = self.strata.iter().filter(|totals| {
@@ -283,11 +344,22 @@ impl IncidentTotals {
             .sum()
     }
 
-    /// The downtime of the most available service.
-    pub(super) fn least_downtime_s(&self) -> f64 {
+    /// The downtime of the most available service in a mask.
+    pub(super) fn least_downtime_s(&self, measured: u64) -> f64 {
         let services = self.strata.first().map_or(0, |first| first.services.len());
-        let all = (0..services).map(|service| self.sum(service, |totals| totals.down_s));
+        let all = (0..services)
+            .filter(|service| measured >> service & 1 == 1)
+            .map(|service| self.sum(service, |totals| totals.down_s));
         all.fold(f64::INFINITY, f64::min)
+    }
+
+    /// The bad requests of a demand over the horizon, in seconds of its mean rate.
+    pub fn requests_s(&self, demand: usize, kind: BadRequests) -> f64 {
+        let in_incidents = self
+            .strata
+            .iter()
+            .map(|totals| totals.requests[demand][kind as usize].sum);
+        self.healthy_requests_s[demand][kind as usize] + in_incidents.sum::<f64>()
     }
 
     /// The sum of one measure of a service over all strata.

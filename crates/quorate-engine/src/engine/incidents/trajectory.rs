@@ -2,11 +2,13 @@
 
 use super::background::Background;
 use super::driver::{IncidentDriver, Mode, Sampling};
+use super::requests::RequestCounter;
 use super::timers::Timers;
 use crate::automaton::{Disturbance, Nanos, State, Timer};
 use crate::engine::SimulationError;
 use crate::engine::causes::Sources;
 use crate::engine::event_queue::FEW_TIMERS;
+use crate::engine::load::recorder::Checkpoint;
 use crate::engine::memo::CallCache;
 use crate::engine::replication_lag::LagTracker;
 use crate::engine::watchdog::Watchdog;
@@ -19,8 +21,9 @@ pub(super) struct Snapshot<'m, const W: usize> {
     pub state: State<W>,
     pub timers: Timers,
     pub ledgers: Vec<LagTracker<'m, W>>,
-    /// The fingerprints of the call cache, in a saved snapshot.
+    /// In a saved snapshot: the fingerprints of the call cache, and the backlogs of requests.
     views: Vec<u128>,
+    backlogs: Checkpoint,
 }
 
 impl<const W: usize> Snapshot<'_, W> {
@@ -39,6 +42,9 @@ pub(super) struct Trajectory<'m, const W: usize> {
     pub watchdog: Watchdog<'m>,
     /// Events of all trajectories of the replication.
     pub events: u64,
+    /// The mask of the services that are measured. The others only add load.
+    pub measured: u64,
+    pub requests: Option<RequestCounter<'m, W>>,
     calls: Option<Box<CallCache<W>>>,
 }
 
@@ -52,11 +58,14 @@ impl<'m, const W: usize> Trajectory<'m, W> {
                 timers: Timers::new(&background),
                 ledgers: LagTracker::all(model, warm_up),
                 views: Vec::new(),
+                backlogs: Checkpoint::default(),
             },
             background,
             sampling: Sampling::new(blueprint, sources),
             watchdog: Watchdog::new(blueprint.timer_count(), max_events),
             events: 0,
+            measured: model.service_bits(),
+            requests: RequestCounter::new(model, warm_up),
             calls: (blueprint.timer_count() > FEW_TIMERS)
                 .then(|| CallCache::new(model))
                 .flatten(),
@@ -85,6 +94,7 @@ impl<'m, const W: usize> Trajectory<'m, W> {
         for ledger in &mut self.current.ledgers {
             ledger.begin(&self.current.state);
         }
+        self.restore_requests(&Checkpoint::default());
         self.checked(step).map(drop)
     }
 
@@ -94,6 +104,9 @@ impl<'m, const W: usize> Trajectory<'m, W> {
         if let Some(calls) = &self.calls {
             calls.save(&mut snapshot.views, std::iter::empty());
         }
+        if let Some(requests) = &self.requests {
+            requests.save(&mut snapshot.backlogs);
+        }
     }
 
     pub fn restore(&mut self, snapshot: &Snapshot<'m, W>) {
@@ -102,6 +115,14 @@ impl<'m, const W: usize> Trajectory<'m, W> {
             calls.restore(&snapshot.views);
         }
         self.watchdog.jump(self.now(), self.events);
+        self.restore_requests(&snapshot.backlogs);
+    }
+
+    fn restore_requests(&mut self, backlogs: &Checkpoint) {
+        let served = self.served();
+        if let Some(requests) = &mut self.requests {
+            requests.restore(backlogs, &self.current.state, served);
+        }
     }
 
     #[inline]
@@ -143,9 +164,11 @@ impl<'m, const W: usize> Trajectory<'m, W> {
             ledgers,
             ..
         } = &self.current;
-        let mut services = self.model.services().iter();
+        let mut services = self.model.services().iter().enumerate();
         timers.are_at_rest()
-            && services.all(|service| service.read(state).condition == Condition::Up)
+            && services.all(|(index, service)| {
+                self.measured >> index & 1 == 0 || service.read(state).condition == Condition::Up
+            })
             && !ledgers.iter().any(LagTracker::is_losing)
     }
 
@@ -183,6 +206,15 @@ impl<'m, const W: usize> Trajectory<'m, W> {
             if step.measures & ledger.bit != 0 {
                 ledger.follow(&self.current.state, time);
             }
+        }
+        if let Some(requests) = &mut self.requests
+            && step.measures & self.model.load_bit() != 0
+        {
+            requests.follow(
+                &self.current.state,
+                self.calls.as_ref().map(|calls| calls.served()),
+                time,
+            );
         }
         self.checked(step)
     }

@@ -11,7 +11,7 @@
 use super::chart::{self, Chart, DEMAND_COLUMNS, HOUR, NODE_COLUMNS};
 use super::monthly::MonthlyFailures;
 use super::record::{DemandRecord, Disruption, LoadRecord, NodeRecord};
-use super::served::ServedLog;
+use super::served::{ServedLog, Waiting};
 use super::work::Work;
 use crate::automaton::Nanos;
 use crate::engine::event_loop::EventLoop;
@@ -40,6 +40,14 @@ struct Backlog {
     capacity: f64,
     /// The current disruption: the totals at its start, and its peak backlog.
     disruption: Option<Disruption>,
+}
+
+/// What the future of a record depends on, apart from the state of the cluster.
+#[derive(Clone, Default)]
+pub(crate) struct Checkpoint {
+    pub since: Nanos,
+    /// For each demand.
+    backlogs: Vec<(Backlog, Waiting)>,
 }
 
 /// Records the load during a simulation.
@@ -95,6 +103,39 @@ impl<const W: usize> LoadRecorder<W> {
 
     /// Starts a record from the initial state.
     pub fn begin(&mut self, load: &Load<W>, event_loop: &EventLoop<'_, W>, services: &Recorder) {
+        self.clear();
+        self.update(load, event_loop, services);
+    }
+
+    pub(crate) fn save(&self, checkpoint: &mut Checkpoint) {
+        checkpoint.since = self.since;
+        checkpoint.backlogs.clear();
+        let waiting = self.served.iter().map(ServedLog::waiting);
+        checkpoint
+            .backlogs
+            .extend(self.backlogs.iter().copied().zip(waiting));
+    }
+
+    /// Starts a record without months. It must then be updated to the work placement at that time.
+    pub(crate) fn resume(&mut self, checkpoint: &Checkpoint) {
+        self.clear();
+        (self.since, self.month_end) = (checkpoint.since, Nanos::NEVER);
+        for (demand, (backlog, waiting)) in checkpoint.backlogs.iter().enumerate() {
+            self.backlogs[demand] = *backlog;
+            self.served[demand].resume(*waiting);
+        }
+    }
+
+    /// The requests of a demand so far that failed, and that missed its latency objective if it has one.
+    pub(crate) fn bad_requests(&self, demand: usize) -> [f64; 2] {
+        let failed = self.sums[demand * DEMAND_COLUMNS + 1];
+        [
+            failed,
+            self.served[demand].slow().map_or(0.0, |slow| failed + slow),
+        ]
+    }
+
+    fn clear(&mut self) {
         self.since = Nanos::ZERO;
         self.sums.fill(0.0);
         self.peaks.fill(0.0);
@@ -109,7 +150,6 @@ impl<const W: usize> LoadRecorder<W> {
                 self.of = None;
             }
         }
-        self.update(load, event_loop, services);
     }
 
     /// Updates the record after a relevant event. `services` must be up to date.
@@ -257,7 +297,7 @@ impl<const W: usize> LoadRecorder<W> {
     }
 
     /// Accounts for the time since the last change.
-    fn advance(&mut self, load: &Load<W>, now: Nanos) {
+    pub(crate) fn advance(&mut self, load: &Load<W>, now: Nanos) {
         let begin = self.since.max(self.from);
         self.since = now;
         if now <= begin {

@@ -205,6 +205,13 @@ impl Visit {
     }
 }
 
+/// The requests that have joined a backlog, and those of them that will miss the objective.
+#[derive(Clone, Copy)]
+pub(super) struct Waiting {
+    requests: f64,
+    slow: f64,
+}
+
 /// Records the served requests of one demand.
 pub(super) struct ServedLog {
     /// The time of the latency objective, in seconds.
@@ -249,6 +256,25 @@ impl ServedLog {
             *self = ServedLog::new(self.under_s);
         }
         has_room
+    }
+
+    pub fn waiting(&self) -> Waiting {
+        Waiting {
+            requests: self.pending.requests,
+            slow: self.slow_pending.iter().map(|(_, slow)| slow).sum(),
+        }
+    }
+
+    /// Gives a run that has just begun the backlog of another.
+    pub fn resume(&mut self, waiting: Waiting) {
+        self.pending.requests = waiting.requests;
+        self.slow_pending
+            .extend((waiting.slow > 0.0).then_some((0, waiting.slow)));
+    }
+
+    /// The requests so far that miss the objective without failing, if there is one.
+    pub fn slow(&self) -> Option<f64> {
+        Some(self.slow_by_month()?.iter().sum::<f64>() + self.waiting().slow)
     }
 
     /// The index of a profile. States that differ only in the names of nodes share one.

@@ -86,6 +86,13 @@ impl Forecast {
     /// The inputs that contribute to the range, the largest share first.
     #[doc(hidden)]
     pub fn input_shares(&self) -> Vec<InputShare> {
+        self.response
+            .input_shares
+            .get_or_init(|| self.rank_inputs())
+            .clone()
+    }
+
+    fn rank_inputs(&self) -> Vec<InputShare> {
         let Response { cases, values, .. } = &*self.response;
         let negligible = (1e-6 * self.high).max(f64::MIN_POSITIVE);
         let estimates = sobol_indices(&cases.scores, values, negligible);
@@ -99,8 +106,7 @@ impl Forecast {
         }));
         let ends = [-UPPER_SCORE, UPPER_SCORE];
         let share = |(index, (dimension, range)): (usize, (usize, &Range))| {
-            let mut shares = Moments::new();
-            replicates.iter().for_each(|all| shares.push(all[index]));
+            let shares = Moments::from_iter(replicates.iter().map(|all| all[index]));
             InputShare {
                 input: range.label(),
                 between: ends.map(|score| range.text(score)),

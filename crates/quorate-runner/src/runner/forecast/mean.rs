@@ -1,7 +1,7 @@
 //! The mean of a forecast: a weighted average, with an interval from independent scramblings.
 
 use super::Forecast;
-use crate::estimate::{self, Estimate, Moments, weighted_total};
+use crate::estimate::{self, Estimate, Joint, Moments, weighted_total};
 use crate::runner::forecaster::Plan;
 use std::sync::Arc;
 
@@ -25,12 +25,6 @@ impl std::fmt::Debug for Mean {
 fn by_scrambling(values: &[f64]) -> [f64; SCRAMBLINGS] {
     let each = (values.len() / SCRAMBLINGS) as f64;
     std::array::from_fn(|first| values[first..].iter().step_by(SCRAMBLINGS).sum::<f64>() / each)
-}
-
-fn moments(values: impl IntoIterator<Item = f64>) -> Moments {
-    let mut moments = Moments::new();
-    values.into_iter().for_each(|value| moments.push(value));
-    moments
 }
 
 impl Mean {
@@ -62,21 +56,25 @@ impl Mean {
 
     /// The upper bound allows for one more point as far above the mean as the largest.
     pub(super) fn estimate(&self, confidence: f64) -> Estimate {
-        let points = moments(self.values.iter().copied());
+        let points = Moments::from_iter(self.values.iter().copied());
         let largest =
             (points.max() - points.mean()).max(0.0) / (self.values.len() / SCRAMBLINGS) as f64;
-        weighted_total(&moments(self.estimates), largest, confidence).clamped(0.0, 1.0)
+        weighted_total(&Moments::from_iter(self.estimates), largest, confidence).clamped(0.0, 1.0)
     }
 
     /// By the delta method.
     pub(super) fn log_ratio(&self, other: &Mean, confidence: f64) -> Estimate {
-        let [own, of_other] = [self, other].map(|mean| moments(mean.estimates).mean());
-        let linearised = self
-            .estimates
-            .iter()
+        let mut joint = Joint::default();
+        self.estimates
+            .into_iter()
             .zip(other.estimates)
-            .map(|(a, b)| libm::log(own / of_other) + a / own - b / of_other);
-        estimate::mean(&moments(linearised), confidence)
+            .for_each(|pair| joint.push(pair.into()));
+        let [own, other] = joint.means();
+        joint.smooth(
+            libm::log(own / other),
+            [1.0 / own, -1.0 / other],
+            confidence,
+        )
     }
 
     pub(super) fn minus(&self, other: &Mean, confidence: f64) -> Estimate {
@@ -85,6 +83,6 @@ impl Mean {
             .iter()
             .zip(other.estimates)
             .map(|(own, other)| own - other);
-        estimate::mean(&moments(differences), confidence).clamped(-1.0, 1.0)
+        estimate::mean(&Moments::from_iter(differences), confidence).clamped(-1.0, 1.0)
     }
 }

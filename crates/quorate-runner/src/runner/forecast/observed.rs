@@ -1,7 +1,7 @@
 //! The evaluated points behind a response: what it is fitted to, checked against and paired by.
 
 use crate::estimate::surface::{Observations, Surface};
-use crate::runner::forecaster::{OTHER, Point, Series};
+use crate::runner::forecaster::{Point, Series};
 use crate::sort::Sort;
 use std::collections::BTreeMap;
 
@@ -69,7 +69,6 @@ impl Observed {
             repeat(self.places[**at].0).is_some_and(|new| {
                 // Where outages or overloads are rare, two zeros say nothing.
                 new + first == 0.0
-                    || new < predicted && self.lacks_overload(**at)
                     || (new - predicted).abs() <= (new - first).abs().max(CLOSE_ENOUGH * new)
             })
         };
@@ -81,11 +80,6 @@ impl Observed {
                 .is_some()
         };
         passes(&mut order.iter()) && passes(&mut order.iter().rev())
-    }
-
-    /// Whether load fails requests at some points, but did not at this one.
-    fn lacks_overload(&self, at: usize) -> bool {
-        self.causes.len() > 1 && self.by_cause(at).any(|found| found == (OTHER.0, 0.0))
     }
 
     /// The values by cause at a point.
@@ -152,8 +146,8 @@ pub(super) fn quantiles(points: &[Point], series: &Series, count: usize) -> (Vec
     let mut pairs = Vec::from_iter(
         points
             .iter()
-            .enumerate()
-            .map(|(at, point)| (series.total(at), point.weight)),
+            .zip(&series.totals)
+            .map(|(point, total)| (*total, point.weight)),
     );
     pairs.order_by(|a, b| a.0.total_cmp(&b.0));
     let total: f64 = pairs.iter().map(|(_, weight)| weight).sum();

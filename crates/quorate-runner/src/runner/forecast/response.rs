@@ -3,12 +3,13 @@
 //! The noise of single points would widen that distribution, so a surface smooths them. If it fails
 //! its check, it only orders the cases, and their values are the quantiles of the points.
 
+use super::InputShare;
 use super::observed::{self, Observed, Repeat};
 use crate::estimate::surface::{REPLICATES, Surface};
 use crate::runner::forecaster::{Point, Series};
 use crate::scenario::range::Range;
 use crate::sort::Sort;
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
 const PERCENTILES: [f64; 3] = [0.05, 0.5, 0.95];
 /// The sampling error of a percentile is that of the cases within this rank of it.
@@ -88,6 +89,7 @@ pub(in crate::runner) struct Response {
     pub(super) percentiles: [f64; 3],
     /// Two standard errors of the outer percentiles, on the log scale.
     pub(super) noise: f64,
+    pub(super) input_shares: OnceLock<Vec<InputShare>>,
     /// The last pairs: a report asks for each often.
     paired: Mutex<Vec<Pair>>,
 }

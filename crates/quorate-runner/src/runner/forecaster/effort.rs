@@ -40,9 +40,7 @@ impl Effort {
             (replications as f64 / USUAL_REPLICATIONS).sqrt(),
             plain_events as f64,
         );
-        // A demand takes a second plain simulation.
-        let has_demand = scenario.services.iter().any(|spec| spec.demand.is_some());
-        let is_costly = plain * (1.0 + f64::from(has_demand)) > COSTLY.0;
+        let is_costly = plain > COSTLY.0;
         let scale = match is_costly {
             true => {
                 asked

@@ -1,13 +1,13 @@
 //! Evaluates some services of one design at given inputs, over the full horizon.
 
 use super::layout::Layout;
-use super::points::{Requests, ServiceShares};
+use super::points::ServiceShares;
 use crate::engine::SimulationError;
 use crate::engine::causes::Sources;
 use crate::engine::incidents::{Allocation, IncidentTotals, Stratum};
 use crate::engine::simulate::Simulator;
 use crate::engine::solve::Limits;
-use crate::model::{Model, build, with_width};
+use crate::model::{Model, with_width};
 use crate::runner::causes::Names;
 use crate::runner::incidents::{self, Breakdown, Replications};
 use crate::runner::refine::Refiner;
@@ -19,8 +19,6 @@ use std::sync::Arc;
 const MAX_STATES: usize = 200;
 /// The steady state stands for the horizon if they differ by less than this fraction.
 const MAX_TRANSIENT: f64 = 1e-3;
-/// A node is often down from this ratio of MTTR to MTBF on.
-const OFTEN_DOWN: f64 = 0.05;
 /// Replications of a forecast begin here, apart from those at the central values.
 const FIRST_REPLICATION: u64 = 3 << 48;
 /// The most replications of one point.
@@ -58,15 +56,6 @@ pub(super) struct Evaluation {
     pub layout: Layout,
 }
 
-impl Evaluation {
-    pub fn is_undivided(&self) -> bool {
-        self.totals
-            .strata
-            .iter()
-            .any(|totals| totals.stratum == Stratum::UNDIVIDED)
-    }
-}
-
 /// A scenario with its ranges at these scores.
 pub(super) fn at_scores(
     scenario: &Scenario,
@@ -81,14 +70,6 @@ pub(super) fn at_scores(
         place.map_or(0.0, |place| scores[place])
     };
     read::drawn(scenario, files, &score).map_err(RunError::Scenario)
-}
-
-/// Incident sampling would take the repairs of such nodes for lives.
-fn often_down_nodes(scenario: &Scenario) -> usize {
-    let nodes = scenario.nodes.iter();
-    nodes
-        .filter(|node| node.repair.mean() > OFTEN_DOWN * node.failure.mean())
-        .count()
 }
 
 fn index_of(service: &str, scenario: &Scenario) -> usize {
@@ -108,10 +89,10 @@ pub(super) struct Evaluator<'a> {
 }
 
 impl Evaluator<'_> {
-    /// A scenario with only these services and their lost writes.
+    /// A scenario with only these services, their requests and their lost writes.
     fn part(&self, scenario: &Scenario) -> Scenario {
         let mut part = Refiner::new(scenario, self.files, &self.config, self.observer)
-            .restricted_to(&self.services);
+            .for_incidents(&self.services);
         part.counts_data_loss = self.scenario.counts_data_loss;
         part
     }
@@ -161,14 +142,10 @@ impl Evaluator<'_> {
             FIRST_REPLICATION + number as u64 * MAX_ROUNDS,
         );
         let solved = matches!(work.method, Method::Solve).then(|| self.solve(&part));
-        with_width!(&scenario, W => {
-            let mut evaluation = match solved.flatten() {
-                Some(solved) => solved,
-                None => self.sample::<W>(&part, (first, weight), work)?,
-            };
-            self.add_requests::<W>(scenario, first..first + work.rounds, &mut evaluation.services)?;
-            Ok(evaluation)
-        })
+        match solved.flatten() {
+            Some(solved) => Ok(solved),
+            None => with_width!(&part, W => self.sample::<W>(&part, (first, weight), work)),
+        }
     }
 
     fn solve(&self, part: &Scenario) -> Option<Evaluation> {
@@ -218,18 +195,9 @@ impl Evaluator<'_> {
         work: &Work,
     ) -> Result<Evaluation, RunError> {
         let (model, sources) = incidents::model::<W>(part, self.files)?;
-        let is_extreme = often_down_nodes(part) > often_down_nodes(self.scenario);
-        let method = if is_extreme {
-            &Method::Simulate
-        } else {
-            &work.method
-        };
+        let measured = incidents::mask(part, &self.services);
         // Plain simulation reports an error of the model if it meets it too.
-        let totals = match self.incidents(
-            (&model, &sources),
-            (first, weight),
-            (method, work.max_events),
-        ) {
+        let totals = match self.incidents((&model, &sources, measured), (first, weight), work) {
             Ok(Some(totals)) => totals,
             _ => {
                 let mut simulator = self
@@ -240,14 +208,23 @@ impl Evaluator<'_> {
                     let record = simulator
                         .replicate(replication)
                         .map_err(|error| RunError::of_replication(replication, error))?;
-                    totals.add(&IncidentTotals::of_plain(&record), 1.0 / work.rounds as f64);
+                    totals.add(
+                        &IncidentTotals::of_plain(&record, self.config.horizon),
+                        1.0 / work.rounds as f64,
+                    );
                 }
                 totals
             }
         };
         let horizon_s = self.config.horizon.seconds();
         let shares = |name: &String| {
-            ServiceShares::sampled(&totals, index_of(name, part), sources.list(), horizon_s)
+            let service = index_of(name, part);
+            ServiceShares::sampled(
+                &totals,
+                (service, incidents::demand_of(&model, service)),
+                sources.list(),
+                horizon_s,
+            )
         };
         Ok(Evaluation {
             services: self.services.iter().map(shares).collect(),
@@ -259,26 +236,27 @@ impl Evaluator<'_> {
     /// None with another method, or if the cluster is seldom healthy at these inputs.
     fn incidents<const W: usize>(
         &self,
-        (model, sources): (&Model<W>, &Arc<Sources<W>>),
+        (model, sources, measured): (&Model<W>, &Arc<Sources<W>>, u64),
         (first, weight): (u64, f64),
-        (method, max_events): (&Method, u64),
+        work: &Work,
     ) -> Result<Option<IncidentTotals>, SimulationError> {
         let Method::Incidents {
             allocation,
             rounds,
             has_trial,
-        } = method
+        } = &work.method
         else {
             return Ok(None);
         };
         // Other random numbers than those of the plain simulation that may take its place.
         let first = !first;
         let config = RunConfig {
-            max_events: self.config.max_events.min(max_events),
+            max_events: self.config.max_events.min(work.max_events),
             ..self.config
         };
-        let mut sampler =
-            incidents::sampler(model, sources, &config, true).heeding(self.observer.stop());
+        let mut sampler = incidents::sampler(model, sources, &config, true)
+            .measuring(measured)
+            .heeding(self.observer.stop());
         if !sampler.begin(first - rounds * u64::from(*has_trial))? {
             return Ok(None);
         }
@@ -293,55 +271,6 @@ impl Evaluator<'_> {
             );
         }
         Ok(Some(totals))
-    }
-
-    /// Simulates the requests of the services that have a demand.
-    fn add_requests<const W: usize>(
-        &self,
-        mut scenario: Scenario,
-        replications: std::ops::Range<u64>,
-        all: &mut [ServiceShares],
-    ) -> Result<(), RunError> {
-        let indices = Vec::from_iter(self.services.iter().map(|name| index_of(name, &scenario)));
-        if indices
-            .iter()
-            .all(|index| scenario.services[*index].demand.is_none())
-        {
-            return Ok(());
-        }
-        scenario.tallies.clear();
-        scenario.counts_data_loss = false;
-        let model: Model<W> = build::model(&scenario, self.files).map_err(RunError::Scenario)?;
-        let model = model.for_measures();
-        let (mut simulator, rounds) = (
-            self.simulator(&model, u64::MAX),
-            (replications.end - replications.start) as f64,
-        );
-        for replication in replications {
-            let record = simulator
-                .replicate(replication)
-                .map_err(|error| RunError::of_replication(replication, error))?;
-            let loads = model.load().zip(record.load.as_ref());
-            for (demand, seen) in loads
-                .into_iter()
-                .flat_map(|(load, seen)| load.demands.iter().zip(&seen.demands))
-            {
-                let Some(place) = indices.iter().position(|index| *index == demand.service) else {
-                    continue;
-                };
-                let Requests {
-                    without_load,
-                    failed,
-                    missed,
-                } = &mut all[place].requests;
-                let requests = rounds * seen.requests.max(f64::MIN_POSITIVE);
-                *without_load += record.services[demand.service].failed_s
-                    / (rounds * self.config.horizon.seconds());
-                *failed += seen.failed / requests;
-                *missed += seen.missed / requests;
-            }
-        }
-        Ok(())
     }
 
     /// Names the causes and risks of each service, from independent means over the inputs.

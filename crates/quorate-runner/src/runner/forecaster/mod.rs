@@ -19,7 +19,7 @@ use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::scenario::{Files, Scenario};
 use evaluator::Evaluator;
 use points::Measure;
-pub(super) use points::{OTHER, Point, Series};
+pub(super) use points::{Point, Series};
 pub(super) use sampler::Plan;
 use sampler::Sampler;
 use space::{SobolPoint, Space};

@@ -201,9 +201,8 @@ mod tests {
         let pilot = draw(&Proposal::wide(&DIMENSIONS), 0, 64);
         let series = Series {
             causes: BTreeMap::from([((0, None), values(&pilot))]),
-            unbiased: values(&pilot),
+            totals: values(&pilot),
             sigmas: vec![1.0; 2],
-            control: Default::default(),
         };
         let points = draw(
             &Proposal::fitted(&DIMENSIONS, &pilot, &[series], &[]),

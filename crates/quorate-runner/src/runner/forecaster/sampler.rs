@@ -85,17 +85,12 @@ impl Sample {
         for (point, value) in self
             .points
             .iter()
-            .zip(&series.unbiased)
+            .zip(&series.totals)
             .skip(self.first_averaged)
         {
             values[point.number] = point.weight * value / valid;
         }
         values
-    }
-
-    /// The plain replications that stand for the tenth of the cases around an end of the range.
-    pub fn replications_at_end(&self) -> f64 {
-        0.1 * self.points.len() as f64 * self.plan.work.rounds as f64
     }
 
     /// The work of all its points, in events.
@@ -284,20 +279,22 @@ impl<'a> Sampler<'a> {
         })
     }
 
-    /// Evaluates a point again with other random numbers.
-    pub fn repeat(&self, point: &Point, plan: &Plan) -> Option<Point> {
-        let (number, weight) = (FIRST_REPEAT + point.number, point.weight);
-        let services = self
-            .evaluator
-            .evaluate(&point.scores, (number, weight), &plan.work)
-            .ok()?
-            .services;
-        Some(Point {
-            number,
-            scores: point.scores.clone(),
-            weight,
-            services,
-        })
+    /// Evaluates a point again with other random numbers. None if that fails.
+    pub fn repeat(&self, point: &Point, plan: &Plan) -> Option<Evaluation> {
+        self.evaluator
+            .evaluate(
+                &point.scores,
+                (FIRST_REPEAT + point.number, point.weight),
+                &plan.work,
+            )
+            .ok()
+    }
+
+    pub fn check_interrupted(&self) -> Result<(), RunError> {
+        match self.evaluator.observer.stop().load(Ordering::Relaxed) {
+            true => Err(RunError::Interrupted),
+            false => Ok(()),
+        }
     }
 
     /// Its first round has the same inputs and incidents in all similar designs.
@@ -315,7 +312,7 @@ impl<'a> Sampler<'a> {
             let (first, before) = (FIRST_PILOT + round * size, points.len());
             for (point, result) in self.evaluate(first..first + size, &plan)? {
                 if let Ok(evaluation) = result {
-                    undivided |= evaluation.is_undivided();
+                    undivided |= evaluation.totals.is_undivided();
                     overlaps.push(evaluation.totals.overlap_s());
                     totals.push(evaluation.totals.scaled(point.weight));
                     points.push(Point {
@@ -338,7 +335,7 @@ impl<'a> Sampler<'a> {
                 );
             }
             let is_known = |series: &Series| {
-                effective_points(&series.unbiased[before..], &points[before..])
+                effective_points(&series.totals[before..], &points[before..])
                     >= PILOT_ROUNDS.1 * size as f64
             };
             if measures.iter().all(is_known) {
@@ -379,11 +376,7 @@ impl<'a> Sampler<'a> {
     /// stopping then would make their interval too narrow.
     fn is_precise(&self, sample: &Sample) -> bool {
         self.all_series(&sample.points).iter().all(|series| {
-            let mut values = Moments::new();
-            sample
-                .weighted(series)
-                .into_iter()
-                .for_each(|value| values.push(value));
+            let values = Moments::from_iter(sample.weighted(series));
             values.standard_error() < self.effort.error * values.mean()
         })
     }
@@ -403,9 +396,7 @@ impl<'a> Sampler<'a> {
             let result = self
                 .evaluator
                 .evaluate(&scores, (number, weight), &plan.work);
-            if observer.stop().load(Ordering::Relaxed) {
-                return Err(RunError::Interrupted);
-            }
+            self.check_interrupted()?;
             observer.progress(
                 (self.done.fetch_add(1, Ordering::Relaxed) + 1).min(most),
                 most,

@@ -1,6 +1,6 @@
 //! Turns the sample of a design into the forecasts of its services.
 
-use super::points::{Measure, Series};
+use super::points::Measure;
 use super::sampler::{Sample, Sampler};
 use super::{Baseline, Forecasts, ServiceForecast};
 use crate::diagnostic::Diagnostic;
@@ -96,23 +96,11 @@ impl Summary<'_> {
                     (error > IMPRECISE).then(|| warning.service(name).value("factor", 1.0 + error)),
                 );
             }
-            all.diagnostics.extend(self.unseen_overloads(name, &found));
+
             all.services.insert(name.clone(), found);
         }
-        Ok(())
-    }
-
-    /// Only plain simulation follows load, and it may have missed an overload of an hour.
-    fn unseen_overloads(&self, name: &str, found: &ServiceForecast) -> Option<Diagnostic> {
-        let evaluator = &self.sampler.evaluator;
-        let has_demand = evaluator
-            .scenario
-            .behaviours()
-            .any(|(service, _)| service == name);
-        let resolution =
-            3_600.0 / (evaluator.config.horizon.seconds() * self.sample.replications_at_end());
-        (has_demand && found.failed_requests.as_ref()?.low < resolution)
-            .then(|| Diagnostic::warning("forecast-rare-overloads").service(name))
+        // An interruption would look like a surface that fails its check.
+        sampler.check_interrupted()
     }
 
     fn forecast(&self, service: usize, measure: Measure) -> Forecast {
@@ -130,8 +118,12 @@ impl Summary<'_> {
         let mean = Mean::new(sample.weighted(&series), sample.plan.clone(), baseline);
         let is_exact = sample.is_solved() && measure == Measure::Downtime;
         let repeat = |index: usize| {
-            let point = sampler.repeat(&sample.points[index], &sample.plan)?;
-            Some(Series::with_control(&[point], (service, measure), series.control).total(0))
+            Some(
+                sampler
+                    .repeat(&sample.points[index], &sample.plan)?
+                    .services[service]
+                    .total(measure),
+            )
         };
         Forecast::new(
             mean,

@@ -7,7 +7,7 @@ use super::sample::Sample;
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic, message};
 use crate::engine::causes::Sources;
-use crate::engine::incidents::IncidentTotals;
+use crate::engine::incidents::{BadRequests, IncidentTotals};
 use crate::engine::rare::ServiceTotals;
 use crate::estimate::Estimate;
 use crate::model::Model;
@@ -17,7 +17,7 @@ use crate::runner::outcome::{
     NodesDown, PlannedOutcome, RunOutcome, ServiceOutcome, restrict_warnings,
 };
 use crate::runner::rare::nodes_down;
-use crate::runner::{RunConfig, requests};
+use crate::runner::{RunConfig, select};
 use crate::scenario::Scenario;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -38,6 +38,8 @@ pub struct Estimates {
 pub struct Means {
     pub unavailability: Estimate,
     failed: Estimate,
+    /// With a demand, the shares of its requests that fail and that miss the latency objective.
+    requests: Option<[Estimate; 2]>,
     read_only: Estimate,
     pub outages_per_year: Estimate,
     planned: PlannedOutcome,
@@ -71,6 +73,10 @@ impl Estimates {
             Means {
                 unavailability: sample.mean,
                 failed: share(|one| one.failed_s),
+                requests: super::demand_of(model, service).map(|demand| {
+                    [BadRequests::Failed, BadRequests::Missed]
+                        .map(|kind| runs.bad_share(demand, kind))
+                }),
                 read_only: share(|one| one.read_only_s),
                 outages_per_year: per_year(|one| one.outages, largest),
                 planned: PlannedOutcome {
@@ -102,26 +108,27 @@ impl Estimates {
     /// Replaces the means of a plain run's services, where these are the more precise, and says so.
     pub fn refine(self, outcome: &mut RunOutcome) {
         let (mut refined, mut remarks) = (Vec::new(), Vec::new());
-        let horizon_s = outcome.horizon_years * Nanos::SECONDS_PER_YEAR;
+
         for (name, mut means) in self.services {
             let Some(service) = outcome.service_mut(&name) else {
                 continue;
             };
+            means.refine_requests(service);
             let (own, plain) = (&mut means.unavailability, service.unavailability);
-            if own.estimate <= 0.0 || own.half_width() > plain.half_width() {
+            if !improves(own, &plain) {
                 let reason = message("incidents-less-precise");
                 let note = Diagnostic::note("incidents-not-used").value("reason", reason);
                 remarks.push(note.service(&name));
                 continue;
             }
             // Routine incidents get few samples, so the plain run may have seen what these miss.
-            if plain.low - own.high > CONTRADICTION * (plain.estimate - plain.low) {
+            if contradicts(&plain, own) {
                 own.high = plain.high;
                 let warning = Diagnostic::warning("incidents-below-simulation").service(&name);
                 let seconds = plain.estimate * Nanos::SECONDS_PER_YEAR;
                 remarks.push(warning.value("simulated_s_per_year", seconds));
             }
-            requests::correct_for_downtime(service, means.unavailability, horizon_s);
+
             means.replace_in(service);
             refined.push(name);
         }
@@ -135,6 +142,32 @@ impl Estimates {
         let note = Diagnostic::note("refined-by-incidents").services(&refined);
         let note = (note.value("incidents", self.incidents)).value("events", self.events);
         outcome.diagnose([note].into_iter().chain(remarks));
+    }
+
+    /// Replaces the means that the other engines have left imprecise. Variants of such a design are not
+    /// sampled by incidents, so nothing pairs with these.
+    pub(crate) fn refine_last(mut self, outcome: &mut RunOutcome) {
+        let mut for_requests = Vec::new();
+        self.services.retain_mut(|(name, means)| {
+            let Some(service) = outcome.service_mut(name) else {
+                return false;
+            };
+            let is_better = !select::is_narrow(&service.unavailability)
+                && improves(&means.unavailability, &service.unavailability);
+            if !is_better && means.refine_requests(service) {
+                for_requests.push(name.clone());
+            }
+            means.breakdown.risks.clear();
+            is_better
+        });
+        if !for_requests.is_empty() {
+            outcome.diagnose([Diagnostic::note("requests-by-incidents").services(&for_requests)]);
+        }
+        self.refine(outcome);
+        outcome
+            .services
+            .iter_mut()
+            .for_each(|(_, service)| service.incidents = None);
     }
 
     /// Corrects the means of splitting that lie below these. Significantly higher ones take their
@@ -169,7 +202,37 @@ impl Estimates {
     }
 }
 
+/// A sample without any failure bounds nothing.
+fn improves(own: &Estimate, plain: &Estimate) -> bool {
+    own.estimate > 0.0 && own.half_width() <= plain.half_width()
+}
+
+fn contradicts(plain: &Estimate, own: &Estimate) -> bool {
+    plain.low - own.high > CONTRADICTION * (plain.estimate - plain.low)
+}
+
 impl Means {
+    /// Replaces the simulated shares of bad requests where these are more precise, and tells whether any is.
+    fn refine_requests(&self, service: &mut ServiceOutcome) -> bool {
+        let Some(([failed, missed], load)) = self.requests.zip(service.load.as_mut()) else {
+            return false;
+        };
+        let is_better = |own, plain| improves(&own, &plain) && !contradicts(&plain, &own);
+        let mut is_refined = is_better(failed, load.failed_share);
+        if is_refined {
+            load.failed_share = failed;
+            load.failed_requests_per_year =
+                failed.scaled(load.requests_per_s * Nanos::SECONDS_PER_YEAR);
+            service.request_availability = failed.complement();
+        }
+        if let Some(objective) = &mut load.latency_objective
+            && is_better(missed, objective.missed_share)
+        {
+            (objective.missed_share, is_refined) = (missed, true);
+        }
+        is_refined
+    }
+
     fn replace_in(self, service: &mut ServiceOutcome) {
         service.put_downtime(self.unavailability);
         if service.load.is_none() {

@@ -44,13 +44,31 @@ const MAX_EVENTS: u64 = 20_000_000;
 /// The result, or why the method does not apply.
 pub(crate) type Applied<T> = Result<Result<T, Diagnostic>, RunError>;
 
-/// Whether incidents are worth a try. A realistic profile makes most events routine; without one,
-/// the other engines do as well. Queues and a warm-up carry over from one incident to the next.
+/// Whether incidents come before the other engines. A realistic profile makes most events routine;
+/// without one, those mostly do as well.
 pub fn suits(scenario: &Scenario, config: &RunConfig) -> bool {
-    !scenario.environment.applied.is_empty()
-        && !scenario.services.is_empty()
-        && !scenario.follows_queues()
-        && config.warm_up == Nanos::ZERO
+    !scenario.environment.applied.is_empty() && applies(scenario, config)
+}
+
+/// Queues that cause downtime, and a warm-up, carry over from one incident to the next.
+pub(crate) fn applies(scenario: &Scenario, config: &RunConfig) -> bool {
+    !scenario.services.is_empty() && !scenario.follows_queues() && config.warm_up == Nanos::ZERO
+}
+
+/// The mask of these services.
+pub(crate) fn mask(scenario: &Scenario, services: &[String]) -> u64 {
+    let all = scenario.services.iter().enumerate();
+    all.map(|(index, spec)| u64::from(services.contains(&spec.name)) << index)
+        .sum()
+}
+
+/// The index of a service's demand.
+pub(crate) fn demand_of<const W: usize>(model: &Model<W>, service: usize) -> Option<usize> {
+    model
+        .load()?
+        .demands
+        .iter()
+        .position(|demand| demand.service == service)
 }
 
 /// One design, ready to be sampled.
@@ -64,7 +82,24 @@ pub struct Incidents<'a> {
 impl Incidents<'_> {
     /// Follows the plan of another design if given, or else that of a pilot.
     pub fn estimate(&self, plan: Option<&Arc<Plan>>) -> Applied<Estimates> {
-        with_width!(self.scenario, W => self.estimate_with_width::<W>(plan))
+        with_width!(self.scenario, W => self.estimate_with_width::<W>(u64::MAX, plan))
+    }
+
+    /// The same for some of the services.
+    pub(crate) fn estimate_of(
+        &self,
+        services: &[String],
+        plan: Option<&Arc<Plan>>,
+    ) -> Applied<Estimates> {
+        let measured = mask(self.scenario, services);
+        let mut result =
+            with_width!(self.scenario, W => self.estimate_with_width::<W>(measured, plan))?;
+        if let Ok(estimates) = &mut result {
+            estimates
+                .services
+                .retain(|(name, _)| services.contains(name));
+        }
+        Ok(result)
     }
 
     /// Samples a variant in the incidents of another design, until their difference in `service` is
@@ -85,11 +120,19 @@ impl Incidents<'_> {
         }
     }
 
-    fn estimate_with_width<const W: usize>(&self, plan: Option<&Arc<Plan>>) -> Applied<Estimates> {
+    fn estimate_with_width<const W: usize>(
+        &self,
+        measured: u64,
+        plan: Option<&Arc<Plan>>,
+    ) -> Applied<Estimates> {
         let (model, sources) = model::<W>(self.scenario, self.files)?;
         let (config, stop) = (self.config, self.observer.stop());
         let traces = self.scenario.traces_causes;
-        let pool = Pool::new(|| sampler(&model, &sources, config, traces).heeding(stop));
+        let pool = Pool::new(|| {
+            sampler(&model, &sources, config, traces)
+                .measuring(measured)
+                .heeding(stop)
+        });
         let (done, observer) = (AtomicU64::new(0), self.observer);
         let replicate = |first: u64, count: u64, allocation: &Allocation| {
             done.store(0, Ordering::Relaxed);
@@ -162,13 +205,13 @@ impl Incidents<'_> {
     }
 }
 
-/// The model without load, and its sources of events.
+/// The model, and its sources of events.
 pub(crate) fn model<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
 ) -> Result<(Model<W>, Arc<Sources<W>>), RunError> {
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
-    let model = model.without_load().for_measures();
+    let model = model.for_measures();
     let sources = Arc::new(Sources::new(&model, scenario));
     Ok((model, sources))
 }

@@ -53,13 +53,8 @@ impl Plan {
     /// pilot lacked. The first stage is then the pilot of the second, and stays in the estimate.
     pub(super) fn extend(&mut self, first: &[IncidentTotals], config: &RunConfig) {
         let runs = Replications { all: first, config };
-        let services = first
-            .iter()
-            .flat_map(|one| &one.strata)
-            .map(|one| one.services.len());
-        let errors = (0..services.max().unwrap_or(0)).map(|service| runs.relative_error(service));
         let wanted = ERROR / (config.replications as f64).sqrt();
-        let excess = errors.fold(0.0, f64::max) / wanted;
+        let excess = runs.relative_error() / wanted;
         if excess > 1.0 {
             let count = first.len() as f64;
             let allocation = Allocation::neyman(first, self.events / count);

@@ -1,6 +1,8 @@
 //! Means and intervals over the replications of incident sampling.
 
-use crate::engine::incidents::{Course, IncidentTotals, Losses, Stratum, StratumTotals};
+use crate::engine::incidents::{
+    BadRequests, Course, IncidentTotals, Losses, Stratum, StratumTotals,
+};
 use crate::engine::rare::ServiceTotals;
 use crate::estimate::{Estimate, Moments, weighted_total};
 use crate::runner::RunConfig;
@@ -35,8 +37,7 @@ impl Replications<'_> {
 
     /// The mean per year of a sum over strata, to which one incident adds at most `largest`.
     pub fn per_year(&self, measure: &dyn Fn(&StratumTotals) -> f64, largest: f64) -> Estimate {
-        let mut totals = Moments::new();
-        self.totals(measure).for_each(|total| totals.push(total));
+        let totals = Moments::from_iter(self.totals(measure));
         // No incident adds more than its stratum does.
         let bound = Some(self.largest(measure)).filter(|bound| *bound > 0.0);
         let largest = bound.map_or(largest, |bound| bound.min(largest));
@@ -44,14 +45,34 @@ impl Replications<'_> {
         total.scaled(1.0 / self.config.horizon.years())
     }
 
-    /// The relative half width of a service's downtime; zero if there was none.
-    pub fn relative_error(&self, service: usize) -> f64 {
-        let largest_s = self.largest(|one| one.failed[service].largest);
-        let downtime = self.per_year(&|one| one.services[service].down_s, largest_s);
-        match downtime.estimate > 0.0 {
-            true => downtime.relative_half_width(),
-            false => 0.0,
-        }
+    /// The share of a demand's requests that are bad in this way.
+    pub fn bad_share(&self, demand: usize, kind: BadRequests) -> Estimate {
+        let totals = Moments::from_iter(
+            self.all
+                .iter()
+                .map(|totals| totals.requests_s(demand, kind)),
+        );
+        let largest_s = self.largest(|totals| totals.requests[demand][kind as usize].largest);
+        weighted_total(&totals, largest_s, self.config.confidence)
+            .scaled(1.0 / self.config.horizon.seconds())
+            .clamped(0.0, 1.0)
+    }
+
+    /// The largest relative half width of any downtime or share of failed requests above zero.
+    pub fn relative_error(&self) -> f64 {
+        let Some(first) = self.strata().next() else {
+            return 0.0;
+        };
+        let downtimes = (0..first.services.len()).map(|service| {
+            let largest_s = self.largest(|one| one.failed[service].largest);
+            self.per_year(&|one| one.services[service].down_s, largest_s)
+        });
+        let requests =
+            (0..first.requests.len()).map(|demand| self.bad_share(demand, BadRequests::Failed));
+        let positive = downtimes.chain(requests).filter(|mean| mean.estimate > 0.0);
+        positive
+            .map(|mean| mean.relative_half_width())
+            .fold(0.0, f64::max)
     }
 
     /// Losses need a fault in a short window, which a sample can miss. So the upper bounds allow for

@@ -104,7 +104,7 @@ fn headline(
                 let range = Spread::from(failed).percent(language);
                 let mean = forecast::mean_percent(failed);
                 // Overload does not depend on failure rates, so it may leave no range.
-                let sentence = match range == forecast::percent(failed.median) {
+                let sentence = match range == forecast::percent(failed.mean) {
                     true => message("run-requests-fail"),
                     false => message("run-forecast-requests"),
                 };
