@@ -94,8 +94,12 @@ fn the_source_and_the_catalogue_have_the_same_codes() {
     }
     for code in AREAS.iter().flat_map(|area| area.entries().keys()) {
         // Stored results still need these texts.
-        let is_retired =
-            ["forecast-splitting-failed", "forecast-without-splitting"].contains(&&**code);
+        let is_retired = [
+            "forecast-rare-overloads",
+            "forecast-splitting-failed",
+            "forecast-without-splitting",
+        ]
+        .contains(&&**code);
         if !is_retired && !source.contains(&format!("\"{code}\"")) {
             faults.push(format!("{code} is not used"));
         }
