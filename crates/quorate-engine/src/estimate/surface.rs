@@ -170,16 +170,19 @@ impl Part {
     }
 
     fn of(fit: Fit, design: &Design<'_>, scale: f64, observations: &Observations) -> Part {
-        let replicates = (0..REPLICATES).map(|replicate| {
-            let signs = observations.numbers.iter().map(|n| sign(replicate, *n));
-            fit.perturbed(signs, design)
+        let signs = (0..REPLICATES).map(|replicate| {
+            observations
+                .numbers
+                .iter()
+                .map(|n| sign(replicate, *n))
+                .collect()
         });
         let means =
             (design.points.iter()).map(|z| regression::mean(&fit.terms, &fit.coefficients, z));
         Part {
             scale,
             calibration: Calibration::of(means.zip(design.values.iter().copied()).collect()),
-            replicates: replicates.collect(),
+            replicates: fit.perturbed(signs, design),
             levels: Vec::new(),
             terms: fit.terms,
             coefficients: fit.coefficients,

@@ -22,6 +22,8 @@ const MAX_MULTIPLE: f64 = 16.0;
 const EVEN_SHARE: f64 = 0.15;
 /// The weight of the number of lost-write events, beside that of a service's downtime.
 const LOSS_WEIGHT: f64 = 0.1;
+/// Rare losses get at most this much work for each unit that the downtime gets.
+const MAX_LOSS_WORK: f64 = 0.3;
 /// Deviations need enough different usual courses to start from.
 const DEVIATIONS_PER_COURSE: f64 = 8.0;
 
@@ -121,14 +123,20 @@ impl Allocation {
                 .map(|pilot| (variance(pilot) * pilot.cost).sqrt())
                 .sum()
         };
-        let ratio = MAX_UNSEEN_WORK * work(|pilot| pilot.variance) / work(|pilot| pilot.unseen);
-        let of_unseen = if ratio > 0.0 {
-            (ratio * ratio).min(1.0)
-        } else {
-            1.0
+        let limited = |variance, most: f64| {
+            let ratio = most * work(|pilot| pilot.variance) / work(variance);
+            if ratio > 0.0 {
+                (ratio * ratio).min(1.0)
+            } else {
+                1.0
+            }
         };
-        let effort =
-            |pilot: &Pilot<'_>| ((pilot.variance + of_unseen * pilot.unseen) * pilot.cost).sqrt();
+        let of_unseen = limited(|pilot| pilot.unseen, MAX_UNSEEN_WORK);
+        let of_losses = limited(|pilot| pilot.losses, MAX_LOSS_WORK);
+        let effort = |pilot: &Pilot<'_>| {
+            ((pilot.variance + of_unseen * pilot.unseen + of_losses * pilot.losses) * pilot.cost)
+                .sqrt()
+        };
         let total: f64 = strata.iter().map(effort).sum();
         let even = 1.0 / strata.len() as f64;
         let wanted = |one: &Pilot<'_>| {
@@ -220,8 +228,9 @@ struct Pilot<'a> {
     first: &'a StratumTotals,
     /// The relative variance that the stratum would add with one incident per replication.
     variance: f64,
-    /// The same for the outages that the pilot may have missed.
+    /// The same for the outages that the pilot may have missed, and for lost writes.
     unseen: f64,
+    losses: f64,
     /// Events per incident.
     cost: f64,
 }
@@ -255,7 +264,7 @@ impl<'a> Pilot<'a> {
         };
         let of_long_outages = second_moment(&|totals| totals.unseen.squares);
         let unseen = unseen * of_long_outages;
-        let (mut total, mut total_unseen) = (0.0, 0.0);
+        let (mut total, mut total_unseen, mut of_losses) = (0.0, 0.0, 0.0);
         for (at, scale) in (scales.failed_s.iter().enumerate()).filter(|(_, one)| **one > 0.0) {
             let seen = variance(
                 &|one| one.measure(at).sum,
@@ -277,12 +286,13 @@ impl<'a> Pilot<'a> {
             total_unseen = unseen;
         } else if scales.losses > 0.0 {
             let seen = variance(&losses, second_moment(&|one| one.lost_events.squares));
-            total += LOSS_WEIGHT * seen / (scales.losses * scales.losses);
+            of_losses = LOSS_WEIGHT * seen / (scales.losses * scales.losses);
         }
         Pilot {
             first: all[0],
             variance: total,
             unseen: total_unseen,
+            losses: of_losses,
             cost: sum(&|one| one.work as f64) / samples,
         }
     }

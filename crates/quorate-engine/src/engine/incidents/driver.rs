@@ -42,7 +42,9 @@ pub(super) struct Sampling {
     /// The likelihood ratio since the start of the incident, or since its deviation.
     pub likelihood: f64,
     /// Whether the next recovery time is drawn with more weight on its tail.
-    pub favours_long: bool,
+    favours_long: bool,
+    /// Whether that outlasts the event. The recovery from a bad release begins once it is noticed.
+    awaits_recovery: bool,
     pub branches: Vec<Branch>,
     /// The index in `branches` at which to deviate, and the random numbers from there on.
     pub fork: Option<(usize, Point)>,
@@ -64,6 +66,7 @@ impl Sampling {
             mode: Mode::Plain,
             likelihood: 1.0,
             favours_long: false,
+            awaits_recovery: false,
             branches: Vec::new(),
             fork: None,
             unlikely: None,
@@ -76,6 +79,12 @@ impl Sampling {
         (self.mode, self.likelihood, self.favours_long) = (mode, 1.0, true);
         self.branches.clear();
         self.fork = None;
+        self.awaits_recovery = false;
+    }
+
+    #[inline]
+    pub fn end_event(&mut self) {
+        self.favours_long &= self.awaits_recovery;
     }
 
     /// Importance sampling of a recovery time. Long repairs hold much of the downtime, and without
@@ -102,6 +111,7 @@ impl Sampling {
         };
         if let Some((_, point)) = self.fork.filter(|(at, _)| *at == self.branches.len()) {
             self.begin(Mode::Deviated, point);
+            self.awaits_recovery = true;
             return unlikely;
         }
         self.branches.push(Branch {

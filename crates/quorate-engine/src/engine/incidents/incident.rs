@@ -181,6 +181,18 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         if total <= 0.0 {
             return 0.0;
         }
+        // A long repair meets fault after fault, and the likelihood ratios of such preferences would
+        // multiply. So the more are to come, the more each source is chosen by its true rate.
+        let hazard: f64 = self.hazards.iter().sum();
+        let remaining = current
+            .timers
+            .end_of_recoveries(background)
+            .since(period.from);
+        let to_come = hazard * remaining.seconds() / period.seconds();
+        let natural = to_come / (1.0 + to_come);
+        for (weight, own) in self.weights.iter_mut().zip(&self.hazards) {
+            *weight += natural * (total * own / hazard - *weight);
+        }
         let slot = pick(&self.weights, point.decide(Decision::Timer));
         (current.timers).force(background, slot, period, point.decide(Decision::Time));
         self.hazards[slot] * total / self.weights[slot] / period.seconds()

@@ -14,6 +14,8 @@ use std::rc::Rc;
 /// A fault during a reaction of a second can do more harm than any during a repair of hours. So this
 /// share of a course's faults goes by the fourth root of the lengths of its windows.
 const SHORT_SHARE: f64 = 0.3;
+/// A course of a thinly sampled stratum has a large weight, so it is split as if there were this many.
+const FEWEST_SAMPLES: f64 = 8.0;
 
 /// Where the courses of one stratum could meet a further fault.
 #[derive(Default)]
@@ -93,6 +95,7 @@ impl FaultWindows {
             stakes.faults_per_s * samples / stratum.incidents,
             f64::from(std::mem::take(&mut self.discarded)) / all,
         );
+        let samples = samples.max(FEWEST_SAMPLES);
         let with_count = |(open_faults, group): (usize, Vec<Opportunity>)| {
             let weight = total_weight(&group);
             let density = self.densities.entry(open_faults);

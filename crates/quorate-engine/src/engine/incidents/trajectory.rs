@@ -201,7 +201,7 @@ impl<'m, const W: usize> Trajectory<'m, W> {
         let calls = self.calls.as_deref_mut();
         let step = CallCache::fire(calls, self.model, state, &mut driver, timer);
         timers.queue.end_event();
-        self.sampling.favours_long = false;
+        self.sampling.end_event();
         for ledger in &mut self.current.ledgers {
             if step.measures & ledger.bit != 0 {
                 ledger.follow(&self.current.state, time);

@@ -249,14 +249,23 @@ impl Fit {
         })
     }
 
-    /// The coefficients after one Newton step on scores with these signs.
-    pub fn perturbed(&self, signs: impl Iterator<Item = f64>, design: &Design<'_>) -> Vec<f64> {
-        let signed = times(&self.scores(), &signs.collect::<Vec<f64>>());
-        let step = self.information.solve(products(&self.columns, &signed));
+    /// For each list of signs, the coefficients after one Newton step on scores with those signs.
+    pub fn perturbed(
+        &self,
+        signs: impl Iterator<Item = Vec<f64>>,
+        design: &Design<'_>,
+    ) -> Vec<Vec<f64>> {
+        // With the expected curvature, the step of an outlier would overshoot without bound.
+        let hessian = self.hessian(|c| c.curvature, &self.penalties(design));
+        let scores = self.scores();
+        let steps =
+            signs.map(|signs| hessian.solve(products(&self.columns, &times(&scores, &signs))));
         // Residuals are smaller than errors by the degrees of freedom that the fit has used.
         let count = design.values.len();
         let correction = count as f64 / count.saturating_sub(self.terms.len()).max(1) as f64;
-        added(&self.coefficients, correction.sqrt(), &step)
+        steps
+            .map(|step| added(&self.coefficients, correction.sqrt(), &step))
+            .collect()
     }
 }
 

@@ -5,6 +5,7 @@
 
 use super::InputShare;
 use super::observed::{self, Observed, Repeat};
+use crate::estimate::Moments;
 use crate::estimate::surface::{REPLICATES, Surface};
 use crate::runner::forecaster::{Point, Series};
 use crate::scenario::range::Range;
@@ -12,7 +13,7 @@ use crate::sort::Sort;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
 const PERCENTILES: [f64; 3] = [0.05, 0.5, 0.95];
-/// The sampling error of a percentile is that of the cases within this rank of it.
+/// The sampling error of a percentile is the mean error of the cases within this rank of it.
 const NEIGHBOURHOOD: f64 = 0.025;
 /// The paired responses that each response keeps.
 const KEPT_PAIRS: usize = 4;
@@ -157,10 +158,17 @@ impl Response {
                 return 0.5 * log_ratio(quantile(fraction + error), quantile(fraction - error));
             }
             let near = &order[rank(fraction - NEIGHBOURHOOD)..rank(fraction + NEIGHBOURHOOD)];
-            let errors = near
-                .iter()
-                .map(|case| log_ratio(noisy[*case], values[*case]));
-            (errors.map(|error| error * error).sum::<f64>() / near.len() as f64).sqrt()
+            // The errors of single cases mostly cancel; only what they share moves a percentile.
+            let shifts = Moments::from_iter((0..REPLICATES).step_by(4).map(|replicate| {
+                let errors = near.iter().step_by(2).map(|case| {
+                    log_ratio(
+                        function.at(Some(replicate), &cases.scores[*case]),
+                        values[*case],
+                    )
+                });
+                Moments::from_iter(errors).mean()
+            }));
+            (shifts.sum_of_squares() / shifts.count() as f64).sqrt()
         };
         let noise = 2.0 * error(PERCENTILES[0]).max(error(PERCENTILES[2]));
         Response {

@@ -12,7 +12,7 @@ const ERROR: f64 = 0.035;
 /// Until then the points may grow by this factor, or by half of it where they are costly.
 const GROWTH: f64 = 4.0;
 /// The events of a point's incidents; at least this share of those of its plain simulation.
-const EVENTS: (f64, f64) = (5_000.0, 0.4);
+const EVENTS: (f64, f64) = (5_000.0, 0.6);
 /// Starting a plain replication, and one of incidents, costs about this many events.
 const START_EVENTS: (f64, f64) = (50.0, 500.0);
 /// With more plain events at a point, as in a whole stack, the normal precision is at most that of this

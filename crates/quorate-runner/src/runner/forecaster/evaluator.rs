@@ -54,6 +54,8 @@ pub(super) struct Evaluation {
     /// Empty for a solution.
     pub totals: IncidentTotals,
     pub layout: Layout,
+    /// What the downtime by overlapping faults goes with: that of any two, and that of two nodes.
+    pub overlaps: [f64; 2],
 }
 
 /// A scenario with its ranges at these scores.
@@ -70,6 +72,20 @@ pub(super) fn at_scores(
         place.map_or(0.0, |place| scores[place])
     };
     read::drawn(scenario, files, &score).map_err(RunError::Scenario)
+}
+
+/// The expected number of pairs of nodes that are under repair together.
+fn pairs_down(scenario: &Scenario) -> f64 {
+    let shares = scenario
+        .nodes
+        .iter()
+        .map(|node| node.repair.mean() / (node.failure.mean() + node.repair.mean()));
+    let (mut single, mut pairs) = (0.0, 0.0);
+    for share in shares.filter(|share| share.is_finite()) {
+        pairs += single * share;
+        single += share;
+    }
+    pairs
 }
 
 fn index_of(service: &str, scenario: &Scenario) -> usize {
@@ -229,6 +245,7 @@ impl Evaluator<'_> {
         Ok(Evaluation {
             services: self.services.iter().map(shares).collect(),
             layout: Layout::of(&model, &sources),
+            overlaps: [totals.overlap_s(), pairs_down(part)],
             totals,
         })
     }

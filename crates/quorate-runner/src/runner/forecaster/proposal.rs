@@ -15,8 +15,8 @@ const DEFENSIVE: f64 = 0.25;
 const FEW_INPUTS: (usize, f64) = (4, 1.6);
 /// A shifted input is also widened, by up to this fraction, because its slope is only estimated.
 const WIDENING: f64 = 0.15;
-/// Overlapping faults go with the square of the rates, and a pilot sees few of their outages. So they
-/// count as a cause of this share.
+/// Overlapping faults go with the square of the rates, and a pilot sees few of their outages. So each
+/// measure of them counts as a cause of this share.
 const OVERLAPS: f64 = 0.1;
 /// A cause with a smaller share gets no component.
 const MIN_SHARE: f64 = 0.02;
@@ -50,12 +50,12 @@ impl Proposal {
         }
     }
 
-    /// For these measures of a pilot, which count equally, and the time of its `overlaps`.
+    /// For these measures of a pilot, which count equally, and its two measures of `overlaps`.
     pub fn fitted(
         dimensions: &[usize],
         pilot: &[Point],
         measures: &[Series],
-        overlaps: &[f64],
+        overlaps: &[[f64; 2]],
     ) -> Proposal {
         let scores = Vec::from_iter(pilot.iter().map(|point| point.scores.clone()));
         let component = |values: &[f64], sigmas: &[f64], probability: f64| {
@@ -88,12 +88,15 @@ impl Proposal {
                 notable.map(|values| component(values, &series.sigmas, size(values) / total)),
             );
         }
-        if overlaps.iter().any(|time| *time > 0.0) {
-            components.push(component(
-                overlaps,
-                &measures[0].sigmas,
-                OVERLAPS * measures.len() as f64,
-            ));
+        for kind in 0..2 {
+            let values = Vec::from_iter(overlaps.iter().map(|pair| pair[kind]));
+            if values.iter().any(|value| *value != values[0]) {
+                components.push(component(
+                    &values,
+                    &measures[0].sigmas,
+                    OVERLAPS * measures.len() as f64,
+                ));
+            }
         }
         let total: f64 = components
             .iter()

@@ -20,6 +20,8 @@ const FIRST_PILOT: usize = 1 << 24;
 const FIRST_REPEAT: usize = 2 << 24;
 /// A pilot gets up to this many rounds, while its last one has less than this share of effective points.
 const PILOT_ROUNDS: (usize, f64) = (3, 0.125);
+/// With fewer points for each input, its regressions overlook some that matter.
+const POINTS_PER_INPUT: usize = 2;
 /// The fewest incidents of each stratum at a point of its first round.
 const PILOT_INCIDENTS: u32 = 2;
 /// Reading and building a design takes about as long as this many events.
@@ -313,7 +315,7 @@ impl<'a> Sampler<'a> {
             for (point, result) in self.evaluate(first..first + size, &plan)? {
                 if let Ok(evaluation) = result {
                     undivided |= evaluation.totals.is_undivided();
-                    overlaps.push(evaluation.totals.overlap_s());
+                    overlaps.push(evaluation.overlaps);
                     totals.push(evaluation.totals.scaled(point.weight));
                     points.push(Point {
                         services: evaluation.services,
@@ -338,7 +340,8 @@ impl<'a> Sampler<'a> {
                 effective_points(&series.totals[before..], &points[before..])
                     >= PILOT_ROUNDS.1 * size as f64
             };
-            if measures.iter().all(is_known) {
+            let fewest = (POINTS_PER_INPUT * self.dimensions.len()).min(self.effort.first_points);
+            if (round + 1) * size >= fewest && measures.iter().all(is_known) {
                 break;
             }
         }
