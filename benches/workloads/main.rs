@@ -37,6 +37,9 @@ fn main() {
     if std::env::args().any(|argument| argument == "templates") {
         return templates::print();
     }
+    if std::env::args().any(|argument| argument == "compare") {
+        return templates::print_comparisons();
+    }
     if std::env::args().any(|argument| argument == "sizes") {
         return sizes::print();
     }

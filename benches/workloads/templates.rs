@@ -19,9 +19,7 @@ pub fn print() {
     println!("{:20} {:>7} {:>7} {:>7}", "run", "units", "error", "gain");
     let mut gains = Vec::new();
     for name in TEMPLATES.iter().map(|one| one.name) {
-        let file = format!("{name}.toml");
-        let (_, text) = quorate(&["new", name, "-o", "-"]);
-        std::fs::write(folder().join(&file), text).expect("the folder is writable");
+        let file = written(name);
         let (took_s, result) = quorate(&["run", &file, "--format", "json"]);
         let gain = cost(&file, Some(PLAIN_RUNS)) / cost(&file, None);
         let (units, percent) = (took_s / unit_s, 100.0 * error(&result));
@@ -34,6 +32,36 @@ pub fn print() {
         let arguments = Vec::from_iter(question.split(' ').chain(["galera.toml"]));
         println!("{question:20} {:7.1}", quorate(&arguments).0 / unit_s);
     }
+}
+
+/// Compares 2, 3 and 4 nodes of each template that has one group of them.
+pub fn print_comparisons() {
+    let unit_s = 1e8 / by_hand::w1_in_an_array(30_000_000);
+    println!("{:20} {:>7} {:>7}", "compare", "s", "units");
+    let mut all = Vec::new();
+    for name in TEMPLATES.iter().map(|one| one.name) {
+        let file = written(name);
+        let text = std::fs::read_to_string(folder().join(&file)).expect("it was written");
+        if text
+            .lines()
+            .filter(|line| line.starts_with("[[node]]"))
+            .count()
+            == 1
+        {
+            let (took_s, _) = quorate(&["compare", &file, "--set", "nodes=2,3,4"]);
+            println!("{name:20} {took_s:7.1} {:7.1}", took_s / unit_s);
+            all.push(took_s / unit_s);
+        }
+    }
+    all.sort_by(f64::total_cmp);
+    println!("median: {:.1} units", all[all.len() / 2]);
+}
+
+/// Writes a template, and returns the name of its file.
+fn written(name: &str) -> String {
+    let (file, (_, text)) = (format!("{name}.toml"), quorate(&["new", name, "-o", "-"]));
+    std::fs::write(folder().join(&file), text).expect("the folder is writable");
+    file
 }
 
 /// Seconds times the squared error of the central estimate, which does not depend on the effort.
@@ -85,12 +113,13 @@ fn quorate(arguments: &[&str]) -> (f64, String) {
     (began.elapsed().as_secs_f64(), text)
 }
 
-/// The relative half width of the first service's downtime.
+/// The relative half width of the first service's expected downtime.
 fn error(json: &str) -> f64 {
     let result: Value = serde_json::from_str(json).expect("JSON");
     let services = result["services"].as_object().expect("services");
-    let down = &services.values().next().expect("a service")["unavailability"];
+    let forecast = &services.values().next().expect("a service")["forecast"];
+    let ends = &forecast["mean_interval"];
     let [low, estimate, high] =
-        ["low", "estimate", "high"].map(|key| down[key].as_f64().unwrap_or(f64::NAN));
+        [&ends[0], &forecast["mean"], &ends[1]].map(|value| value.as_f64().unwrap_or(f64::NAN));
     0.5 * (high - low) / estimate
 }

@@ -183,3 +183,96 @@ fn a_warm_up_is_left_out_of_the_mean() {
         0.1,
     );
 }
+
+/// Three servers that are each down for 8 h a year, with the work of `busy` percent of one.
+fn loaded(name: &str, busy: u32, demand: &str, rest: &str) -> String {
+    written(
+        name,
+        &format!(
+            "run.replications = 100\nnode = [{{ name = 's', count = 3, mtbf = '1y', mttr = '8h' }}]\n{rest}\n\
+         [service.x]\nup = 'any(node.up)'\n\
+         demand = {{ rate = '1000/s', busy = '{busy}% of one node', on = 'node.up', {demand} }}"
+        ),
+    )
+}
+
+const PROFILE: &str = "environment.power = { mtbf = '100y', mttr = '1s' }";
+
+#[test]
+fn an_overload_with_two_nodes_down_is_found() {
+    let two_down = 3.0 * (8.0f64 / 8774.0).powi(2);
+    let never_up = format!(
+        "{PROFILE}\nservice.y = {{ up = 'count(node.up) < 1', demand = {{ rate = '1/s', busy = '0.1% of one node', on = 'node.up' }} }}"
+    );
+    for (name, rest) in [
+        ("overload", ""),
+        ("overload-profile", PROFILE),
+        ("overload-beside", &never_up),
+    ] {
+        let run = json(&["run", &loaded(name, 150, "timeout = '2s'", rest)]);
+        let load = &run["services"]["x"]["load"];
+        // The last server does two thirds of the work.
+        assert_near(&load["failed_share"]["estimate"], two_down / 3.0, 0.1);
+        assert_near(
+            &load["failed_requests_per_year"]["estimate"],
+            3.156e10 * two_down / 3.0,
+            0.1,
+        );
+    }
+}
+
+#[test]
+fn requests_also_fail_between_incidents() {
+    let ranged = format!("{PROFILE}\nload.scale = {{ between = [0.99, 1.01] }}");
+    let run = json(&[
+        "run",
+        &loaded("always", 400, "timeout = '2s'", &ranged),
+        "--effort=quick",
+    ]);
+    assert_near(
+        &run["services"]["x"]["request_forecast"]["mean"],
+        0.25,
+        0.01,
+    );
+}
+
+#[test]
+fn a_backlog_that_outlasts_its_incident_is_counted_once() {
+    let design = loaded("backlog", 250, "latency = '99% under 1s'", PROFILE);
+    let run = json(&["run", &design]);
+    // It grows by half a server's work during a repair, and drains as fast after it.
+    let missed = &run["services"]["x"]["load"]["latency_objective"]["missed_share"];
+    assert_near(&missed["estimate"], 2.0 * 3.0 * 8.0 / 8774.0, 0.1);
+}
+
+#[test]
+fn an_overload_beyond_the_range_is_in_the_headline() {
+    // All three servers are overloaded in 2% of the cases.
+    let design = written(
+        "tail",
+        "run.replications = 75\nnode = [{ name = 's', count = 3, mtbf = '1y', mttr = '1min' }]\n\
+        load.scale = { between = [0.5, 2.5] }\n[service.x]\nup = 'all(node.up)'\n\
+        demand = { rate = '1000/s', busy = '100% of one node', on = 'node.up', timeout = '2s' }",
+    );
+    let printed = succeeds(&["run", &design]);
+    assert!(printed.contains("is expected to fail 0."), "{printed}");
+}
+
+#[test]
+fn a_correlated_failure_that_seldom_hits_all_nodes_is_found() {
+    let design = written(
+        "shock",
+        &format!(
+            "run.replications = 100\nnode = [{{ name = 's', count = 4, mtbf = '100y', repair = '1min' }}]\n\
+         shock = [{{ name = 'burst', every = {{ dist = 'exponential', mean = '1d' }}, hits = '3%' }}]\n\
+         service.x.up = 'any(node.up)'\n{}",
+            PROFILE.replace("1s", "1ms")
+        ),
+    );
+    let run = json(&["run", &design]);
+    assert_near(
+        &run["services"]["x"]["unavailability"]["estimate"],
+        0.03f64.powi(4) / 1440.0,
+        0.1,
+    );
+}

@@ -85,12 +85,15 @@ impl<const W: usize> Automaton<W> for Overload<W> {
     }
 
     fn fire(&self, _timer: Timer, step: &mut Step<'_, W>) {
+        let before = self.factor(step);
         if let Some((hour, _)) = self.hours {
             let next = (step.count(hour) + 1) % self.load.settings.day.len() as u64;
             step.set_count(hour, next);
         }
         self.next_hour(step);
-        self.update(step);
+        if self.factor(step) != before {
+            self.update(step);
+        }
     }
 
     fn hears(&self, _: &Command<W>) -> bool {

@@ -3,6 +3,7 @@
 use super::background::Background;
 use super::timers::Timers;
 use super::variates::{Point, Variates};
+use super::victims::Victims;
 use crate::automaton::blueprint::StreamInfo;
 use crate::automaton::{Blueprint, Delay, Driver, StreamId, Timer};
 use crate::engine::causes::Sources;
@@ -32,15 +33,27 @@ pub(super) struct Branch {
     pub probability: f64,
 }
 
+/// What the choices from a stream decide.
+#[derive(Clone, Copy, PartialEq)]
+enum Choice {
+    /// See [`Sources::draws_mishaps`].
+    Mishap,
+    Victims,
+    Other,
+}
+
 /// The random part of the current trajectory.
 pub(super) struct Sampling {
     pub streams: Streams,
     variates: Variates,
-    /// For each stream that is not a timer's; see [`Sources::draws_mishaps`].
-    draws_mishaps: Vec<bool>,
+    /// For each stream that is not a timer's.
+    choices: Vec<Choice>,
+    victims: Victims,
     pub mode: Mode,
     /// The likelihood ratio since the start of the incident, or since its deviation.
     pub likelihood: f64,
+    /// The factor by which the victims of correlated failures were preferred in that time.
+    pub emphasis: f64,
     /// Whether the next recovery time is drawn with more weight on its tail.
     favours_long: bool,
     /// Whether that outlasts the event. The recovery from a bad release begins once it is noticed.
@@ -54,15 +67,17 @@ pub(super) struct Sampling {
 
 impl Sampling {
     pub fn new<const W: usize>(blueprint: &Blueprint<W>, sources: &Sources<W>) -> Sampling {
-        let draws_mishaps = |stream: &StreamInfo| sources.draws_mishaps(&stream.component);
+        let choice = |stream: &StreamInfo| match &*stream.component {
+            "shock" => Choice::Victims,
+            name if sources.draws_mishaps(name) => Choice::Mishap,
+            _ => Choice::Other,
+        };
         Sampling {
             streams: Streams::new(blueprint),
             variates: Variates::new(blueprint),
-            draws_mishaps: blueprint
-                .extra_streams()
-                .iter()
-                .map(draws_mishaps)
-                .collect(),
+            victims: Victims::NONE,
+            emphasis: 1.0,
+            choices: blueprint.extra_streams().iter().map(choice).collect(),
             mode: Mode::Plain,
             likelihood: 1.0,
             favours_long: false,
@@ -79,12 +94,13 @@ impl Sampling {
         (self.mode, self.likelihood, self.favours_long) = (mode, 1.0, true);
         self.branches.clear();
         self.fork = None;
-        self.awaits_recovery = false;
+        (self.awaits_recovery, self.emphasis) = (false, 1.0);
     }
 
     #[inline]
     pub fn end_event(&mut self) {
         self.favours_long &= self.awaits_recovery;
+        self.victims = Victims::NONE;
     }
 
     /// Importance sampling of a recovery time. Long repairs hold much of the downtime, and without
@@ -105,6 +121,15 @@ impl Sampling {
     }
 
     fn choose(&mut self, stream: StreamId, weights: &[f64]) -> usize {
+        if stream
+            .place()
+            .is_err_and(|index| self.choices[index] == Choice::Victims)
+        {
+            let (chosen, ratio) = self.victims.choose(weights, self.variates.uniform(stream));
+            self.likelihood *= ratio;
+            self.emphasis /= ratio;
+            return chosen;
+        }
         let branch = self.unlikely_branch(stream, weights);
         let Some((unlikely, probability)) = branch.filter(|_| self.mode == Mode::Usual) else {
             return pick(weights, self.variates.uniform(stream));
@@ -128,11 +153,11 @@ impl Sampling {
             return None;
         };
         // Whether a mishap occurs is drawn with probabilities, and its victim with equal weights.
-        if self.draws_mishaps[index] && (first + second - 1.0).abs() < 1e-9 {
+        if self.choices[index] == Choice::Mishap && (first + second - 1.0).abs() < 1e-9 {
             return Some((0, *first));
         }
         let probability = first.min(*second) / (first + second);
-        (probability > 0.0 && probability <= UNLIKELY)
+        (self.choices[index] != Choice::Victims && probability > 0.0 && probability <= UNLIKELY)
             .then_some((usize::from(second < first), probability))
     }
 }

@@ -51,15 +51,21 @@ impl Stakes {
 }
 
 impl FaultWindows {
-    /// Adds the windows of a course with this weight. See [`Opportunity::guide`].
-    pub fn add(&mut self, path: &Rc<Path>, windows: &[Window], weight: f64, guide: f64) {
+    /// Adds the windows of a course with this weight. See [`Opportunity::guide`] and [`Path::emphasis`].
+    pub fn add(
+        &mut self,
+        path: &Rc<Path>,
+        windows: &[Window],
+        weight: f64,
+        (guide, emphasis): (f64, f64),
+    ) {
         let lengths = || windows.iter().map(|window| window.period.seconds());
         let root = |seconds: f64| seconds.sqrt().sqrt();
         let per_root = lengths().sum::<f64>() / lengths().map(root).sum::<f64>();
         for (window, seconds) in windows.iter().zip(lengths()).filter(|_| weight > 0.0) {
-            let emphasis = path.emphasis
-                * (1.0 - SHORT_SHARE + SHORT_SHARE * per_root * root(seconds) / seconds);
-            let guide = emphasis * guide.max(f64::EPSILON);
+            let emphasis =
+                emphasis * (1.0 - SHORT_SHARE + SHORT_SHARE * per_root * root(seconds) / seconds);
+            let guide = (emphasis * guide).max(f64::EPSILON);
             self.groups
                 .entry(window.open_faults)
                 .or_default()

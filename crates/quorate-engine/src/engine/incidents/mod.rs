@@ -33,6 +33,7 @@ mod timers;
 mod totals;
 mod trajectory;
 mod variates;
+mod victims;
 
 pub use allocation::Allocation;
 pub use classify::{Classified, Classifier};

@@ -29,6 +29,9 @@ const MIN_HEALTHY: f64 = 0.4;
 /// A course with later faults is likely from this fraction of the mean weight in its stratum.
 const LIKELY: f64 = 0.1;
 
+/// The emphasis of hundreds of unlikely victims would overflow.
+const MAX_EMPHASIS: f64 = 1e30;
+
 /// The places at which usual courses could take another course.
 type Deviations = (Course, Vec<Opportunity>);
 
@@ -292,7 +295,10 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             path,
             &simulator.windows,
             weight,
-            faults * trajectory.sampling.likelihood,
+            (
+                faults * trajectory.sampling.likelihood,
+                (path.emphasis * trajectory.sampling.emphasis).min(MAX_EMPHASIS),
+            ),
         );
         windows.discarded += u32::from(ending.likelihood == 0.0);
         // Enough forced faults stop any cluster for good, so only likely courses count.

@@ -11,7 +11,7 @@ pub(super) struct Path {
     /// The random numbers of its usual course.
     pub usual: Point,
     pub deviations: Vec<(Deviation, Point)>,
-    /// The factor by which its windows were preferred for being short. Its later faults keep that.
+    /// The factor by which its short windows and its victims were preferred. Its later faults keep that.
     pub emphasis: f64,
 }
 

@@ -1,5 +1,6 @@
 //! The evaluated points behind a response: what it is fitted to, checked against and paired by.
 
+use crate::estimate::Moments;
 use crate::estimate::surface::{Observations, Surface};
 use crate::runner::forecaster::{Point, Series};
 use crate::sort::Sort;
@@ -9,13 +10,16 @@ use std::collections::BTreeMap;
 const MIN_WEIGHT: f64 = 0.02;
 /// On each side of a surface this many points are evaluated again, and it must predict this many of them.
 const CHECKS: (usize, usize) = (6, 2);
+/// Points with rare outages mostly lie below their mean, also when repeated. So a failed check is made
+/// again with this many repetitions, and their mean must be within this fraction of the first value.
+const THOROUGH: (usize, f64) = (12, 0.5);
 /// Worst misses within this fraction move a percentile less than the error of a sample quantile.
 const CLOSE_ENOUGH: f64 = 0.25;
 /// Two designs are paired if they share this many points.
 const MIN_SHARED: usize = 16;
 
-/// Evaluates the point with this index again, with other random numbers.
-pub(in crate::runner) type Repeat<'a> = dyn Fn(usize) -> Option<f64> + 'a;
+/// Evaluates the point with this index again, with the random numbers of this repetition.
+pub(in crate::runner) type Repeat<'a> = dyn Fn(usize, usize) -> Option<f64> + 'a;
 
 pub(super) struct Observed {
     pub fitted: Observations,
@@ -64,22 +68,27 @@ impl Observed {
         let miss = |at: usize| relative(totals[at], predicted[at]) * self.places[at].1.min(1.0);
         let mut order = Vec::from_iter(0..totals.len());
         order.order_by(|a, b| miss(*a).total_cmp(&miss(*b)));
-        let is_predicted = |at: &&usize| {
-            let (first, predicted) = (totals[**at], predicted[**at]);
-            repeat(self.places[**at].0).is_some_and(|new| {
-                // Where outages or overloads are rare, two zeros say nothing.
-                new + first == 0.0
-                    || (new - predicted).abs() <= (new - first).abs().max(CLOSE_ENOUGH * new)
+        let is_noise = |at: usize, repetitions: usize| {
+            let (first, predicted) = (totals[at], predicted[at]);
+            let values =
+                (0..repetitions).filter_map(|repetition| repeat(self.places[at].0, repetition));
+            let new = Moments::from_iter(values).mean();
+            // Where outages are rare, zeros say nothing.
+            new + first == 0.0
+                || (new - predicted).abs() <= (new - first).abs().max(CLOSE_ENOUGH * new)
+                || repetitions > 1 && relative(new, first).abs() > THOROUGH.1
+        };
+        let passes = |worst: Vec<&usize>| {
+            [1, THOROUGH.0].into_iter().any(|repetitions| {
+                worst
+                    .iter()
+                    .filter(|at| is_noise(***at, repetitions))
+                    .nth(CHECKS.1 - 1)
+                    .is_some()
             })
         };
-        let passes = |worst: &mut dyn Iterator<Item = &usize>| {
-            worst
-                .take(CHECKS.0)
-                .filter(is_predicted)
-                .nth(CHECKS.1 - 1)
-                .is_some()
-        };
-        passes(&mut order.iter()) && passes(&mut order.iter().rev())
+        passes(order.iter().take(CHECKS.0).collect())
+            && passes(order.iter().rev().take(CHECKS.0).collect())
     }
 
     /// The values by cause at a point.

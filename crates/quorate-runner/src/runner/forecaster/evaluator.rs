@@ -19,6 +19,8 @@ use std::sync::Arc;
 const MAX_STATES: usize = 200;
 /// The steady state stands for the horizon if they differ by less than this fraction.
 const MAX_TRANSIENT: f64 = 1e-3;
+/// A node is often down from this ratio of MTTR to MTBF on.
+const OFTEN_DOWN: f64 = 0.05;
 /// Replications of a forecast begin here, apart from those at the central values.
 const FIRST_REPLICATION: u64 = 3 << 48;
 /// The most replications of one point.
@@ -72,6 +74,14 @@ pub(super) fn at_scores(
         place.map_or(0.0, |place| scores[place])
     };
     read::drawn(scenario, files, &score).map_err(RunError::Scenario)
+}
+
+fn often_down_nodes(scenario: &Scenario) -> usize {
+    scenario
+        .nodes
+        .iter()
+        .filter(|node| node.repair.mean() > OFTEN_DOWN * node.failure.mean())
+        .count()
 }
 
 /// The expected number of pairs of nodes that are under repair together.
@@ -212,9 +222,12 @@ impl Evaluator<'_> {
     ) -> Result<Evaluation, RunError> {
         let (model, sources) = incidents::model::<W>(part, self.files)?;
         let measured = incidents::mask(part, &self.services);
+        // Where the inputs make overlaps common, plain simulation is the more precise.
+        let sampled = (often_down_nodes(part) <= often_down_nodes(self.scenario))
+            .then(|| self.incidents((&model, &sources, measured), (first, weight), work));
         // Plain simulation reports an error of the model if it meets it too.
-        let totals = match self.incidents((&model, &sources, measured), (first, weight), work) {
-            Ok(Some(totals)) => totals,
+        let totals = match sampled {
+            Some(Ok(Some(totals))) => totals,
             _ => {
                 let mut simulator = self
                     .simulator(&model, work.max_events)

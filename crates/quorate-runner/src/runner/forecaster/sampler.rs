@@ -282,13 +282,10 @@ impl<'a> Sampler<'a> {
     }
 
     /// Evaluates a point again with other random numbers. None if that fails.
-    pub fn repeat(&self, point: &Point, plan: &Plan) -> Option<Evaluation> {
+    pub fn repeat(&self, point: &Point, repetition: usize, plan: &Plan) -> Option<Evaluation> {
+        let number = (repetition + 1) * FIRST_REPEAT + point.number;
         self.evaluator
-            .evaluate(
-                &point.scores,
-                (FIRST_REPEAT + point.number, point.weight),
-                &plan.work,
-            )
+            .evaluate(&point.scores, (number, point.weight), &plan.work)
             .ok()
     }
 

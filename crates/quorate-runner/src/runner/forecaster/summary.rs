@@ -117,10 +117,10 @@ impl Summary<'_> {
             });
         let mean = Mean::new(sample.weighted(&series), sample.plan.clone(), baseline);
         let is_exact = sample.is_solved() && measure == Measure::Downtime;
-        let repeat = |index: usize| {
+        let repeat = |index: usize, repetition: usize| {
             Some(
                 sampler
-                    .repeat(&sample.points[index], &sample.plan)?
+                    .repeat(&sample.points[index], repetition, &sample.plan)?
                     .services[service]
                     .total(measure),
             )
