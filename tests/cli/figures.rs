@@ -96,13 +96,13 @@ fn a_map_has_its_own_scale_and_shows_the_bounds_of_the_table() {
     std::fs::write(&path, design).expect("written");
     let path = path.to_str().expect("a path");
     let sweep = ["sweep", path, "--set=nodes=3,5", "--set=node.db.mttr=1h,8h"];
-    let table = with_out(&sweep, &out, &["--effort=quick"]);
+    let table = with_out(&sweep, &out, &["--effort=quick", "--engine=simulate"]);
     let [read, write] = ["read", "write"].map(|name| texts(&out.join(format!("sweep-{name}.svg"))));
     let bounds = |texts: &[String]| texts.iter().filter(|text| text.starts_with("> ")).count();
     assert!(bounds(&read) > 0, "{read:?}");
     assert_eq!(
         bounds(&read) + bounds(&write),
-        table.matches(" < ").count(),
+        table.matches("  < ").count(),
         "{table}"
     );
     // Writes have about six nines, and reads more than seven.
