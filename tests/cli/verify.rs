@@ -3,6 +3,7 @@
 
 use crate::support::cases as scenarios;
 use crate::support::program::{run, succeeds};
+use crate::support::shards::shard;
 use quorate::runner::analysis::verify::{self, Answer};
 use quorate::runner::{self, ProgressObserver, RunConfig};
 use serde::Deserialize;
@@ -178,12 +179,11 @@ fn who_is_alone_is_shipped_and_has_a_reason() {
     }
 }
 
-/// Ten minutes of CPU time: `cargo test --release --test cli verify:: -- --ignored`.
 #[test]
 #[ignore = "takes long"]
 fn every_shipped_scenario_agrees_with_its_own_effort() {
     let mut failures = Vec::new();
-    for path in scenarios::shipped("scenarios") {
+    for path in shard(scenarios::shipped("scenarios")) {
         let ran = run(&["verify", &path, "--format", "json"]);
         let found: Value = match serde_json::from_str(&ran.stdout) {
             Ok(found) => found,

@@ -9,6 +9,7 @@ pub mod lab;
 pub mod paths;
 pub mod program;
 pub mod scenarios;
+pub mod shards;
 pub mod tools;
 
 pub use lab::*;

@@ -2,6 +2,7 @@
 
 use super::result;
 use crate::support::program::{folder, run, succeeds};
+use crate::support::shards::shard;
 use quorate::scenario::template::TEMPLATES;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -354,7 +355,7 @@ fn a_failover_that_needs_the_power_of_the_failed_node_is_named() {
 #[test]
 #[ignore = "five comparisons of every template take minutes"]
 fn every_template_gets_the_same_short_recommendation_from_five_seeds() {
-    for name in TEMPLATES.iter().map(|one| one.name) {
+    for name in shard(TEMPLATES.iter()).map(|one| one.name) {
         let path = template("seeds", name, &[]);
         let answers = Vec::from_iter((1..=5).map(|seed| {
             let text = succeeds(&[

@@ -1,6 +1,7 @@
 //! Incident sampling against closed forms and plain simulation, and the decisions that rest on it.
 
 use crate::support::program::{folder, run, succeeds};
+use crate::support::shards::shard;
 use quorate::api::{self, Design, Estimate, NoProgress, RunOptions};
 use quorate::estimate::Moments;
 use quorate::runner::outcome::ServiceOutcome;
@@ -412,7 +413,7 @@ fn a_gate_decides_by_incidents_what_plain_runs_leave_open() {
 #[ignore = "half an hour of CPU time in a release build"]
 fn incidents_agree_with_plain_simulation_on_every_template() {
     let (mut covered, mut all, mut failures) = (0, 0, Vec::new());
-    for name in TEMPLATES.iter().map(|one| one.name) {
+    for name in shard(TEMPLATES.iter()).map(|one| one.name) {
         for profile in ["data-centre", "on-premises", "cloud-region"] {
             let scenario = scenario(&template(name, &[]), Some(profile));
             let runs = if scenario.services[0].demand.is_some() {
@@ -476,7 +477,7 @@ fn at_drawn_inputs(scenario: &Scenario, count: u32, plain: Option<u64>) -> Vec<f
 #[ignore = "half an hour of CPU time in a release build"]
 fn five_seeds_of_each_template_agree_with_nested_plain_simulation() {
     let mut failures = Vec::new();
-    for name in TEMPLATES.iter().map(|template| template.name) {
+    for name in shard(TEMPLATES.iter()).map(|template| template.name) {
         let text = template(name, &[]);
         let scenario = scenario(&text, None);
         let (draws, factor) = match scenario.services[0].demand {
