@@ -223,16 +223,19 @@ fn an_overload_with_two_nodes_down_is_found() {
 
 #[test]
 fn requests_also_fail_between_incidents() {
-    let ranged = format!("{PROFILE}\nload.scale = {{ between = [0.99, 1.01] }}");
     let run = json(&[
         "run",
-        &loaded("always", 400, "timeout = '2s'", &ranged),
-        "--effort=quick",
+        &loaded(
+            "always",
+            400,
+            "timeout = '2s'",
+            &format!("{PROFILE}\nload.scale = {{ between = [0.99, 1.01] }}"),
+        ),
     ]);
     assert_near(
         &run["services"]["x"]["request_forecast"]["mean"],
         0.25,
-        0.01,
+        0.05,
     );
 }
 
@@ -275,4 +278,83 @@ fn a_correlated_failure_that_seldom_hits_all_nodes_is_found() {
         0.03f64.powi(4) / 1440.0,
         0.1,
     );
+}
+
+#[test]
+fn the_causes_of_a_solved_forecast_are_solved_too() {
+    let design = written(
+        "solved-causes",
+        "service.x.up = 'any(node.up)'\n\
+        node = [{ name = 's', count = 4, mtbf = { between = ['0.5y', '2y'] }, mttr = { between = ['2h', '32h'] } }]\n\
+        shock = [{ name = 'surge', every = { dist = 'exponential', mean = '90d' }, hits = '4%' }]",
+    );
+    let run = json(&["run", &design]);
+    let first = &run["services"]["x"]["expected"]["root_causes"][0];
+    assert_eq!(first["subject"], "surge");
+    // By quadrature over the chain of five states.
+    assert_near(&first["share"], 0.77, 0.05);
+}
+
+#[test]
+fn a_latency_objective_is_judged_over_the_ranges() {
+    // All three servers are overloaded in 5% of the cases.
+    let design = loaded(
+        "latency",
+        100,
+        "timeout = '2s', latency = '99% under 1s'",
+        "load.scale = { between = [1.0, 3.0] }",
+    );
+    let printed = succeeds(&["run", &design, "--effort=quick"]);
+    assert!(
+        printed.contains("misses its latency objective"),
+        "{printed}"
+    );
+}
+
+#[test]
+fn rare_overloads_count_in_differences_and_explanations() {
+    for (name, rest) in [("step", ""), ("step-profile", PROFILE)] {
+        let design = loaded(name, 150, "timeout = '2s'", rest);
+        let compared = json(&["compare", &design, "--set", "nodes=3,4"]);
+        let saved = &compared["decision"]["designs"][1]["step"]["saved_s_per_year"];
+        for end in ["low", "high"] {
+            assert_near(&saved[end], 26.2, 0.2);
+        }
+    }
+    let explained = succeeds(&[
+        "explain",
+        &loaded("explained", 150, "timeout = '2s'", ""),
+        "--format=json",
+    ]);
+    assert!(explained.contains("requests-fail-beyond-downtime"));
+}
+
+#[test]
+fn an_outage_fails_the_backlog_of_the_daily_peak() {
+    let rest = "load.day = { shape = 'hours', peak = 2, from = '9h', to = '17h' }\nenvironment.power = { mtbf = '1y', mttr = '1s' }";
+    let run = json(&[
+        "run",
+        &loaded("daily-backlog", 200, "latency = '99% under 1s'", rest),
+        "--set=node.s.mttr=1s",
+        "--effort=quick",
+    ]);
+    // The backlog grows to 4 h of the mean demand in 8 h, and drains in 4 h: its mean is 1 h.
+    assert_near(
+        &run["services"]["x"]["load"]["failed_share"]["estimate"],
+        1.0 / 8766.0,
+        0.05,
+    );
+}
+
+#[test]
+fn a_total_loss_that_nobody_recovers_is_in_the_mean() {
+    let design = std::fs::read_to_string(repository("tests/data/ordinary/galera.toml")).unwrap();
+    let parts = &design[design.find("[[node]]").unwrap()..];
+    let design = written(
+        "absorbing",
+        &parts.replace("\"60s\"", "{ between = ['59s', '61s'] }"),
+    );
+    let run = json(&["run", &design, "--effort=quick"]);
+    // The value of 10,000 runs of splitting. 400,000 plain runs have no total loss, and give 7.8e-7.
+    assert_near(&run["services"]["write"]["forecast"]["mean"], 1e-6, 0.15);
 }

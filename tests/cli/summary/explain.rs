@@ -41,7 +41,7 @@ fn it_gives_the_downtime_its_causes_and_the_next_command() {
         "Failure of feed causes about 75% of the Order intake service's downtime",
         "several servers down at once 25%",
         "feed to be repaired",
-        "Among the failure assumptions, the MT",
+        "Among the design's own parts, the MT",
         "choose another with --service",
     ] {
         assert!(flat.contains(expected), "{expected} in {text}");

@@ -47,7 +47,7 @@ impl Missed {
                 share: found.share,
                 under_s: found.under_s,
             },
-            share: found.missed_share,
+            share: found.judged_share(),
         })
     }
 

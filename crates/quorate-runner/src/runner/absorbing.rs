@@ -17,6 +17,16 @@ use crate::scenario::Scenario;
 /// Larger clusters are ignored: their total loss is too unlikely to matter.
 const MAX_MEMBERS: usize = 9;
 
+/// Whether any service has such a state.
+pub(super) fn is_possible<const W: usize>(
+    scenario: &Scenario,
+    model: &Model<W>,
+    config: &RunConfig,
+) -> bool {
+    (0..model.services().len())
+        .any(|service| unavailability_bound(scenario, model, service, 0, config) > 0.0)
+}
+
 /// Upper bound on the unavailability from a total cluster loss that no operator recovers. Counts
 /// only clusters of more than `order` members; the cut-set search covers smaller ones.
 pub fn unavailability_bound<const W: usize>(

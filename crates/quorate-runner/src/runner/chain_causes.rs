@@ -79,7 +79,7 @@ impl<const W: usize> Traced<W> {
     }
 }
 
-fn steady_state_occupancy(run: &SteadyState) -> Occupancy<'_> {
+pub(super) fn steady_state_occupancy(run: &SteadyState) -> Occupancy<'_> {
     Occupancy {
         share: &run.share,
         visits_per_s: &run.visits_per_s,

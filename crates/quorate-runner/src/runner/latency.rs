@@ -75,9 +75,20 @@ pub struct LatencyObjectiveOutcome {
     pub share: f64,
     /// The share of all requests that are not.
     pub missed_share: Estimate,
+    /// With ranges, its mean over them; `missed_share` is then that at the central values.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expected_missed_share: Option<Estimate>,
     /// Those of each simulated month, as seconds of full outage.
     #[serde(skip)]
     pub months: Months,
+}
+
+impl LatencyObjectiveOutcome {
+    /// The share by which the objective is judged.
+    #[doc(hidden)]
+    pub fn judged_share(&self) -> Estimate {
+        self.expected_missed_share.unwrap_or(self.missed_share)
+    }
 }
 
 /// The served requests of a demand in all runs so far.

@@ -132,6 +132,7 @@ impl LoadSum {
             latency_objective: sum.objective.map(|objective| LatencyObjectiveOutcome {
                 under_s: objective.under_s,
                 share: objective.share,
+                expected_missed_share: None,
                 missed_share: share(open_total(&sum.missed, assumed, confidence)),
                 months: sum.missed_months.clone().with_unseen(assumed_s),
             }),

@@ -7,6 +7,7 @@
 use super::RunOutcome;
 use super::outcome::{EngineKind, ServiceOutcome};
 use crate::automaton::Nanos;
+use crate::engine::incidents::BadRequests;
 use crate::estimate::{
     Concentration, Estimate, independent_difference, open_difference, unseen_share,
 };
@@ -48,31 +49,13 @@ pub fn unavailability(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<E
 pub fn failed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Estimate> {
     let (a, b) = (Side::of(a, service)?, Side::of(b, service)?);
     let (of_a, of_b) = (a.found.load.as_ref()?, b.found.load.as_ref()?);
-    // Where nothing fails, as in a pure capacity study, both shares are exact.
-    let is_exact = [of_a, of_b]
-        .iter()
-        .all(|one| one.failed_share.low == one.failed_share.high);
-    if is_exact || !(a.has_simulated_rows() && b.has_simulated_rows()) {
-        return Some(independent_difference(
-            &of_a.failed_share,
-            &of_b.failed_share,
-        ));
-    }
-    let Some(downtime) = by_incidents(&a, &b) else {
-        return Some(of_pairs(&a, &b, a.failed_s().zip(b.failed_s())));
-    };
-    // The plain runs only have to tell what fails beyond the downtime.
-    let [of_a, of_b] = [&a, &b].map(|side| {
-        side.failed_s()
-            .zip(side.down_s())
-            .map(|(all, down)| all - down)
-    });
-    let beyond = of_b.zip(of_a).map(|(b, a)| b - a);
-    let beyond = open_difference(beyond, f64::MIN_POSITIVE, a.run.confidence);
-    let horizon_s = a.run.horizon_years * Nanos::SECONDS_PER_YEAR;
-    Some(independent_difference(
-        &downtime,
-        &beyond.scaled(1.0 / horizon_s),
+    let by_rows = (a.has_simulated_rows() && b.has_simulated_rows())
+        .then(|| of_pairs(&a, &b, a.failed_s().zip(b.failed_s())));
+    Some(narrowest(
+        [&a, &b],
+        BadRequests::Failed,
+        [of_a.failed_share, of_b.failed_share],
+        by_rows,
     ))
 }
 
@@ -81,12 +64,35 @@ pub fn missed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Est
     let (a, b) = (Side::of(a, service)?, Side::of(b, service)?);
     let [of_a, of_b] = [&a, &b].map(|side| side.found.load.as_ref()?.latency_objective.as_ref());
     let both = [of_a?, of_b?];
-    let [shares_a, shares_b] = both.map(|one| &one.missed_share);
-    if shares_a.low == shares_a.high && shares_b.low == shares_b.high {
-        return Some(independent_difference(shares_a, shares_b));
-    }
     let [runs_a, runs_b] = both.map(|one| one.months.replications().map(|run| run.iter().sum()));
-    Some(of_pairs(&a, &b, runs_a.zip(runs_b)))
+    let by_rows = of_pairs(&a, &b, runs_a.zip(runs_b));
+    Some(narrowest(
+        [&a, &b],
+        BadRequests::Missed,
+        both.map(|one| one.missed_share),
+        Some(by_rows),
+    ))
+}
+
+/// The most precise difference of two shares of requests: unpaired, by incidents or by plain replications.
+fn narrowest(
+    sides: [&Side<'_>; 2],
+    kind: BadRequests,
+    [a, b]: [Estimate; 2],
+    by_rows: Option<Estimate>,
+) -> Estimate {
+    let [of_a, of_b] = sides.map(|side| side.found.incidents.as_ref()?.requests(kind));
+    let paired = [of_a.zip(of_b).map(|(a, b)| a.minus(b)), by_rows];
+    paired
+        .into_iter()
+        .flatten()
+        .fold(independent_difference(&a, &b), |best, next| {
+            if best.half_width() < next.half_width() {
+                best
+            } else {
+                next
+            }
+        })
 }
 
 /// The difference of the unavailabilities, if both come from incidents.

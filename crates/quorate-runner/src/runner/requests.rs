@@ -1,12 +1,13 @@
-//! Request availability of services with a demand. Only simulation models load, so the results of
-//! other engines are completed from a simulation.
+//! Request availability of services with a demand. Only simulation and incident sampling model load,
+//! so the results of other engines are completed from a simulation.
 //!
 //! See docs/explanation/methods.md#load.
 
 use super::forecast::{FORECAST_CONFIDENCE, Forecast};
 
 use super::outcome::ServiceOutcome;
-use super::{ProgressObserver, RunConfig, RunError, RunOutcome};
+use super::refine::Refiner;
+use super::{ProgressObserver, RunConfig, RunError, RunOutcome, incidents, select};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::estimate::Estimate;
 use crate::scenario::{Files, Scenario};
@@ -164,6 +165,16 @@ impl RunOutcome {
             Err(RunError::Interrupted) => return Ok(None),
             found => found?,
         };
+        if incidents::applies(scenario, &config)
+            && found.service(service).is_some_and(select::needs_incidents)
+            && let Some(estimates) = Refiner::new(scenario, files, &config, observer).incidents(
+                &mut found,
+                &[service.to_owned()],
+                None,
+            )?
+        {
+            estimates.refine(&mut found);
+        }
         let finding = (found.service(service)).and_then(ServiceOutcome::failed_requests_diagnostic);
         let warning = Diagnostic::warning("requests-fail-beyond-downtime").service(service);
         self.diagnose(finding.map(|finding| warning.value("finding", finding)));

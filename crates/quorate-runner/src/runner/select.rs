@@ -628,6 +628,7 @@ fn refine_others(
     let remaining = service_names(outcome, |name, service| {
         wanted(name) && needs_incidents(service)
     });
+    let replications = replications.min(outcome.replications);
     // With ranges, these means are only a detail beside the forecast.
     if is_worth_starting(&remaining)
         && replications >= MIN_SPLIT_REPLICATIONS
@@ -652,7 +653,7 @@ fn is_precise(service: &ServiceOutcome) -> bool {
     is_narrow(&service.unavailability)
 }
 
-fn needs_incidents(service: &ServiceOutcome) -> bool {
+pub(super) fn needs_incidents(service: &ServiceOutcome) -> bool {
     let down = service.unavailability.estimate;
     let has_rare_failures = service
         .load

@@ -112,15 +112,6 @@ fn statuses(service: &ServiceOutcome, target: Option<f64>) -> [Option<TargetStat
         TargetStatus::Met if service.has_ranges && forecast.is_none() => TargetStatus::Undecided,
         status => status,
     };
-    // A failed request is also late, and more of them fail in the mean than at the central values.
-    let more = |end: f64| (end - central.estimate).max(0.0) * f64::from(forecast.is_some());
-    let latency = Missed::of(service).map(|Missed { share, target }| {
-        let share = Estimate {
-            low: share.low + more(expected.low),
-            high: share.high + more(expected.high),
-            ..share
-        };
-        status(&share, target.share)
-    });
+    let latency = Missed::of(service).map(|Missed { share, target }| status(&share, target.share));
     [target.map(|target| status(&expected, target)), latency]
 }

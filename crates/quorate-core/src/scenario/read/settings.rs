@@ -277,9 +277,10 @@ pub fn settings(
             found.walk(&part.key, &part.item, None, files);
         }
     }
-    // Another kind of fault is no variation of this one.
+    // Another kind of fault or of component is no variation of this one.
     (found.list)
         .retain(|one| !(one.path.starts_with("gray_failure.") && one.path.ends_with(".do")));
+    (found.list).retain(|one| !(one.path.starts_with("component.") && one.path.ends_with(".kind")));
     for protocol in &scenario.protocols {
         for (path, parameter) in protocol.parameters.iter() {
             // A protocol holds central values; the document still has the ranges.

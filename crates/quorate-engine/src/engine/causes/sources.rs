@@ -164,6 +164,8 @@ impl<const W: usize> Sources<W> {
             let bad = model.blueprint().signal_named(&bad);
             sources.releases.extend(bad.map(|bad| (source, bad)));
         }
+        // Only chains may use this one, but all lists of a design are then the same.
+        sources.source(Kind::Node, "", false);
         sources
     }
 

@@ -111,7 +111,7 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         }
         self.began = (trajectory.next_event(self.end)).map_or(self.end, |(time, _)| time);
         if let Some(requests) = &mut trajectory.requests {
-            requests.start_period(self.began);
+            requests.start_incident(self.began);
         }
         self.measures.clear(&mut self.observation);
         self.readings.begin();

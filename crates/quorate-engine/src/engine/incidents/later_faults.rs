@@ -32,6 +32,8 @@ pub(super) struct FaultWindows {
 pub(super) struct Stakes {
     pub faults_per_s: f64,
     pub slowest_repair: Nanos,
+    /// The mean length of an outage that nobody ends, or zero if there is none.
+    pub permanent_s: f64,
     /// That of the most available service.
     pub downtime_s: f64,
 }
@@ -41,7 +43,9 @@ impl Stakes {
     fn share(&self, group: &[Opportunity]) -> f64 {
         let downtime_s = group.iter().map(|place| match place.deviation {
             Deviation::Fault(period) => {
-                place.weight * unseen_outage_s(period.to.since(period.from), self.slowest_repair)
+                place.weight
+                    * unseen_outage_s(period.to.since(period.from), self.slowest_repair)
+                        .max(self.permanent_s)
             }
             Deviation::Branch(_) => 0.0,
         });

@@ -71,6 +71,12 @@ impl<'m, const W: usize> RequestCounter<'m, W> {
         }
     }
 
+    /// Starts a period that may lie years after the restored state.
+    pub fn start_incident(&mut self, now: Nanos) {
+        self.recorder.skip(self.load, now);
+        self.start_period(now);
+    }
+
     pub fn start_period(&mut self, now: Nanos) {
         self.recorder.advance(self.load, now);
         for (demand, before) in self.before.iter_mut().enumerate() {

@@ -44,6 +44,7 @@ pub struct IncidentSampler<'m, const W: usize> {
     end: Nanos,
     /// The rate of faults in the healthy states of the current replication.
     faults_per_s: f64,
+    may_stay_down: bool,
 }
 
 impl<'m, const W: usize> IncidentSampler<'m, W> {
@@ -64,6 +65,7 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             seed,
             end,
             faults_per_s: 0.0,
+            may_stay_down: false,
         }
     }
 
@@ -78,6 +80,14 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
     #[must_use]
     pub fn measuring(mut self, services: u64) -> Self {
         self.simulator.trajectory.measured &= services;
+        self
+    }
+
+    /// Tells whether enough faults stop a service until the horizon. Later faults then matter although
+    /// they are very rare.
+    #[must_use]
+    pub fn staying_down(mut self, may_stay_down: bool) -> Self {
+        self.may_stay_down = may_stay_down;
         self
     }
 
@@ -152,6 +162,7 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             let stakes = Stakes {
                 faults_per_s: self.faults_per_s,
                 slowest_repair: self.simulator.trajectory.model.slowest_repair(),
+                permanent_s: f64::from(self.may_stay_down) * 0.5 * self.end.seconds(),
                 downtime_s: totals.least_downtime_s(self.simulator.trajectory.measured),
             };
             for (index, windows) in &mut later {

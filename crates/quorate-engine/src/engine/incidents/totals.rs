@@ -286,6 +286,19 @@ impl IncidentTotals {
         }
     }
 
+    /// Totals without sampling error, as [`Stratum::UNDIVIDED`].
+    pub fn exact(services: Vec<ServiceTotals>) -> IncidentTotals {
+        IncidentTotals {
+            strata: vec![StratumTotals::zero(
+                Stratum::UNDIVIDED,
+                String::new(),
+                services,
+                0,
+            )],
+            ..IncidentTotals::default()
+        }
+    }
+
     /// Adds the results of another replication with a weight. Its work counts in full.
     pub fn add(&mut self, other: &IncidentTotals, weight: f64) {
         self.plain_events += other.plain_events;
@@ -327,7 +340,7 @@ impl IncidentTotals {
         scaled
     }
 
-    /// Whether it is the result of a plain simulation.
+    /// Whether it is the result of a plain simulation or a solution.
     pub fn is_undivided(&self) -> bool {
         self.strata
             .iter()

@@ -126,6 +126,38 @@ impl<const W: usize> LoadRecorder<W> {
         }
     }
 
+    /// Brings the backlogs up to `now`, without counting all the requests on the way. Once they change
+    /// alike in two cycles of the demand, the remaining cycles are extrapolated.
+    pub(crate) fn skip(&mut self, load: &Load<W>, now: Nanos) {
+        if self.charts[self.at].is_steady
+            && self.backlogs.iter().all(|backlog| backlog.requests == 0.0)
+        {
+            self.since = now;
+        }
+        self.since = self.since.max(self.from.min(now));
+        let (cycle, mut earlier) = (Nanos(HOUR.0 * load.settings.day.len() as u64), Vec::new());
+        while cycle > HOUR && self.since + cycle <= now {
+            let before = self.backlogs.clone();
+            self.advance(load, self.since + cycle);
+            let growth = Vec::from_iter(
+                self.backlogs
+                    .iter()
+                    .zip(before)
+                    .map(|(new, old)| new.requests - old.requests),
+            );
+            let repeats = |(new, old): (&f64, &f64)| (new - old).abs() <= 1e-6 * (1.0 + new);
+            if !earlier.is_empty() && growth.iter().zip(&earlier).all(repeats) {
+                let cycles = (now - self.since).0 / cycle.0;
+                self.since = self.since + Nanos(cycles * cycle.0);
+                for (backlog, growth) in self.backlogs.iter_mut().zip(&growth) {
+                    backlog.requests += growth.max(0.0) * cycles as f64;
+                }
+            }
+            earlier = growth;
+        }
+        self.advance(load, now);
+    }
+
     /// The requests of a demand so far that failed, and that missed its latency objective if it has one.
     pub(crate) fn bad_requests(&self, demand: usize) -> [f64; 2] {
         let failed = self.sums[demand * DEMAND_COLUMNS + 1];

@@ -5,13 +5,14 @@ use super::points::ServiceShares;
 use crate::engine::SimulationError;
 use crate::engine::causes::Sources;
 use crate::engine::incidents::{Allocation, IncidentTotals, Stratum};
+use crate::engine::rare::ServiceTotals;
 use crate::engine::simulate::Simulator;
 use crate::engine::solve::Limits;
 use crate::model::{Model, with_width};
 use crate::runner::causes::Names;
 use crate::runner::incidents::{self, Breakdown, Replications};
 use crate::runner::refine::Refiner;
-use crate::runner::{ProgressObserver, RunConfig, RunError, main_cause, solve};
+use crate::runner::{ProgressObserver, RunConfig, RunError, absorbing, main_cause, solve};
 use crate::scenario::{Files, Scenario, read};
 use std::sync::Arc;
 
@@ -50,10 +51,9 @@ pub(super) struct Work {
     pub max_events: u64,
 }
 
-#[derive(Default)]
 pub(super) struct Evaluation {
     pub services: Vec<ServiceShares>,
-    /// Empty for a solution.
+
     pub totals: IncidentTotals,
     pub layout: Layout,
     /// What the downtime by overlapping faults goes with: that of any two, and that of two nodes.
@@ -145,9 +145,9 @@ impl Evaluator<'_> {
             return false;
         };
         solve::try_run(&part, self.files, config, limits, self.observer).is_ok_and(|full| {
-            steady.iter().all(|(name, shares)| {
+            steady.iter().all(|(index, (shares, _))| {
                 let down = full
-                    .service(name)
+                    .service(&part.services[*index].name)
                     .map_or(f64::NAN, |service| service.unavailability.estimate);
                 (shares.down - down).abs() <= MAX_TRANSIENT * down + solve::SMALLEST
             })
@@ -167,14 +167,41 @@ impl Evaluator<'_> {
             self.part(&scenario),
             FIRST_REPLICATION + number as u64 * MAX_ROUNDS,
         );
-        let solved = matches!(work.method, Method::Solve).then(|| self.solve(&part));
-        match solved.flatten() {
-            Some(solved) => Ok(solved),
-            None => with_width!(&part, W => self.sample::<W>(&part, (first, weight), work)),
-        }
+        with_width!(&part, W => self.evaluate_part::<W>(&part, (first, weight), work))
     }
 
-    fn solve(&self, part: &Scenario) -> Option<Evaluation> {
+    fn evaluate_part<const W: usize>(
+        &self,
+        part: &Scenario,
+        point: (u64, f64),
+        work: &Work,
+    ) -> Result<Evaluation, RunError> {
+        let (model, sources) = incidents::model::<W>(part, self.files)?;
+        let totals = match matches!(work.method, Method::Solve)
+            .then(|| self.solve(part))
+            .flatten()
+        {
+            Some(solved) => solved,
+            None => self.sample((part, &model, &sources), point, work)?,
+        };
+        let shares = |name: &String| {
+            let service = index_of(name, part);
+            ServiceShares::of(
+                &totals,
+                (service, incidents::demand_of(&model, service)),
+                sources.list(),
+                self.config.horizon.seconds(),
+            )
+        };
+        Ok(Evaluation {
+            services: self.services.iter().map(shares).collect(),
+            layout: Layout::of(&model, &sources),
+            overlaps: [totals.overlap_s(), pairs_down(part)],
+            totals,
+        })
+    }
+
+    fn solve(&self, part: &Scenario) -> Option<IncidentTotals> {
         let all = solve::steady_state(
             part,
             self.files,
@@ -183,14 +210,17 @@ impl Evaluator<'_> {
             self.observer,
         )
         .ok()?;
-        let services = self.services.iter().map(|service| {
-            let (_, shares) = all.iter().find(|(name, _)| name == service)?;
-            Some(ServiceShares::solved(shares.down, shares.failed))
-        });
-        Some(Evaluation {
-            services: services.collect::<Option<_>>()?,
-            ..Evaluation::default()
-        })
+        let per_second = all
+            .into_values()
+            .map(|(shares, root_causes)| ServiceTotals {
+                down_s: shares.down,
+                failed_s: shares.failed,
+                outages: shares.outages_per_s,
+                cause_s: shares.causes,
+                root_causes,
+                ..ServiceTotals::default()
+            });
+        Some(IncidentTotals::exact(per_second.collect()).scaled(self.config.horizon.seconds()))
     }
 
     fn simulator<'m, const W: usize>(
@@ -216,57 +246,37 @@ impl Evaluator<'_> {
 
     fn sample<const W: usize>(
         &self,
-        part: &Scenario,
+        (part, model, sources): (&Scenario, &Model<W>, &Arc<Sources<W>>),
         (first, weight): (u64, f64),
         work: &Work,
-    ) -> Result<Evaluation, RunError> {
-        let (model, sources) = incidents::model::<W>(part, self.files)?;
-        let measured = incidents::mask(part, &self.services);
-        // Where the inputs make overlaps common, plain simulation is the more precise.
-        let sampled = (often_down_nodes(part) <= often_down_nodes(self.scenario))
-            .then(|| self.incidents((&model, &sources, measured), (first, weight), work));
-        // Plain simulation reports an error of the model if it meets it too.
-        let totals = match sampled {
-            Some(Ok(Some(totals))) => totals,
-            _ => {
-                let mut simulator = self
-                    .simulator(&model, work.max_events)
-                    .tracing(sources.clone());
-                let mut totals = IncidentTotals::default();
-                for replication in first..first + work.rounds {
-                    let record = simulator
-                        .replicate(replication)
-                        .map_err(|error| RunError::of_replication(replication, error))?;
-                    totals.add(
-                        &IncidentTotals::of_plain(&record, self.config.horizon),
-                        1.0 / work.rounds as f64,
-                    );
-                }
-                totals
-            }
-        };
-        let horizon_s = self.config.horizon.seconds();
-        let shares = |name: &String| {
-            let service = index_of(name, part);
-            ServiceShares::sampled(
-                &totals,
-                (service, incidents::demand_of(&model, service)),
-                sources.list(),
-                horizon_s,
-            )
-        };
-        Ok(Evaluation {
-            services: self.services.iter().map(shares).collect(),
-            layout: Layout::of(&model, &sources),
-            overlaps: [totals.overlap_s(), pairs_down(part)],
-            totals,
-        })
+    ) -> Result<IncidentTotals, RunError> {
+        // Where the inputs make overlaps common, plain simulation is the more precise. It also reports
+        // an error of the model if it meets it too.
+        if often_down_nodes(part) <= often_down_nodes(self.scenario)
+            && let Ok(Some(totals)) = self.incidents((part, model, sources), (first, weight), work)
+        {
+            return Ok(totals);
+        }
+        let mut simulator = self
+            .simulator(model, work.max_events)
+            .tracing(sources.clone());
+        let mut totals = IncidentTotals::default();
+        for replication in first..first + work.rounds {
+            let record = simulator
+                .replicate(replication)
+                .map_err(|error| RunError::of_replication(replication, error))?;
+            totals.add(
+                &IncidentTotals::of_plain(&record, self.config.horizon),
+                1.0 / work.rounds as f64,
+            );
+        }
+        Ok(totals)
     }
 
     /// None with another method, or if the cluster is seldom healthy at these inputs.
     fn incidents<const W: usize>(
         &self,
-        (model, sources, measured): (&Model<W>, &Arc<Sources<W>>, u64),
+        (part, model, sources): (&Scenario, &Model<W>, &Arc<Sources<W>>),
         (first, weight): (u64, f64),
         work: &Work,
     ) -> Result<Option<IncidentTotals>, SimulationError> {
@@ -285,7 +295,8 @@ impl Evaluator<'_> {
             ..self.config
         };
         let mut sampler = incidents::sampler(model, sources, &config, true)
-            .measuring(measured)
+            .measuring(incidents::mask(part, &self.services))
+            .staying_down(absorbing::is_possible(part, model, &config))
             .heeding(self.observer.stop());
         if !sampler.begin(first - rounds * u64::from(*has_trial))? {
             return Ok(None);

@@ -6,7 +6,7 @@ use crate::engine::incidents::IncidentTotals;
 use crate::model::Model;
 
 /// What the indices of one model stand for.
-#[derive(Default, PartialEq)]
+#[derive(PartialEq)]
 pub(super) struct Layout {
     sources: Vec<Source>,
     timers: Vec<(Timer, String)>,

@@ -136,6 +136,15 @@ impl Forecaster {
                 service.expected = found.expected;
                 service.forecast = Some(found.unavailability);
                 service.request_forecast = found.failed_requests;
+                if let Some(objective) = service
+                    .load
+                    .as_mut()
+                    .and_then(|load| load.latency_objective.as_mut())
+                {
+                    objective.expected_missed_share = found
+                        .missed_latency
+                        .map(|(forecast, _)| forecast.expected(outcome.confidence));
+                }
                 let judged = service.experienced_forecast().zip(service.claimed);
                 // `1 - claimed` has lost digits.
                 service.claim_probability = judged.map(|(forecast, claimed)| {

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 /// these is close to a power law in a few inputs, which their sum is not.
 pub(in crate::runner) type Cause = (u64, Option<Mechanism>);
 
-/// What no named cause accounts for: a whole solution, or the requests that fail outside incidents.
+/// What no named cause accounts for: the requests that fail outside incidents.
 const OTHER: Cause = (0, None);
 /// Engines are mixed if each has this share of the cases.
 const MIXED: f64 = 0.01;
@@ -31,19 +31,12 @@ pub(in crate::runner) struct Point {
 pub(super) struct ServiceShares {
     /// For each [`Measure`], the shares of the time or of the requests.
     by_measure: [BTreeMap<Cause, f64>; 3],
-    /// Whether they come from plain simulation, whose causes have other names.
+    /// Whether they come from plain simulation or a solution, whose causes have other names.
     is_plain: bool,
 }
 
 impl ServiceShares {
-    pub fn solved(down: f64, failed: f64) -> ServiceShares {
-        ServiceShares {
-            by_measure: [down, failed, 0.0].map(|share| BTreeMap::from([(OTHER, share)])),
-            is_plain: false,
-        }
-    }
-
-    pub fn sampled(
+    pub fn of(
         totals: &IncidentTotals,
         (service, demand): (usize, Option<usize>),
         sources: &[Source],

@@ -101,7 +101,8 @@ impl Sample {
         self.points.len() as u64 * (POINT_EVENTS + simulated / self.drawn as u64)
     }
 
-    fn mean_totals(&self) -> Vec<IncidentTotals> {
+    /// The mean of each scrambling, by cause.
+    pub fn mean_totals(&self) -> Vec<IncidentTotals> {
         let points = (self.drawn / SCRAMBLINGS) as f64 * (1.0 - self.failed_share());
         self.totals
             .iter()
@@ -262,16 +263,6 @@ impl<'a> Sampler<'a> {
         }
         let size = (PAIRED.0 * differences.mean().abs()).max(PAIRED.1 * others.mean());
         differences.standard_error() <= self.effort.error * size
-    }
-
-    /// The mean of each scrambling, by cause. A solution has no causes, so incidents supply them.
-    pub fn mean_totals(&self, sample: &Sample) -> Result<Vec<IncidentTotals>, RunError> {
-        if !sample.is_solved() {
-            return Ok(sample.mean_totals());
-        }
-        let mut simulated = Sample::after(Vec::new(), self.simulated(&sample.plan));
-        self.extend(&mut simulated, self.effort.pilot_points)?;
-        Ok(simulated.mean_totals())
     }
 
     fn simulated(&self, plan: &Plan) -> Arc<Plan> {

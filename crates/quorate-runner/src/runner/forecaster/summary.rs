@@ -43,16 +43,10 @@ impl Summary<'_> {
                 return Ok(());
             }
         }
-        let mut breakdowns = match self.baseline {
-            None => sampler
-                .evaluator
-                .breakdowns(&sampler.mean_totals(sample)?)?,
+        let breakdowns = match self.baseline {
+            None => sampler.evaluator.breakdowns(&sample.mean_totals())?,
             Some(_) => Vec::new(),
         };
-        // The incidents beside a solution give shares, but would not add up to it.
-        breakdowns
-            .iter_mut()
-            .for_each(|breakdown| breakdown.risks.retain(|_| !sample.is_solved()));
         let mut breakdowns = breakdowns.into_iter();
         for (service, name) in sampler.evaluator.services.iter().enumerate() {
             let measures = sampler.measures(service);
@@ -116,7 +110,7 @@ impl Summary<'_> {
                 Measure::MissedLatency => None,
             });
         let mean = Mean::new(sample.weighted(&series), sample.plan.clone(), baseline);
-        let is_exact = sample.is_solved() && measure == Measure::Downtime;
+
         let repeat = |index: usize, repetition: usize| {
             Some(
                 sampler
@@ -129,7 +123,7 @@ impl Summary<'_> {
             mean,
             Response::fit(
                 (&sample.points, &series),
-                is_exact,
+                sample.is_solved(),
                 self.cases.clone(),
                 &repeat,
             ),

@@ -38,8 +38,6 @@ pub struct Estimates {
 pub struct Means {
     pub unavailability: Estimate,
     failed: Estimate,
-    /// With a demand, the shares of its requests that fail and that miss the latency objective.
-    requests: Option<[Estimate; 2]>,
     read_only: Estimate,
     pub outages_per_year: Estimate,
     planned: PlannedOutcome,
@@ -69,14 +67,15 @@ impl Estimates {
                 let seconds = per_year(of, largest_s);
                 (seconds.scaled(1.0 / Nanos::SECONDS_PER_YEAR)).clamped(0.0, 1.0)
             };
-            let sample = Sample::of(runs, service, share(|one| one.down_s), plan.clone());
+            let sample = Sample::of(
+                runs,
+                (service, super::demand_of(model, service)),
+                share(|one| one.down_s),
+                plan.clone(),
+            );
             Means {
                 unavailability: sample.mean,
                 failed: share(|one| one.failed_s),
-                requests: super::demand_of(model, service).map(|demand| {
-                    [BadRequests::Failed, BadRequests::Missed]
-                        .map(|kind| runs.bad_share(demand, kind))
-                }),
                 read_only: share(|one| one.read_only_s),
                 outages_per_year: per_year(|one| one.outages, largest),
                 planned: PlannedOutcome {
@@ -163,7 +162,13 @@ impl Estimates {
         if !for_requests.is_empty() {
             outcome.diagnose([Diagnostic::note("requests-by-incidents").services(&for_requests)]);
         }
+        // This warning is about the design, not about the estimate that is replaced.
+        let mut kept = Vec::new();
+        outcome.edit_diagnostics(|all| {
+            kept.extend(all.extract_if(.., |warning| warning.is("no-operator-bootstraps")))
+        });
         self.refine(outcome);
+        outcome.diagnose(kept);
         outcome
             .services
             .iter_mut()
@@ -212,23 +217,27 @@ fn contradicts(plain: &Estimate, own: &Estimate) -> bool {
 }
 
 impl Means {
-    /// Replaces the simulated shares of bad requests where these are more precise, and tells whether any is.
+    /// Replaces the simulated shares of bad requests where these are more precise. Tells whether that of
+    /// failed requests is.
     fn refine_requests(&self, service: &mut ServiceOutcome) -> bool {
-        let Some(([failed, missed], load)) = self.requests.zip(service.load.as_mut()) else {
+        let Some(load) = &mut service.load else {
             return false;
         };
-        let is_better = |own, plain| improves(&own, &plain) && !contradicts(&plain, &own);
-        let mut is_refined = is_better(failed, load.failed_share);
-        if is_refined {
-            load.failed_share = failed;
-            load.failed_requests_per_year =
-                failed.scaled(load.requests_per_s * Nanos::SECONDS_PER_YEAR);
-            service.request_availability = failed.complement();
+        let refine = |kind, share: &mut Estimate| {
+            let own = self.sample.requests(kind).map(|sample| sample.mean);
+            let better = own.filter(|own| improves(own, share) && !contradicts(share, own));
+            *share = better.unwrap_or(*share);
+            better.is_some()
+        };
+        if let Some(objective) = &mut load.latency_objective {
+            refine(BadRequests::Missed, &mut objective.missed_share);
         }
-        if let Some(objective) = &mut load.latency_objective
-            && is_better(missed, objective.missed_share)
-        {
-            (objective.missed_share, is_refined) = (missed, true);
+        let is_refined = refine(BadRequests::Failed, &mut load.failed_share);
+        if is_refined {
+            load.failed_requests_per_year = load
+                .failed_share
+                .scaled(load.requests_per_s * Nanos::SECONDS_PER_YEAR);
+            service.request_availability = load.failed_share.complement();
         }
         is_refined
     }

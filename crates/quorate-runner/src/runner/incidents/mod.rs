@@ -11,7 +11,7 @@ pub mod risks;
 pub(crate) mod sample;
 
 use super::pool::Pool;
-use super::{ProgressObserver, RunConfig, RunError, parallel};
+use super::{ProgressObserver, RunConfig, RunError, absorbing, parallel};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, message};
 use crate::engine::SimulationError;
@@ -128,9 +128,11 @@ impl Incidents<'_> {
         let (model, sources) = model::<W>(self.scenario, self.files)?;
         let (config, stop) = (self.config, self.observer.stop());
         let traces = self.scenario.traces_causes;
+        let may_stay_down = absorbing::is_possible(self.scenario, &model, config);
         let pool = Pool::new(|| {
             sampler(&model, &sources, config, traces)
                 .measuring(measured)
+                .staying_down(may_stay_down)
                 .heeding(stop)
         });
         let (done, observer) = (AtomicU64::new(0), self.observer);
@@ -199,7 +201,9 @@ impl Incidents<'_> {
     pub fn replicate(&self, replication: u64, allocation: &Allocation) -> Applied<IncidentTotals> {
         with_width!(self.scenario, W => {
             let (model, sources) = model::<W>(self.scenario, self.files)?;
-            let mut sampler = sampler(&model, &sources, self.config, true).heeding(self.observer.stop());
+            let mut sampler = sampler(&model, &sources, self.config, true)
+                .staying_down(absorbing::is_possible(self.scenario, &model, self.config))
+                .heeding(self.observer.stop());
             checked(sampler.replicate(FIRST_POINT + replication, allocation), replication)
         })
     }

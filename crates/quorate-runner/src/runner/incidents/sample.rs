@@ -2,7 +2,7 @@
 
 use super::plan::Plan;
 use super::replications::Replications;
-use crate::engine::incidents::StratumTotals;
+use crate::engine::incidents::{BadRequests, StratumTotals};
 use crate::estimate::{Estimate, independent_difference, open_difference};
 use crate::runner::RunConfig;
 use std::sync::Arc;
@@ -18,7 +18,9 @@ const PRECISE: (f64, f64) = (0.2, 0.005);
 pub struct Sample {
     pub plan: Arc<Plan>,
     pub mean: Estimate,
-    down: Vec<f64>,
+    shares: Vec<f64>,
+    /// With a demand, the same for each kind of [`BadRequests`].
+    requests: Vec<Sample>,
     /// The largest contribution of one incident, in seconds.
     largest_s: f64,
     config: RunConfig,
@@ -27,28 +29,51 @@ pub struct Sample {
 impl Sample {
     pub(super) fn of(
         runs: Replications<'_>,
-        service: usize,
+        (service, demand): (usize, Option<usize>),
         mean: Estimate,
         plan: Arc<Plan>,
     ) -> Sample {
         let horizon_s = runs.config.horizon.seconds();
         let down = |one: &StratumTotals| one.services[service].down_s / horizon_s;
+        let of_requests = |demand: usize, kind: BadRequests| Sample {
+            plan: plan.clone(),
+            mean: runs.bad_share(demand, kind),
+            shares: runs
+                .all
+                .iter()
+                .map(|totals| totals.requests_s(demand, kind) / horizon_s)
+                .collect(),
+            requests: Vec::new(),
+            largest_s: runs.largest(|totals| totals.requests[demand][kind as usize].largest),
+            config: *runs.config,
+        };
+        let kinds = [BadRequests::Failed, BadRequests::Missed].into_iter();
         Sample {
+            requests: kinds
+                .filter_map(|kind| Some(of_requests(demand?, kind)))
+                .collect(),
             plan,
             mean,
-            down: runs.totals(&down).collect(),
+            shares: runs.totals(&down).collect(),
             largest_s: runs.largest(|one| one.failed[service].largest),
             config: *runs.config,
         }
     }
 
-    /// This unavailability minus the other's, replication by replication.
+    /// None without a demand, or without any such request: that would bound nothing.
+    pub(crate) fn requests(&self, kind: BadRequests) -> Option<&Sample> {
+        self.requests
+            .get(kind as usize)
+            .filter(|sample| sample.mean.estimate > 0.0)
+    }
+
+    /// This share minus the other's, replication by replication.
     pub fn minus(&self, other: &Sample) -> Estimate {
         let is_first_look = self.plan.is_first_look || other.plan.is_first_look;
-        if self.down.len() != other.down.len() && !is_first_look {
+        if self.shares.len() != other.shares.len() && !is_first_look {
             return independent_difference(&self.mean, &other.mean);
         }
-        let paired = self.down.iter().zip(&other.down).map(|(a, b)| a - b);
+        let paired = self.shares.iter().zip(&other.shares).map(|(a, b)| a - b);
         let unobserved_s = self.unobserved_s().max(other.unobserved_s());
         let unobserved = unobserved_s / self.config.horizon.seconds();
         open_difference(paired, unobserved, self.config.confidence).clamped(-1.0, 1.0)

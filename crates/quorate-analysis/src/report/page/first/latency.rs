@@ -96,6 +96,6 @@ fn objective(load: &DemandOutcome, words: Words) -> [Cell; 2] {
     let stated = message("report-target-latency").value("target", target(found.share));
     [
         words.cell(stated.value("time", words.time(found.under_s))),
-        Cell::new(availability(&found.missed_share, found.share)).tone(tone),
+        Cell::new(availability(&found.judged_share(), found.share)).tone(tone),
     ]
 }

@@ -47,7 +47,7 @@ pub(crate) fn objective(share: f64, under_s: f64) -> Diagnostic {
 
 /// Whether an objective is met; `None` if the interval leaves it open.
 pub(crate) fn is_met(found: &LatencyObjectiveOutcome) -> Option<bool> {
-    let status = TargetStatus::of(&found.missed_share, found.share);
+    let status = TargetStatus::of(&found.judged_share(), found.share);
     (status != TargetStatus::Undecided).then_some(status == TargetStatus::Met)
 }
 
@@ -60,7 +60,7 @@ pub(crate) fn verdict(service: &str, found: &LatencyObjectiveOutcome) -> Diagnos
     };
     (sentence.value("service", service))
         .value("objective", objective(found.share, found.under_s))
-        .value("missed", digits::percent(&found.missed_share))
+        .value("missed", digits::percent(&found.judged_share()))
 }
 
 fn cautions(all: impl Iterator<Item = Diagnostic>) -> String {

@@ -18,7 +18,7 @@ fn tightest(outcome: &RunOutcome) -> Option<(&String, &LatencyObjectiveOutcome)>
         .filter_map(|(name, one)| Some((name, one.load.as_ref()?.latency_objective.as_ref()?)));
     let spent = |one: &LatencyObjectiveOutcome| {
         let rank = is_met(one).map_or(1.0, |is_met| if is_met { 0.0 } else { 2.0 });
-        [rank, one.missed_share.estimate / (1.0 - one.share)]
+        [rank, one.judged_share().estimate / (1.0 - one.share)]
     };
     all.reduce(|a, b| if spent(b.1) > spent(a.1) { b } else { a })
 }
