@@ -127,6 +127,12 @@ class Service(Causes, Forecasted):
         return None if raw is None else Estimate.read(raw["missed_share"], "share")
 
     @property
+    def expected_missed_latency(self) -> Estimate | None:
+        """With ranges, the mean of `missed_latency` over them, by which the objective is judged."""
+        raw = self.raw.get("load", {}).get("latency_objective", {}).get("expected_missed_share")
+        return None if raw is None else Estimate.read(raw, "share")
+
+    @property
     def read_only(self) -> Estimate | None:
         """Share of time that the service is read-only, if it has a `read_only` rule."""
         return self._perhaps("read_only", "share")

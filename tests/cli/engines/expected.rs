@@ -285,12 +285,17 @@ fn the_causes_of_a_solved_forecast_are_solved_too() {
     let design = written(
         "solved-causes",
         "service.x.up = 'any(node.up)'\n\
+         dependency.dns = { mtbf = '1y', mttr = '1min' }\nservice.y.up = 'any(dependency.dns)'\n\
         node = [{ name = 's', count = 4, mtbf = { between = ['0.5y', '2y'] }, mttr = { between = ['2h', '32h'] } }]\n\
         shock = [{ name = 'surge', every = { dist = 'exponential', mean = '90d' }, hits = '4%' }]",
     );
     let run = json(&["run", &design]);
     let first = &run["services"]["x"]["expected"]["root_causes"][0];
     assert_eq!(first["subject"], "surge");
+    assert_eq!(
+        run["services"]["y"]["expected"]["root_causes"][0]["subject"],
+        "dns"
+    );
     // By quadrature over the chain of five states.
     assert_near(&first["share"], 0.77, 0.05);
 }

@@ -32,6 +32,7 @@ pub mod outcome;
 pub mod paired;
 pub mod parallel;
 pub mod pool;
+mod precision;
 pub mod rare;
 pub mod refine;
 pub mod request;

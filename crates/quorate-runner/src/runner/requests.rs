@@ -7,7 +7,7 @@ use super::forecast::{FORECAST_CONFIDENCE, Forecast};
 
 use super::outcome::ServiceOutcome;
 use super::refine::Refiner;
-use super::{ProgressObserver, RunConfig, RunError, RunOutcome, incidents, select};
+use super::{ProgressObserver, RunConfig, RunError, RunOutcome, incidents, precision};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::estimate::Estimate;
 use crate::scenario::{Files, Scenario};
@@ -166,7 +166,9 @@ impl RunOutcome {
             found => found?,
         };
         if incidents::applies(scenario, &config)
-            && found.service(service).is_some_and(select::needs_incidents)
+            && found
+                .service(service)
+                .is_some_and(precision::needs_incidents)
             && let Some(estimates) = Refiner::new(scenario, files, &config, observer).incidents(
                 &mut found,
                 &[service.to_owned()],

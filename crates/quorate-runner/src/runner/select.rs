@@ -25,6 +25,7 @@
 
 use super::incidents::{self, Plan};
 use super::outcome::{EngineKind, ServiceOutcome};
+use super::precision::{MOSTLY_UP, is_narrow, is_precise, needs_incidents};
 use super::rare::{self, Method};
 use super::refine::{Refiner, with_exact_means};
 use super::solve::{self, SolveError};
@@ -33,7 +34,6 @@ use super::{
 };
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::engine::solve::Limits;
-use crate::estimate::Estimate;
 use crate::model::with_width;
 use crate::scenario::{Files, Scenario};
 use std::sync::Arc;
@@ -53,9 +53,6 @@ const PILOT_REPLICATIONS: u64 = 256;
 /// Splitting is chosen if simulation would need this many times the replications of the pilot run.
 const MAX_PILOT_MULTIPLE: f64 = 200.0;
 
-/// A service with a larger unavailability would keep incidents from ending. Plain simulation
-/// measures it well.
-pub(super) const MOSTLY_UP: f64 = 0.05;
 /// The fewest replications of a simulation beside incident sampling.
 const FEW_REPLICATIONS: u64 = 8;
 /// Its replications double until it has this many events for each that was configured.
@@ -64,8 +61,6 @@ const SHORT_EVENTS: u64 = 1_500;
 /// Coarse means get the incidents of the replications divided by this.
 const COARSE: u64 = 20;
 
-/// A mean needs no refinement if its interval extends at most this fraction of it to each side.
-const PRECISE_ENOUGH: f64 = 0.2;
 /// More replications aim at an upper interval end that is this fraction above the mean.
 const TARGET_EXCESS: f64 = 0.1;
 /// Refinement may always spend this many events. Beyond that it spends no more than the first
@@ -647,24 +642,6 @@ fn refine_others(
 fn service_names(run: &RunOutcome, keep: impl Fn(&str, &ServiceOutcome) -> bool) -> Vec<String> {
     let kept = (run.services.iter()).filter(|(name, service)| keep(name, service));
     kept.map(|(name, _)| name.clone()).collect()
-}
-
-fn is_precise(service: &ServiceOutcome) -> bool {
-    is_narrow(&service.unavailability)
-}
-
-pub(super) fn needs_incidents(service: &ServiceOutcome) -> bool {
-    let down = service.unavailability.estimate;
-    let has_rare_failures = service
-        .load
-        .as_ref()
-        .is_some_and(|load| !is_narrow(&load.failed_share));
-    down < MOSTLY_UP && (has_rare_failures || down > 0.0 && !is_precise(service))
-}
-
-pub(super) fn is_narrow(down: &Estimate) -> bool {
-    let extent = (down.high - down.estimate).max(down.estimate - down.low);
-    extent <= PRECISE_ENOUGH * down.estimate || down.high <= solve::SMALLEST
 }
 
 /// Replications that bring the upper end of each service's interval within [`TARGET_EXCESS`] of its

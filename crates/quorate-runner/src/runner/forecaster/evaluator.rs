@@ -53,7 +53,6 @@ pub(super) struct Work {
 
 pub(super) struct Evaluation {
     pub services: Vec<ServiceShares>,
-
     pub totals: IncidentTotals,
     pub layout: Layout,
     /// What the downtime by overlapping faults goes with: that of any two, and that of two nodes.
@@ -177,10 +176,8 @@ impl Evaluator<'_> {
         work: &Work,
     ) -> Result<Evaluation, RunError> {
         let (model, sources) = incidents::model::<W>(part, self.files)?;
-        let totals = match matches!(work.method, Method::Solve)
-            .then(|| self.solve(part))
-            .flatten()
-        {
+        let solved = matches!(work.method, Method::Solve).then(|| self.solve(part));
+        let totals = match solved.flatten() {
             Some(solved) => solved,
             None => self.sample((part, &model, &sources), point, work)?,
         };

@@ -14,7 +14,7 @@ mod summary;
 use super::forecast::{Cases, Forecast, ForecastBasis, SCRAMBLINGS};
 use super::incidents::Breakdown;
 use super::outcome::{EngineKind, RunOutcome};
-use super::{ProgressObserver, RunConfig, RunError, select};
+use super::{ProgressObserver, RunConfig, RunError, precision};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::scenario::{Files, Scenario};
 use evaluator::Evaluator;
@@ -172,7 +172,7 @@ impl Forecaster {
             !scenario.follows_queues()
                 && central
                     .service(name)
-                    .is_none_or(|service| service.unavailability.estimate < select::MOSTLY_UP)
+                    .is_none_or(|service| service.unavailability.estimate < precision::MOSTLY_UP)
         };
         let names = scenario.services.iter().map(|spec| spec.name.clone());
         let (rare, frequent): (Vec<_>, _) = names

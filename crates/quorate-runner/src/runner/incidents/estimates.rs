@@ -17,7 +17,7 @@ use crate::runner::outcome::{
     NodesDown, PlannedOutcome, RunOutcome, ServiceOutcome, restrict_warnings,
 };
 use crate::runner::rare::nodes_down;
-use crate::runner::{RunConfig, select};
+use crate::runner::{RunConfig, precision};
 use crate::scenario::Scenario;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -151,7 +151,7 @@ impl Estimates {
             let Some(service) = outcome.service_mut(name) else {
                 return false;
             };
-            let is_better = !select::is_narrow(&service.unavailability)
+            let is_better = !precision::is_narrow(&service.unavailability)
                 && improves(&means.unavailability, &service.unavailability);
             if !is_better && means.refine_requests(service) {
                 for_requests.push(name.clone());
@@ -207,9 +207,10 @@ impl Estimates {
     }
 }
 
-/// A sample without any failure bounds nothing.
+/// A sample without any failure bounds nothing. The widths are relative, because the lower of two
+/// equally precise estimates has the narrower interval, and taking it would be a bias.
 fn improves(own: &Estimate, plain: &Estimate) -> bool {
-    own.estimate > 0.0 && own.half_width() <= plain.half_width()
+    own.estimate > 0.0 && own.half_width() * plain.estimate <= plain.half_width() * own.estimate
 }
 
 fn contradicts(plain: &Estimate, own: &Estimate) -> bool {
@@ -266,5 +267,22 @@ fn with_observed(own: LostWrites, plain: LostWrites) -> LostWrites {
     match own.data_loss_events.estimate > 0.0 && own.lost_seconds.estimate > 0.0 {
         true => own,
         false => plain,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_estimate_is_not_preferred_for_being_low() {
+        let within = |estimate: f64, error: f64| Estimate {
+            estimate,
+            low: estimate * (1.0 - error),
+            high: estimate * (1.0 + error),
+            confidence: 0.95,
+        };
+        assert!(!improves(&within(0.8, 0.13), &within(1.0, 0.12)));
+        assert!(improves(&within(1.2, 0.11), &within(1.0, 0.12)));
     }
 }

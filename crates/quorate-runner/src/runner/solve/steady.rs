@@ -2,9 +2,8 @@
 //! and the estimate of the approximation error would cost a hundred times as much.
 
 use super::{SolveError, Solver};
-use crate::engine::solve::generate::{Generated, generate_traced};
-
 use crate::engine::causes::{CauseTimes, Sources};
+use crate::engine::solve::generate::{Generated, generate_traced};
 use crate::engine::solve::measures::{self, Shares};
 use crate::engine::solve::{Limits, stationary};
 use crate::model::with_width;
@@ -33,12 +32,12 @@ pub(in crate::runner) fn steady_state(
 impl<const W: usize> Solver<'_, W> {
     fn steady_state(&self) -> Result<BTreeMap<usize, Steady>, SolveError> {
         let (stop, mut all) = (self.observer.stop(), BTreeMap::new());
-
+        // Those of the whole model, so that all chains number their causes alike.
+        let sources = Arc::new(Sources::for_chain(&self.whole, self.scenario));
         for (needed, services) in self.groups() {
             let model = self.model(needed)?;
-            let sources = Arc::new(Sources::for_chain(&model, self.scenario));
             let Generated { chain, trace, .. } =
-                generate_traced(&model, Some(sources), self.limits, stop)?;
+                generate_traced(&model, Some(sources.clone()), self.limits, stop)?;
             let run = stationary::long_run_heeding(&chain, stop)?;
             let worst = self.worst_truncation(&model, &chain, &run, &services);
             if let Some(known) = worst.filter(|known| known.is_useless()) {
