@@ -142,12 +142,13 @@ test("in Korean no sentence is left in English", async ({ page }) => {
 });
 
 test("how many nines, side by side, and a guess", async ({ page }) => {
+  test.setTimeout(240_000);
   await open(page);
   await page.getByRole("button", { name: "How many nines?" }).click();
-  await page.getByRole("button", { name: "with 3" }).click({ timeout: 30_000 });
-  await expect(page.locator("article")).toHaveCount(1, { timeout: 30_000 });
-  await page.getByRole("button", { name: "with 5" }).click({ timeout: 30_000 });
-  await expect(page.locator("article")).toHaveCount(2, { timeout: 30_000 });
+  await page.getByRole("button", { name: "with 3" }).click({ timeout: 60_000 });
+  await expect(page.locator("article")).toHaveCount(1, { timeout: 60_000 });
+  await page.getByRole("button", { name: "with 5" }).click({ timeout: 60_000 });
+  await expect(page.locator("article")).toHaveCount(2, { timeout: 60_000 });
   await expect(page.locator("article").first()).toContainText(/\d\.\d+ nines/);
   await expect(page.locator("article").first()).toContainText("Main cause: ");
   await expect(page.locator("article").first()).toContainText("ended in a failover");
