@@ -32,6 +32,8 @@ const CURVED_THRESHOLDS: (f64, f64) = (10.0, 6.0);
 const EXACT_THRESHOLD: f64 = 4.0;
 /// A residual variance below this needs no further term: about 0.1% of error.
 const NEGLIGIBLE_DISPERSION: f64 = 1e-6;
+/// A slope that only the ranks of the residuals show needs this squared z statistic.
+const RANK_THRESHOLD: f64 = 16.0;
 const MAX_TERMS: usize = 40;
 /// Each slope of a noisy part after the first needs this many positive values. More slopes could
 /// separate these from the zeros, and would then grow without bound.
@@ -201,7 +203,7 @@ fn select_terms(design: &Design<'_>, shape: Shape) -> Fit {
     let mut fit = Fit::constant(design);
     while fit.terms.len() < max_terms(&design.values, shape == Shape::Exact)
         && fit.dispersion > NEGLIGIBLE_DISPERSION
-        && let Some(term) = best_term(&fit, design, shape)
+        && let Some(term) = best_term(&fit, design, shape).or_else(|| masked_slope(&fit, design))
     {
         fit = fit.with(term, design);
     }
@@ -216,6 +218,19 @@ fn max_terms(values: &[f64], is_exact: bool) -> usize {
         true => most,
         false => most.min(2 + positive / POSITIVE_PER_TERM),
     }
+}
+
+/// A few huge values inflate the dispersion, which hides even a steep slope from the score test. They
+/// do not affect a rank test.
+fn masked_slope(fit: &Fit, design: &Design<'_>) -> Option<Term> {
+    let inputs = (0..design.sigmas.len()).filter(|input| design.sigmas[*input] > 0.0);
+    let missing = inputs
+        .map(Term::Linear)
+        .filter(|term| !fit.terms.contains(term));
+    let ranks = fit.residual_ranks(design);
+    let tests = missing.map(|term| (term, design.rank_test(term, &ranks)));
+    let (term, statistic) = tests.max_by(|a, b| a.1.total_cmp(&b.1))?;
+    (statistic > RANK_THRESHOLD).then_some(term)
 }
 
 /// The significant term that improves the fit most, if there is one.
@@ -352,6 +367,26 @@ mod tests {
             let absurd = cases.iter().filter(|z| surface.value(z) > 100.0 * total);
             assert!(absurd.count() < cases.len() / 20, "round {round}");
         }
+    }
+
+    #[test]
+    fn an_outlier_does_not_hide_a_slope() {
+        let points = Vec::from_iter((0..200).map(|n| {
+            Vec::from_iter(
+                (0..8).map(|input| normal_quantile(f64::from(sobol_burley::sample(n, input, 7)))),
+            )
+        }));
+        let mut values = Vec::from_iter(points.iter().map(|z| (2.0 * z[3]).exp()));
+        values.iter_mut().step_by(3).for_each(|value| *value = 0.0);
+        let outlier = points.iter().position(|z| (0.0..0.4).contains(&z[3]));
+        values[outlier.unwrap()] = values.iter().sum();
+        let found = slopes(&values, &points, &[1.0; 8]);
+        assert!(
+            found
+                .iter()
+                .any(|(input, slope)| *input == 3 && *slope > 0.5),
+            "{found:?}"
+        );
     }
 
     #[test]

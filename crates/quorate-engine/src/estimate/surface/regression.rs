@@ -122,6 +122,14 @@ impl<'a> Design<'a> {
         self.points.iter().zip(&self.values).map(one).collect()
     }
 
+    /// The squared z statistic of the correlation between a term and these centred ranks.
+    pub fn rank_test(&self, term: Term, ranks: &[f64]) -> f64 {
+        let (column, count) = (self.column(term), ranks.len() as f64);
+        let (sum, covariance) = (column.iter().sum::<f64>(), dot(&column, ranks));
+        let variances = (dot(&column, &column) - sum * sum / count) * dot(ranks, ranks);
+        count * covariance * covariance / variances.max(f64::MIN_POSITIVE)
+    }
+
     fn column(&self, term: Term) -> Vec<f64> {
         self.points.iter().map(|point| term.at(point)).collect()
     }
@@ -225,6 +233,21 @@ impl Fit {
             (self.coefficients, self.contributions) = better;
         }
         Fit::at(self.terms, self.coefficients, design)
+    }
+
+    /// For each value over its fitted mean, the number of smaller ones minus that of larger ones.
+    pub fn residual_ranks(&self, design: &Design<'_>) -> Vec<f64> {
+        let points = design.points.iter().zip(&design.values);
+        let ratios = Vec::from_iter(
+            points.map(|(point, value)| value / mean(&self.terms, &self.coefficients, point)),
+        );
+        let mut sorted = ratios.clone();
+        sorted.sort_by(f64::total_cmp);
+        let rank = |ratio: &f64| {
+            let larger = sorted.len() - sorted.partition_point(|other| other <= ratio);
+            sorted.partition_point(|other| other < ratio) as f64 - larger as f64
+        };
+        ratios.iter().map(rank).collect()
     }
 
     /// None if the term adds nothing to those that are there.
