@@ -235,7 +235,7 @@ fn requests_also_fail_between_incidents() {
     assert_near(
         &run["services"]["x"]["request_forecast"]["mean"],
         0.25,
-        0.05,
+        0.01,
     );
 }
 

@@ -51,7 +51,7 @@ pub fn failed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Est
     let (of_a, of_b) = (a.found.load.as_ref()?, b.found.load.as_ref()?);
     let by_rows = (a.has_simulated_rows() && b.has_simulated_rows())
         .then(|| of_pairs(&a, &b, a.failed_s().zip(b.failed_s())));
-    Some(narrowest(
+    Some(of_requests(
         [&a, &b],
         BadRequests::Failed,
         [of_a.failed_share, of_b.failed_share],
@@ -66,7 +66,7 @@ pub fn missed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Est
     let both = [of_a?, of_b?];
     let [runs_a, runs_b] = both.map(|one| one.months.replications().map(|run| run.iter().sum()));
     let by_rows = of_pairs(&a, &b, runs_a.zip(runs_b));
-    Some(narrowest(
+    Some(of_requests(
         [&a, &b],
         BadRequests::Missed,
         both.map(|one| one.missed_share),
@@ -74,25 +74,23 @@ pub fn missed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Est
     ))
 }
 
-/// The most precise difference of two shares of requests: unpaired, by incidents or by plain replications.
-fn narrowest(
+/// The difference of two shares of requests, paired by the sample that gave both.
+fn of_requests(
     sides: [&Side<'_>; 2],
     kind: BadRequests,
     [a, b]: [Estimate; 2],
     by_rows: Option<Estimate>,
 ) -> Estimate {
     let [of_a, of_b] = sides.map(|side| side.found.incidents.as_ref()?.requests(kind));
-    let paired = [of_a.zip(of_b).map(|(a, b)| a.minus(b)), by_rows];
-    paired
-        .into_iter()
-        .flatten()
-        .fold(independent_difference(&a, &b), |best, next| {
-            if best.half_width() < next.half_width() {
-                best
-            } else {
-                next
-            }
-        })
+    let sampled = of_a
+        .zip(of_b)
+        .filter(|(of_a, of_b)| [of_a.mean, of_b.mean] == [a, b]);
+    let unpaired = independent_difference(&a, &b);
+    sampled
+        .map(|(of_a, of_b)| of_a.minus(of_b))
+        .or(by_rows)
+        .filter(|paired| paired.half_width() <= unpaired.half_width())
+        .unwrap_or(unpaired)
 }
 
 /// The difference of the unavailabilities, if both come from incidents.

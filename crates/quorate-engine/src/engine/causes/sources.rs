@@ -332,6 +332,11 @@ impl<const W: usize> Sources<W> {
         self.timers[timer.0 as usize].kind
     }
 
+    /// Whether the automaton with this name draws the victims of a shock.
+    pub(crate) fn draws_victims(&self, automaton: &str) -> bool {
+        automaton == "shock"
+    }
+
     /// Whether the automaton with this name draws mishaps: failed failovers, bad releases or human
     /// errors.
     pub(crate) fn draws_mishaps(&self, automaton: &str) -> bool {

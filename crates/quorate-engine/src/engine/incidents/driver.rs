@@ -68,7 +68,7 @@ pub(super) struct Sampling {
 impl Sampling {
     pub fn new<const W: usize>(blueprint: &Blueprint<W>, sources: &Sources<W>) -> Sampling {
         let choice = |stream: &StreamInfo| match &*stream.component {
-            "shock" => Choice::Victims,
+            name if sources.draws_victims(name) => Choice::Victims,
             name if sources.draws_mishaps(name) => Choice::Mishap,
             _ => Choice::Other,
         };

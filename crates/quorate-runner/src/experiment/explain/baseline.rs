@@ -248,6 +248,7 @@ fn worst_first(base: &[f64], is_large: bool) -> ([Vec<u64>; 2], Vec<u64>) {
 
 /// A model restricted to the automata that one service depends on.
 pub struct ServiceModel<const W: usize> {
+    pub scenario: Scenario,
     pub model: Model<W>,
     pub sources: Arc<Sources<W>>,
     service: usize,
@@ -262,6 +263,7 @@ impl<const W: usize> ServiceModel<W> {
         let model = model.restricted_to(needed).for_measures();
         let sources = Arc::new(Sources::new(&model, part));
         Ok(ServiceModel {
+            scenario: part.clone(),
             model,
             sources,
             service,

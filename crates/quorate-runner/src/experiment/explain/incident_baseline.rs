@@ -46,9 +46,12 @@ impl<'a> IncidentBaseline<'a> {
         &self,
         part: &ServiceModel<W>,
     ) -> Result<Downtimes, RunError> {
-        let mut sampler: IncidentSampler<'_, W> =
-            incidents::sampler(&part.model, &part.sources, self.config, false)
-                .heeding(self.progress.stop());
+        let mut sampler: IncidentSampler<'_, W> = incidents::sampler(
+            (&part.scenario, &part.model, &part.sources),
+            self.config,
+            false,
+        )
+        .heeding(self.progress.stop());
         let mut each_s = Vec::new();
         for replication in 0..REPLICATIONS {
             let totals = sampler.replicate(replication, &self.allocation);

@@ -12,7 +12,7 @@ use crate::model::{Model, with_width};
 use crate::runner::causes::Names;
 use crate::runner::incidents::{self, Breakdown, Replications};
 use crate::runner::refine::Refiner;
-use crate::runner::{ProgressObserver, RunConfig, RunError, absorbing, main_cause, solve};
+use crate::runner::{ProgressObserver, RunConfig, RunError, main_cause, solve};
 use crate::scenario::{Files, Scenario, read};
 use std::sync::Arc;
 
@@ -118,6 +118,7 @@ impl Evaluator<'_> {
     fn part(&self, scenario: &Scenario) -> Scenario {
         let mut part = Refiner::new(scenario, self.files, &self.config, self.observer)
             .for_incidents(&self.services);
+        // A drawn scenario is read again, without what the caller has switched off.
         part.counts_data_loss = self.scenario.counts_data_loss;
         part
     }
@@ -291,9 +292,8 @@ impl Evaluator<'_> {
             max_events: self.config.max_events.min(work.max_events),
             ..self.config
         };
-        let mut sampler = incidents::sampler(model, sources, &config, true)
+        let mut sampler = incidents::sampler((part, model, sources), &config, true)
             .measuring(incidents::mask(part, &self.services))
-            .staying_down(absorbing::is_possible(part, model, &config))
             .heeding(self.observer.stop());
         if !sampler.begin(first - rounds * u64::from(*has_trial))? {
             return Ok(None);

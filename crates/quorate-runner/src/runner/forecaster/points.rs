@@ -117,6 +117,9 @@ pub(in crate::runner) struct Series {
     pub causes: BTreeMap<Cause, Vec<f64>>,
     /// The sums over the causes.
     pub totals: Vec<f64>,
+    /// The share of requests that is bad at every point. It needs no weights, whose noise would dominate
+    /// a permanent overload. Zero for downtime, whose weighted causes must add up to its mean.
+    pub floor: f64,
     /// The standard deviations of the inputs on the log scale; zero for those without effect.
     pub sigmas: Vec<f64>,
 }
@@ -141,12 +144,18 @@ impl Series {
                 values.or_insert_with(|| vec![0.0; points.len()])[index] += share;
             }
         }
+        let totals = Vec::from_iter(
+            points
+                .iter()
+                .map(|point| point.services[service].total(measure)),
+        );
+        let least = totals.iter().copied().reduce(f64::min);
         Series {
             causes,
-            totals: points
-                .iter()
-                .map(|point| point.services[service].total(measure))
-                .collect(),
+            floor: least
+                .filter(|_| measure != Measure::Downtime)
+                .unwrap_or(0.0),
+            totals,
             sigmas,
         }
     }

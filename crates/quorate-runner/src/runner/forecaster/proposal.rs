@@ -205,6 +205,7 @@ mod tests {
         let series = Series {
             causes: BTreeMap::from([((0, None), values(&pilot))]),
             totals: values(&pilot),
+            floor: 0.0,
             sigmas: vec![1.0; 2],
         };
         let points = draw(

@@ -83,14 +83,14 @@ impl Sample {
 
     /// The weighted value of each drawn point. Their mean is that over the valid inputs.
     pub fn weighted(&self, series: &Series) -> Vec<f64> {
-        let (mut values, valid) = (vec![0.0; self.drawn], 1.0 - self.failed_share());
+        let (mut values, valid) = (vec![series.floor; self.drawn], 1.0 - self.failed_share());
         for (point, value) in self
             .points
             .iter()
             .zip(&series.totals)
             .skip(self.first_averaged)
         {
-            values[point.number] = point.weight * value / valid;
+            values[point.number] += point.weight * (value - series.floor) / valid;
         }
         values
     }

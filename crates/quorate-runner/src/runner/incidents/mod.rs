@@ -128,11 +128,10 @@ impl Incidents<'_> {
         let (model, sources) = model::<W>(self.scenario, self.files)?;
         let (config, stop) = (self.config, self.observer.stop());
         let traces = self.scenario.traces_causes;
-        let may_stay_down = absorbing::is_possible(self.scenario, &model, config);
+        let design = (self.scenario, &model, &sources);
         let pool = Pool::new(|| {
-            sampler(&model, &sources, config, traces)
+            sampler(design, config, traces)
                 .measuring(measured)
-                .staying_down(may_stay_down)
                 .heeding(stop)
         });
         let (done, observer) = (AtomicU64::new(0), self.observer);
@@ -201,8 +200,7 @@ impl Incidents<'_> {
     pub fn replicate(&self, replication: u64, allocation: &Allocation) -> Applied<IncidentTotals> {
         with_width!(self.scenario, W => {
             let (model, sources) = model::<W>(self.scenario, self.files)?;
-            let mut sampler = sampler(&model, &sources, self.config, true)
-                .staying_down(absorbing::is_possible(self.scenario, &model, self.config))
+            let mut sampler = sampler((self.scenario, &model, &sources), self.config, true)
                 .heeding(self.observer.stop());
             checked(sampler.replicate(FIRST_POINT + replication, allocation), replication)
         })
@@ -221,14 +219,14 @@ pub(crate) fn model<const W: usize>(
 }
 
 pub(crate) fn sampler<'m, const W: usize>(
-    model: &'m Model<W>,
-    sources: &Arc<Sources<W>>,
+    (scenario, model, sources): (&Scenario, &'m Model<W>, &Arc<Sources<W>>),
     config: &RunConfig,
     traces: bool,
 ) -> IncidentSampler<'m, W> {
     let (seed, period) = (config.seed, (config.warm_up, config.horizon));
     let limit = config.max_events.min(MAX_EVENTS);
-    let sampler = IncidentSampler::new(model, sources.clone(), seed, period, limit);
+    let sampler = IncidentSampler::new(model, sources.clone(), seed, period, limit)
+        .staying_down(absorbing::is_possible(scenario, model, config));
     match traces {
         true => sampler.tracing(),
         false => sampler,
