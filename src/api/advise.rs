@@ -1,7 +1,7 @@
 //! `advise`: the downtime that each single change of a design saves, and its cost.
 
 use super::observer::WithRows;
-use super::variants::{check_downtime_cost, price_list, validate_paired};
+use super::variants::{check_downtime_cost, checked_price_list, validate_paired};
 use super::{
     AdviceReport, Design, Diagnostic, Error, Progress, SimulationOptions, Source, quantity,
     settings,
@@ -65,7 +65,11 @@ pub fn advise(
     if let Some(name) = &options.service {
         design.service_index(name)?;
     }
-    let costs = price_list(options.cost.as_deref())?;
+    let (costs, unused_prices) = checked_price_list(
+        options.cost.as_deref(),
+        std::slice::from_ref(design),
+        progress,
+    )?;
     let load = |path| Design::load(Source::from_path(path)?, design.options());
     let others: Vec<Design> = options.designs.iter().map(load).collect::<Result<_, _>>()?;
     let about_others = others.iter().flat_map(Design::diagnostics);
@@ -96,6 +100,7 @@ pub fn advise(
         progress.stop(),
     ));
     report.diagnose(about_design.into_iter().chain(about_others.cloned()));
+    report.diagnose(unused_prices);
     report.design = Some(Description::of(design.scenario()));
     report.assumed = Assumed::of(design.scenario(), Basis::Forecast);
     report.settings = settings::of(design, options);

@@ -1,6 +1,6 @@
 //! `capacity`: headroom, the first shortfall under growth, and a purchase schedule.
 
-use super::variants::price_list;
+use super::variants::checked_price_list;
 use super::{
     CapacityPlan, Design, Diagnostic, Error, LoadOptions, LossOrder, Lost, Nanos, Progress,
     quantity, settings,
@@ -109,6 +109,11 @@ pub fn capacity(
 ) -> Result<CapacityPlan, Error> {
     options.validate()?;
     let scenario = design.scenario();
+    let (costs, unused_prices) = checked_price_list(
+        options.cost.as_deref(),
+        std::slice::from_ref(design),
+        progress,
+    )?;
     let question = Question {
         lost: options.lost,
         how: match options.how {
@@ -120,7 +125,7 @@ pub fn capacity(
         seed: options.seed.unwrap_or(scenario.run.seed),
         cover_days: options.cover.map_or(COVER_DAYS, days),
         lead_times_days: options.lead_times_days(scenario)?,
-        costs: &price_list(options.cost.as_deref())?,
+        costs: &costs,
     };
     let mut plan = analysis::plan(design.variant(), scenario, &question, progress.stop())?;
     plan.has_assumed_prices = options.cost.is_none();
@@ -142,6 +147,7 @@ pub fn capacity(
         (plan.diagnostics).push(Diagnostic::note("capacity-peaks-at-busiest-hour"));
     }
     plan.diagnostics.extend_from_slice(design.diagnostics());
+    plan.diagnostics.extend(unused_prices);
     plan.design = Some(Description::of(scenario));
     plan.settings = settings::of(design, options);
     Ok(plan)

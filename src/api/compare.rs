@@ -6,7 +6,7 @@ mod names;
 mod variants;
 
 use super::observer::{Silent, WithRows};
-use super::variants::{check_downtime_cost, price_list};
+use super::variants::{check_downtime_cost, checked_price_list};
 use super::{Comparison, Design, DesignOptions, Diagnostic, Error, Progress, RunOutcome, Settings};
 use super::{SimulationOptions, design::find_service, ineffective, quantity, run, settings};
 pub(super) use names::named_scenarios;
@@ -22,6 +22,7 @@ use quorate_core::scenario::advice::Costs;
 use quorate_runner::runner::RunError;
 use quorate_runner::runner::description::Description;
 use quorate_runner::runner::forecaster::Forecaster;
+use quorate_runner::runner::inventory::Inventory;
 use quorate_runner::runner::main_service;
 use quorate_runner::runner::share::Shares;
 use serde::{Deserialize, Serialize, Serializer, ser};
@@ -193,7 +194,7 @@ pub fn compare(
     for name in &options.service {
         find_service(name, &Vec::from_iter(&scenarios))?;
     }
-    let costs = price_list(options.cost.as_deref())?;
+    let (costs, unused_prices) = checked_price_list(options.cost.as_deref(), designs, progress)?;
     let descriptions = Vec::from_iter(scenarios.iter().map(Description::of));
     let entrants = entrants(designs, &scenarios, (&descriptions, &costs))?;
     let diagnostics = ineffective::of_all(designs, &options.simulation, progress);
@@ -221,6 +222,7 @@ pub fn compare(
         }
         share.end();
     }
+    outcomes[0].diagnose(unused_prices);
     warn_of_missing(&mut outcomes, &scenarios);
     warn_of_equal_variants(&mut outcomes, designs);
     let sources: Vec<&str> = designs.iter().map(|one| one.source().name()).collect();
@@ -274,9 +276,10 @@ fn entrants<'a>(
     scenarios: &'a [Scenario],
     (descriptions, costs): (&'a [Description], &Costs),
 ) -> Result<Vec<Entrant<'a>>, Error> {
+    let tier = resized_tier(descriptions);
     let entrant =
         |((design, scenario), described): ((&'a Design, &'a Scenario), &'a Description)| {
-            let cost_per_year = described.cost_per_year(costs).map_err(|reason| {
+            let cost = Inventory::from(described).cost(costs).map_err(|reason| {
                 let error =
                     Diagnostic::error("decision-price-missing").value("design", &scenario.name);
                 Error::invalid(error.value("reason", reason))
@@ -288,7 +291,10 @@ fn entrants<'a>(
                 _ => None,
             };
             let group_size = count.and_then(|(path, count)| {
-                let group = path.strip_prefix("node.")?.strip_suffix(".count")?;
+                let group = match path {
+                    "nodes" => tier.as_deref()?,
+                    _ => path.strip_prefix("node.")?.strip_suffix(".count")?,
+                };
                 Some((group.to_owned(), count))
             });
             Ok(Entrant {
@@ -297,12 +303,28 @@ fn entrants<'a>(
                 description: described,
                 size: count.and_then(|(path, count)| (path == "nodes").then_some(count)),
                 group_size,
-                cost_per_year,
+                cost,
             })
         };
     (designs.iter().zip(scenarios).zip(descriptions))
         .map(entrant)
         .collect()
+}
+
+/// In designs with several tiers, the only one whose size differs.
+fn resized_tier(descriptions: &[Description]) -> Option<String> {
+    let inventories = Vec::from_iter(descriptions.iter().map(Inventory::from));
+    let mut groups = inventories
+        .iter()
+        .find(|design| design.has_tiers())?
+        .sizes();
+    groups.retain(|group| {
+        inventories
+            .iter()
+            .any(|design| !design.sizes().contains(group))
+    });
+    let (name, _) = groups.pop()?;
+    groups.is_empty().then_some(name)
 }
 
 fn is_one_scenario(designs: &[Design]) -> bool {

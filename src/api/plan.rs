@@ -3,7 +3,9 @@
 use super::goal::{self, Goal, Stated};
 use super::observer::WithRows;
 use super::options::{check_duration, check_share};
-use super::variants::{SEARCH_REPLICATIONS, check_downtime_cost, price_list, validate_paired};
+use super::variants::{
+    SEARCH_REPLICATIONS, check_downtime_cost, checked_price_list, validate_paired,
+};
 use super::{
     Design, Diagnostic, Error, Lost, Nanos, PlanReport, Progress, SimulationOptions, quantity,
     settings,
@@ -22,6 +24,7 @@ use quorate_analysis::report::text::plan::Making;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::experiment::loss_scope::LossScope;
 use quorate_runner::runner::description::Description;
+use quorate_runner::runner::inventory::Inventory;
 use quorate_runner::runner::share::Shares;
 use quorate_runner::runner::{RunConfig, parallel};
 use serde::de::Error as _;
@@ -220,7 +223,11 @@ pub fn plan(
         failover_s: options.failover.map(Nanos::seconds),
         utilisation,
     };
-    let costs = price_list(options.cost.as_deref())?;
+    let (costs, unused_prices) = checked_price_list(
+        options.cost.as_deref(),
+        std::slice::from_ref(design),
+        progress,
+    )?;
     let space = Space::new(base.variant(), scenario, &options.node_counts()?, &costs)?;
     let about_design = base.diagnostics_checked(simulation, progress);
     let config = simulation.request().effort(scenario, SEARCH_REPLICATIONS);
@@ -269,6 +276,15 @@ pub fn plan(
     if peak.is_shown || utilisation.is_some_and(|(_, lost)| lost > 0) {
         report.loss_scope = LossScope::of(scenario, base.files());
     }
+    report.diagnose(unused_prices);
+    let unpriced = Inventory::of(scenario)
+        .cost(&costs)
+        .map(|cost| cost.unpriced)
+        .unwrap_or_default();
+    report.diagnose(
+        (!unpriced.is_empty())
+            .then(|| Diagnostic::warning("decision-unpriced").value("parts", unpriced)),
+    );
     report.design = Some(Description::of(design.scenario()));
     report.assumed = Assumed::of(base.scenario(), Basis::Forecast);
     report.settings = settings::of(design, options);

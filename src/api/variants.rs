@@ -1,7 +1,8 @@
 //! Helpers of the functions that compare variants of a design: `advise`, `plan` and `solve_for`.
 
-use super::{Design, Diagnostic, EngineName, Error, SimulationOptions, Source};
+use super::{Design, Diagnostic, EngineName, Error, Progress, SimulationOptions, Source};
 use quorate_core::scenario::advice::{Costs, Variant};
+use quorate_runner::runner::inventory::{self, Inventory};
 use std::path::Path;
 
 /// Replications of each run of a search, unless the options say how many.
@@ -59,4 +60,23 @@ pub(crate) fn price_list(path: Option<&Path>) -> Result<Costs, Error> {
         Some(source) => Costs::read(source.name(), source.text())?,
         None => Costs::built_in()?,
     })
+}
+
+/// The price list for these designs, and a warning for each of its items that prices nothing.
+pub(super) fn checked_price_list(
+    path: Option<&Path>,
+    designs: &[Design],
+    progress: &dyn Progress,
+) -> Result<(Costs, Vec<Diagnostic>), Error> {
+    let inventories = Vec::from_iter(
+        designs
+            .iter()
+            .map(|design| Inventory::of(design.scenario())),
+    );
+    let costs = price_list(path)?;
+    let warnings = inventory::unused_prices(&costs, &Costs::built_in()?, &inventories);
+    warnings
+        .iter()
+        .for_each(|warning| progress.diagnostic(warning));
+    Ok((costs, warnings))
 }

@@ -5,7 +5,7 @@ use crate::api::Design;
 use quorate_analysis::report::text::numbers::counted;
 use quorate_core::scenario::document::{Item, Value};
 use quorate_core::scenario::{Scenario, name_apart};
-use quorate_runner::runner::description::Description;
+use quorate_runner::runner::inventory::Inventory;
 use std::collections::BTreeSet;
 
 /// A name has at most this many parts, each of at most so many characters. Designs that these do not
@@ -60,7 +60,7 @@ pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
 
 /// `2 nodes + witness`.
 fn machines(design: &Design) -> BTreeSet<String> {
-    let (servers, witnesses) = Description::of(design.scenario()).servers_and_witnesses();
+    let (servers, witnesses) = Inventory::of(design.scenario()).servers_and_witnesses();
     let servers = counted(servers, "node");
     BTreeSet::from([match witnesses {
         0 => servers,

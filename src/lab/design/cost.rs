@@ -1,4 +1,4 @@
-//! The yearly cost of a design's machines, at the prices that `plan` and `advise` assume.
+//! The yearly cost of a design, at the prices that `plan` and `advise` assume.
 
 use super::say;
 use crate::lab::failed::Failed;
@@ -6,11 +6,12 @@ use crate::lab::language::Language;
 use quorate_core::diagnostic::message;
 use quorate_core::scenario::Scenario;
 use quorate_core::scenario::advice::Costs;
-use quorate_runner::runner::description::Description;
+use quorate_runner::runner::inventory::{Inventory, SITE};
 use serde_json::{Value, json};
 
 pub(super) struct Cost {
     prices: Costs,
+    per_year: f64,
     /// The code of each label, the count, and the yearly price of one.
     items: Vec<(&'static str, usize, f64)>,
 }
@@ -18,24 +19,25 @@ pub(super) struct Cost {
 impl Cost {
     pub fn of(scenario: &Scenario) -> Result<Cost, Failed> {
         let prices = Costs::built_in()?;
-        let (servers, witnesses) = Description::of(scenario).servers_and_witnesses();
+        let inventory = Inventory::of(scenario);
+        let (servers, witnesses) = inventory.servers_and_witnesses();
         let mut items = Vec::new();
         for (label, item, count) in [
             ("board-cost-machines", "node", servers),
             ("board-cost-witnesses", "small_machine", witnesses),
+            ("board-cost-sites", SITE, inventory.further_sites as usize),
         ] {
             if count > 0 {
                 items.push((label, count, prices.per_year(&[(item.to_owned(), 1.0)])?));
             }
         }
-        Ok(Cost { prices, items })
-    }
-
-    fn per_year(&self) -> f64 {
-        self.items
-            .iter()
-            .map(|(_, count, each)| *count as f64 * each)
-            .sum()
+        let stated: f64 = scenario.prices.values().sum();
+        items.extend((stated > 0.0).then_some(("board-cost-parts", 1, stated)));
+        Ok(Cost {
+            per_year: inventory.cost(&prices)?.per_year,
+            prices,
+            items,
+        })
     }
 
     pub fn json(&self, language: &Language) -> Value {
@@ -45,7 +47,7 @@ impl Cost {
         let source = message("board-cost-source").value("years", self.prices.years);
         json!({
             "currency": self.prices.currency,
-            "per_year": self.per_year(),
+            "per_year": self.per_year,
             "items": items.collect::<Value>(),
             "says": say(&source, language),
         })

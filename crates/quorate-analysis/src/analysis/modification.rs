@@ -6,7 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::experiment::explain::importance;
 use crate::experiment::inspect;
 use crate::experiment::part::{Read, told};
-use crate::runner::description::Description;
+use crate::runner::inventory::Inventory;
 use crate::runner::{self, ProgressObserver, RunConfig, RunError};
 use crate::scenario::advice::{Catalogue, Costs, Overrides, Proposal, Timer, Tuning, Variant};
 use crate::scenario::error::ScenarioError;
@@ -215,7 +215,7 @@ pub(crate) fn placement(before: &Scenario, after: &Scenario) -> Vec<Diagnostic> 
 
 /// One server more in each group, and one fewer where two or more are left.
 pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
-    let (mut found, described) = (Vec::new(), Description::of(scenario));
+    let (mut found, inventory) = (Vec::new(), Inventory::of(scenario));
     let mut groups = group_sizes(scenario);
     groups.retain(|(name, _)| scenario.has_nodes && !scenario.vms.has_group(name));
     for (index, (group, now)) in groups.into_iter().enumerate() {
@@ -226,7 +226,7 @@ pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
                     _ => format!("{id}-{group}"),
                 },
                 text: format!("one {word} {group} node: {count} instead of {now}"),
-                cost: vec![(described.item(&group, costs), count as f64 - now as f64)],
+                cost: vec![(inventory.item(&group, costs), count as f64 - now as f64)],
                 resizes: true,
                 edit: Edit::Set(vec![resize(&group, count)]),
             });

@@ -216,6 +216,9 @@ pub struct Scenario {
     /// What an hour of downtime costs, in the currency of the price list.
     #[doc(hidden)]
     pub downtime_cost_per_hour: Option<f64>,
+    /// The yearly prices that components and dependencies state, by name.
+    #[doc(hidden)]
+    pub prices: BTreeMap<String, f64>,
     /// The service with `main = true`.
     #[doc(hidden)]
     pub marked_service: Option<String>,

@@ -6,9 +6,8 @@ use crate::automaton::Distribution;
 use crate::data::words::Text;
 use crate::diagnostic::Language;
 use crate::protocol::{self, CATALOGUE};
-use crate::scenario::advice::Costs;
 use crate::scenario::defaults::presets;
-use crate::scenario::{ComponentKind, ProtocolSpec, Scenario, zones};
+use crate::scenario::{ComponentKind, Group, ProtocolSpec, Scenario, zones};
 use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -30,6 +29,10 @@ pub struct Description {
     pub components: Vec<Components>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub dependencies: Vec<Dependency>,
+    /// The sites beyond the first, without those that state a price.
+    pub further_sites: u64,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub paid_parts: Vec<PaidPart>,
     pub correlated_failures: Vec<Recurring>,
     pub partitions: Vec<Recurring>,
     /// The time that each operator takes to notice and act.
@@ -61,6 +64,9 @@ pub struct Nodes {
     pub count: u64,
     pub site: Option<String>,
     pub witness: bool,
+    /// Whether they are members of a system that hold none of its data.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_arbiter: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_virtual: bool,
     pub systems: Vec<String>,
@@ -88,6 +94,15 @@ pub struct Dependency {
     pub name: String,
     pub mtbf_s: Option<f64>,
     pub mttr_s: Option<f64>,
+}
+
+/// A managed service, shared storage, or any other component that states a price.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PaidPart {
+    pub name: String,
+    pub is_component: bool,
+    pub price_per_year: Option<f64>,
 }
 
 /// An event that affects several nodes at once.
@@ -118,6 +133,8 @@ impl Description {
                     mttr_s: mean(&one.repair),
                 })
                 .collect(),
+            further_sites: further_sites(scenario),
+            paid_parts: paid_parts(scenario),
             correlated_failures: (shocks.filter_map(|one| recurring(&one.name, &one.every)))
                 .collect(),
             partitions: (partitions.filter_map(|one| recurring(&one.name, &one.every))).collect(),
@@ -142,67 +159,6 @@ impl Description {
         self.labels
             .get(service)
             .map_or(service, |label| label.get(language))
-    }
-
-    /// The size of each group.
-    pub fn sizes(&self) -> Vec<(String, u64)> {
-        let mut groups = Vec::from_iter(self.nodes.iter().map(|one| &one.group));
-        groups.dedup();
-        groups
-            .into_iter()
-            .map(|group| (group.clone(), self.size_of(group)))
-            .collect()
-    }
-
-    /// The number of nodes in a group.
-    fn size_of(&self, group: &str) -> u64 {
-        let parts = self.nodes.iter().filter(|one| one.group == group);
-        parts.map(|one| one.count).sum()
-    }
-
-    /// Whether a group is a single machine that does nothing but vote, or is named so.
-    pub fn is_witness(&self, group: &str) -> bool {
-        let only_votes = |one: &Nodes| {
-            one.group == group && one.witness && one.systems.len() <= 1 && one.processes.is_empty()
-        };
-        let is_named = zones::is_witness_name(group);
-        self.size_of(group) == 1 && (is_named || self.nodes.iter().any(only_votes))
-    }
-
-    fn machines(&self) -> impl Iterator<Item = &Nodes> {
-        self.nodes.iter().filter(|one| !one.is_virtual)
-    }
-
-    /// The numbers of servers and of witnesses that must be bought.
-    pub fn servers_and_witnesses(&self) -> (usize, usize) {
-        let witnesses = self.machines().filter(|one| self.is_witness(&one.group));
-        let (all, witnesses) = (
-            self.machines().map(|one| one.count as usize),
-            witnesses.count(),
-        );
-        (all.sum::<usize>() - witnesses, witnesses)
-    }
-
-    /// The size of the first group of several servers, or else the number of single servers.
-    pub fn servers(&self) -> u64 {
-        let servers = self.machines().filter(|one| !self.is_witness(&one.group));
-        let sizes = Vec::from_iter(servers.map(|one| self.size_of(&one.group)));
-        let several = sizes.iter().copied().find(|size| *size > 1);
-        several.unwrap_or_else(|| sizes.iter().sum())
-    }
-
-    /// The item of the price list for a machine of this group.
-    pub fn item(&self, group: &str, costs: &Costs) -> String {
-        match self.machines().any(|one| one.group == group) {
-            true => costs.machine_item(group, self.is_witness(group)),
-            false => costs.vm_item(group),
-        }
-    }
-
-    /// The yearly cost of all machines; an error names an item that the price list lacks.
-    pub fn cost_per_year(&self, costs: &Costs) -> Result<f64, String> {
-        let item = |one: &Nodes| (self.item(&one.group, costs), one.count as f64);
-        costs.per_year(&Vec::from_iter(self.nodes.iter().map(item)))
     }
 }
 
@@ -248,6 +204,9 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
             count: 0,
             site: site.map(|site| site.name.clone()),
             witness: systems.iter().any(votes_in) || zones::is_witness_name(group),
+            is_arbiter: systems
+                .iter()
+                .any(|system| system.arbiters.contains(&node.name.as_str())),
             is_virtual: !scenario.is_server(index),
             systems: (systems.iter().filter(is_in))
                 .map(|system| system.title.to_owned())
@@ -284,6 +243,8 @@ struct System<'a> {
     texts: Vec<&'a str>,
     /// Nodes, groups or processes that only vote.
     witnesses: Vec<&'a str>,
+    /// Those of them that are members without data.
+    arbiters: Vec<&'a str>,
 }
 
 impl<'a> System<'a> {
@@ -302,6 +263,10 @@ impl<'a> System<'a> {
             title: title.unwrap_or(&spec.name),
             nodes: &spec.nodes,
             texts: texts().map(|(_, text)| text).collect(),
+            arbiters: texts()
+                .filter(|(path, _)| path.ends_with("arbiters"))
+                .flat_map(|(path, text)| zones::witnesses_in(path, text))
+                .collect(),
             witnesses: texts()
                 .flat_map(|(path, text)| zones::witnesses_in(path, text))
                 .collect(),
@@ -327,6 +292,50 @@ fn components(scenario: &Scenario) -> Vec<Components> {
         tally(&mut all, one, |components| &mut components.count);
     }
     all
+}
+
+fn further_sites(scenario: &Scenario) -> u64 {
+    // The zones over which a profile spreads all nodes come with them.
+    if !scenario.placement.is_declared && !scenario.placement.zones.is_empty() {
+        return 0;
+    }
+    let all = scenario.sites();
+    let encloses = |outer: &Group, inner: &Group| {
+        inner.members.len() < outer.members.len()
+            && inner
+                .members
+                .iter()
+                .all(|node| outer.members.contains(node))
+    };
+    let sites = Vec::from_iter(
+        all.iter()
+            .filter(|site| !all.iter().any(|other| encloses(site, other))),
+    );
+    let unpriced = sites
+        .iter()
+        .filter(|site| !scenario.prices.contains_key(&site.name));
+    unpriced.count().saturating_sub(1) as u64
+}
+
+/// Power and switches are in the price of a server, unless they state their own.
+fn paid_parts(scenario: &Scenario) -> Vec<PaidPart> {
+    let part = |name: &String, is_component| PaidPart {
+        name: name.clone(),
+        is_component,
+        price_per_year: scenario.prices.get(name).copied(),
+    };
+    let services = scenario
+        .dependencies
+        .iter()
+        .filter(|service| !service.is_data);
+    let components = scenario
+        .components
+        .iter()
+        .map(|component| part(&component.name, true));
+    services
+        .map(|service| part(&service.name, service.is_component))
+        .chain(components.filter(|part| part.price_per_year.is_some()))
+        .collect()
 }
 
 fn includes(scenario: &Scenario) -> Vec<String> {

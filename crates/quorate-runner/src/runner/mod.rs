@@ -23,6 +23,7 @@ mod failure;
 pub mod forecast;
 pub mod forecaster;
 pub mod incidents;
+pub mod inventory;
 pub mod latency;
 mod load_sum;
 pub mod main_cause;

@@ -9,6 +9,7 @@ use crate::analysis::objective;
 use crate::analysis::uncertain::unless_interrupted;
 use crate::diagnostic::Diagnostic;
 use crate::experiment::error::AnalysisError;
+use crate::runner::inventory::{Inventory, SITE};
 use crate::runner::requests::ExcessFailures;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::advice::{Catalogue, Costs, Overrides, Variant};
@@ -148,10 +149,18 @@ impl Question<'_> {
         Ok(changes)
     }
 
-    fn alternative(&self, change: Modification) -> Result<Alternative, RunError> {
+    fn alternative(&self, mut change: Modification) -> Result<Alternative, RunError> {
         let variant = change.apply(&self.design);
         let set = variant.iter().flat_map(|one| one.set.clone()).collect();
         let scenario = variant.and_then(|variant| modification::accepted(&variant, self.scenario));
+        if let Ok(changed) = &scenario {
+            let [before, after] =
+                [self.scenario, changed].map(|design| Inventory::of(design).further_sites as f64);
+            change.cost.retain(|(item, _)| item != SITE);
+            change
+                .cost
+                .extend((before != after).then(|| (SITE.to_owned(), after - before)));
+        }
         let placement = |after| modification::placement(self.scenario, after);
         Ok(Alternative {
             cost_per_year: Some(

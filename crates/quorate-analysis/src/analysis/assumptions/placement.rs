@@ -3,7 +3,7 @@
 use super::Basis;
 use super::entry::{mean, named, rounded};
 use crate::diagnostic::{Diagnostic, message};
-use crate::runner::description::Description;
+use crate::runner::inventory::Inventory;
 use crate::scenario::data_set::DataSet;
 use crate::scenario::vms::{AntiAffinity, Restart, VmGroup};
 use crate::scenario::{Group, Scenario};
@@ -40,7 +40,7 @@ fn witnesses(scenario: &Scenario) -> Vec<Diagnostic> {
     if sites.len() < 2 {
         return Vec::new();
     }
-    let described = Description::of(scenario);
+    let inventory = Inventory::of(scenario);
     let groups = scenario.groups.iter();
     let place = |group: &Group| {
         let node = scenario.machine_of(*group.members.first()?);
@@ -50,7 +50,7 @@ fn witnesses(scenario: &Scenario) -> Vec<Diagnostic> {
         })
     };
     (groups
-        .filter(|one| described.is_witness(&one.name))
+        .filter(|one| inventory.is_witness(&one.name))
         .filter_map(place))
     .collect()
 }

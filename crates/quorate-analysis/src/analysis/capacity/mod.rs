@@ -18,7 +18,7 @@ use crate::experiment::capacity_losses::Trial;
 use crate::experiment::error::AnalysisError;
 use crate::experiment::lost::Lost;
 use crate::runner::RunError;
-use crate::runner::description::Description;
+use crate::runner::inventory::Inventory;
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Costs, Variant};
 use crate::sort::sort_numbers;
@@ -75,12 +75,12 @@ pub fn plan(
             "capacity-no-work",
         )));
     }
-    let (described, costs) = (Description::of(scenario), question.costs);
+    let (inventory, costs) = (Inventory::of(scenario), question.costs);
     let items = Vec::from_iter(
         scenario
             .groups
             .iter()
-            .map(|group| described.item(&group.name, costs)),
+            .map(|group| inventory.item(&group.name, costs)),
     );
     let prices = items
         .iter()

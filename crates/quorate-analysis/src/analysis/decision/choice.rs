@@ -7,6 +7,9 @@ use crate::automaton::Nanos;
 
 const HOURS_PER_YEAR: f64 = Nanos::SECONDS_PER_YEAR / 3600.0;
 
+/// Stands for an unknown price at its highest.
+const PROHIBITIVE: f64 = 1e15;
+
 /// What an unavailability costs in a year, at a price for each hour.
 pub(crate) fn downtime_cost(price: f64, share: f64) -> f64 {
     price * share * HOURS_PER_YEAR
@@ -29,6 +32,33 @@ impl Decision {
                     && chosen.is_none_or(|chosen| design.cost_per_year < chosen.cost_per_year)
         };
         (0..self.designs.len()).filter(is_in_doubt).collect()
+    }
+
+    /// Unpriced parts that all designs have do not affect the choice. Any other makes a cost unknown.
+    pub(super) fn mark_unknown_costs(&mut self) {
+        let ranked = self.designs.iter().filter(|design| design.is_ranked);
+        let lists = Vec::from_iter(ranked.map(|design| design.unpriced.clone()));
+        for design in &mut self.designs {
+            let matters = |part| {
+                design.cost_per_year == Some(0.0) || lists.iter().any(|list| !list.contains(part))
+            };
+            if design.unpriced.iter().any(matters) {
+                design.cost_at_least_per_year = design.cost_per_year.take();
+            }
+        }
+    }
+
+    /// Whether some price for an unpriced part of the `chosen` design would change the choice.
+    fn depends_on_price(&self, downtimes: &Downtimes<'_>, chosen: usize) -> bool {
+        self.designs[chosen].unpriced.iter().any(|part| {
+            let has_part = |design: usize| self.designs[design].unpriced.contains(part);
+            let mut offers = self.offers(downtimes);
+            offers
+                .iter_mut()
+                .filter(|offer| has_part(offer.design))
+                .for_each(|offer| offer.cost += PROHIBITIVE);
+            !self.rule().choose(&offers).is_some_and(has_part)
+        })
     }
 
     fn rule(&self) -> Rule {
@@ -55,7 +85,7 @@ impl Decision {
         let offer = |(design, figures): (usize, &DesignFigures)| {
             Some(Offer {
                 design,
-                cost: figures.cost_per_year?,
+                cost: figures.cost()?.per_year,
                 share: downtimes.judged(design)?.estimate,
             })
         };
@@ -95,7 +125,8 @@ impl Decision {
             deciding.fill_in(design, figures);
         }
         self.add_prices(&deciding);
-        let best = self.best_for(&deciding);
+        let mut best = self.best_for(&deciding);
+        self.needs_price = self.name(best.take_if(|best| self.depends_on_price(&deciding, *best)));
         self.other_services = all
             .iter()
             .map(|other| self.other_service(other, best))
@@ -114,7 +145,8 @@ impl Decision {
 
     /// Total costs, and the step to each design from the best one that is cheaper.
     fn add_prices(&mut self, downtimes: &Downtimes<'_>) {
-        let offers = self.ranked(downtimes);
+        let mut offers = self.ranked(downtimes);
+        offers.retain(|offer| self.designs[offer.design].cost_per_year.is_some());
         for offer in &offers {
             let cheaper = offers.iter().filter(|other| other.cost < offer.cost);
             let step = cheaper

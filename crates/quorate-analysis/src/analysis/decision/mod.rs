@@ -13,6 +13,7 @@ use crate::analysis::load::year::YearLoad;
 use crate::experiment::load::{Question as LoadQuestion, Reach};
 use crate::experiment::node_loss;
 use crate::runner::description::Description;
+use crate::runner::inventory::{Cost, Inventory};
 use crate::runner::main_service::{MAIN, least_available};
 pub use crate::runner::target::TargetStatus;
 use crate::runner::{RunOutcome, paired};
@@ -36,7 +37,7 @@ pub struct Entrant<'a> {
     pub size: Option<u64>,
     /// The same for the nodes of one named group.
     pub group_size: Option<(String, u64)>,
-    pub cost_per_year: f64,
+    pub cost: Cost,
 }
 
 /// What the user wants the choice to follow.
@@ -62,7 +63,7 @@ pub fn decide(
     };
     let complete = |index: usize, figures: &mut DesignFigures| {
         let (entrant, seed) = (&entrants[index], outcomes[index].seed);
-        figures.cost_per_year = Some(entrant.cost_per_year);
+        figures.set_cost(&entrant.cost);
         figures.add_load(entrant, seed, stop);
         let year = YearLoad::of((entrant.scenario, entrant.files), seed, stop);
         figures.utilisation_in_planning_year = year.as_ref().and_then(|year| year.utilisation);
@@ -125,6 +126,7 @@ fn among(
     let mut decision = Decision {
         recommended: None,
         best_for_service: None,
+        needs_price: None,
         rule,
         close_rival: None,
         service: String::new(),
@@ -137,6 +139,7 @@ fn among(
         designs: outcomes.iter().enumerate().map(figures).collect(),
         other_services: Vec::new(),
     };
+    decision.mark_unknown_costs();
     // A price is that of one service, so it must not move to another.
     decision.choose(all, is_named || rule == DecisionRule::TotalCost);
     Some(decision)
@@ -188,7 +191,7 @@ impl DesignFigures {
     fn add_load(&mut self, entrant: &Entrant<'_>, seed: u64, stop: &AtomicBool) {
         let scenario = entrant.scenario;
         if scenario.services.iter().all(|one| one.demand.is_none()) {
-            let servers = entrant.description.servers() as f64;
+            let servers = Inventory::from(entrant.description).servers() as f64;
             self.load_factor_one_lost = (servers > 1.0).then(|| servers / (servers - 1.0));
             return;
         }

@@ -5,6 +5,7 @@ use crate::estimate::Estimate;
 use crate::experiment::load::state::exceeds;
 use crate::runner::disaster::DisasterRecovery;
 pub use crate::runner::failover_time::FailoverTime;
+use crate::runner::inventory::Cost;
 use crate::runner::target::TargetStatus;
 use serde::{Deserialize, Serialize};
 
@@ -13,10 +14,13 @@ use serde::{Deserialize, Serialize};
 #[non_exhaustive]
 pub struct Decision {
     /// The name of the design to choose. None if no design meets the targets, fewer than two are
-    /// ranked, the comparison was interrupted, or services disagree and none was named.
+    /// ranked, the comparison was interrupted, services disagree and none was named, or a price is missing.
     pub recommended: Option<String>,
     /// The design that the rule chooses for `service`, whatever the other services prefer.
     pub best_for_service: Option<String>,
+    /// The design whose unpriced parts keep the choice open: it is the best if they are free.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub needs_price: Option<String>,
     /// How it was chosen.
     pub rule: DecisionRule,
     /// A design that sampling error alone could make the choice.
@@ -67,9 +71,16 @@ pub struct DesignFigures {
     pub group_size: Option<(String, u64)>,
     /// False for an ideal k-of-n model beside real designs, and without the deciding service.
     pub is_ranked: bool,
-    /// The cost of its machines.
+    /// The cost of its machines, further sites and priced parts. None if it has an unpriced part that
+    /// another design lacks, or only unpriced ones.
     pub cost_per_year: Option<f64>,
-    /// The same with that of its expected downtime.
+    /// Where that is None, the cost of what has a price.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cost_at_least_per_year: Option<f64>,
+    /// The parts that have no price, and that its cost leaves out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unpriced: Vec<String>,
+    /// Its cost with that of its expected downtime.
     pub total_cost_per_year: Option<f64>,
     /// The expected downtime: with ranges, the mean over the plausible cases.
     pub downtime_s_per_year: Option<Estimate>,
@@ -109,6 +120,17 @@ pub struct DesignFigures {
 }
 
 impl DesignFigures {
+    pub(crate) fn cost(&self) -> Option<Cost> {
+        Some(Cost {
+            per_year: self.cost_per_year.or(self.cost_at_least_per_year)?,
+            unpriced: self.unpriced.clone(),
+        })
+    }
+
+    pub(super) fn set_cost(&mut self, cost: &Cost) {
+        (self.cost_per_year, self.unpriced) = (Some(cost.per_year), cost.unpriced.clone());
+    }
+
     /// Whether a peak of the planning year exceeds its capacity even with all nodes up.
     pub(crate) fn is_overloaded(&self) -> bool {
         (self.utilisation_in_planning_year.or(self.utilisation))

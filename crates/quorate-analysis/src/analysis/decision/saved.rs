@@ -7,13 +7,14 @@ use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 use crate::runner::RunOutcome;
 use crate::runner::description::Description;
+use crate::runner::inventory::Cost;
 
 /// What is known of a design besides its result.
 pub(crate) struct SavedEntrant<'a> {
     pub description: Option<&'a Description>,
     /// Its figures in the comparison that it is from, and the service that they are about.
     pub figures: Option<(&'a DesignFigures, &'a str)>,
-    pub cost_per_year: Option<f64>,
+    pub cost: Option<Cost>,
 }
 
 /// Like [`super::decide`]. `saved` is the earlier decision among exactly these designs, if any.
@@ -27,7 +28,9 @@ pub(crate) fn decide_again(
     saved.inspect(|saved| adopt_means(&mut outcomes, saved));
     let descriptions = Vec::from_iter(entrants.iter().map(|one| one.description));
     let complete = |index: usize, figures: &mut DesignFigures| {
-        figures.cost_per_year = entrants[index].cost_per_year;
+        if let Some(cost) = &entrants[index].cost {
+            figures.set_cost(cost);
+        }
         if let Some((earlier, _)) = entrants[index].figures {
             figures.utilisation = earlier.utilisation;
             figures.utilisation_one_lost = earlier.utilisation_one_lost;

@@ -17,7 +17,7 @@ use crate::analysis::sizing::{self, Score};
 use crate::diagnostic::Diagnostic;
 use crate::experiment::error::AnalysisError;
 use crate::experiment::lost::Lost;
-use crate::runner::description::Description;
+use crate::runner::inventory::Inventory;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Catalogue, Costs, Variant};
@@ -43,7 +43,7 @@ pub struct Space<'a> {
     design: Variant<'a>,
     /// The design as it is written.
     scenario: &'a Scenario,
-    described: Description,
+    inventory: Inventory,
     /// The sizes to try for each of its node groups, in ascending order.
     allowed: Vec<Vec<u64>>,
     /// The sizes around which a local search starts.
@@ -209,7 +209,7 @@ impl<'a> Space<'a> {
         Ok(Space {
             design,
             scenario,
-            described: Description::of(scenario),
+            inventory: Inventory::of(scenario),
             allowed,
             centre: Vec::from_iter(modification::group_sizes(scenario).iter().map(|one| one.1)),
             is_named,
@@ -396,12 +396,17 @@ impl<'a> Space<'a> {
                 cost_per_year: price(&one.cost)?,
             })
         };
-        let groups = self.groups(counts).into_iter();
-        let machines =
-            groups.map(|(group, count)| (self.described.item(&group, self.costs), count as f64));
+        // A size that is no valid design is still listed with its price.
+        let inventory = self.resized(counts).scenario().map_or_else(
+            |_| self.inventory.clone().resized(counts),
+            |resized| Inventory::of(&resized),
+        );
         Ok(Size {
             nodes: counts[0],
-            cost_per_year: price(&machines.collect::<Vec<_>>())?,
+            cost_per_year: inventory
+                .cost(self.costs)
+                .map_err(RunError::Effort)?
+                .per_year,
             changes: all.iter().map(change).collect::<Result<_, RunError>>()?,
             scenario: Box::new(move |chosen| {
                 let chosen: Vec<&Modification> = chosen.iter().map(|index| &all[*index]).collect();

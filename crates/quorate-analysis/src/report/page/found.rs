@@ -7,6 +7,7 @@ use super::saved::{self, Body, Header, Pair, Run};
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::data::revision;
 use crate::diagnostic::Diagnostic;
+use crate::runner::inventory::{Cost, Inventory};
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
 use crate::scenario::advice::Costs;
 use crate::sort::Sort;
@@ -71,11 +72,16 @@ impl<'a> Design<'a> {
         Some((decision.designs.get(self.place?)?, &decision.service))
     }
 
-    /// The yearly cost of its machines. Earlier releases recorded only their number.
-    pub fn cost(&self, costs: &Costs) -> Option<f64> {
+    /// Its yearly cost. Earlier releases recorded only the number of its machines.
+    pub fn cost(&self, costs: &Costs) -> Option<Cost> {
         let cost = match &self.run.header.design {
-            Some(described) => described.cost_per_year(costs),
-            None => costs.per_year(&[("node".to_owned(), self.run.header.nodes? as f64)]),
+            Some(described) => Inventory::from(described).cost(costs),
+            None => costs
+                .per_year(&[("node".to_owned(), self.run.header.nodes? as f64)])
+                .map(|per_year| Cost {
+                    per_year,
+                    ..Cost::default()
+                }),
         };
         cost.ok()
     }

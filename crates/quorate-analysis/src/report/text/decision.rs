@@ -126,7 +126,7 @@ pub fn sentences(all: &[Diagnostic], wording: Wording) -> String {
 /// A design by what sets it apart: `3 nodes`, `3 web nodes`, or its name.
 pub(crate) fn name(design: &DesignFigures) -> Diagnostic {
     match (design.size, &design.group_size) {
-        (Some(count), _) => message("plan-size").value("count", count),
+        (Some(count), None) => message("plan-size").value("count", count),
         (_, Some((group, count))) => message("decision-group-size")
             .value("count", *count)
             .value("group", group),

@@ -68,11 +68,16 @@ impl Costs {
     pub fn machine_item(&self, group: &str, is_witness: bool) -> String {
         let witness = is_witness.then(|| "small_machine".to_owned());
         let mut items = [format!("node_{group}")].into_iter().chain(witness);
-        let listed = items.find(|item| self.prices.iter().any(|(name, _)| name == item));
+        let listed = items.find(|item| self.has(item));
         listed.unwrap_or_else(|| "node".to_owned())
     }
 
-    /// The same for a VM, which is free unless the list has `node_GROUP` or `vm`.
+    #[doc(hidden)]
+    pub fn has(&self, item: &str) -> bool {
+        self.prices.iter().any(|(name, _)| name == item)
+    }
+
+    /// The item for a VM of this group, which is free unless the list has `node_GROUP` or `vm`.
     #[doc(hidden)]
     pub fn vm_item(&self, group: &str) -> String {
         match self.machine_item(group, false) {

@@ -8,10 +8,12 @@ use crate::scenario::dependency::{DEPENDENCY, Dependency};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::mean_times::MTTR;
 use crate::scenario::reader::Reader;
+use std::collections::BTreeMap;
 
 pub(super) fn dependencies(
     r: &Reader<'_>,
     names: &mut Names,
+    prices: &mut BTreeMap<String, f64>,
     files: &dyn Files,
 ) -> Result<Vec<Dependency>> {
     let help = "write a table such as [dependency.payments] with availability = \"99.9%\" and mttr = \"30min\"";
@@ -22,6 +24,7 @@ pub(super) fn dependencies(
         }
         names.claim(name, origin, "a dependency")?;
         let t = Reader::new(item, "a dependency").map_err(|e| e.or_help(help))?;
+        prices.extend(trouble::price(&t, name)?);
         let (failure, repair) = trouble::outage_times(&t, files)?;
         let Some(failure) = failure else {
             t.finish()?;

@@ -273,7 +273,7 @@ fn read_at(
         data_sets: Vec::new(),
         placement: Default::default(),
         dependencies: [
-            dependencies::dependencies(&r, &mut names, files)?,
+            dependencies::dependencies(&r, &mut names, &mut trouble.prices, files)?,
             trouble.storage,
         ]
         .concat(),
@@ -294,6 +294,7 @@ fn read_at(
         labels: services::labels(&r)?,
         targets: services::targets(&r)?,
         downtime_cost_per_hour: r.item("downtime_cost").map(reader::per_hour).transpose()?,
+        prices: trouble.prices,
         marked_service: services::marked(&r)?,
         uncertainty: None,
         environment: Environment {

@@ -280,7 +280,12 @@ pub fn settings(
     // Another kind of fault or of component is no variation of this one.
     (found.list)
         .retain(|one| !(one.path.starts_with("gray_failure.") && one.path.ends_with(".do")));
-    (found.list).retain(|one| !(one.path.starts_with("component.") && one.path.ends_with(".kind")));
+    (found.list).retain(|one| {
+        !(one.path.starts_with("component.")
+            && [".kind", ".price"]
+                .iter()
+                .any(|key| one.path.ends_with(key)))
+    });
     for protocol in &scenario.protocols {
         for (path, parameter) in protocol.parameters.iter() {
             // A protocol holds central values; the document still has the ranges.

@@ -4,7 +4,7 @@
 use super::names::{Names, NodeNames};
 use super::overlap::REPLACES;
 use super::{MAX_ENTRIES, Surroundings, ages};
-use crate::automaton::{Distribution, MAX_NODES};
+use crate::automaton::{Distribution, MAX_NODES, Nanos};
 use crate::scenario::dependency::Dependency;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
@@ -34,6 +34,8 @@ pub struct SharedFaults {
     pub shocks: Vec<Shock>,
     /// Spontaneous partitions.
     pub partitions: Vec<PartitionSpec>,
+    /// The yearly prices of components.
+    pub prices: BTreeMap<String, f64>,
 }
 
 impl SharedFaults {
@@ -48,6 +50,7 @@ impl SharedFaults {
         for item in tables(r, "component")? {
             let t = Reader::new(item, "a component")?;
             let name = names.claim_field(&t, "a component")?;
+            self.prices.extend(price(&t, &name)?);
             match reader::word(t.required("kind")?, &KINDS)? {
                 Some(kind) => {
                     (self.components).push(component(&t, name, kind, places, around)?);
@@ -78,6 +81,16 @@ impl SharedFaults {
         }
         Ok(())
     }
+}
+
+/// The yearly `price` of a part, with its name.
+pub(super) fn price(t: &Reader<'_>, name: &str) -> Result<Option<(String, f64)>> {
+    let per_hour = t.item("price").map(reader::per_hour).transpose();
+    let per_hour = per_hour.map_err(|error| {
+        error.help("write an amount, a slash and a unit of time, e.g. \"2400/y\"")
+    })?;
+    let cents = per_hour.map(|price| (100.0 * price * Nanos::SECONDS_PER_YEAR / 3600.0).round());
+    Ok(cents.map(|cents| (name.to_owned(), cents / 100.0)))
 }
 
 fn tables<'a>(r: &Reader<'a>, key: &str) -> Result<&'a [Item]> {

@@ -8,6 +8,7 @@ use crate::report::page::assumed;
 use crate::report::page::saved::{Body, Header};
 use crate::report::page::sheet::{Sheet, Words, money, quoted};
 use crate::runner::description::{Description, Recurring};
+use crate::runner::inventory::SITE;
 use std::collections::BTreeSet;
 
 /// Entries of one list; a count stands for the rest.
@@ -306,8 +307,10 @@ fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
         let price = |is_witness| costs.per_year(&[(costs.machine_item("", is_witness), 1.0)]);
         let is_own = (designs.decision.as_ref())
             .map_or(designs.has_own_prices, |one| !one.has_example_prices);
-        sentences.push(match (is_own, price(false), price(true)) {
-            (false, Ok(node), Ok(witness)) => message("report-built-in-prices")
+        let site = costs.per_year(&[(SITE.to_owned(), 1.0)]);
+        sentences.push(match (is_own, price(false), price(true), site) {
+            (false, Ok(node), Ok(witness), Ok(site)) => message("report-built-in-prices")
+                .value("site", money(site, &costs.currency))
                 .value("cost", money(node, &costs.currency))
                 .value("witness", money(witness, &costs.currency)),
             _ => message("report-own-prices"),

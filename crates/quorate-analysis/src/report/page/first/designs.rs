@@ -121,9 +121,7 @@ impl<'a> Designs<'a> {
         let entrant = |(index, design): (usize, &Design<'a>)| SavedEntrant {
             description: design.run.header.design.as_ref(),
             figures: design.figures(),
-            cost_per_year: priced.map_or(design.cost(&costs), |saved| {
-                saved.designs[index].cost_per_year
-            }),
+            cost: priced.map_or(design.cost(&costs), |saved| saved.designs[index].cost()),
         };
         let question = Question {
             services: &self.asked,
@@ -274,7 +272,10 @@ impl<'a> Designs<'a> {
             .costs
             .as_ref()
             .filter(|_| !self.all[index].is_static())?;
-        Some((self.all[index].cost(costs)?, &costs.currency))
+        let cost = self.all[index]
+            .cost(costs)
+            .filter(|cost| cost.unpriced.is_empty())?;
+        Some((cost.per_year, &costs.currency))
     }
 }
 

@@ -83,7 +83,14 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
     let needs_power = Vec::from_iter(needs_power.map(name));
     let needs_power = (!needs_power.is_empty())
         .then(|| message("decision-only-crashes").value("designs", listed(&needs_power)));
-    [rule].into_iter().chain(ideal).chain(needs_power).collect()
+    let parts = BTreeSet::from_iter(decision.designs.iter().flat_map(|design| &design.unpriced));
+    let unpriced = (!parts.is_empty()).then(|| message("decision-unpriced").value("parts", parts));
+    [rule]
+        .into_iter()
+        .chain(ideal)
+        .chain(needs_power)
+        .chain(unpriced)
+        .collect()
 }
 
 fn both(title: Diagnostic) -> [Diagnostic; 2] {
@@ -272,7 +279,13 @@ impl Table<'_> {
         let money = |amount: f64| digits::money_in(amount, &decision.currency);
         let brief = message("decision-cost-brief").value("example", decision.has_example_prices);
         let title = message("decision-cost").value("example", decision.has_example_prices);
-        self.add(Decisive, [title, brief], |one| one.cost_per_year.map(money));
+        self.add(Decisive, [title, brief], |design| {
+            match design.cost_at_least_per_year {
+                None => design.cost_per_year.map(money),
+                Some(0.0) => Some(message("decision-unknown").text(wording)),
+                Some(least) => Some(format!("> {}", money(least))),
+            }
+        });
         let price = decision.downtime_cost_per_hour.map(money);
         let titles = ["decision-total", "decision-total-brief"];
         let titles = titles.map(|code| message(code).value("price", &price));

@@ -47,6 +47,18 @@ pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diag
             );
         }
         None if decision.interrupted => return (Standing::Open, vec![message("compare-partial")]),
+        None if decision.needs_price.is_some() => {
+            let open = decision
+                .needs_price
+                .as_ref()
+                .and_then(|name| decision.design(name));
+            let sentence = |design: &DesignFigures| {
+                message("decision-needs-price")
+                    .value("design", name(design))
+                    .value("parts", &design.unpriced)
+            };
+            (Standing::Open, Vec::from_iter(open.map(sentence)), open)
+        }
         None if ranked().count() < 2 => {
             let names = Vec::from_iter(ranked().map(name));
             let alone = match names.is_empty() {
@@ -164,6 +176,7 @@ fn steps(
 
 /// The best other design of the same price.
 fn same_price(decision: &Decision, chosen: &DesignFigures) -> Option<Diagnostic> {
+    chosen.cost_per_year?;
     let is_peer =
         |one: &&DesignFigures| one.cost_per_year == chosen.cost_per_year && one.name != chosen.name;
     let peers = decision.designs.iter().filter(is_peer);

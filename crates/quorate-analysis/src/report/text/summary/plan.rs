@@ -13,6 +13,7 @@ use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict};
 use crate::report::text::target::{self, LatencyGoal};
 use crate::runner::description::Description;
+use crate::runner::inventory::Inventory;
 use crate::sort::Sort;
 
 /// Designs of the Pareto front with changes that are shown beside the featured one.
@@ -98,7 +99,7 @@ impl<'a> Plan<'a> {
         let budget = featured.map_or(0.0, |one| one.cost_per_year);
         let (mut rows, changed): (Vec<_>, Vec<_>) =
             (report.shown().into_iter()).partition(|one| one.changes.is_empty());
-        let sizes = design.sizes();
+        let sizes = Inventory::from(design).sizes();
         let is_current = |one: &&DesignReport| one.changes.is_empty() && one.groups == sizes;
         if !rows.iter().any(is_current) {
             rows.extend(report.designs.iter().find(is_current));

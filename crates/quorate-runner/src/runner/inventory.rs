@@ -1,0 +1,230 @@
+//! What a design consists of, and what that costs. It follows from the [`Description`], so stored
+//! results are counted and priced like new ones.
+
+use super::description::{Description, Nodes, PaidPart};
+use crate::diagnostic::Diagnostic;
+use crate::scenario::advice::Costs;
+use crate::scenario::nearest::suggestion;
+use crate::scenario::{Scenario, zones};
+
+/// The item of a price list for each site beyond the first.
+pub const SITE: &str = "site";
+
+#[derive(Clone, Copy, PartialEq)]
+enum Role {
+    Server,
+    /// A single machine that only votes.
+    Witness,
+    /// A virtual machine.
+    Guest,
+}
+
+#[derive(Clone)]
+struct NodeGroup {
+    name: String,
+    role: Role,
+    count: u64,
+    /// Those of its servers that only vote.
+    arbiters: u64,
+}
+
+#[derive(Clone)]
+pub struct Inventory {
+    groups: Vec<NodeGroup>,
+    pub further_sites: u64,
+    parts: Vec<PaidPart>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Cost {
+    /// Of all that has a price.
+    pub per_year: f64,
+    /// The names of the other parts.
+    pub unpriced: Vec<String>,
+}
+
+impl NodeGroup {
+    fn of(nodes: &[Nodes]) -> NodeGroup {
+        let (first, count) = (&nodes[0], nodes.iter().map(|alike| alike.count).sum());
+        let only_votes =
+            |alike: &Nodes| alike.witness && alike.systems.len() <= 1 && alike.processes.is_empty();
+        let role = if first.is_virtual {
+            Role::Guest
+        } else if count == 1 && (zones::is_witness_name(&first.group) || only_votes(first)) {
+            Role::Witness
+        } else {
+            Role::Server
+        };
+        let arbiters = nodes
+            .iter()
+            .filter(|alike| role == Role::Server && alike.is_arbiter && only_votes(alike));
+        NodeGroup {
+            name: first.group.clone(),
+            role,
+            count,
+            arbiters: arbiters.map(|alike| alike.count).sum(),
+        }
+    }
+}
+
+fn item_of(part: &PaidPart) -> String {
+    let kind = if part.is_component {
+        "component"
+    } else {
+        "dependency"
+    };
+    format!("{kind}_{}", part.name)
+}
+
+impl From<&Description> for Inventory {
+    fn from(design: &Description) -> Inventory {
+        Inventory {
+            groups: design
+                .nodes
+                .chunk_by(|a, b| a.group == b.group)
+                .map(NodeGroup::of)
+                .collect(),
+            further_sites: design.further_sites,
+            parts: design.paid_parts.clone(),
+        }
+    }
+}
+
+impl Inventory {
+    pub fn of(scenario: &Scenario) -> Inventory {
+        Inventory::from(&Description::of(scenario))
+    }
+
+    /// The size of each group.
+    pub fn sizes(&self) -> Vec<(String, u64)> {
+        self.groups
+            .iter()
+            .map(|group| (group.name.clone(), group.count))
+            .collect()
+    }
+
+    /// With other sizes, in the same order.
+    #[must_use]
+    pub fn resized(mut self, counts: &[u64]) -> Inventory {
+        for (group, count) in self.groups.iter_mut().zip(counts) {
+            (group.count, group.arbiters) = (*count, group.arbiters.min(*count));
+        }
+        self
+    }
+
+    fn with_role(&self, role: Role) -> impl Iterator<Item = &NodeGroup> {
+        self.groups.iter().filter(move |group| group.role == role)
+    }
+
+    pub fn is_witness(&self, name: &str) -> bool {
+        self.with_role(Role::Witness)
+            .any(|group| group.name == name)
+    }
+
+    /// Whether a figure has to say which group of servers it is about. Single servers are the members
+    /// of one cluster, as in an import.
+    pub fn has_tiers(&self) -> bool {
+        self.with_role(Role::Server).count() > 1
+            && self.with_role(Role::Server).any(|group| group.count > 1)
+    }
+
+    /// The numbers of servers and of witnesses that must be bought.
+    pub fn servers_and_witnesses(&self) -> (usize, usize) {
+        let count = |role| {
+            self.with_role(role)
+                .map(|group| group.count as usize)
+                .sum::<usize>()
+        };
+        let arbiters: usize = self
+            .groups
+            .iter()
+            .map(|group| group.arbiters as usize)
+            .sum();
+        (
+            count(Role::Server) - arbiters,
+            count(Role::Witness) + arbiters,
+        )
+    }
+
+    /// The size of the first group of several servers, or else the number of single servers.
+    pub fn servers(&self) -> u64 {
+        let sizes = || {
+            self.with_role(Role::Server)
+                .map(|group| group.count - group.arbiters)
+        };
+        sizes()
+            .find(|size| *size > 1)
+            .unwrap_or_else(|| sizes().sum())
+    }
+
+    /// The item of the price list for one more node of this group.
+    pub fn item(&self, name: &str, costs: &Costs) -> String {
+        match self
+            .groups
+            .iter()
+            .find(|group| group.name == name && group.role != Role::Guest)
+        {
+            Some(group) => costs.machine_item(name, group.role == Role::Witness),
+            None => costs.vm_item(name),
+        }
+    }
+
+    /// An error names an item for machines that the price list lacks.
+    pub fn cost(&self, costs: &Costs) -> Result<Cost, String> {
+        let mut items = vec![(SITE.to_owned(), self.further_sites as f64)];
+        for group in &self.groups {
+            items.push((
+                self.item(&group.name, costs),
+                (group.count - group.arbiters) as f64,
+            ));
+            items.push((costs.machine_item("", true), group.arbiters as f64));
+        }
+        items.retain(|(_, count)| *count > 0.0);
+        let mut cost = Cost::default();
+        if self.further_sites > 0 && !costs.has(SITE) {
+            cost.unpriced
+                .extend((2..self.further_sites + 2).map(|number| format!("{SITE} {number}")));
+            items.remove(0);
+        }
+        for part in &self.parts {
+            match part.price_per_year {
+                Some(price) => cost.per_year += price,
+                None if costs.has(&item_of(part)) => items.push((item_of(part), 1.0)),
+                None => cost.unpriced.push(part.name.clone()),
+            }
+        }
+        cost.per_year += costs.per_year(&items)?;
+        Ok(cost)
+    }
+}
+
+/// A warning for each item that is neither in the `built_in` list nor the price of anything in these designs.
+pub fn unused_prices(costs: &Costs, built_in: &Costs, designs: &[Inventory]) -> Vec<Diagnostic> {
+    let mut known = Vec::from_iter(built_in.prices.iter().map(|(item, _)| item.clone()));
+    known.push(built_in.vm_item(""));
+    for design in designs {
+        known.extend(
+            design
+                .groups
+                .iter()
+                .map(|group| format!("node_{}", group.name)),
+        );
+        known.extend(
+            design
+                .parts
+                .iter()
+                .filter(|part| part.price_per_year.is_none())
+                .map(item_of),
+        );
+    }
+    let unused = costs
+        .prices
+        .iter()
+        .filter(|(item, _)| !known.contains(item));
+    let warning = |item: &String| {
+        Diagnostic::warning("price-unused")
+            .value("item", item)
+            .value("help", suggestion(item, &known).unwrap_or_default())
+    };
+    unused.map(|(item, _)| warning(item)).collect()
+}
