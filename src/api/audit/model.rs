@@ -71,6 +71,15 @@ impl<'a> ModelAudit<'a> {
             for point in group {
                 let failure = match point.loss {
                     Loss::Host(host) => &mut scenario.components[host].failure,
+                    Loss::Site(site) => {
+                        let name = &self.scenario.sites()[site].name;
+                        &mut scenario
+                            .components
+                            .iter_mut()
+                            .find(|part| part.name == *name)?
+                            .failure
+                    }
+                    Loss::Storage(part) => &mut scenario.dependencies[part].failure,
                     Loss::Machine(node) => &mut scenario.nodes[node].failure,
                     _ => return None,
                 };
@@ -99,6 +108,8 @@ impl<'a> ModelAudit<'a> {
         let name = |node: usize| self.scenario.nodes[node].name.as_str();
         let of_loss = |point: &SinglePoint| match point.loss {
             Loss::Nothing => String::new(),
+            Loss::Site(site) => self.scenario.sites().swap_remove(site).name,
+            Loss::Storage(part) => self.scenario.dependencies[part].name.clone(),
             Loss::Host(host) => self.scenario.components[host]
                 .name
                 .trim_end_matches(HOST_SUFFIX)
@@ -122,6 +133,16 @@ impl<'a> ModelAudit<'a> {
                     &rules::MACHINE,
                     message("audit-single-host"),
                     message("audit-fix-host"),
+                ),
+                Loss::Site(_) => (
+                    &rules::MACHINE,
+                    message("audit-single-site"),
+                    message("audit-fix-site"),
+                ),
+                Loss::Storage(_) => (
+                    &rules::MACHINE,
+                    message("audit-single-storage"),
+                    message("audit-fix-storage"),
                 ),
                 Loss::Machine(_) => (
                     &rules::MACHINE,
@@ -147,7 +168,9 @@ impl<'a> ModelAudit<'a> {
                 .value("reason", &point.reason);
             let cost = match point.loss {
                 Loss::Nothing => downtime(costs, &point.services[0]),
-                Loss::Host(_) | Loss::Machine(_) => costs.of_fix(&self.fix_id(group)),
+                Loss::Site(_) | Loss::Storage(_) | Loss::Host(_) | Loss::Machine(_) => {
+                    costs.of_fix(&self.fix_id(group))
+                }
                 _ => None,
             };
             let report = self.report(rule, [problem, fix], lines, &self.tables(point))?;
@@ -190,7 +213,7 @@ impl<'a> ModelAudit<'a> {
     fn tables(&self, point: &SinglePoint) -> Vec<String> {
         let scenario = self.scenario;
         let (nodes, processes) = match point.loss {
-            Loss::Nothing => (Vec::new(), Vec::new()),
+            Loss::Nothing | Loss::Site(_) | Loss::Storage(_) => (Vec::new(), Vec::new()),
             Loss::Host(host) => {
                 // A member of a cluster is a better place to show than one of its clients.
                 let mut nodes = scenario.components[host].nodes.clone();
@@ -265,7 +288,9 @@ fn is_alike(a: &SinglePoint, b: &SinglePoint) -> bool {
                 (&a.part, &a.processes) == (&b.part, &b.processes)
             }
             (Loss::Process { process: a, .. }, Loss::Process { process: b, .. }) => a == b,
-            (Loss::Host(_), Loss::Host(_)) | (Loss::Path(..), Loss::Path(..)) => true,
+            (Loss::Site(_), Loss::Site(_))
+            | (Loss::Host(_), Loss::Host(_))
+            | (Loss::Path(..), Loss::Path(..)) => true,
             _ => false,
         }
 }

@@ -31,6 +31,12 @@ pub struct Design<'a> {
 }
 
 impl Design<'_> {
+    /// The nodes that are no VMs, by name.
+    #[doc(hidden)]
+    pub fn machines(&self) -> Vec<String> {
+        self.nodes()[..self.scenario.machines()].to_vec()
+    }
+
     /// Its nodes by name.
     #[doc(hidden)]
     pub fn nodes(&self) -> Vec<String> {

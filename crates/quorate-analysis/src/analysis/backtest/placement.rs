@@ -28,7 +28,11 @@ impl Placement {
         map: &[(String, String)],
         by_name: bool,
     ) -> Result<Placement, Diagnostic> {
-        let own: Vec<&str> = scenario.nodes.iter().map(|n| n.name.as_str()).collect();
+        // VMs fail with their hosts.
+        let own: Vec<&str> = scenario.nodes[..scenario.machines()]
+            .iter()
+            .map(|n| n.name.as_str())
+            .collect();
         let recorded: Vec<&str> = history.nodes.iter().map(String::as_str).collect();
         let mut pinned = vec![None; own.len()];
         let mut unnamed = recorded.len()..history.fleet;

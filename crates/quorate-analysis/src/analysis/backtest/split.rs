@@ -62,7 +62,7 @@ fn with_profile(
     let text = format!(
         "schema = 1\nname = \"fleet\"\n[[node]]\nname = \"server\"\ncount = {}\n\
          [service.one]\nup = \"any(node.up)\"\n",
-        design.nodes.len()
+        design.machines()
     );
     let around = Surroundings {
         files: &profile,

@@ -112,7 +112,7 @@ impl Dependencies {
                 match &test.who {
                     Who::Any(1) => {
                         self.lost
-                            .extend((0..scenario.nodes.len()).map(|node| vec![node]));
+                            .extend((0..scenario.machines()).map(|node| vec![node]));
                     }
                     // A claim about several losses already states how many it tolerates.
                     Who::Any(_) => {}
@@ -199,7 +199,7 @@ impl Dependencies {
         let group = |node: usize| scenario.nodes[node].group;
         let lost = self.lost.iter().flatten().chain(&self.impaired);
         let lost: Vec<usize> = lost.map(|&node| group(node)).collect();
-        let left = (0..scenario.nodes.len()).filter(|node| !gone(node));
+        let left = (0..scenario.machines()).filter(|node| !gone(node));
         let (mut found, others): (Vec<usize>, Vec<usize>) =
             left.partition(|&node| lost.contains(&group(node)));
         found.truncate(OTHERS / 2);

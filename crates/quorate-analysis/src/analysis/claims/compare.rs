@@ -303,7 +303,7 @@ impl Judge<'_> {
                 _ => None,
             })?;
         let nodes: Vec<String> = self.designs[design]
-            .nodes()
+            .machines()
             .into_iter()
             .take(lost + self.more_lost())
             .collect();

@@ -207,7 +207,7 @@ impl Question<'_> {
         &self,
         plays: &mut ReplayCache<'_>,
     ) -> Result<Option<Example>, RunError> {
-        let nodes: Vec<String> = self.design.1.nodes();
+        let nodes: Vec<String> = self.design.1.machines();
         let mut longest: Option<(f64, Example)> = None;
         for count in 1..=nodes.len() {
             let Ok(choices) = choices(&nodes, count) else {

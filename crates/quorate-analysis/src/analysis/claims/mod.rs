@@ -370,10 +370,10 @@ impl Judge<'_> {
         let index = self.design_of(case, test.design.as_ref());
         let design = &self.designs[index];
         let choices = match &test.who {
-            Who::Any(count) => losses::choices_or_sample(&design.nodes(), *count)?,
+            Who::Any(count) => losses::choices_or_sample(&design.machines(), *count)?,
             Who::These(nodes) => vec![nodes.iter().map(|node| node.text.clone()).collect()],
         };
-        let is_sample = matches!(test.who, Who::Any(count) if (choices.len() as f64) < binomial(design.scenario.nodes.len(), count));
+        let is_sample = matches!(test.who, Who::Any(count) if (choices.len() as f64) < binomial(design.scenario.machines(), count));
         let service = self.service(case, index, &test.service)?;
         let one = choices.first().map_or(0, Vec::len) == 1;
         let ways: &[LossOrder] = match (&test.how, &self.perturbation) {

@@ -152,14 +152,22 @@ impl Question<'_> {
     fn fewest_nodes(&self, answer: &mut Answer) -> Result<(), RunError> {
         let (groups, now): (Vec<String>, Vec<u64>) =
             modification::group_sizes(self.scenario).into_iter().unzip();
-        let sizes = groups.iter().zip(&now);
+        let sizes = groups
+            .iter()
+            .zip(&now)
+            .filter(|(group, _)| !self.scenario.vms.has_group(group));
         answer.settings = sizes
             .map(|(group, n)| modification::resize(group, *n))
             .collect();
-        let allowed: Vec<Vec<u64>> = now
-            .iter()
-            .map(|n| (1..=MAX_NODES.max(*n)).collect())
-            .collect();
+        // The VMs are what the hosts are bought for.
+        let sizes = |(group, now): (&String, &u64)| {
+            if self.scenario.vms.has_group(group) {
+                vec![*now]
+            } else {
+                (1..=MAX_NODES.max(*now)).collect()
+            }
+        };
+        let allowed = Vec::from_iter(groups.iter().zip(&now).map(sizes));
         let mut starts = vec![now.clone()];
         if let Some(needed) = self.needed(answer).filter(|needed| needed.exceeds(&now, 0)) {
             starts.extend([0, 1].map(|spares| needed.with_spares(spares, &now)));

@@ -1,5 +1,5 @@
-//! Single points of failure: each host, machine, process or path whose loss keeps a service down
-//! until it is repaired or an operator acts.
+//! Single points of failure: each site, host, storage, machine, process or path whose loss keeps a service
+//! down beyond the recovery deadline.
 
 use super::cases::{Step, step};
 use super::outcome::{FaultKind, HarmKind};
@@ -8,6 +8,7 @@ use crate::automaton::KillTarget;
 use crate::data::words::Text;
 use crate::engine::budget::Meter;
 use crate::experiment::harm::{self, Replayer};
+use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::error::{Origin, Result};
 use crate::scenario::faults::{Action, Verb};
 use crate::scenario::{CLIENTS, Files, Scenario, document};
@@ -19,6 +20,10 @@ pub enum Loss {
     Nothing,
     /// A component, with all its nodes.
     Host(usize),
+    /// One of several sites, by its index in [`Scenario::sites`].
+    Site(usize),
+    /// Shared storage, by its index among the dependencies.
+    Storage(usize),
     Machine(usize),
     Process {
         process: usize,
@@ -75,16 +80,33 @@ impl<'a> SinglePoints<'a> {
     /// Tries every loss. `hosts` are the components that stand for machines.
     pub fn search(&mut self, hosts: &[usize]) {
         let scenario = self.scenario;
-        let nodes = 0..scenario.nodes.len();
+        let nodes = 0..scenario.machines();
         for &host in hosts {
             self.lose(Loss::Host(host), &[]);
         }
         for node in nodes.clone() {
             self.lose(Loss::Machine(node), &[]);
         }
+        let sites = scenario.sites();
+        for (index, site) in sites.iter().enumerate().filter(|_| sites.len() > 1) {
+            if !hosts
+                .iter()
+                .any(|host| scenario.components[*host].name == site.name)
+            {
+                self.lose(Loss::Site(index), &site.members);
+            }
+        }
+        for (index, part) in scenario.dependencies.iter().enumerate() {
+            if part.is_component && !part.is_data {
+                self.lose(Loss::Storage(index), &[]);
+            }
+        }
         for (process, spec) in scenario.declared_processes().iter().enumerate() {
             for &node in &spec.nodes {
-                self.lose(Loss::Process { process, node }, &[node]);
+                self.lose(
+                    Loss::Process { process, node },
+                    &[scenario.machine_of(node)],
+                );
             }
         }
         let host_of = |node: usize| {
@@ -120,6 +142,26 @@ impl<'a> SinglePoints<'a> {
         match loss {
             Loss::Nothing => Vec::new(),
             Loss::Host(host) => vec![act(Verb::PowerOff, &scenario.components[host].nodes, None)],
+            Loss::Site(site) => {
+                let mut machines = scenario.sites().swap_remove(site).members;
+                machines.retain(|node| scenario.is_server(*node));
+                vec![act(Verb::PowerOff, &machines, None)]
+            }
+            Loss::Storage(part) => {
+                let nodes = vec![named(&format!(
+                    "{DEPENDENCY}.{}",
+                    scenario.dependencies[part].name
+                ))];
+                vec![step(
+                    FaultKind::Crash,
+                    Action::Do {
+                        verb: Verb::Stop,
+                        nodes,
+                        process: None,
+                    },
+                    None,
+                )]
+            }
             Loss::Machine(node) => vec![act(Verb::Crash, &[node], None)],
             // The stop cancels the automatic restart.
             Loss::Process { process, node } => [Verb::Kill(KillTarget::All), Verb::Stop]
