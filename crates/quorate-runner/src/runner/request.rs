@@ -118,7 +118,8 @@ impl Request {
         let is_plain = self.is_counted() || self.engine != EngineName::Auto;
         let limit = match self.rel_err {
             None if is_plain => replications.min(PRECISION_LIMIT - 1),
-            _ => (self.max_replications).unwrap_or(PRECISION_LIMIT.max(replications)),
+            None => PRECISION_LIMIT.max(replications),
+            Some(_) => (self.max_replications).unwrap_or(PRECISION_LIMIT.max(replications)),
         };
         RunConfig {
             relative_error: self.rel_err,

@@ -223,7 +223,10 @@ impl Scope<'_> {
         self.settings.iter().filter(move |setting| {
             let path = setting.path.trim_start_matches("protocol.");
             let path = match self.protocol {
-                Some(_) => path.split_once('.').map_or(path, |(_, rest)| rest),
+                Some(_) => path
+                    .split_once(".clients.")
+                    .or(path.split_once('.'))
+                    .map_or(path, |(_, rest)| rest),
                 None => path,
             };
             setting.protocol.as_deref() == self.protocol && term.matches(path)

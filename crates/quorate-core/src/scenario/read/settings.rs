@@ -10,13 +10,15 @@ use crate::scenario::Scenario;
 use crate::scenario::document::{Entry, Item, Value};
 use crate::scenario::error::Result;
 use crate::scenario::reader::Reader;
+use crate::scenario::{CLIENTS, path::instance_name};
 use crate::scenario::{Files, range, units};
 
 /// The path of the factor on all demands.
 pub const LOAD_SCALE: &str = "load.scale";
 /// Parts of a scenario that say how it is run and judged, not what it is. A dependency is run by
 /// another party, so no question may improve it.
-const NO_PART: [&str; 9] = [
+const NO_PART: [&str; 10] = [
+    CLIENTS,
     "dependency",
     "run",
     "claim",
@@ -287,15 +289,35 @@ pub fn settings(
                 .any(|key| one.path.ends_with(key)))
     });
     for protocol in &scenario.protocols {
-        for (path, parameter) in protocol.parameters.iter() {
+        // The instance that follows a service's path has no table under `protocol`.
+        let service = scenario
+            .services
+            .iter()
+            .find(|service| instance_name(&service.name) == protocol.name);
+        let table = format!("protocol.{}", protocol.name);
+        let of_clients = service
+            .filter(|_| item.at(&table).is_none())
+            .map(|service| format!("service.{}.{CLIENTS}", service.name));
+        for (key, parameter) in protocol.parameters.iter() {
+            let under = |table: &str| format!("{table}.{key}");
+            let path = match &of_clients {
+                Some(_) if key == crate::scenario::path::KEY => continue,
+                Some(own) => under(own),
+                None => under(&table),
+            };
             // A protocol holds central values; the document still has the ranges.
-            let written = item.at(&format!("protocol.{}.{path}", protocol.name));
-            let value = written.filter(|written| range::occurs_in(written));
+            let shared = of_clients.as_ref().and_then(|_| item.at(&under(CLIENTS)));
+            let value = item
+                .at(&path)
+                .or(shared)
+                .filter(|written| range::occurs_in(written));
             let value = value.unwrap_or(&parameter.item);
             // The short form, where it means nothing else.
-            let path = match r.item(&protocol.name) {
-                Some(_) => format!("protocol.{}.{path}", protocol.name),
-                None => format!("{}.{path}", protocol.name),
+            let is_short = of_clients.is_none() && r.item(&protocol.name).is_none();
+            let path = if is_short {
+                under(&protocol.name)
+            } else {
+                path
             };
             found.walk(&path, value, Some(&protocol.name), files);
         }
