@@ -10,7 +10,9 @@ use quorate_analysis::analysis::capacity::{self as analysis, Question};
 use quorate_core::scenario::nearest::suggestion;
 use quorate_core::scenario::{Scenario, units};
 use quorate_engine::engine::loss::Loss;
+use quorate_runner::experiment::node_loss;
 use quorate_runner::runner::description::Description;
+use quorate_runner::runner::failover;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -148,6 +150,10 @@ pub fn capacity(
     }
     plan.diagnostics.extend_from_slice(design.diagnostics());
     plan.diagnostics.extend(unused_prices);
+    let late =
+        node_loss::late_recoveries((scenario, design.files()), question.seed, progress.stop());
+    plan.diagnostics
+        .extend(late.unwrap_or_else(failover::not_examined));
     plan.design = Some(Description::of(scenario));
     plan.settings = settings::of(design, options);
     Ok(plan)

@@ -11,8 +11,10 @@ use quorate_core::sort::Sort;
 use quorate_engine::engine::loss::Loss;
 use quorate_runner::experiment::load::{Question, Row};
 use quorate_runner::experiment::loss_scope::LossScope;
+use quorate_runner::experiment::node_loss;
 use quorate_runner::runner::RunError;
 use quorate_runner::runner::description::Description;
+use quorate_runner::runner::failover;
 use serde::{Deserialize, Serialize};
 
 /// By default, a cluster of up to this many nodes is analysed down to its last node.
@@ -113,6 +115,11 @@ pub fn load(
     )?;
     capacity.over_ranges = over_ranges(design, &question, &capacity, progress)?;
     capacity.loss_scope = LossScope::of(scenario, design.files());
+    let late =
+        node_loss::late_recoveries((scenario, design.files()), question.seed, progress.stop());
+    capacity
+        .diagnostics
+        .extend(late.unwrap_or_else(failover::not_examined));
     capacity.design = Some(Description::of(design.scenario()));
     capacity.assumed = Assumed::of_capacity(design.scenario());
     capacity.settings = settings::of(design, options);

@@ -69,6 +69,7 @@ const TOP: Fields = &[
     ("extends", Text),
     ("arithmetic", Flag),
     ("downtime_cost", Text),
+    ("recovery_deadline", Text),
     ("environment", Any),
     ("clients", Any),
     ("client_timeout", Time),

@@ -219,6 +219,9 @@ pub struct Scenario {
     /// The yearly prices that components and dependencies state, by name.
     #[doc(hidden)]
     pub prices: BTreeMap<String, f64>,
+    /// A service survives a loss if it works again within this time.
+    #[doc(hidden)]
+    pub recovery_deadline: Nanos,
     /// The service with `main = true`.
     #[doc(hidden)]
     pub marked_service: Option<String>,

@@ -24,8 +24,6 @@ const FIRST_LOSS: Nanos = Nanos(3_600_000_000_000);
 const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
 /// A service that has recovered and then worked for this long has completed its failover.
 const SETTLED: Nanos = Nanos(300_000_000_000);
-/// A service that takes longer to recover, as when its data is copied first, has not tolerated a loss.
-pub const LONGEST_FAILOVER: Nanos = Nanos(3_600_000_000_000);
 /// Number of events after which a reaction counts as endless.
 const MAX_EVENTS: u64 = 10_000_000;
 
@@ -127,44 +125,56 @@ impl<'m, const W: usize> Injector<'m, W> {
         node: Node,
         trial: u64,
     ) -> Result<Vec<Option<Recovery>>, SimulationError> {
-        self.lose(NodeCommand::Crash, &[NodeSet::single(node)], trial, None)
+        let at = self.begin(trial)?;
+        let recoveries = self.inject(at, NodeCommand::Crash, NodeSet::single(node))?;
+        self.count_work();
+        Ok(recoveries)
     }
 
-    /// Whether `service` recovers by itself, within an hour, each time that one of these sets loses power.
-    pub fn survives(
+    /// Powers off these sets, each after the cluster has become quiescent. Returns the longest recovery
+    /// time of `service`; None if a loss takes a repair or an operator.
+    pub fn power_off(
         &mut self,
         service: usize,
         rounds: &[NodeSet<W>],
         trial: u64,
-    ) -> Result<bool, SimulationError> {
-        let recoveries = self.lose(NodeCommand::PowerOff, rounds, trial, Some(service))?;
-        Ok(is_in_time(recoveries[service].as_ref()))
+    ) -> Result<Option<Nanos>, SimulationError> {
+        let (mut at, mut longest) = (self.begin(trial)?, Some(Nanos::ZERO));
+        for nodes in rounds {
+            let Some(so_far) = longest else { break };
+            let recoveries = self.inject(at, NodeCommand::PowerOff, *nodes)?;
+            longest = recoveries[service]
+                .as_ref()
+                .map(|recovery| recovery.time.max(so_far));
+            at = at + MAX_REACTION_TIME;
+        }
+        self.count_work();
+        Ok(longest)
     }
 
-    /// The recoveries from the last round, or from the first that `needed` does not tolerate.
-    fn lose(
-        &mut self,
-        fault: NodeCommand,
-        rounds: &[NodeSet<W>],
-        trial: u64,
-        needed: Option<usize>,
-    ) -> Result<Vec<Option<Recovery>>, SimulationError> {
+    /// Returns a time by which the healthy cluster is quiescent.
+    fn begin(&mut self, trial: u64) -> Result<Nanos, SimulationError> {
         self.event_loop.begin(self.seed, trial)?;
-        let mut at = stabilise(&mut self.event_loop, Nanos::ZERO)?;
+        stabilise(&mut self.event_loop, Nanos::ZERO)
+    }
+
+    fn inject(
+        &mut self,
+        at: Nanos,
+        fault: NodeCommand,
+        nodes: NodeSet<W>,
+    ) -> Result<Vec<Option<Recovery>>, SimulationError> {
         let mut recoveries = vec![None; self.event_loop.model().services().len()];
-        for nodes in rounds {
-            self.event_loop.obey(at, &Command::Nodes(fault, *nodes))?;
-            at = at + MAX_REACTION_TIME;
-            self.follow(at, &mut recoveries)?;
-            if needed.is_some_and(|service| !is_in_time(recoveries[service].as_ref())) {
-                break;
-            }
-        }
+        self.event_loop.obey(at, &Command::Nodes(fault, nodes))?;
+        self.follow(at + MAX_REACTION_TIME, &mut recoveries)?;
+        Ok(recoveries)
+    }
+
+    fn count_work(&mut self) {
         // Starting a replication costs about one transition for each node.
         let transitions =
             self.event_loop.events() + self.event_loop.model().blueprint().nodes() as u64;
         self.work += transitions * budget::of_transition(self.event_loop.state(), 0);
-        Ok(recoveries)
     }
 
     /// Simulates from a loss until `end`.
@@ -175,7 +185,7 @@ impl<'m, const W: usize> Injector<'m, W> {
     ) -> Result<(), SimulationError> {
         let (event_loop, trace) = (&mut self.event_loop, &mut self.trace);
         let (model, restorations) = (event_loop.model(), event_loop.restorations());
-        recoveries.fill(None);
+
         trace.begin(event_loop);
         let mut completed = vec![None; recoveries.len()];
         loop {
@@ -198,10 +208,6 @@ impl<'m, const W: usize> Injector<'m, W> {
             }
         }
     }
-}
-
-fn is_in_time(recovery: Option<&Recovery>) -> bool {
-    recovery.is_some_and(|one| one.time <= LONGEST_FAILOVER)
 }
 
 /// Starts a replication and injects the losses. Returns a time by which the cluster is quiescent.

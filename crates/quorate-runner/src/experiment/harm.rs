@@ -46,6 +46,8 @@ pub struct Observation {
     pub harms: Harms,
     /// The downtime of every service, however brief.
     pub downtimes: Harms,
+    /// The services that are down after the scenario's recovery deadline.
+    pub late: Vec<String>,
 }
 
 /// A model of either node-set width. A replay gives `None` if it cannot be finished.
@@ -111,16 +113,23 @@ impl<const W: usize> Replayer for Built<W> {
         let span = (Nanos::ZERO, script.until);
         let (incidents, _) = observer.chronicle.finish(event_loop.state(), span);
         let mut harms = of_incidents(&incidents, script.until.seconds());
-        let mut downtimes = Harms::new();
+        let (mut downtimes, mut late) = (Harms::new(), Vec::new());
         for (mut down, service) in observer.services.into_iter().zip(self.model.services()) {
             down.end(script.until);
             let outage = (HarmKind::Outage, service.name.clone());
             if down.last > observer.last_fault + GRACE {
                 harms.insert(outage.clone(), down.total.seconds());
             }
+            if down.last > observer.last_fault + self.scenario.recovery_deadline {
+                late.push(service.name.clone());
+            }
             downtimes.insert(outage, down.total.seconds());
         }
-        Some(Observation { harms, downtimes })
+        Some(Observation {
+            harms,
+            downtimes,
+            late,
+        })
     }
 
     fn timeline(&self, script: &FaultScript, replication: u64) -> Option<Timeline> {

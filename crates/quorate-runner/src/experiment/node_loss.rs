@@ -1,79 +1,137 @@
 //! How many nodes one service may lose. Nothing else fails or is repaired. The losses are power
-//! losses, as in `explore`.
+//! losses, as in `explore`, and the scenario's recovery deadline judges them.
 
-use crate::automaton::{Node, NodeSet};
+use crate::automaton::{Nanos, Node, NodeSet};
+use crate::diagnostic::Diagnostic;
 use crate::engine::event_loop::SimulationError;
-use crate::engine::loss::{Injector, LONGEST_FAILOVER};
+use crate::engine::loss::Injector;
 use crate::experiment::choices::{self, binomial};
 use crate::model::{Model, build, with_width};
-use crate::runner::RunOutcome;
-use crate::runner::failover_time::FailoverTime;
+use crate::runner::RunError;
+use crate::runner::failover_time::Crashes;
 use crate::scenario::{Files, Scenario};
 use std::sync::atomic::AtomicBool;
 
 /// Larger losses are not tried.
 const MAX_LOSSES: usize = 400;
+/// Nodes of one group that are tried for a late recovery.
+const PER_GROUP: usize = 8;
 
-#[derive(Default)]
-pub struct NodeLoss {
-    pub at_once: Option<u64>,
-    pub in_sequence: Option<u64>,
+pub struct Tolerance {
+    pub at_once: u64,
+    pub in_sequence: u64,
     pub may_tolerate_more: bool,
     pub tolerates_only_crashes: bool,
-    pub failover: FailoverTime,
+    /// The smallest simultaneous loss that it does not survive, if one was found.
+    pub fatal: Vec<usize>,
 }
 
-/// Nothing is known of a design that cannot be examined.
-pub fn examine(
+/// `crashes` are those of the service with this index.
+pub fn tolerance(
     (scenario, files): (&Scenario, &dyn Files),
-    (outcome, service): (&RunOutcome, &str),
+    (service, crashes): (usize, &Crashes),
+    seed: u64,
     stop: &AtomicBool,
-) -> NodeLoss {
-    let found =
-        with_width!(scenario, W => with_width::<W>((scenario, files), (outcome, service), stop));
-    found.unwrap_or_default()
-}
-
-fn with_width<const W: usize>(
-    (scenario, files): (&Scenario, &dyn Files),
-    (outcome, service): (&RunOutcome, &str),
-    stop: &AtomicBool,
-) -> Option<NodeLoss> {
-    let crashes = outcome
-        .service(service)?
-        .crashes
-        .as_ref()
-        .filter(|_| scenario.has_nodes)?;
-    let model: Model<W> = build::model(scenario, files).ok()?;
-    let mut names = model.services().iter().map(|one| &one.name);
-    let mut trials = Trials {
-        service: names.position(|name| name == outcome.own_name(service))?,
-        injector: Injector::new(&model, outcome.seed, stop),
-        nodes: scenario.machines(),
-    };
-    // A single loss is the same at once and in sequence.
-    let [at_once, in_sequence] = match !crashes.is_any_fatal && trials.survives(1, false).ok()? {
-        true => [trials.tolerated(false).ok()?, trials.tolerated(true).ok()?],
-        false => [(0, false); 2],
-    };
-    let slowest_s = crashes.times_s.last().filter(|_| !crashes.is_any_fatal);
-    let tolerates_crashes = slowest_s.is_some_and(|time| *time <= LONGEST_FAILOVER.seconds());
-    Some(NodeLoss {
-        tolerates_only_crashes: tolerates_crashes && at_once.0 == 0,
-        at_once: Some(at_once.0),
-        in_sequence: Some(in_sequence.0),
-        may_tolerate_more: at_once.1 || in_sequence.1,
-        failover: crashes.failover,
+) -> Result<Tolerance, RunError> {
+    with_width!(scenario, W => {
+        let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+        let trials = Trials::new(scenario, Injector::new(&model, seed, stop), service);
+        trials.tolerance(crashes).map_err(|error| RunError::of_replication(0, error))
     })
+}
+
+/// A warning for each service with a demand that recovers from the loss of a node, but too late.
+pub fn late_recoveries(
+    (scenario, files): (&Scenario, &dyn Files),
+    seed: u64,
+    stop: &AtomicBool,
+) -> Result<Vec<Diagnostic>, RunError> {
+    let nodes = scenario
+        .groups
+        .iter()
+        .flat_map(|group| group.members.iter().take(PER_GROUP));
+    let losses = Vec::from_iter(
+        nodes
+            .filter(|node| scenario.is_server(**node))
+            .map(|node| vec![*node]),
+    );
+    let services =
+        (0..scenario.services.len()).filter(|index| scenario.services[*index].demand.is_some());
+    with_width!(scenario, W => {
+        let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+        let mut injector = Injector::new(&model, seed, stop);
+        let first = |service| first_late(&mut injector, (scenario, service), &losses).transpose();
+        services.filter_map(first).collect()
+    })
+}
+
+/// A warning about the first of these losses from which a service recovers after the deadline.
+pub(super) fn first_late<const W: usize>(
+    injector: &mut Injector<'_, W>,
+    (scenario, service): (&Scenario, usize),
+    losses: &[Vec<usize>],
+) -> Result<Option<Diagnostic>, RunError> {
+    for lost in losses {
+        let time = injector
+            .power_off(service, &[set_of(lost)], 0)
+            .map_err(|error| RunError::of_replication(0, error))?;
+        if let Some(time) = time.filter(|time| *time > scenario.recovery_deadline) {
+            let warning = Diagnostic::warning("explore-slow-recovery")
+                .service(&scenario.services[service].name)
+                .value(
+                    "nodes",
+                    Vec::from_iter(lost.iter().map(|node| &scenario.nodes[*node].name)),
+                )
+                .value("count", lost.len())
+                .value("recovery_s", time.seconds())
+                .value("deadline_s", scenario.recovery_deadline.seconds());
+            return Ok(Some(warning));
+        }
+    }
+    Ok(None)
+}
+
+fn set_of<const W: usize>(nodes: &[usize]) -> NodeSet<W> {
+    nodes.iter().map(|node| Node(*node as u16)).collect()
 }
 
 struct Trials<'m, const W: usize> {
     injector: Injector<'m, W>,
     service: usize,
     nodes: usize,
+    deadline: Nanos,
+    /// The simultaneous loss that the service has not survived.
+    fatal: Vec<usize>,
 }
 
-impl<const W: usize> Trials<'_, W> {
+impl<'m, const W: usize> Trials<'m, W> {
+    fn new(scenario: &Scenario, injector: Injector<'m, W>, service: usize) -> Self {
+        Trials {
+            injector,
+            service,
+            nodes: scenario.machines(),
+            deadline: scenario.recovery_deadline,
+            fatal: Vec::new(),
+        }
+    }
+
+    fn tolerance(mut self, crashes: &Crashes) -> Result<Tolerance, SimulationError> {
+        // A single loss is the same at once and in sequence.
+        let [at_once, in_sequence] = match self.survives(1, false)? && !crashes.is_any_fatal {
+            true => [self.tolerated(false)?, self.tolerated(true)?],
+            false => [(0, false); 2],
+        };
+        let slowest_s = crashes.times_s.last().filter(|_| !crashes.is_any_fatal);
+        let tolerates_crashes = slowest_s.is_some_and(|time| *time <= self.deadline.seconds());
+        Ok(Tolerance {
+            tolerates_only_crashes: tolerates_crashes && at_once.0 == 0,
+            at_once: at_once.0,
+            in_sequence: in_sequence.0,
+            may_tolerate_more: at_once.1 || in_sequence.1,
+            fatal: self.fatal,
+        })
+    }
+
     /// The most nodes of which any may be lost, given that one may, and whether the search ended at
     /// its limit.
     fn tolerated(&mut self, in_sequence: bool) -> Result<(u64, bool), SimulationError> {
@@ -103,10 +161,13 @@ impl<const W: usize> Trials<'_, W> {
             true => vec![set.iter().map(|node| vec![*node]).collect()],
             false => vec![vec![set]],
         });
-        let set = |nodes: &Vec<usize>| NodeSet::from_iter(nodes.iter().map(|n| Node(*n as u16)));
         for (trial, rounds) in (0..).zip(losses) {
-            let rounds = Vec::from_iter(rounds.iter().map(set));
-            if !self.injector.survives(self.service, &rounds, trial)? {
+            let sets = Vec::from_iter(rounds.iter().map(|nodes| set_of(nodes)));
+            let time = self.injector.power_off(self.service, &sets, trial)?;
+            if time.is_none_or(|time| time > self.deadline) {
+                if !in_sequence {
+                    self.fatal = rounds.concat();
+                }
                 return Ok(false);
             }
         }

@@ -83,6 +83,20 @@ impl Course {
         self.states.last().map_or(State::Down, |(_, state)| *state)
     }
 
+    /// The longest time for which the service is worse off than `worst`, in seconds.
+    #[doc(hidden)]
+    pub fn longest_outage_s(&self, worst: State) -> f64 {
+        let outages = self.intervals().scan(0.0, |so_far, (from, until, state)| {
+            *so_far = if state > worst {
+                *so_far + (until - from)
+            } else {
+                0.0
+            };
+            Some(*so_far)
+        });
+        outages.fold(0.0, f64::max)
+    }
+
     /// Whether the service is served at the times that `when` selects.
     pub fn holds(&self, when: When) -> bool {
         // Ignore states of zero duration, except the final one.

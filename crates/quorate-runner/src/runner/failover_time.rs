@@ -44,6 +44,9 @@ pub struct FailoverPhases {
 pub struct Crashes {
     #[serde(flatten)]
     pub failover: FailoverTime,
+    /// In a design with several tiers, the one that fails over slowest, or not at all.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tier: Option<String>,
     /// The crashes of the active node; 0 if no node can be replaced.
     #[serde(skip)]
     pub count: u64,

@@ -309,7 +309,12 @@ impl Judge<'_> {
             .collect();
         Some(Example {
             design,
-            script: script(LossOrder::AtOnce, &nodes, false),
+            script: script(
+                LossOrder::AtOnce,
+                &nodes,
+                false,
+                self.designs[design].scenario.recovery_deadline,
+            ),
             replication: 0,
             services: Vec::new(),
         })

@@ -1,5 +1,5 @@
 //! N-k contingency analysis: replays the loss of each choice of k nodes, and optionally their
-//! return, and checks the service in the quiescent state.
+//! return, and checks that the service recovers within the deadline.
 //!
 //! Reference: R. Billinton and R. N. Allan, *Reliability Evaluation of Engineering Systems*, 2nd
 //! ed., 1992 (state enumeration).
@@ -7,8 +7,9 @@
 use super::Design;
 use super::changes::Change;
 use super::finding::{About, Example, Fact, LossFound, Truth};
+use crate::automaton::Nanos;
 use crate::experiment::choices::{self, binomial};
-use crate::experiment::replay_cache::{Course, Observed, ReplayCache, Script, is_served};
+use crate::experiment::replay_cache::{Course, Observed, ReplayCache, Script};
 use crate::model::measure::Condition as State;
 use crate::runner::RunError;
 use crate::scenario::claims::language::{Asked, CourseTime, LossOrder};
@@ -21,8 +22,10 @@ use std::sync::Arc;
 const FIRST_LOSS_S: u64 = 3_600;
 /// Each fault is delayed by a random time up to this, to vary its offset from periodic timers.
 const JITTER_S: u64 = 60;
-/// The time allowed after each loss for the cluster to become quiescent.
-const SETTLING_S: u64 = 4 * 3_600;
+/// Each loss is followed for this long beyond the deadline, until the cluster is quiescent.
+const SETTLING_S: u64 = 3 * 3_600;
+/// Times in seconds are not exact.
+const ROUNDING_S: f64 = 1e-6;
 /// The maximum number of choices that are enumerated.
 const MAX_CHOICES: usize = 500;
 /// Choices that are tried where there are more than that. They can only refute a claim.
@@ -138,16 +141,26 @@ impl Question<'_> {
         &self.design.1.scenario.services[self.service].name
     }
 
+    fn holds_in(&self, course: &Course) -> bool {
+        let worst = if self.asked == Asked::Readable {
+            State::ReadOnly
+        } else {
+            State::Degraded
+        };
+        // A return or a further fault has an outage of its own.
+        let has_deadline = self.asked != Asked::Returns && self.change.is_none();
+        let deadline_s = self.design.1.scenario.recovery_deadline.seconds();
+        course.at_end() <= worst
+            && (!has_deadline || course.longest_outage_s(worst) <= deadline_s + ROUNDING_S)
+    }
+
     fn play(
         &self,
         plays: &mut ReplayCache<'_>,
         how: LossOrder,
         choices: &[Vec<String>],
     ) -> Result<Vec<LossResult>, RunError> {
-        let as_asked = |course: &Course| match self.asked {
-            Asked::Survives | Asked::Returns => is_served(course.at_end()),
-            Asked::Readable => course.at_end() <= State::ReadOnly,
-        };
+        let as_asked = |course: &Course| self.holds_in(course);
         let played = self.courses(plays, how, choices)?.into_iter();
         let found = played.map(|played| {
             let Replayed {
@@ -177,7 +190,7 @@ impl Question<'_> {
         let back = self.asked == Asked::Returns;
         let mut scripts: Vec<(&Vec<String>, String, FaultScript)> = Vec::new();
         for nodes in choices {
-            let text = script(how, nodes, back);
+            let text = script(how, nodes, back, self.design.1.scenario.recovery_deadline);
             let read = faults::script("loss.toml", &text).map_err(RunError::Scenario)?;
             match self.change.map(|change| change.apply(&read)) {
                 None => scripts.push((nodes, text, read)),
@@ -201,7 +214,7 @@ impl Question<'_> {
         Ok(scripts.into_iter().zip(played).map(of_choice).collect())
     }
 
-    /// The smallest simultaneous loss that leaves the service down in the quiescent state. If there
+    /// The smallest simultaneous loss that the service does not survive. If there
     /// is none, the loss with the longest interruption.
     pub fn smallest_failing_loss(
         &self,
@@ -223,7 +236,7 @@ impl Question<'_> {
                 let Some(course) = played.courses.first() else {
                     continue;
                 };
-                if !is_served(course.at_end()) {
+                if !self.holds_in(course) {
                     return Ok(Some(shows));
                 }
                 let down_s = course.time_s(CourseTime::Interruption);
@@ -237,7 +250,8 @@ impl Question<'_> {
 }
 
 /// A fault script that loses these nodes, and brings them back where that is asked.
-pub fn script(how: LossOrder, nodes: &[String], back: bool) -> String {
+pub fn script(how: LossOrder, nodes: &[String], back: bool, deadline: Nanos) -> String {
+    let settling_s = SETTLING_S + deadline.seconds() as u64;
     let list = |nodes: &[String]| {
         let quoted: Vec<String> = nodes.iter().map(|node| format!("\"{node}\"")).collect();
         format!("[{}]", quoted.join(", "))
@@ -258,7 +272,7 @@ pub fn script(how: LossOrder, nodes: &[String], back: bool) -> String {
         if back { ", and return" } else { "" }
     );
     let losses = stages.len() as u64;
-    let end = FIRST_LOSS_S + JITTER_S + SETTLING_S * (losses + u64::from(back));
+    let end = FIRST_LOSS_S + JITTER_S + settling_s * (losses + u64::from(back));
     let _ = writeln!(text, "until = \"{end}s\"");
     let mut fault = |verb: &str, at: u64, nodes: &[String]| {
         let late = at + JITTER_S;
@@ -269,10 +283,10 @@ pub fn script(how: LossOrder, nodes: &[String], back: bool) -> String {
         );
     };
     for (index, stage) in stages.iter().enumerate() {
-        fault(lose, FIRST_LOSS_S + SETTLING_S * index as u64, stage);
+        fault(lose, FIRST_LOSS_S + settling_s * index as u64, stage);
     }
     if back {
-        fault(bring, FIRST_LOSS_S + SETTLING_S * losses, nodes);
+        fault(bring, FIRST_LOSS_S + settling_s * losses, nodes);
     }
     text
 }
@@ -302,7 +316,7 @@ mod tests {
             LossOrder::CutOff,
         ] {
             for back in [false, true] {
-                let text = script(how, &names(&["a", "b"]), back);
+                let text = script(how, &names(&["a", "b"]), back, Nanos::SECOND);
                 let read = faults::script("loss.toml", &text);
                 assert!(read.is_ok(), "{text}");
             }

@@ -16,7 +16,7 @@ use crate::runner::description::Description;
 use crate::runner::inventory::{Cost, Inventory};
 use crate::runner::main_service::{MAIN, least_available};
 pub use crate::runner::target::TargetStatus;
-use crate::runner::{RunOutcome, paired};
+use crate::runner::{RunOutcome, failover, paired};
 use crate::scenario::advice::Costs;
 use crate::scenario::{Files, Scenario};
 pub(crate) use choice::downtime_cost;
@@ -38,6 +38,17 @@ pub struct Entrant<'a> {
     /// The same for the nodes of one named group.
     pub group_size: Option<(String, u64)>,
     pub cost: Cost,
+}
+
+impl Entrant<'_> {
+    /// The tier that all these nodes are in, if the design has several.
+    fn tier_of(&self, nodes: &[usize]) -> Option<String> {
+        let group = |node: &usize| self.scenario.nodes[*node].group;
+        let first = group(nodes.first()?);
+        let is_named = Inventory::from(self.description).has_tiers()
+            && nodes.iter().all(|node| group(node) == first);
+        is_named.then(|| self.scenario.groups[first].name.clone())
+    }
 }
 
 /// What the user wants the choice to follow.
@@ -178,13 +189,32 @@ impl DesignFigures {
         (outcome, service): (&RunOutcome, &str),
         stop: &AtomicBool,
     ) {
-        let design = (entrant.scenario, entrant.files);
-        let found = node_loss::examine(design, (outcome, service), stop);
-        self.failures_tolerated = found.at_once;
-        self.failures_tolerated_in_sequence = found.in_sequence;
+        let scenario = entrant.scenario;
+        let crashes = outcome
+            .service(service)
+            .and_then(|found| found.crashes.as_ref());
+        let index = scenario
+            .services
+            .iter()
+            .position(|spec| spec.name == outcome.own_name(service));
+        let Some((index, crashes)) = index.zip(crashes).filter(|_| scenario.has_nodes) else {
+            return;
+        };
+        (self.failover_s, self.failover_tier) = (crashes.failover, crashes.tier.clone());
+        let found = match node_loss::tolerance(
+            (scenario, entrant.files),
+            (index, crashes),
+            outcome.seed,
+            stop,
+        ) {
+            Ok(found) => found,
+            Err(error) => return self.diagnostics.extend(failover::not_examined(error)),
+        };
+        self.failures_tolerated = Some(found.at_once);
+        self.failures_tolerated_in_sequence = Some(found.in_sequence);
         self.may_tolerate_more = found.may_tolerate_more;
         self.tolerates_only_crashes = found.tolerates_only_crashes;
-        self.failover_s = found.failover;
+        self.weakest_tier = entrant.tier_of(&found.fatal);
     }
 
     /// The busiest node at the peak, as `load` finds it; without a demand, the growth of its share.
@@ -196,12 +226,19 @@ impl DesignFigures {
             return;
         }
         let question = LoadQuestion::at_once(1, None, seed);
-        let Ok(survey) = survey_within((scenario, entrant.files), &question, Reach::at(1.0), stop)
-        else {
-            return;
+        let survey = match survey_within((scenario, entrant.files), &question, Reach::at(1.0), stop)
+        {
+            Ok(survey) => survey,
+            Err(error) => return self.diagnostics.extend(failover::not_examined(error)),
         };
         let busiest = |lost: usize| survey.rows.get(lost)?.known_utilisation();
         (self.utilisation, self.utilisation_one_lost) = (busiest(0), busiest(1));
+        let name = busiest(1).and_then(|_| survey.rows[1].capacity.node.as_ref());
+        let node = scenario
+            .nodes
+            .iter()
+            .position(|node| Some(&node.name) == name);
+        self.busiest_tier = entrant.tier_of(node.as_slice());
     }
 
     /// Services share replicated systems, so their losses do not add up.

@@ -1,6 +1,7 @@
 //! The choice among compared designs. Its field names are the JSON keys under `decision`.
 
 use crate::data::words::Text;
+use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
 use crate::experiment::load::state::exceeds;
 use crate::runner::disaster::DisasterRecovery;
@@ -99,6 +100,18 @@ pub struct DesignFigures {
     pub tolerates_only_crashes: bool,
     /// The time from the loss of the active node until the service works again.
     pub failover_s: FailoverTime,
+    /// With several tiers: the one whose failover that is, or that has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failover_tier: Option<String>,
+    /// With several tiers: one in which a further loss stops the service.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub weakest_tier: Option<String>,
+    /// With several tiers: that of the busiest node after the loss of one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub busiest_tier: Option<String>,
+    /// Why the losses of nodes could not be examined.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub diagnostics: Vec<Diagnostic>,
     /// The utilisation of the busiest node at the peak, with all nodes up.
     pub utilisation: Option<f64>,
     /// The same after the worst loss of one node. None also if that stops a service.

@@ -33,6 +33,7 @@ pub(crate) fn decide_again(
         }
         if let Some((earlier, _)) = entrants[index].figures {
             figures.utilisation = earlier.utilisation;
+            figures.busiest_tier.clone_from(&earlier.busiest_tier);
             figures.utilisation_one_lost = earlier.utilisation_one_lost;
             figures.utilisation_in_planning_year = earlier.utilisation_in_planning_year;
             figures.load_factor_one_lost = earlier.load_factor_one_lost;
@@ -42,6 +43,7 @@ pub(crate) fn decide_again(
     let mut decision = among((&descriptions, &outcomes), question, paired, &complete)?;
     for ((figures, entrant), outcome) in decision.designs.iter_mut().zip(entrants).zip(&outcomes) {
         let result = outcome.service(&decision.service);
+        figures.failover_tier = result.and_then(|found| found.crashes.as_ref()?.tier.clone());
         figures.failover_s = result
             .and_then(|one| one.failover_time())
             .unwrap_or_default();
@@ -52,6 +54,7 @@ pub(crate) fn decide_again(
         if let Some((earlier, _)) = entrant.figures.filter(|(_, of)| *of == decision.service) {
             figures.failures_tolerated = earlier.failures_tolerated;
             figures.failures_tolerated_in_sequence = earlier.failures_tolerated_in_sequence;
+            figures.weakest_tier.clone_from(&earlier.weakest_tier);
             figures.may_tolerate_more = earlier.may_tolerate_more;
             figures.tolerates_only_crashes = earlier.tolerates_only_crashes;
         }

@@ -144,14 +144,17 @@ pub(super) fn measure(
         found.record(kind, kind.to_string(), verdict);
     }
     if let Some(limit_s) = targets.failover_s {
-        let crashes = failover::of_services((scenario, files), seed, stop).remove(&targets.service);
+        let (crashes, failure) = match failover::of_services((scenario, files), seed, stop) {
+            Ok(mut all) => (all.remove(&targets.service), None),
+            Err(error) => (None, failover::not_examined(error).pop()),
+        };
         let times_s = crashes.map(|one| one.times_s);
         let p99 = (times_s.as_ref().filter(|times| !times.is_empty()))
             .map(|times| sample_quantile(times, 0.99, run.confidence));
         found.failover_s = p99.map(|p99| (p99.estimate, p99.high));
         let verdict = match times_s {
             Some(times_s) => p99_within(&times_s, limit_s, run.confidence),
-            None => Verdict::Unknown(Diagnostic::warning("plan-no-failover")),
+            None => Verdict::Unknown(failure.unwrap_or(Diagnostic::warning("plan-no-failover"))),
         };
         found.record(
             TargetKind::Failover,

@@ -295,6 +295,7 @@ fn read_at(
         targets: services::targets(&r)?,
         downtime_cost_per_hour: r.item("downtime_cost").map(reader::per_hour).transpose()?,
         prices: trouble.prices,
+        recovery_deadline: run::recovery_deadline(&r)?,
         marked_service: services::marked(&r)?,
         uncertainty: None,
         environment: Environment {

@@ -11,6 +11,9 @@ const MAX_HORIZON_YEARS: f64 = 200.0;
 /// stay well below, so that no delay armed near the end can pass it unseen.
 const MAX_TOTAL_YEARS: f64 = 250.0;
 
+const DEFAULT_DEADLINE: Nanos = Nanos(3_600 * Nanos::SECOND.0);
+const MAX_DEADLINE: Nanos = Nanos(86_400 * Nanos::SECOND.0);
+
 const REPLICATIONS: u64 = 1000;
 /// The events of a run grow with its VMs. Above this many, fewer runs give as many events.
 const USUAL_VMS: u64 = 50;
@@ -53,6 +56,25 @@ pub fn settings(r: &Reader<'_>, vms: usize) -> Result<RunSettings> {
     }
     t.finish()?;
     Ok(run)
+}
+
+/// The top-level key `recovery_deadline`.
+pub fn recovery_deadline(r: &Reader<'_>) -> Result<Nanos> {
+    let Some(item) = r.item("recovery_deadline") else {
+        return Ok(DEFAULT_DEADLINE);
+    };
+    let deadline = reader::duration(item)?;
+    if deadline > MAX_DEADLINE {
+        return Err(ScenarioError::at(
+            &item.origin,
+            "`recovery_deadline` must be at most 24 h",
+            "too long",
+        )
+        .help(
+            "a loss is followed for one day; for a slower recovery, state the `rto` of a data set",
+        ));
+    }
+    Ok(deadline)
 }
 
 fn times(t: &Reader<'_>, run: &mut RunSettings) -> Result<()> {

@@ -25,6 +25,7 @@ use crate::engine::budget;
 use crate::engine::explore::cuts;
 use crate::engine::explore::{ExploreError, Explorer, Limits, QuiescentStates};
 use crate::model::{Model, build, with_width};
+use crate::runner::failover;
 use crate::runner::parallel;
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::{Files, Scenario};
@@ -87,8 +88,8 @@ pub fn find(
         // The whole model, as in a replay.
         let model: Model<W> = build::model(&with_working_failovers(scenario), files)?;
         reasons::add(&mut findings, &model, scenario, progress);
-        let warnings = slow::warnings(&model, &findings, progress.stop());
-        findings.diagnostics.extend(warnings);
+        let warnings = slow::warnings((scenario, &model), &findings, progress.stop());
+        findings.diagnostics.extend(warnings.unwrap_or_else(failover::not_examined));
         Ok(findings)
     })
 }

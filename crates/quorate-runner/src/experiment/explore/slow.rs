@@ -1,13 +1,15 @@
-//! Losses after which a service works again by itself, but only after hours. The search sees the
+//! Losses after which a service works again by itself, but after the deadline. The search sees the
 //! quiescent state alone, so these are simulated.
 
 use super::outcome::{Findings, Survival};
-use crate::automaton::NodeSet;
 use crate::diagnostic::Diagnostic;
 use crate::engine::explore::survive::LossOrder;
-use crate::engine::loss::{Injector, LONGEST_FAILOVER};
+use crate::engine::loss::Injector;
+use crate::experiment::node_loss;
 use crate::model::Model;
 use crate::model::measure::Condition;
+use crate::runner::RunError;
+use crate::scenario::Scenario;
 use crate::sort::Sort;
 use std::sync::atomic::AtomicBool;
 
@@ -16,37 +18,33 @@ const MAX_TRIALS: usize = 100;
 
 /// A warning about the smallest such loss of each service.
 pub(super) fn warnings<const W: usize>(
-    model: &Model<W>,
+    (scenario, model): (&Scenario, &Model<W>),
     found: &Findings,
     stop: &AtomicBool,
-) -> Vec<Diagnostic> {
+) -> Result<Vec<Diagnostic>, RunError> {
     let may_be_slow = |row: &&Survival| {
-        row.how == LossOrder::AtOnce.words() && row.rests_within_s > LONGEST_FAILOVER.seconds()
+        row.how == LossOrder::AtOnce.words()
+            && row.rests_within_s > scenario.recovery_deadline.seconds()
     };
     let mut rows = Vec::from_iter(found.survivability.iter().filter(may_be_slow));
     rows.order_by_key(|row| row.lost.len());
     if rows.is_empty() {
-        return Vec::new();
+        return Ok(Vec::new());
     }
     let mut injector = Injector::new(model, found.seed, stop);
-    let node = |name: &String| model.blueprint().node_named(name);
+    let node = |name: &String| Some(model.blueprint().node_named(name)?.index());
     let mut warnings = Vec::new();
     for (index, service) in model.services().iter().enumerate() {
         let recovers = |row: &&&Survival| {
             (row.worst(&service.name)).is_some_and(|one| one < Condition::ReadOnly)
         };
-        let slow = rows.iter().filter(recovers).take(MAX_TRIALS).find(|row| {
-            let lost = NodeSet::from_iter(row.lost.iter().filter_map(node));
-            injector
-                .survives(index, &[lost], 0)
-                .is_ok_and(|survives| !survives)
-        });
-        warnings.extend(slow.map(|row| {
-            let warning = Diagnostic::warning("explore-slow-recovery").service(&service.name);
-            warning
-                .value("nodes", &row.lost)
-                .value("count", row.lost.len())
-        }));
+        let losses = rows.iter().filter(recovers).take(MAX_TRIALS);
+        let losses = Vec::from_iter(losses.map(|row| row.lost.iter().filter_map(node).collect()));
+        warnings.extend(node_loss::first_late(
+            &mut injector,
+            (scenario, index),
+            &losses,
+        )?);
     }
-    warnings
+    Ok(warnings)
 }

@@ -6,12 +6,20 @@ pub(super) const PILOT: usize = 4;
 /// For each offset, the interruption in seconds; None if the service stays down.
 pub(super) type Pilot = [Option<f64>; PILOT];
 
+/// The group of each node after whose loss the service stays down.
+pub(super) fn fatal_groups(pilots: &[Pilot], groups: &[usize]) -> Vec<usize> {
+    let nodes = pilots.iter().zip(groups);
+    nodes
+        .filter(|(pilot, _)| pilot.iter().all(Option::is_none))
+        .map(|(_, group)| *group)
+        .collect()
+}
+
 /// The node whose loss interrupts the service longest; all candidates if that role moves with the
 /// timers. A group that cannot lose one of its nodes has no failover. `groups` has each node's group.
 pub(super) fn nodes(pilots: &[Pilot], groups: &[usize]) -> Vec<usize> {
     let nodes = 0..groups.len();
-    let is_fatal = |node: &usize| pilots[*node].iter().all(Option::is_none);
-    let fatal = Vec::from_iter(nodes.clone().filter(is_fatal).map(|node| groups[node]));
+    let fatal = fatal_groups(pilots, groups);
     let viable = Vec::from_iter(nodes.filter(|node| !fatal.contains(&groups[*node])));
     let time = |node: usize, trial: usize| pilots[node][trial].unwrap_or_default();
     let longest = |trial| {

@@ -7,10 +7,13 @@
 mod active;
 mod phases;
 
-use super::RunOutcome;
 use super::failover_time::{Crashes, FailoverTime};
+use super::inventory::Inventory;
 use super::outcome::ServiceOutcome;
+use super::{RunError, RunOutcome};
 use crate::automaton::Node;
+use crate::diagnostic::{Diagnosed, Diagnostic};
+use crate::engine::SimulationError;
 use crate::engine::loss::{Injector, Recovery};
 use crate::estimate::{sample_quantile, supports};
 use crate::model::{Model, build, with_width};
@@ -51,38 +54,87 @@ pub fn add(
     (scenario, files): (&Scenario, &dyn Files),
     stop: &AtomicBool,
 ) {
-    let mut found = of_services((scenario, files), outcome.seed, stop);
+    let mut found = match of_services((scenario, files), outcome.seed, stop) {
+        Ok(found) => found,
+        Err(error) => return outcome.diagnose(not_examined(error)),
+    };
     for (name, service) in &mut outcome.services {
         service.crashes = found.remove(name);
     }
 }
 
-/// By service; empty if the design cannot be examined.
+/// The warning for an experiment that has failed. The result itself tells of an interruption.
+pub fn not_examined(error: RunError) -> Vec<Diagnostic> {
+    let warning = Diagnostic::warning("node-loss-not-examined").value("reason", error.to_string());
+    Vec::from_iter((!matches!(error, RunError::Interrupted)).then_some(warning))
+}
+
+/// By service; empty if the design is too large.
 pub fn of_services(
     (scenario, files): (&Scenario, &dyn Files),
     seed: u64,
     stop: &AtomicBool,
-) -> BTreeMap<String, Crashes> {
-    with_width!(scenario, W => measure::<W>((scenario, files), seed, stop)).unwrap_or_default()
+) -> Result<BTreeMap<String, Crashes>, RunError> {
+    if scenario.machines() > MAX_NODES || scenario.services.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    with_width!(scenario, W => {
+        let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
+        measure(scenario, &model, seed, stop).map_err(|error| RunError::of_replication(0, error))
+    })
+}
+
+/// The groups that are meant to fail over: those of several nodes, and those that hold replicated data.
+fn clustered_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<usize> {
+    let systems = scenario.protocols.iter().filter(|spec| {
+        model
+            .replicated()
+            .iter()
+            .any(|system| system.name == spec.name)
+    });
+    let with_data = systems
+        .flat_map(|spec| &spec.nodes)
+        .map(|node| scenario.nodes[*node].group);
+    (0..scenario.groups.len())
+        .filter(|group| scenario.groups[*group].members.len() > 1)
+        .chain(with_data)
+        .collect()
 }
 
 fn measure<const W: usize>(
-    (scenario, files): (&Scenario, &dyn Files),
+    scenario: &Scenario,
+    model: &Model<W>,
     seed: u64,
     stop: &AtomicBool,
-) -> Option<BTreeMap<String, Crashes>> {
+) -> Result<BTreeMap<String, Crashes>, SimulationError> {
     let machines = &scenario.nodes[..scenario.machines()];
     let groups = Vec::from_iter(machines.iter().map(|node| node.group));
-    (groups.len() <= MAX_NODES && !scenario.services.is_empty()).then_some(())?;
-    let model: Model<W> = build::model(scenario, files).ok()?;
-    let mut reliable = Injector::new(&model, seed, stop);
-    let pilots = pilots(&mut reliable, groups.len(), model.services().len())?;
-    let mut samples = Vec::from_iter(pilots.iter().map(|pilots| Sample {
-        active: active::nodes(pilots, &groups),
-        is_any_fatal: pilots.iter().flatten().any(Option::is_none),
-        ..Sample::default()
+    let mut reliable = Injector::new(model, seed, stop);
+    let Some(pilots) = pilots(&mut reliable, groups.len(), model.services().len())? else {
+        return Ok(BTreeMap::new());
+    };
+    let clustered = clustered_groups(scenario, model);
+    let mut samples = Vec::from_iter(pilots.iter().map(|pilots| {
+        // The failover of another tier would hide that this one has none.
+        let stuck = active::fatal_groups(pilots, &groups)
+            .into_iter()
+            .find(|group| clustered.contains(group));
+        let active = if stuck.is_some() {
+            Vec::new()
+        } else {
+            active::nodes(pilots, &groups)
+        };
+        Sample {
+            group: stuck.or(active
+                .first()
+                .map(|node| groups[*node])
+                .filter(|group| active.iter().all(|node| groups[*node] == *group))),
+            active,
+            is_any_fatal: pilots.iter().flatten().any(Option::is_none),
+            ..Sample::default()
+        }
     }));
-    let mut fallible = Injector::new(&model, seed, stop).with_failed_failovers();
+    let mut fallible = Injector::new(model, seed, stop).with_failed_failovers();
     for trial in 0..MAX_CRASHES {
         if fallible.work() > MAX_WORK {
             break;
@@ -98,11 +150,11 @@ fn measure<const W: usize>(
                 let node = Node(node as u16);
                 let recoveries = match crashed.entry(node.0) {
                     Entry::Occupied(known) => known.into_mut(),
-                    Entry::Vacant(new) => new.insert(fallible.crash(node, trial).ok()?),
+                    Entry::Vacant(new) => new.insert(fallible.crash(node, trial)?),
                 };
                 let found = recoveries[service].take();
                 if found.is_none() && !sample.is_any_fatal {
-                    sample.is_any_fatal = reliable.crash(node, trial).ok()?[service].is_none();
+                    sample.is_any_fatal = reliable.crash(node, trial)?[service].is_none();
                 }
                 let both = longest.zip(found);
                 longest = both.map(|(a, b)| std::cmp::max_by_key(a, b, |one| one.time));
@@ -112,33 +164,37 @@ fn measure<const W: usize>(
         }
     }
     let names = model.services().iter().map(|one| one.name.clone());
-    let crashes = samples.iter().map(|one| one.summary(&model, scenario));
-    Some(names.zip(crashes).collect())
+    let crashes = samples.iter().map(|one| one.summary(model, scenario));
+    Ok(names.zip(crashes).collect())
 }
 
-/// The pilot of each service and node.
+/// The pilot of each service and node; none if that is too much work.
 fn pilots<const W: usize>(
     injector: &mut Injector<'_, W>,
     nodes: usize,
     services: usize,
-) -> Option<Vec<Vec<Pilot>>> {
+) -> Result<Option<Vec<Vec<Pilot>>>, SimulationError> {
     let mut pilots = vec![vec![[None; PILOT]; nodes]; services];
     for node in 0..nodes {
         for trial in 0..PILOT {
-            (injector.work() <= MAX_WORK).then_some(())?;
-            let recoveries = injector.crash(Node(node as u16), trial as u64).ok()?;
+            if injector.work() > MAX_WORK {
+                return Ok(None);
+            }
+            let recoveries = injector.crash(Node(node as u16), trial as u64)?;
             for (pilots, recovery) in pilots.iter_mut().zip(recoveries) {
                 pilots[node][trial] = recovery.map(|one| one.time.seconds());
             }
         }
     }
-    Some(pilots)
+    Ok(Some(pilots))
 }
 
 /// The trials of one service.
 #[derive(Default)]
 struct Sample {
     active: Vec<usize>,
+    /// The group of those nodes, or the one that cannot fail over.
+    group: Option<usize>,
     crashes: u64,
     recoveries: Vec<Recovery>,
     is_any_fatal: bool,
@@ -158,7 +214,12 @@ impl Sample {
             phases: Some(phases::mean(&self.recoveries, model, scenario)),
             success_rate: Some(count as f64 / self.crashes as f64),
         });
+        // Where no loss interrupts the service, no tier stands out.
+        let group = self
+            .group
+            .filter(|_| times_s.last() != Some(&0.0) && Inventory::of(scenario).has_tiers());
         Crashes {
+            tier: group.map(|group| scenario.groups[group].name.clone()),
             failover: failover.unwrap_or_default(),
             count: self.crashes,
             is_any_fatal: self.is_any_fatal,

@@ -2,7 +2,7 @@
 //! down beyond the recovery deadline.
 
 use super::cases::{Step, step};
-use super::outcome::{FaultKind, HarmKind};
+use super::outcome::FaultKind;
 use super::{BUDGET, REPLICATIONS, unrepaired, words};
 use crate::automaton::KillTarget;
 use crate::data::words::Text;
@@ -12,6 +12,7 @@ use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::error::{Origin, Result};
 use crate::scenario::faults::{Action, Verb};
 use crate::scenario::{CLIENTS, Files, Scenario, document};
+use crate::sort::Sort;
 
 /// What is lost, by indices into the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -186,7 +187,8 @@ impl<'a> SinglePoints<'a> {
     }
 
     fn replay(&mut self, loss: Loss, machines: &[usize]) -> Option<()> {
-        let script = unrepaired(&self.steps(loss)).script(&self.origin);
+        let mut script = unrepaired(&self.steps(loss)).script(&self.origin);
+        script.until = script.until + self.scenario.recovery_deadline.since(harm::GRACE);
         // Elections are random, so the lost machine is the leader in only some replications.
         let replications = match loss {
             Loss::Path(..) => 1,
@@ -196,8 +198,8 @@ impl<'a> SinglePoints<'a> {
             let seen = self
                 .replayer
                 .observe(&script, replication, &mut self.meter)?;
-            let outages = (seen.harms.into_keys()).filter(|(kind, _)| *kind == HarmKind::Outage);
-            let mut services = Vec::from_iter(outages.map(|(_, service)| service));
+            let mut services = seen.late;
+            services.order();
             self.remove_explained(&mut services, loss, machines);
             let Some(first) = services.first() else {
                 continue;

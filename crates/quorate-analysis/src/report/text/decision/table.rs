@@ -85,11 +85,19 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
         .then(|| message("decision-only-crashes").value("designs", listed(&needs_power)));
     let parts = BTreeSet::from_iter(decision.designs.iter().flat_map(|design| &design.unpriced));
     let unpriced = (!parts.is_empty()).then(|| message("decision-unpriced").value("parts", parts));
+    let failures = decision.designs.iter().flat_map(|design| {
+        design.diagnostics.iter().map(|warning| {
+            message("compare-caution")
+                .value("designs", name(design))
+                .value("text", warning)
+        })
+    });
     [rule]
         .into_iter()
         .chain(ideal)
         .chain(needs_power)
         .chain(unpriced)
+        .chain(failures)
         .collect()
 }
 
@@ -124,6 +132,45 @@ impl Table<'_> {
                 is_cost: false,
                 cells: cells.collect(),
             });
+        }
+    }
+
+    /// Adds a row that names the tier in each cell, or in its title if that is the same in all.
+    fn add_by_tier(
+        &mut self,
+        titles: [Diagnostic; 2],
+        tier: fn(&DesignFigures) -> &Option<String>,
+        cell: impl Fn(&DesignFigures) -> Option<String>,
+    ) {
+        let shown = self
+            .decision
+            .designs
+            .iter()
+            .filter(|design| cell(design).is_some());
+        let tiers = BTreeSet::from_iter(shown.map(|design| tier(design).as_ref()));
+        match tiers
+            .first()
+            .copied()
+            .flatten()
+            .filter(|_| tiers.len() == 1)
+        {
+            Some(only) => self.add(
+                Plain,
+                titles.map(|title| {
+                    message("decision-of-tier")
+                        .value("text", title)
+                        .value("tier", only)
+                }),
+                cell,
+            ),
+            None => self.add(Plain, titles, |design| {
+                let text = cell(design)?;
+                Some(
+                    tier(design)
+                        .as_ref()
+                        .map_or(text.clone(), |tier| format!("{text} ({tier})")),
+                )
+            }),
         }
     }
 
@@ -182,9 +229,11 @@ impl Table<'_> {
             designs().any(|one| one.failures_tolerated != one.failures_tolerated_in_sequence);
         let title = message("decision-tolerated").value("at_once", differs);
         let brief = message("decision-tolerated-brief");
-        self.add(Plain, [title, brief], |one| {
-            count(one, one.failures_tolerated)
-        });
+        self.add_by_tier(
+            [title, brief],
+            |design| &design.weakest_tier,
+            |one| count(one, one.failures_tolerated),
+        );
         let titles = [
             message("decision-in-sequence"),
             message("decision-in-sequence-brief"),
@@ -193,16 +242,18 @@ impl Table<'_> {
             count(one, one.failures_tolerated_in_sequence).filter(|_| differs)
         });
         let brief = message("decision-failover-brief");
-        self.add(Plain, [message("decision-failover"), brief], |one| {
-            (one.is_ranked && has_times).then(|| failover(one, wording))
-        });
+        self.add_by_tier(
+            [message("decision-failover"), brief],
+            |design| &design.failover_tier,
+            |one| (one.is_ranked && has_times).then(|| failover(one, wording)),
+        );
     }
 
     fn add_load(&mut self) {
         let (wording, brief) = (self.wording, message("decision-load-brief"));
-        self.add(
-            Plain,
+        self.add_by_tier(
             [message("decision-utilisation"), brief.clone()],
+            |design| &design.busiest_tier,
             |one| {
                 one.utilisation?;
                 let share = one.utilisation_one_lost.map(digits::utilisation);

@@ -207,7 +207,10 @@ fn overload(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnos
     };
     let after_loss = subject.filter(|one| !one.is_overloaded()).and_then(|one| {
         let share = one.utilisation_one_lost.filter(|share| *share > 1.0)?;
-        let sentence = message("decision-overloaded-one-lost").value("design", name(one));
+        let sentence = match &one.busiest_tier {
+            Some(tier) => message("decision-tier-overloaded").value("tier", tier),
+            None => message("decision-overloaded-one-lost").value("design", name(one)),
+        };
         Some(sentence.value("share", digits::utilisation(share)))
     });
     always.into_iter().chain(after_loss).collect()

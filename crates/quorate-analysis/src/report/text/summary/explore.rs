@@ -136,13 +136,23 @@ fn fewest_lost(found: &Exploration, service: &str, ways: &[LossOrder]) -> Option
         .min()
 }
 
+/// The nodes of each loss from which a service recovers too late.
+fn late_losses<'a>(
+    found: &'a Exploration,
+    service: &'a str,
+) -> impl Iterator<Item = &'a Vec<serde_json::Value>> {
+    let warnings = found
+        .diagnostics
+        .iter()
+        .filter(|warning| warning.is("explore-slow-recovery") && warning.concerns(service));
+    warnings.filter_map(|warning| warning.values.get("nodes")?.as_array())
+}
+
 fn tolerance(found: &Exploration, service: &str) -> Tolerance {
     let of_nodes = |cut: &&CutSequence| cut.kinds.iter().flatten().all(String::is_empty);
     let cuts = cuts_of(found, service).map(|(_, cut)| cut).filter(of_nodes);
     let losses = fewest_lost(found, service, &FAILURES);
-    let is_slow = |one: &&Diagnostic| one.is("explore-slow-recovery") && one.concerns(service);
-    let slow = found.diagnostics.iter().filter(is_slow);
-    let slow = slow.filter_map(|one| Some(one.values.get("count")?.as_u64()? as usize));
+    let slow = late_losses(found, service).map(Vec::len);
     let fatal = cuts.map(|cut| cut.order).chain(losses).chain(slow).min();
     let is_complete = |lost: &usize| {
         FAILURES.map(LossOrder::words).iter().all(|how| {
@@ -333,6 +343,9 @@ impl View<'_> {
             let losses = select(self.found, LossOrder::AtOnce.words(), 1).into_iter();
             let fatal = losses.filter(|row| !of_events && row.worst(service).is_some_and(stops));
             points.extend(fatal.map(|row| (true, row.lost.join(" + "))));
+            let late =
+                late_losses(self.found, service).filter(|nodes| !of_events && nodes.len() == 1);
+            points.extend(late.filter_map(|nodes| Some((true, nodes[0].as_str()?.to_owned()))));
         }
         points.order_by_key(|(is_node, _)| *is_node);
         let mut names: Vec<String> = Vec::new();
