@@ -5,7 +5,7 @@ mod names;
 #[cfg(feature = "studies")]
 mod variants;
 
-use super::observer::{Silent, WithRows};
+use super::observer::WithRows;
 use super::variants::{check_downtime_cost, checked_price_list};
 use super::{Comparison, Design, DesignOptions, Diagnostic, Error, Progress, RunOutcome, Settings};
 use super::{SimulationOptions, design::find_service, ineffective, quantity, run, settings};
@@ -21,7 +21,7 @@ use quorate_core::scenario::Scenario;
 use quorate_core::scenario::advice::Costs;
 use quorate_runner::runner::RunError;
 use quorate_runner::runner::description::Description;
-use quorate_runner::runner::forecaster::Forecaster;
+use quorate_runner::runner::evaluator::{Evaluator, Purpose};
 use quorate_runner::runner::inventory::Inventory;
 use quorate_runner::runner::main_service;
 use quorate_runner::runner::share::Shares;
@@ -188,8 +188,6 @@ pub fn compare(
         return Err(Error::invalid(Diagnostic::error("compare-without-designs")));
     };
     let request = options.simulation.request();
-    // One configuration for all: paired differences need the same replications.
-    let (choice, config) = (request.asked()?, request.effort(first.scenario(), u64::MAX));
     let scenarios = named_scenarios(designs);
     for name in &options.service {
         find_service(name, &Vec::from_iter(&scenarios))?;
@@ -198,23 +196,19 @@ pub fn compare(
     let descriptions = Vec::from_iter(scenarios.iter().map(Description::of));
     let entrants = entrants(designs, &scenarios, (&descriptions, &costs))?;
     let diagnostics = ineffective::of_all(designs, &options.simulation, progress);
-    let uncertain = scenarios.iter().zip(designs);
-    let uncertain = Vec::from_iter(uncertain.map(|(one, design)| (one, design.files() as _)));
-    let forecaster = Forecaster::new(&uncertain, &config);
+    let named = scenarios.iter().zip(designs);
+    let named = Vec::from_iter(named.map(|(scenario, design)| (scenario, design.files() as _)));
+    let evaluator = Evaluator::new(&request, &named, Purpose::Compared)?;
     let shares = Shares::new(progress, 0, designs.len());
     let mut outcomes: Vec<RunOutcome> = Vec::new();
-    for ((design, scenario), diagnostics) in designs.iter().zip(&scenarios).zip(diagnostics) {
-        let share = shares.begin(&scenario.name);
-        let outcome = choice.side_by_side(scenario, design.files(), &config, &WithRows(&share));
+    for (design, diagnostics) in named.iter().zip(diagnostics) {
+        let share = shares.begin(&design.0.name);
+        let outcome = evaluator.record(*design, &WithRows(&share));
         let mut outcome = match outcome {
             Err(RunError::Interrupted) if !outcomes.is_empty() => break,
             outcome => outcome?,
         };
-        if let Some(forecaster) = &forecaster {
-            forecaster.complete(&mut outcome, (scenario, design.files()), &Silent(progress))?;
-        }
-        run::add_drills(&mut outcome, design, progress);
-        run::complete(&mut outcome, diagnostics, config.relative_error);
+        run::complete(&mut outcome, diagnostics, request.rel_err);
         let is_interrupted = outcome.interrupted;
         outcomes.push(outcome);
         if is_interrupted {
@@ -245,17 +239,21 @@ pub fn compare(
     };
     let decide =
         |outcomes: &[RunOutcome]| decision::decide(&entrants, outcomes, &question, progress.stop());
+    progress.about("node losses and load");
     let mut decision = decide(&outcomes);
     let doubtful = decision
         .as_ref()
         .map(Decision::in_doubt)
         .unwrap_or_default();
-    if let Some(forecaster) = forecaster.filter(|_| !doubtful.is_empty()) {
-        let forecaster = forecaster.with_more_effort();
-        for index in doubtful {
-            forecaster.complete(&mut outcomes[index], uncertain[index], &Silent(progress))?;
-            main_service::renew(&mut outcomes[index]);
-        }
+    let mut is_sharper = false;
+    for index in doubtful {
+        is_sharper |= evaluator.sharpen(
+            &mut outcomes[index],
+            named[index],
+            &shares.aside("close call"),
+        )?;
+    }
+    if is_sharper {
         decision = decide(&outcomes);
     }
     Ok(Compared {

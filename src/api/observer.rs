@@ -24,10 +24,6 @@ pub(crate) struct WithRows<'a>(pub &'a dyn Progress);
 
 impl Progress for WithRows<'_> {
     fn progress(&self, done: u64, of: u64) {
-        // A share of a long comparison rounds the first replications down to no progress.
-        if done > 0 {
-            self.0.keep();
-        }
         self.0.progress(done, of);
     }
 

@@ -6,8 +6,7 @@ use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::report::text::table;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::runner::description::Description;
-use quorate_runner::runner::forecaster::Forecaster;
-use quorate_runner::runner::{disaster, failover};
+use quorate_runner::runner::evaluator::{Evaluator, Purpose};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -64,16 +63,11 @@ impl fmt::Display for Run {
 pub fn run(design: &Design, options: &RunOptions, progress: &dyn Progress) -> Result<Run, Error> {
     options.validate()?;
     let request = options.simulation.request();
-    let (scenario, choice) = (design.scenario(), request.asked()?);
-    let config = request.effort(scenario, u64::MAX);
+    let (scenario, files) = (design.scenario(), design.files());
+    let evaluator = Evaluator::new(&request, &[(scenario, files)], Purpose::Alone)?;
     let diagnostics = design.diagnostics_checked(&options.simulation, progress);
-    let mut outcome = choice.alone(scenario, design.files(), &config, progress)?;
-    let uncertain = (scenario, design.files() as _);
-    if let Some(forecaster) = Forecaster::new(&[uncertain], &config) {
-        forecaster.complete(&mut outcome, uncertain, progress)?;
-    }
-    add_drills(&mut outcome, design, progress);
-    complete(&mut outcome, diagnostics, config.relative_error);
+    let mut outcome = evaluator.record((scenario, files), progress)?;
+    complete(&mut outcome, diagnostics, request.rel_err);
     Ok(Run {
         outcome,
         design: Description::of(scenario),
@@ -88,13 +82,6 @@ pub(super) fn complete(outcome: &mut RunOutcome, of_design: Vec<Diagnostic>, rel
     if !outcome.interrupted && rel_err.is_some_and(|limit| outcome.worst_relative_error() > limit) {
         outcome.diagnose([precision_not_reached()]);
     }
-}
-
-/// Adds what comes from staged faults: failover times, RPO and RTO.
-pub(super) fn add_drills(outcome: &mut RunOutcome, design: &Design, progress: &dyn Progress) {
-    let design = (design.scenario(), design.files() as _);
-    failover::add(outcome, design, progress.stop());
-    outcome.disaster_recovery = disaster::of(design, outcome.seed, progress.stop());
 }
 
 pub(crate) fn precision_not_reached() -> Diagnostic {

@@ -4,9 +4,7 @@ use super::goal::Stated;
 use super::observer::WithRows;
 use super::options::check_share;
 use super::variants::{SEARCH_REPLICATIONS, missing, validate_paired};
-use super::{
-    Design, Diagnostic, Error, Progress, SimulationOptions, SolveForReport, quantity, settings,
-};
+use super::{Design, Error, Progress, SimulationOptions, SolveForReport, quantity, settings};
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::analysis::solve_for::answer::Question;
 use quorate_analysis::analysis::solve_for::variable::Variable;
@@ -88,6 +86,8 @@ pub fn solve_for(
     let question = Question {
         design: base.variant(),
         scenario,
+        files: base.files(),
+        request: simulation.request(),
         service,
         allowed: 1.0 - target,
         config: &config,
@@ -115,11 +115,8 @@ pub fn solve_for(
     report.is_of_load = matches!(variable, Variable::Demand(_) | Variable::OfLoad(_));
     report.diagnose(goal.remarks());
     report.diagnose(about_design);
-    if !scenario.ranges().is_empty() {
-        report.diagnose([Diagnostic::warning("solve-for-central-values")]);
-    }
     report.design = Some(Description::of(design.scenario()));
-    report.assumed = Assumed::of(scenario, Basis::Central);
+    report.assumed = Assumed::of(scenario, Basis::Forecast);
     if matches!(variable, Variable::Demand(_)) {
         report.assumed = report.assumed.for_any_date();
         report.series_end.clone_from(&scenario.traffic.series_end);

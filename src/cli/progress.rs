@@ -8,6 +8,7 @@ use super::level::LevelOptions;
 use super::say;
 use crate::api::Diagnostic;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use quorate_analysis::report::escape;
 use quorate_core::automaton::Nanos;
 use quorate_runner::runner::{ProgressObserver, RunError};
 use std::io::IsTerminal;
@@ -106,7 +107,13 @@ impl ProgressObserver for Progress {
     }
 
     fn about(&self, what: &str) {
+        let what = escape::terminal(what);
         self.bar.set_message(format!(": {what}"));
+        if say::is_verbose() {
+            let seconds = self.began.elapsed().as_secs_f64();
+            self.bar
+                .suspend(|| say::always(format_args!("{seconds:.1} s: {what}")));
+        }
     }
 
     fn stop(&self) -> &AtomicBool {

@@ -34,6 +34,10 @@ pub fn is_quiet() -> bool {
     LEVEL.load(Ordering::Relaxed) == QUIET
 }
 
+pub(super) fn is_verbose() -> bool {
+    LEVEL.load(Ordering::Relaxed) == VERBOSE
+}
+
 /// Prints a line, also with `-q`.
 pub fn always(text: impl Display) {
     unterminated(format_args!("{text}\n"));
@@ -57,7 +61,7 @@ pub fn note(text: &str) {
 
 /// What is being done, for those who ask.
 pub fn detail(text: impl FnOnce() -> String) {
-    if LEVEL.load(Ordering::Relaxed) == VERBOSE {
+    if is_verbose() {
         always(text());
     }
 }

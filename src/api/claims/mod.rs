@@ -80,7 +80,7 @@ pub fn claims(
     for book in &books {
         let inputs = book.inputs()?;
         let designs = inputs.designs.iter().map(|design| design.scenario());
-        assumed.extend(designs.map(|one| (one.name.clone(), Assumed::of(one, Basis::Central))));
+        assumed.extend(designs.map(|one| (one.name.clone(), Assumed::of(one, Basis::Forecast))));
         for diagnostic in inputs.diagnostics() {
             if !diagnostics.contains(diagnostic) {
                 progress.diagnostic(diagnostic);

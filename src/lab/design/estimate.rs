@@ -2,7 +2,7 @@
 
 use super::cost::Cost;
 use super::{figures, say};
-use crate::api::{self, Design, Progress, RunOptions, RunOutcome, SimulationOptions};
+use crate::api::{self, Design, Progress, RunOptions, RunOutcome};
 use crate::lab::bench::Bench;
 use crate::lab::context::Context;
 use crate::lab::diagnostics;
@@ -16,16 +16,12 @@ use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
 use quorate_core::scenario::{ComponentKind, Scenario};
 use quorate_runner::runner::causes::UNKNOWN;
+use quorate_runner::runner::evaluator;
 use quorate_runner::runner::outcome::ServiceOutcome;
-use quorate_runner::runner::{self, select};
 use quorate_runner::sandbox::rounding::{rounded, rounded_json};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-/// The work of a first estimate. It is counted in events, so the result is the same on every machine.
-const FIRST_EVENTS: u64 = 25_000;
-/// The simulation runs that measure the events per run. Fewer give no confidence interval.
-const PILOT_RUNS: u64 = 2;
 /// How many omitted causes are named beside the nines.
 const NAMED_OMISSIONS: usize = 4;
 
@@ -120,31 +116,8 @@ pub(crate) fn estimate(
     }))
 }
 
-/// A few incidents, or a plain simulation with fewer runs. Their length is kept, because downtime
-/// can depend on it.
 fn first(design: &Design, progress: &dyn Progress) -> Result<RunOutcome, Failed> {
-    let mut scenario = design.scenario().clone();
-    scenario.counts_data_loss = false;
-    if !scenario.load_feeds_back() {
-        scenario
-            .services
-            .iter_mut()
-            .for_each(|spec| spec.demand = None);
-    }
-    let files = design.files();
-    let config = |runs: u64| (SimulationOptions::default().request()).effort(&scenario, runs);
-    let simulate = |runs: u64| runner::run(&scenario, files, &config(runs), progress);
-    let mut outcome = match select::at_a_glance(&scenario, files, &config(PILOT_RUNS), progress)? {
-        Some(outcome) => outcome,
-        None => {
-            let pilot = simulate(PILOT_RUNS)?;
-            let runs = PILOT_RUNS * FIRST_EVENTS.saturating_sub(pilot.events) / pilot.events.max(1);
-            match runs > PILOT_RUNS {
-                true => simulate(runs)?,
-                false => pilot,
-            }
-        }
-    };
+    let mut outcome = evaluator::glance((design.scenario(), design.files()), progress)?;
     // Advice to simulate more is of no use: the refined estimate follows.
     outcome.diagnostics = design.diagnostics().to_vec();
     Ok(outcome)

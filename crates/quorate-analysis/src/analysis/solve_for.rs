@@ -200,7 +200,9 @@ impl Search<'_, '_> {
             let found = self.run(factor.ln())?;
             let nearer = |next: &Point| {
                 let by = (next.y - here.y) * -here.y.signum();
-                by > MIN_EFFECT && !next.down.overlaps(&here.down)
+                by > MIN_EFFECT
+                    && (!next.down.overlaps(&here.down)
+                        || here.y > 0.0 && next.y < 0.0 && next.down.estimate > 0.0)
             };
             if let Some(next) = found.filter(nearer) {
                 return Ok(Some(next));
@@ -250,7 +252,10 @@ impl Search<'_, '_> {
                 false => a.x - ya * (b.x - a.x) / (yb - ya),
             };
             let nearest = if a.y.abs() < b.y.abs() { a } else { b };
-            let is_found = nearest.y.abs() < Y_TOLERANCE || (b.x - a.x).abs() < X_TOLERANCE;
+            // Steps well within the sampling error would follow noise.
+            let noise = 0.25 * nearest.down.relative_half_width().min(1.0);
+            let is_found =
+                nearest.y.abs() < Y_TOLERANCE.max(noise) || (b.x - a.x).abs() < X_TOLERANCE;
             if is_found || self.tried.len() >= MAX_RUNS {
                 return Ok(interval(nearest, steepness));
             }

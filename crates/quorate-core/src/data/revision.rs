@@ -2,10 +2,10 @@
 //! `models/common/metadata.toml` says when to raise one.
 
 /// The highest revision of any system, profile or estimator.
-pub const LATEST: u32 = 4;
+pub const LATEST: u32 = 5;
 
 /// The revision in which forecasts or incident sampling were last corrected.
-pub(crate) const OF_ESTIMATORS: u32 = 4;
+pub(crate) const OF_ESTIMATORS: u32 = 5;
 
 /// The last revision that fingerprints and saved results do not record, so that those of commit
 /// 13ca2ad4 stay valid.

@@ -151,6 +151,15 @@ impl DisasterRecovery {
         (self.deciding().map(status).max()).unwrap_or(TargetStatus::Met)
     }
 
+    /// Its RPO or RTO as a multiple of the target, whichever is larger; infinite if that is unknown.
+    #[doc(hidden)]
+    pub fn share_of_targets(&self) -> f64 {
+        let shares = self.targets().map(|(objective, target_s, _)| {
+            self.value_s(objective).unwrap_or(f64::INFINITY) / target_s
+        });
+        shares.fold(0.0, f64::max)
+    }
+
     /// Whether it protects its data less than an earlier design did.
     #[doc(hidden)]
     pub fn is_worse_than(&self, before: &DisasterRecovery) -> bool {

@@ -177,6 +177,14 @@ impl Forecast {
         }
     }
 
+    /// Independent estimates of its mean, which pair with those of another forecast of the same seed.
+    #[doc(hidden)]
+    pub fn replicates(&self) -> &[f64] {
+        self.average
+            .as_ref()
+            .map_or(&[], |average| &average.estimates)
+    }
+
     /// Its mean minus the other's.
     #[doc(hidden)]
     pub fn minus(&self, other: &Forecast, confidence: f64) -> Estimate {

@@ -17,6 +17,8 @@ pub mod conditions;
 pub mod data_loss;
 pub mod description;
 pub mod disaster;
+pub mod evaluator;
+mod expected;
 pub mod failover;
 pub mod failover_time;
 mod failure;

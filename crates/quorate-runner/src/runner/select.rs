@@ -165,8 +165,7 @@ impl EngineChoice {
     }
 
     /// [`Self::among_many`] for a caller that does not need all configured replications.
-    #[doc(hidden)]
-    pub fn side_by_side(
+    pub(super) fn side_by_side(
         self,
         scenario: &Scenario,
         files: &dyn Files,
@@ -332,6 +331,28 @@ fn solve_exactly(
     solve::try_run(scenario, files, config, &limits, observer)
 }
 
+/// Whether a scenario has an exact solution within the budget of one design among many.
+pub(super) fn has_small_chain(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    observer: &dyn ProgressObserver,
+) -> Result<bool, RunError> {
+    if solve::omission(scenario).is_some() {
+        return Ok(false);
+    }
+    let limits = Limits {
+        states: Budget::AMONG_MANY.states,
+        exact: true,
+        ..Limits::default()
+    };
+    match solve::run(scenario, files, config, &limits, observer) {
+        Ok(_) => Ok(true),
+        Err(RunError::Solve(_)) => Ok(false),
+        Err(other) => Err(other),
+    }
+}
+
 /// A short simulation, if a precision is requested and splitting might reach it sooner.
 fn pilot_run(
     scenario: &Scenario,
@@ -387,8 +408,7 @@ pub fn simulate_refined(
 
 /// The fewest simulation runs, with their means from incidents: a first answer, whose interval may
 /// be wide. None if incidents do not suit the scenario.
-#[doc(hidden)]
-pub fn at_a_glance(
+pub(super) fn at_a_glance(
     scenario: &Scenario,
     files: &dyn Files,
     config: &RunConfig,

@@ -38,7 +38,18 @@ impl<'a> Shares<'a> {
         self.whole.about(what);
         Share {
             all: self,
+            what: what.to_owned(),
             steps: AtomicU64::new(0),
+        }
+    }
+
+    /// The same for further work, which names its stages but adds no progress.
+    #[doc(hidden)]
+    pub fn aside(&self, what: &str) -> Share<'_> {
+        Share {
+            all: self,
+            what: what.to_owned(),
+            steps: AtomicU64::new(STEPS),
         }
     }
 }
@@ -46,6 +57,7 @@ impl<'a> Shares<'a> {
 /// Reports the progress of one run as part of the whole, which never decreases.
 pub struct Share<'a> {
     all: &'a Shares<'a>,
+    what: String,
     steps: AtomicU64,
 }
 
@@ -64,7 +76,15 @@ impl Share<'_> {
 
 impl ProgressObserver for Share<'_> {
     fn progress(&self, done: u64, of: u64) {
+        // The first replications of a long run round down to no progress.
+        if done > 0 {
+            self.keep();
+        }
         self.reach(STEPS * done.min(of) / of.max(self.all.length));
+    }
+
+    fn about(&self, stage: &str) {
+        self.all.whole.about(&format!("{}, {stage}", self.what));
     }
 
     fn stop(&self) -> &AtomicBool {

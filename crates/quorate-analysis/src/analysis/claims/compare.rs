@@ -14,8 +14,8 @@ use crate::runner::RunError;
 use crate::runner::outcome::CauseShare;
 use crate::scenario::claims::Case;
 use crate::scenario::claims::language::{
-    Asked, Compared, CourseTime, Dimension, LossOrder, Measure, OfService, Quantity, Relation,
-    Value,
+    Asked, Compared, CourseTime, Dimension, Lengths, LossOrder, Measure, OfService, Quantity,
+    Relation, Value,
 };
 use crate::sort::{Sort, sort_numbers};
 
@@ -64,7 +64,9 @@ impl Judge<'_> {
         let of_runs = measures.into_iter().filter(|measure| {
             matches!(
                 measure.what,
-                Quantity::OfService(..) | Quantity::Lengths(..) | Quantity::Tally(_)
+                Quantity::OfService(..)
+                    | Quantity::Lengths(Lengths::Outage, ..)
+                    | Quantity::Tally(_)
             )
         });
         let mut found: Vec<usize> = of_runs
@@ -216,11 +218,25 @@ impl Judge<'_> {
 
     /// Downtime by cause of the service that a comparison is about.
     fn causes(&mut self, case: &Case, compared: &Compared) -> Result<Vec<CauseShare>, RunError> {
-        let Some((index, name)) = self.subject(case, &compared.left) else {
+        let is_failover = matches!(
+            compared.left,
+            Value::Measure(Measure {
+                what: Quantity::Lengths(Lengths::Failover, ..),
+                ..
+            })
+        );
+        let Some((index, name)) = self.subject(case, &compared.left).filter(|_| !is_failover)
+        else {
             return Ok(Vec::new());
         };
         let outcome = self.evidence.run(index, &self.designs[index])?;
-        Ok(service(outcome, &name).map_or(Vec::new(), |found| found.attribution.clone()))
+        Ok(service(outcome, &name).map_or(Vec::new(), |found| {
+            found
+                .expected
+                .as_ref()
+                .map_or(&found.attribution, |mean| &mean.attribution)
+                .clone()
+        }))
     }
 
     /// The design and service that a value measures.

@@ -1,24 +1,22 @@
-//! Lazily computed and cached runs and capacity analyses of each design, with two-stage sampling: a
-//! claim that the first run leaves undecided gets one larger run. See `docs/explanation/methods.md` for the
-//! engines.
+//! The record and the capacity analysis of each design, computed on demand. A claim that the first
+//! record leaves undecided gets a second, more precise one.
 
 use super::{Design, Settings};
-use crate::analysis::load::CapacityAnalysis;
-use crate::analysis::load::survey_unless;
+use crate::analysis::load::{CapacityAnalysis, survey_unless};
 use crate::engine::loss::Loss;
-use crate::engine::solve::Limits;
-use crate::experiment::load;
 use crate::experiment::part::Read;
+use crate::experiment::{inspect, load};
+use crate::runner::evaluator::{self, Evaluator, Purpose};
+use crate::runner::failover_time::Crashes;
 use crate::runner::outcome::ServiceOutcome;
-use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome, select, solve};
-use crate::scenario::{Files, Scenario};
+use crate::runner::request::Request;
+use crate::runner::{ProgressObserver, RunError, RunOutcome, failover};
+use crate::scenario::read;
+use crate::scenario::snapshot::Snapshot;
+use std::collections::BTreeMap;
 
 /// The second stage has this many times the replications of the first.
 const EXTENSION: u64 = 8;
-
-/// A Markov chain of up to this many states is solved at once. Larger ones are solved only if
-/// simulation leaves a claim undecided, because most bounds are far from the measured value.
-const SMALL_CHAIN: usize = 1_000;
 
 /// Runs and surveys, one of each for each design.
 pub struct Evidence<'a> {
@@ -29,6 +27,7 @@ pub struct Evidence<'a> {
     /// For each design, whether its run can no longer be refined.
     is_final: Vec<bool>,
     surveys: Vec<Option<CapacityAnalysis>>,
+    crashes: Vec<Option<BTreeMap<String, Crashes>>>,
 }
 
 impl<'a> Evidence<'a> {
@@ -46,21 +45,14 @@ impl<'a> Evidence<'a> {
             runs: vec![None; designs],
             is_final: vec![false; designs],
             surveys: vec![None; designs],
+            crashes: vec![None; designs],
         }
     }
 
     /// The run of a design.
     pub fn run(&mut self, index: usize, design: &Design<'_>) -> Result<&RunOutcome, RunError> {
         if self.runs[index].is_none() {
-            let config = self.config(design, 1);
-            let scenario = self.read[index].of(&design.scenario, design.files);
-            let is_small = is_small(&scenario, design.files, &config, self.progress)?;
-            self.is_final[index] = is_small;
-            let outcome = match is_small {
-                true => select::auto(&scenario, design.files, &config, false, self.progress)?,
-                false => runner::run(&scenario, design.files, &config, self.progress)?,
-            };
-            self.keep(index, outcome)?;
+            self.evaluate(index, design, (Purpose::Claim, 1))?;
         }
         self.runs[index].as_ref().ok_or_else(stopped)
     }
@@ -78,41 +70,66 @@ impl<'a> Evidence<'a> {
             return Ok(false);
         }
         self.is_final[index] = true;
-        let more = match self.settings.replications {
-            None => EXTENSION,
-            Some(_) => 1,
+        let purpose = if thorough {
+            Purpose::UndecidedClaim
+        } else {
+            Purpose::Claim
         };
-        let config = self.config(design, more);
-        let scenario = self.read[index].of(&design.scenario, design.files);
-        let outcome = match thorough {
-            true => select::auto(&scenario, design.files, &config, false, self.progress)?,
-            false => runner::run(&scenario, design.files, &config, self.progress)?,
-        };
-        self.keep(index, outcome)?;
+        self.evaluate(index, design, (purpose, EXTENSION))?;
         Ok(true)
     }
 
-    fn keep(&mut self, index: usize, outcome: RunOutcome) -> Result<(), RunError> {
-        if outcome.interrupted {
+    fn evaluate(
+        &mut self,
+        index: usize,
+        design: &Design<'_>,
+        (purpose, times): (Purpose, u64),
+    ) -> Result<(), RunError> {
+        let mut scenario = if evaluator::is_sampled_jointly(&design.scenario) {
+            design.scenario.clone()
+        } else {
+            self.read[index].of(&design.scenario, design.files)
+        };
+        scenario.run.replications = scenario.run.replications.saturating_mul(times);
+        // Threads read the files again for each draw of the inputs.
+        let files = Snapshot::of(design.files, &|files| {
+            drop(read::drawn(&scenario, files, &|_| 0.0));
+            drop(inspect::check(&scenario, files));
+        });
+        let request = Request {
+            seed: self.settings.seed,
+            replications: self.settings.replications,
+            ..Request::default()
+        };
+        let design = (&scenario, &files as _);
+        let record =
+            Evaluator::new(&request, &[design], purpose)?.availability(design, self.progress)?;
+        if record.interrupted {
             return Err(stopped());
         }
-        self.runs[index] = Some(outcome);
+        self.is_final[index] |= record.exact && scenario.ranges().is_empty();
+        self.runs[index] = Some(record);
         Ok(())
     }
 
-    fn config(&self, design: &Design<'_>, times: u64) -> RunConfig {
-        let run = &design.scenario.run;
-        let replications = self.settings.replications.unwrap_or(run.replications);
-        RunConfig {
-            replications: replications.saturating_mul(times),
-            relative_error: None,
-            limit: replications.saturating_mul(times),
-            horizon: run.horizon,
-            warm_up: run.warm_up,
-            seed: self.settings.seed.unwrap_or(run.seed),
-            confidence: run.confidence,
-            max_events: run.max_events,
+    /// What crashes do to a service; none if the design is too large to tell.
+    pub fn crashes(
+        &mut self,
+        index: usize,
+        design: &Design<'_>,
+        service: &str,
+    ) -> Result<Option<&Crashes>, RunError> {
+        if self.crashes[index].is_none() {
+            let seed = self.settings.seed.unwrap_or(design.scenario.run.seed);
+            self.crashes[index] = Some(failover::of_services(
+                (&design.scenario, design.files),
+                seed,
+                self.progress.stop(),
+            )?);
         }
+        Ok(self.crashes[index]
+            .as_ref()
+            .and_then(|all| all.get(service)))
     }
 
     /// How busy the nodes of a design are after the loss of some of them at once.
@@ -133,28 +150,6 @@ impl<'a> Evidence<'a> {
             self.surveys[index] = Some(found);
         }
         self.surveys[index].as_ref().ok_or_else(stopped)
-    }
-}
-
-/// Whether the scenario has an exact solution of at most `SMALL_CHAIN` states.
-fn is_small(
-    scenario: &Scenario,
-    files: &dyn Files,
-    config: &RunConfig,
-    progress: &dyn ProgressObserver,
-) -> Result<bool, RunError> {
-    if solve::omission(scenario).is_some() {
-        return Ok(false);
-    }
-    let limits = Limits {
-        states: SMALL_CHAIN,
-        exact: true,
-        ..Limits::default()
-    };
-    match solve::run(scenario, files, config, &limits, progress) {
-        Ok(_) => Ok(true),
-        Err(RunError::Solve(_)) => Ok(false),
-        Err(other) => Err(other),
     }
 }
 

@@ -67,7 +67,7 @@ struct Samples {
 }
 
 impl Samples {
-    /// None unless the measure is a mean of simulated replications.
+    /// None unless the measure is a mean of simulated replications, or of those of a forecast.
     fn of(run: &RunOutcome, what: &Quantity) -> Option<Samples> {
         let Quantity::OfService(quantity, name) = what else {
             return None;
@@ -87,6 +87,17 @@ impl Samples {
             OfService::Outages => Some(outages * per_year),
             OfService::PlannedDowntime | OfService::Mttf => None,
         };
+        if service.has_ranges {
+            let [down, failed] = [false, true]
+                .map(|by_requests| Some(service.measured(by_requests).1?.replicates()));
+            let values = down?.iter().zip(failed?).map(|(down, failed)| {
+                value((down / share, failed / share, f64::NAN)).filter(|value| !value.is_nan())
+            });
+            return Some(Samples {
+                values: values.collect::<Option<_>>()?,
+                unseen: 0.0,
+            });
+        }
         let unseen_s = service.months.unseen_s;
         let unseen = (value((unseen_s, unseen_s, 1.0))? - value((0.0, 0.0, 0.0))?).abs();
         let rows = run.per_replication.iter();

@@ -17,7 +17,10 @@ use crate::scenario::claims::language::{
     Compared, CourseTime, LossOrder, Quantity, Relation, Statement, When,
 };
 use crate::scenario::claims::{Binding, Circumstance, ClaimSpec};
+use crate::scenario::range::{Scores, Uncertainty};
+use crate::scenario::{Files, read};
 use crate::sort::Sort;
+use std::sync::Arc;
 
 /// Replications of each script under an ordinary perturbation, and under any other.
 const REPLICATIONS: [u64; 2] = [4, 1];
@@ -222,11 +225,16 @@ impl Judge<'_> {
 /// The designs with raised node failure rates and only a pilot run's replications.
 pub fn degraded<'a>(designs: &[Design<'a>]) -> Vec<Design<'a>> {
     let degraded = |design: &Design<'a>| {
-        let mut scenario = design.scenario.clone();
-        for node in &mut scenario.nodes {
-            if node.failure.mean().is_finite() {
-                node.failure = node.failure.clone().scaled(1.0 / FAILURE_RATE_FACTOR);
-            }
+        let mut scenario = with_more_failures(design.scenario.clone());
+        if !scenario.ranges().is_empty() {
+            let original = design.scenario.clone();
+            let draw = move |files: &dyn Files, scores: Scores<'_>| {
+                read::drawn(&original, files, scores).map(with_more_failures)
+            };
+            scenario.uncertainty = Some(Arc::new(Uncertainty::derived(
+                scenario.ranges().to_vec(),
+                Box::new(draw),
+            )));
         }
         let run = &mut scenario.run;
         run.replications = run.replications.min(PILOT_REPLICATIONS);
@@ -237,6 +245,15 @@ pub fn degraded<'a>(designs: &[Design<'a>]) -> Vec<Design<'a>> {
         }
     };
     designs.iter().map(degraded).collect()
+}
+
+fn with_more_failures(mut scenario: Scenario) -> Scenario {
+    for node in &mut scenario.nodes {
+        if node.failure.mean().is_finite() {
+            node.failure = node.failure.clone().scaled(1.0 / FAILURE_RATE_FACTOR);
+        }
+    }
+    scenario
 }
 
 /// The overrides that reproduce [`degraded`].

@@ -7,6 +7,7 @@ use super::Judge;
 use super::evidence::service;
 use super::finding::Measured;
 use crate::analysis::load::CapacityAnalysis;
+use crate::automaton::Nanos;
 use crate::diagnostic::Diagnostic;
 use crate::estimate::{Estimate, Moments, mean, sample_quantile};
 use crate::experiment::load::Row;
@@ -58,7 +59,7 @@ impl Judge<'_> {
         };
         let index = self.design_of(case, design.as_ref());
         let outcome = self.evidence.run(index, &self.designs[index])?;
-        Ok(service(outcome, &name.text).map(|found| found.unavailability))
+        Ok(service(outcome, &name.text).map(|found| found.judged_share(false)))
     }
 
     pub(super) fn value(
@@ -98,10 +99,24 @@ impl Judge<'_> {
                 note = service(run, &name.text).and_then(|found| overlooked(found, *quantity));
                 (run.engine, of_service(run, *quantity, name)?)
             }
-            Quantity::Lengths(lengths, name, part) => {
+            Quantity::Lengths(Lengths::Failover, name, part) => {
+                let crashes = self
+                    .evidence
+                    .crashes(index, &self.designs[index], &name.text)?;
+                let value = match crashes.map(|crashes| &crashes.times_s[..]) {
+                    None => {
+                        note = Some(Diagnostic::warning("plan-no-failover"));
+                        Estimate::exact(f64::NAN, confidence)
+                    }
+                    Some([]) => Estimate::exact(f64::INFINITY, confidence),
+                    Some(times_s) => of_times(times_s, *part, confidence),
+                };
+                ("simulate", value)
+            }
+            Quantity::Lengths(Lengths::Outage, name, part) => {
                 let run = self.evidence.run(index, &self.designs[index])?;
                 let found = service(run, &name.text);
-                let value = found.and_then(|found| of_lengths(found, *lengths, *part, confidence));
+                let value = found.and_then(|found| of_outages(found, *part, confidence));
                 let reason = || none_seen(run, &name.text);
                 ("simulate", value.ok_or_else(reason)?)
             }
@@ -132,6 +147,15 @@ impl Judge<'_> {
                 ("replay", value)
             }
         };
+        let is_central = matches!(
+            measure.what,
+            Quantity::OfService(OfService::Mttf, _)
+                | Quantity::Lengths(Lengths::Outage, ..)
+                | Quantity::Tally(_)
+        );
+        if is_central && !self.designs[index].scenario.ranges().is_empty() {
+            note = Some(Diagnostic::note("assumed-central-values"));
+        }
         Ok(Measured {
             what: what.trim().to_owned(),
             quantity: match &measure.what {
@@ -186,15 +210,23 @@ fn complement(number: &Number) -> f64 {
 fn of_service(run: &RunOutcome, quantity: OfService, name: &Word) -> Result<Estimate, RunError> {
     let reason = || none_seen(run, &name.text);
     let found = service(run, &name.text).ok_or_else(reason)?;
+    let ([down, failed], expected) = (
+        [false, true].map(|by_requests| found.judged_share(by_requests)),
+        found.expected.as_ref(),
+    );
     Ok(match quantity {
-        OfService::Availability => found.availability,
-        OfService::Unavailability => found.unavailability,
-        OfService::RequestAvailability => found.request_availability,
-        OfService::Downtime => found.downtime_s_per_year,
-        OfService::Outages => found.outages_per_year,
+        OfService::Availability => down.complement(),
+        OfService::Unavailability => down,
+        OfService::RequestAvailability => failed.complement(),
+        OfService::Downtime => down.scaled(Nanos::SECONDS_PER_YEAR),
+        OfService::Outages => expected
+            .and_then(|mean| mean.outages_per_year)
+            .unwrap_or(found.outages_per_year),
         OfService::Mttf => found.mttf_s,
         OfService::PlannedDowntime => match &found.planned {
-            Some(planned) => planned.planned_downtime_s_per_year,
+            Some(planned) => expected
+                .and_then(|mean| mean.planned_downtime_s_per_year)
+                .unwrap_or(planned.planned_downtime_s_per_year),
             None => Estimate::exact(0.0, run.confidence),
         },
         OfService::FailedRequests => {
@@ -204,21 +236,13 @@ fn of_service(run: &RunOutcome, quantity: OfService, name: &Word) -> Result<Esti
                     name.text
                 ))
             })?;
-            load.failed_requests_per_year
+            failed.scaled(load.requests_per_s * Nanos::SECONDS_PER_YEAR)
         }
     })
 }
 
-fn of_lengths(
-    found: &ServiceOutcome,
-    lengths: Lengths,
-    part: Part,
-    confidence: f64,
-) -> Option<Estimate> {
-    let quantiles = match lengths {
-        Lengths::Failover => found.failover_s.as_ref(),
-        Lengths::Outage => found.outage_s.as_ref(),
-    }?;
+fn of_outages(found: &ServiceOutcome, part: Part, confidence: f64) -> Option<Estimate> {
+    let quantiles = found.outage_s.as_ref()?;
     let within = |estimate: f64, [low, high]: [f64; 2]| Estimate {
         estimate,
         low,
@@ -226,10 +250,7 @@ fn of_lengths(
         confidence,
     };
     let intervals = &quantiles.intervals;
-    let steps = match lengths {
-        Lengths::Failover => &found.failover_steps,
-        Lengths::Outage => &found.outage_steps,
-    };
+    let steps = &found.outage_steps;
     Some(match part {
         Part::P50 => within(quantiles.p50, intervals.p50),
         Part::P95 => within(quantiles.p95, intervals.p95),
@@ -286,14 +307,19 @@ fn of_load(row: &Row, quantity: LoadQuantity) -> f64 {
 fn of_courses(courses: &[Course], which: CourseTime, part: Part, confidence: f64) -> Estimate {
     let mut times: Vec<f64> = courses.iter().map(|course| course.time_s(which)).collect();
     sort_numbers(&mut times);
+    of_times(&times, part, confidence)
+}
+
+/// A statistic of times in ascending order.
+fn of_times(times: &[f64], part: Part, confidence: f64) -> Estimate {
     let exact =
         |value: Option<&f64>| Estimate::exact(value.copied().unwrap_or(f64::NAN), confidence);
     match part {
         Part::Min => exact(times.first()),
         Part::Max => exact(times.last()),
-        Part::P50 => sample_quantile(&times, 0.50, confidence),
-        Part::P95 => sample_quantile(&times, 0.95, confidence),
-        Part::P99 => sample_quantile(&times, 0.99, confidence),
+        Part::P50 => sample_quantile(times, 0.50, confidence),
+        Part::P95 => sample_quantile(times, 0.95, confidence),
+        Part::P99 => sample_quantile(times, 0.99, confidence),
         Part::Mean if times.last().is_some_and(|time| time.is_infinite()) => {
             Estimate::exact(f64::INFINITY, confidence)
         }

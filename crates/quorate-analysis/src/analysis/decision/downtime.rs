@@ -5,7 +5,6 @@ use crate::automaton::Nanos;
 use crate::data::words::Text;
 use crate::estimate::{Estimate, independent_difference};
 use crate::runner::RunOutcome;
-use crate::runner::forecast::Forecast;
 use crate::runner::outcome::ServiceOutcome;
 
 /// Gives the paired difference between two designs in a service, by requests or by time.
@@ -23,19 +22,6 @@ pub(super) struct Downtimes<'a> {
     by_requests: Option<Vec<Option<Estimate>>>,
 }
 
-/// The share of time or of requests at the central values, and its forecast.
-pub(super) fn measured(
-    service: &ServiceOutcome,
-    by_requests: bool,
-) -> (Estimate, Option<&Forecast>) {
-    let failed = service.failed_share_with_outages();
-    let forecast = service.request_forecast.as_ref();
-    match by_requests && !failed.estimate.is_nan() {
-        true => (failed, forecast.or(service.forecast.as_ref())),
-        false => (service.unavailability, service.forecast.as_ref()),
-    }
-}
-
 impl<'a> Downtimes<'a> {
     pub fn of(
         outcomes: &'a [RunOutcome],
@@ -44,13 +30,10 @@ impl<'a> Downtimes<'a> {
     ) -> Downtimes<'a> {
         let results = || outcomes.iter().map(|one| one.service(service));
         let expected = |by_requests: bool| {
-            let all = || results().map(|one| Some(measured(one?, by_requests)));
-            let expected = |(central, forecast): (Estimate, Option<&Forecast>)| match forecast {
-                Some(forecast) => forecast.expected(central.confidence),
-                None => central.clamped(0.0, 1.0),
-            };
             let is_known = |share: &Estimate| !share.estimate.is_nan();
-            Vec::from_iter(all().map(|one| one.map(expected).filter(is_known)))
+            Vec::from_iter(
+                results().map(|found| Some(found?.expected_share(by_requests)).filter(is_known)),
+            )
         };
         let hides_failures = results().flatten().any(ServiceOutcome::hides_failures);
         let is_by_requests = hides_failures || results().flatten().any(|one| one.load.is_some());
@@ -92,11 +75,10 @@ impl<'a> Downtimes<'a> {
             return Estimate::exact(0.0, confidence);
         };
         let forecast = |design: usize| {
-            measured(
-                self.outcomes[design].service(self.service)?,
-                self.is_by_requests,
-            )
-            .1
+            self.outcomes[design]
+                .service(self.service)?
+                .measured(self.is_by_requests)
+                .1
         };
         let paired = match (forecast(a), forecast(b)) {
             (Some(a), Some(b)) => Some(a.minus(b, confidence)),

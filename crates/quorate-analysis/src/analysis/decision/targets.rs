@@ -1,11 +1,9 @@
 //! Whether a design meets the targets and limits that its scenario states.
 
 use super::TargetStatus;
-use super::downtime::measured;
 use crate::analysis::latency_target::Missed;
 use crate::analysis::load::year::YearLoad;
 use crate::analysis::planning_year;
-use crate::estimate::Estimate;
 use crate::runner::RunOutcome;
 use crate::runner::description::Description;
 use crate::runner::outcome::ServiceOutcome;
@@ -105,13 +103,11 @@ pub fn availability_status(service: &ServiceOutcome, target: Option<f64>) -> Opt
 
 /// The status of the availability target and of the latency objective.
 fn statuses(service: &ServiceOutcome, target: Option<f64>) -> [Option<TargetStatus>; 2] {
-    let (central, forecast) = measured(service, service.load.is_some());
-    let expected = forecast.map_or(central, |one| one.expected(central.confidence));
-    let status = |share: &Estimate, target: f64| match TargetStatus::of(share, target) {
-        // The central values alone do not tell the mean over the ranges.
-        TargetStatus::Met if service.has_ranges && forecast.is_none() => TargetStatus::Undecided,
-        status => status,
-    };
-    let latency = Missed::of(service).map(|Missed { share, target }| status(&share, target.share));
-    [target.map(|target| status(&expected, target)), latency]
+    let expected = service.expected_share(service.load.is_some());
+    let latency =
+        Missed::of(service).map(|Missed { share, target }| service.status(share, target.share));
+    [
+        target.map(|target| service.status(expected, target)),
+        latency,
+    ]
 }

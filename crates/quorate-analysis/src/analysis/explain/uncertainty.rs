@@ -109,6 +109,7 @@ impl Question<'_> {
         let Some(forecaster) = ServiceForecaster::new(&[self.design], service, config, 1) else {
             return Ok(());
         };
+        progress.about("forecast");
         let (found, diagnostics) = forecaster.alone(scenario, central, progress)?;
         explanation.diagnose(diagnostics);
         let Some(found) = found else {

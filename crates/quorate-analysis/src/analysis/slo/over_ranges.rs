@@ -61,6 +61,7 @@ pub(super) fn add(
         return Ok(());
     };
     let names = Vec::from_iter(report.services.iter().map(|(name, _)| name.clone()));
+    progress.about("forecast");
     let mut forecasts = forecaster.forecast(design, &names, central, progress)?;
     let replications = central.replications / DIVISOR;
     // A power of two of Sobol points covers the inputs evenly.

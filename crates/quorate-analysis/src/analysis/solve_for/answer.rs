@@ -12,11 +12,15 @@ use crate::analysis::sizing::{self, Score};
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
 use crate::experiment::error::AnalysisError;
+use crate::runner::disaster::DisasterRecovery;
+use crate::runner::evaluator::{Evaluator, Purpose};
+use crate::runner::request::Request;
 use crate::runner::select::{self, Budget};
-use crate::runner::{ProgressObserver, RunConfig, RunError};
-use crate::scenario::Scenario;
+use crate::runner::target::TargetStatus;
+use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, disaster};
 use crate::scenario::advice::{Overrides, Variant};
 use crate::scenario::read::settings::Setting;
+use crate::scenario::{Files, Scenario};
 use std::sync::atomic::Ordering;
 
 /// Attempts to find a written value that meets the target.
@@ -32,6 +36,9 @@ const WRITING_ERROR: f64 = 0.01;
 /// The steps to the safe side where a full run does not confirm a number of the load, in ln(factor).
 const RETREATS: [f64; 8] = [0.0, 0.005, 0.015, 0.03, 0.06, 0.12, 0.25, 0.5];
 
+/// With ranges, a run of the search has the replications of a full one divided by this.
+const SEARCH_DIVISOR: u64 = 4;
+
 /// The result of one set of values.
 #[derive(Clone)]
 pub struct Trial {
@@ -43,6 +50,8 @@ pub struct Trial {
     pub failed_share: Option<Estimate>,
     /// Where it has a latency objective.
     pub missed: Option<Missed>,
+    /// For settings of a data set: its RPO or RTO as a multiple of the target, whichever is larger.
+    pub recovery: f64,
     /// What a user of these values should know.
     pub remarks: Vec<Diagnostic>,
 }
@@ -53,9 +62,16 @@ impl Trial {
         self.failed_share.unwrap_or(self.unavailability)
     }
 
-    /// One unavailability for that target and the latency objective.
+    /// One unavailability for that target, the latency objective, and the RPO and RTO.
     pub fn judged(&self, allowed: f64) -> Estimate {
-        latency_target::joint(self.down(), allowed, self.missed)
+        let joint = latency_target::joint(self.down(), allowed, self.missed);
+        let least = (self.recovery * allowed).min(1.0);
+        Estimate {
+            estimate: joint.estimate.max(least),
+            low: joint.low.max(least),
+            high: joint.high.max(least),
+            ..joint
+        }
     }
 }
 
@@ -79,6 +95,8 @@ pub struct Question<'a> {
     pub design: Variant<'a>,
     /// The design as it is.
     pub scenario: &'a Scenario,
+    pub files: &'a (dyn Files + Sync),
+    pub request: Request,
     pub service: &'a str,
     /// The unavailability that the target allows.
     pub allowed: f64,
@@ -262,7 +280,7 @@ impl Question<'_> {
             Vec::from(RETREATS.map(|step| written(bracket.met * libm::exp(to_safety * step))));
         values.dedup();
         for (at, set) in values {
-            match self.run(at, set, self.full_config, &Budget::ALONE)? {
+            match self.run(at, set, true)? {
                 Ok(trial) if meets(&trial.judged(self.allowed), self.allowed) => {
                     answer.chosen = Some(trial);
                     break;
@@ -303,7 +321,7 @@ impl Question<'_> {
     ) -> Result<Option<Trial>, RunError> {
         for _ in 0..CONFIRMATIONS {
             let set = written(at);
-            let trial = self.run(at, set.clone(), self.full_config, &Budget::ALONE)?;
+            let trial = self.run(at, set.clone(), true)?;
             let Ok(trial) = trial else {
                 return Ok(None);
             };
@@ -330,7 +348,17 @@ impl Question<'_> {
         answer: &mut Answer,
     ) -> Result<Option<Estimate>, RunError> {
         let words = in_words(&set);
-        match self.run(at, set, self.config, &Budget::AMONG_MANY)? {
+        let mut result = self.run(at, set.clone(), false)?;
+        // Whole numbers are not confirmed later, so a rough forecast must not pass one over.
+        let is_open = |trial: &Trial| {
+            TargetStatus::at_most(&trial.judged(self.allowed), self.allowed)
+                == TargetStatus::Undecided
+        };
+        let is_count = set.iter().all(|(_, value)| value.parse::<u64>().is_ok());
+        if is_count && !self.scenario.ranges().is_empty() && result.as_ref().is_ok_and(is_open) {
+            result = self.run(at, set, true)?;
+        }
+        match result {
             Ok(trial) => {
                 let down = trial.judged(self.allowed);
                 answer.trials.push(trial);
@@ -354,8 +382,7 @@ impl Question<'_> {
         &self,
         at: f64,
         set: Overrides,
-        config: &RunConfig,
-        budget: &Budget,
+        is_full: bool,
     ) -> Result<Result<Trial, Rejected>, RunError> {
         if self.progress.stop().load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
@@ -364,24 +391,7 @@ impl Question<'_> {
             Ok(scenario) => scenario,
             Err(rejected) => return Ok(Err(rejected)),
         };
-        let (service, files, progress) = (self.service, self.design.files, self.progress);
-        let run = if objective::has_demand(&scenario, service) {
-            let target = Objective {
-                service,
-                allowed: self.allowed,
-                first: self.may_extend.then_some(config.replications),
-                budget,
-            };
-            target.run(
-                &objective::with_demands_only(&scenario),
-                files,
-                config,
-                progress,
-            )?
-        } else {
-            let asked = |name: &str| name == service;
-            select::estimate(&scenario, files, config, &asked, budget, progress)?
-        };
+        let (service, run) = (self.service, self.evaluate(&scenario, is_full)?);
         let Some(found) = run.service(service) else {
             return Ok(Err(Rejected {
                 kind: Rejection::Invalid,
@@ -395,14 +405,72 @@ impl Question<'_> {
         let placement = modification::placement(self.scenario, &scenario);
         let mut remarks: Vec<Diagnostic> = placement.into_iter().map(placed).collect();
         remarks.extend(modification::new_refusal(self.scenario, &scenario).map(refused));
+        let (design, stop) = ((&scenario, self.design.files), self.progress.stop());
+        let mut recovery = 0.0;
+        if scenario.has_recovery_targets() && set.iter().any(|(path, _)| path.starts_with("data."))
+        {
+            recovery = disaster::of(design, run.seed, stop)
+                .iter()
+                .map(DisasterRecovery::share_of_targets)
+                .fold(0.0, f64::max);
+            remarks.push(Diagnostic::warning("solve-for-recovery-targets"));
+        } else {
+            remarks.extend(disaster::missed_targets(design, run.seed, stop));
+        }
         Ok(Ok(Trial {
             at,
             set,
-            unavailability: found.unavailability,
-            failed_share: objective::failed_share(found),
+            recovery,
+            unavailability: found.judged_share(false),
+            failed_share: found.load.as_ref().map(|_| found.judged_share(true)),
             missed: Missed::of(found),
             remarks,
         }))
+    }
+
+    /// With ranges, a full evaluation is that of `run`.
+    fn evaluate(&self, scenario: &Scenario, is_full: bool) -> Result<RunOutcome, RunError> {
+        let (service, files, progress) = (self.service, self.files, self.progress);
+        if !scenario.ranges().is_empty() {
+            let mut scenario = scenario.clone();
+            if !is_full {
+                scenario.run.replications = scenario.run.replications.div_ceil(SEARCH_DIVISOR);
+                scenario.counts_data_loss = false;
+                scenario
+                    .services
+                    .retain(|spec| spec.name == service || spec.demand.is_some());
+            }
+            let design = (&scenario, files);
+            return Evaluator::new(&self.request, &[design], Purpose::Compared)?
+                .availability(design, progress);
+        }
+        let (config, budget) = if is_full {
+            (self.full_config, &Budget::ALONE)
+        } else {
+            (self.config, &Budget::AMONG_MANY)
+        };
+        if !objective::has_demand(scenario, service) {
+            return select::estimate(
+                scenario,
+                files,
+                config,
+                &|name| name == service,
+                budget,
+                progress,
+            );
+        }
+        let target = Objective {
+            service,
+            allowed: self.allowed,
+            first: self.may_extend.then_some(config.replications),
+            budget,
+        };
+        target.run(
+            &objective::with_demands_only(scenario),
+            files,
+            config,
+            progress,
+        )
     }
 }
 

@@ -99,6 +99,9 @@ pub struct SolveForReport {
     /// With a latency objective: the requests that miss it in each of `tried`, where JSON has them.
     #[serde(skip)]
     pub tried_missed_shares: Vec<Estimate>,
+    /// The `at` of each of `tried` that misses an RPO or RTO.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) misses_recovery_at: Vec<f64>,
     /// Whether numbers of the load were varied.
     #[serde(default)]
     #[doc(hidden)]
@@ -215,6 +218,7 @@ impl SolveForReport {
             binding: None,
             demand: None,
             tried_missed_shares: Vec::new(),
+            misses_recovery_at: Vec::new(),
             is_of_load: false,
             series_end: None,
             what: about.what.to_owned(),
@@ -277,6 +281,11 @@ impl SolveForReport {
             set: target::assignments(&trial.set),
         };
         report.tried = trials.iter().map(tried).collect();
+        report.misses_recovery_at = trials
+            .iter()
+            .filter(|trial| trial.recovery > 1.0)
+            .map(|trial| trial.at)
+            .collect();
         let missed = trials.iter().filter_map(|trial| trial.missed);
         report.tried_missed_shares = missed.map(|missed| missed.share).collect();
         if notes.iter().any(|one| one.is("latency-unreachable")) {

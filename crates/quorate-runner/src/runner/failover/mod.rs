@@ -49,7 +49,7 @@ impl ServiceOutcome {
 }
 
 /// Adds the failover time of each service, unless the design cannot be examined.
-pub fn add(
+pub(super) fn add(
     outcome: &mut RunOutcome,
     (scenario, files): (&Scenario, &dyn Files),
     stop: &AtomicBool,

@@ -13,7 +13,7 @@ pub(in crate::runner) struct Mean {
     /// The weighted value of each point.
     pub values: Vec<f64>,
     /// The estimate of each scrambling.
-    estimates: [f64; SCRAMBLINGS],
+    pub(super) estimates: [f64; SCRAMBLINGS],
 }
 
 impl std::fmt::Debug for Mean {

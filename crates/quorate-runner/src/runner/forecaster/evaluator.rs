@@ -105,7 +105,7 @@ fn index_of(service: &str, scenario: &Scenario) -> usize {
     index.expect("only services of the design are evaluated")
 }
 
-pub(super) struct Evaluator<'a> {
+pub(super) struct PointEvaluator<'a> {
     pub scenario: &'a Scenario,
     pub files: &'a (dyn Files + Sync),
     pub services: Vec<String>,
@@ -113,7 +113,7 @@ pub(super) struct Evaluator<'a> {
     pub observer: &'a dyn ProgressObserver,
 }
 
-impl Evaluator<'_> {
+impl PointEvaluator<'_> {
     /// A scenario with only these services, their requests and their lost writes.
     fn part(&self, scenario: &Scenario) -> Scenario {
         let mut part = Refiner::new(scenario, self.files, &self.config, self.observer)

@@ -17,7 +17,7 @@ use super::outcome::{EngineKind, RunOutcome};
 use super::{ProgressObserver, RunConfig, RunError, precision};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::scenario::{Files, Scenario};
-use evaluator::Evaluator;
+use evaluator::PointEvaluator;
 use points::Measure;
 pub(super) use points::{Point, Series};
 pub(super) use sampler::Plan;
@@ -39,6 +39,7 @@ pub type Design<'a> = (&'a Scenario, &'a (dyn Files + Sync));
 pub type Baseline<'a> = (&'a Forecast, Option<&'a Forecast>);
 
 /// Forecasts designs from the same Sobol points and the same random numbers.
+#[derive(Clone)]
 pub struct Forecaster {
     space: Space,
     config: RunConfig,
@@ -89,7 +90,7 @@ impl Forecaster {
 
     /// With half the sampling error, for a decision that is close.
     #[must_use]
-    pub fn with_more_effort(mut self) -> Forecaster {
+    pub(super) fn with_more_effort(mut self) -> Forecaster {
         self.config.replications = self.config.replications.saturating_mul(4);
         self
     }
@@ -237,9 +238,8 @@ impl Forecaster {
         (scenario, files): Design<'a>,
         services: Vec<String>,
         observer: &'a dyn ProgressObserver,
-    ) -> Evaluator<'a> {
-        observer.about("forecast");
-        Evaluator {
+    ) -> PointEvaluator<'a> {
+        PointEvaluator {
             scenario,
             files,
             services,

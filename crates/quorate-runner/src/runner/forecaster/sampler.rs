@@ -2,7 +2,7 @@
 //! are averaged. The pilot stays out of the mean, which it would bias.
 
 use super::effort::Effort;
-use super::evaluator::{Evaluation, Evaluator, Method, Work};
+use super::evaluator::{Evaluation, Method, PointEvaluator, Work};
 use super::layout::Layout;
 use super::points::{Measure, Point, Series};
 use super::proposal::{Proposal, effective_points};
@@ -115,7 +115,7 @@ impl Sample {
 type Evaluated = (Point, Result<Evaluation, RunError>);
 
 pub(super) struct Sampler<'a> {
-    pub evaluator: Evaluator<'a>,
+    pub evaluator: PointEvaluator<'a>,
     dimensions: &'a [usize],
     effort: Effort,
     /// The work of a simulated point before any pilot.
@@ -128,7 +128,7 @@ pub(super) struct Sampler<'a> {
 impl<'a> Sampler<'a> {
     /// Measures the cost of a point at the central values.
     pub fn new(
-        evaluator: Evaluator<'a>,
+        evaluator: PointEvaluator<'a>,
         dimensions: &'a [usize],
         takes_incidents: bool,
     ) -> Result<Sampler<'a>, RunError> {
@@ -377,7 +377,7 @@ impl<'a> Sampler<'a> {
         numbers: std::ops::Range<usize>,
         plan: &Plan,
     ) -> Result<Vec<Evaluated>, RunError> {
-        let Evaluator {
+        let PointEvaluator {
             observer, config, ..
         } = &self.evaluator;
         let most = (PILOT_ROUNDS.0 * self.effort.pilot_points + self.effort.most_points) as u64;

@@ -29,6 +29,8 @@ pub struct Breakdown {
     pub data_loss: BTreeMap<String, LostWrites>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub planned_downtime_s_per_year: Option<Estimate>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outages_per_year: Option<Estimate>,
 }
 
 impl Breakdown {
@@ -45,6 +47,10 @@ impl Breakdown {
                 false => names.causes(&sum.root_causes),
             },
             attribution: attribution(model.services()[service].blame.causes(), &sum.cause_s),
+            outages_per_year: Some(runs.per_year(
+                &|totals| totals.services[service].outages,
+                runs.largest(|totals| totals.outages[service]),
+            )),
             risks: risks::table(runs, service, (scenario, names)),
             lost_writes: (!systems.is_empty()).then(|| runs.lost_writes(&systems)),
             data_loss: systems

@@ -96,9 +96,6 @@ pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summ
             summary.caution(note);
         }
     }
-    if report.assumed.has_ranges() {
-        summary.caution(&message("solve-at-central-values"));
-    }
     targets::caution_if_static(&mut summary, design);
     summary
 }
@@ -200,25 +197,26 @@ fn applied_factors(report: &SolveForReport) -> Option<(f64, f64)> {
 
 fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> SummaryTable {
     let has_availability = targets::has_availability(report.latency);
-    let row =
-        |value: String, [bad, down]: [Estimate; 2], missed: Option<Estimate>, is_answer: bool| {
-            let status = TargetStatus::of(&report.judged(bad, missed), report.target);
-            let result = match () {
-                () if is_answer => message("solve-met-answer"),
-                () if status == TargetStatus::Met => message("target-met"),
-                () if status == TargetStatus::Missed => message("target-not-met"),
-                () => message("target-undecided"),
-            };
-            let in_time = report.latency.zip(missed);
-            let cells = [
-                Some(value),
-                has_availability.then(|| targets::availability(&bad, report.target)),
-                in_time.map(|(goal, missed)| targets::availability(&missed, goal.objective.share)),
-                Some(digits::duration(&yearly(down))),
-                Some(summary.text(&result)),
-            ];
-            Vec::from_iter(cells.into_iter().flatten())
-        };
+    let row = |value: String,
+               [bad, down]: [Estimate; 2],
+               missed: Option<Estimate>,
+               known: Option<Diagnostic>| {
+        let status = TargetStatus::of(&report.judged(bad, missed), report.target);
+        let result = known.unwrap_or_else(|| match status {
+            TargetStatus::Met => message("target-met"),
+            TargetStatus::Missed => message("target-not-met"),
+            TargetStatus::Undecided => message("target-undecided"),
+        });
+        let in_time = report.latency.zip(missed);
+        let cells = [
+            Some(value),
+            has_availability.then(|| targets::availability(&bad, report.target)),
+            in_time.map(|(goal, missed)| targets::availability(&missed, goal.objective.share)),
+            Some(digits::duration(&yearly(down))),
+            Some(summary.text(&result)),
+        ];
+        Vec::from_iter(cells.into_iter().flatten())
+    };
     let mut rows: Vec<(f64, Vec<String>)> = Vec::new();
     let answer = report.at.zip(report.unavailability).map(|(at, down)| {
         let value_of = |path: &str| {
@@ -246,7 +244,7 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
                 value,
                 [report.failed_share.unwrap_or(down), down],
                 report.missed_share,
-                true,
+                Some(message("solve-met-answer")),
             ),
         )
     });
@@ -260,7 +258,15 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
         if !known.any(|(at, row)| is_near(*at) || row[0] == value) {
             rows.push((
                 tried.at,
-                row(value, [tried.judged(), tried.unavailability], missed, false),
+                row(
+                    value,
+                    [tried.judged(), tried.unavailability],
+                    missed,
+                    report
+                        .misses_recovery_at
+                        .contains(&tried.at)
+                        .then(|| message("solve-misses-recovery")),
+                ),
             ));
         }
     }
