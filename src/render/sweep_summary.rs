@@ -4,6 +4,7 @@ use crate::render::sweep_table::SweepTable;
 use quorate_analysis::report::files::sweep::Row;
 use quorate_analysis::report::settings;
 use quorate_analysis::report::text::digits::money;
+use quorate_analysis::report::text::forecast::rough;
 use quorate_analysis::report::text::summary::design::{self, marked, shortened};
 use quorate_analysis::report::text::summary::scores::{Measure, Scores, Setting, key};
 use quorate_analysis::report::text::summary::timeline::{Labels, at_most};
@@ -43,6 +44,19 @@ pub(crate) fn of(scores: &Scores<'_>, wording: Wording) -> Summary {
         scores.space.name.unwrap_or(sample.scenario()),
         wording.language(),
     );
+    let missed = scores
+        .settings
+        .iter()
+        .filter(|setting| setting.recovery.1 == Some(false))
+        .count();
+    if missed > 0 {
+        summary.verdict(
+            Tone::Bad,
+            &message("sweep-recovery-missed")
+                .value("count", missed)
+                .value("points", scores.settings.len()),
+        );
+    }
     let (chosen, how) = select(scores, &unbeaten);
     let mut table = table(
         &summary,
@@ -69,7 +83,11 @@ pub(crate) fn of(scores: &Scores<'_>, wording: Wording) -> Summary {
             .value("method", method(sample)),
     );
     if scores.has_forecast() {
-        legend.push(message("sweep-legend-forecast"));
+        legend.push(if scores.lacks_means {
+            message("sweep-legend-forecast")
+        } else {
+            message("sweep-legend-means")
+        });
     }
     table
         .legend
@@ -263,10 +281,19 @@ fn table(
     let point = column(titled(message("sweep-column-point")), &|_, one| {
         (one.point + 1).to_string()
     });
-    let mut costs = Vec::new();
+    let mut fixed = Vec::new();
     if scores.space.costs.is_some() {
         let cell = |_, one: &Setting| scores.cost(one).map(money).unwrap_or_default();
-        costs.push(column(titled(message("sweep-column-cost")), &cell));
+        fixed.push(column(titled(message("sweep-column-cost")), &cell));
+    }
+    if scores
+        .settings
+        .iter()
+        .any(|setting| setting.recovery != Default::default())
+    {
+        fixed.push(column("RPO / RTO".to_owned(), &|_, setting| {
+            recovery(setting, summary)
+        }));
     }
     let worst = column(titled(scores.measure_name()), &|index, one| {
         marked(measure.text(&one.worst.0), is_marked(unbeaten, index))
@@ -321,7 +348,7 @@ fn table(
 
     let paths = [false, true].map(|is_short| path_columns(scores, chosen, is_short));
     let rows = |paths: &[Column], results: &[Column]| {
-        let columns = [std::slice::from_ref(&point), paths, &costs, results].concat();
+        let columns = [std::slice::from_ref(&point), paths, &fixed, results].concat();
         let row = |row: usize| Vec::from_iter(columns.iter().map(|column| column[row].clone()));
         Vec::from_iter((0..=chosen.len()).map(row))
     };
@@ -356,6 +383,19 @@ fn table(
             .iter()
             .map(|line| format!("{}.", summary.text(line)))
             .collect(),
+    }
+}
+
+/// `27 min / 4 h (met)`.
+fn recovery(setting: &Setting, summary: &Summary) -> String {
+    let (times, is_met) = setting.recovery;
+    let times = times
+        .map(|time| time.map_or("?".to_owned(), |seconds| digits::duration(&rough(seconds))))
+        .join(" / ");
+    match is_met {
+        None => times,
+        Some(true) => format!("{times} ({})", summary.text(&message("target-met"))),
+        Some(false) => format!("{times} ({})", summary.text(&message("target-not-met"))),
     }
 }
 

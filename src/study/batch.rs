@@ -8,6 +8,7 @@ use super::points::Points;
 use super::remarks::{self, Remarks};
 use super::store::{Plan, Store};
 use quorate_analysis::report::files::sweep::{Columns, Making, Row};
+use quorate_analysis::report::files::sweep_extras::{Extra, Extras};
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use quorate_core::scenario::error::Result as ScenarioResult;
@@ -19,7 +20,8 @@ use quorate_engine::engine::streams;
 use quorate_model::protocol::CATALOGUE;
 use quorate_runner::experiment::inspect;
 use quorate_runner::experiment::scripted;
-use quorate_runner::runner::forecaster::Forecaster;
+use quorate_runner::runner::evaluator::{self, Evaluator, Purpose};
+use quorate_runner::runner::outcome::is_static_model;
 use quorate_runner::runner::request::{EngineName, RareMethod, Request};
 use quorate_runner::runner::share::Shares;
 use quorate_runner::runner::{Failure, ProgressObserver, RunError, RunOutcome, parallel};
@@ -37,10 +39,6 @@ const WAVE: Duration = Duration::from_millis(500);
 const WAVE_POINTS: usize = 8;
 /// Chains of states can take gigabytes each.
 const WAVE_CHAINS: usize = 2;
-
-/// The forecast of a point gets this fraction of the work that a single forecast may always take.
-/// It is fixed, so that a row does not depend on the number of points.
-const FORECAST_SHARING: usize = 32;
 
 /// Points that are ready to be computed.
 pub struct Batch<'a> {
@@ -116,12 +114,7 @@ impl Batch<'_> {
                 plans.push(plan);
             }
         }
-        if plans.iter().any(|plan| plan.has_forecast) {
-            self.columns.add_forecast();
-        }
-        if plans.iter().any(|plan| plan.has_latency) {
-            self.columns.add_latency();
-        }
+        plans.iter().for_each(|plan| self.columns.add(plan.extras));
         let is_nowhere = |name: &&String| !lists.iter().any(|list| list.contains(name));
         match self.services.iter().find(is_nowhere) {
             Some(name) => Err(no_service(name, &self.scenario(0)?).into()),
@@ -152,16 +145,24 @@ impl Batch<'_> {
         plan.revision = scenario
             .revision()
             .max(scenario.environment.profile_revision);
-        plan.has_forecast = self.has_forecast(index, &scenario);
-        plan.has_latency = self.scripts.is_empty()
-            && (scenario.behaviours()).any(|(_, one)| one.clients.latency.is_some());
+        plan.extras = self.extras(&scenario);
         Ok(plan)
     }
 
-    fn has_forecast(&self, index: usize, scenario: &Scenario) -> bool {
-        !scenario.ranges().is_empty()
-            && self.script(index).is_none()
-            && self.columns.can_be_forecast()
+    fn extras(&self, scenario: &Scenario) -> Extras {
+        Extras::those(|extra| match extra {
+            _ if !self.scripts.is_empty() => false,
+            Extra::Forecast | Extra::Expected => {
+                !scenario.ranges().is_empty() && self.columns.can_be_forecast()
+            }
+            Extra::Latency => scenario
+                .behaviours()
+                .any(|(_, demand)| demand.clients.latency.is_some()),
+            Extra::Failover => {
+                self.points.times_failovers() && scenario.has_nodes && !is_static_model(scenario)
+            }
+            Extra::Recovery => !scenario.data_sets.is_empty(),
+        })
     }
 
     fn keeps(&self, service: &str) -> bool {
@@ -336,7 +337,7 @@ impl Batch<'_> {
             self.points.counts_data_loss() || measures.any(|one| LOSS_MEASURES.contains(one));
         let (scenario, fingerprints) = self.fingerprinted(index)?;
         let scenario = &Scenario {
-            counts_data_loss,
+            counts_data_loss: counts_data_loss || evaluator::is_sampled_jointly(&scenario),
             ..scenario
         };
         let files = self.files(index);
@@ -350,23 +351,23 @@ impl Batch<'_> {
             let rows = self.columns.scripted_rows(&values, &making, &found);
             return Ok(Point { rows, run: None });
         }
-        let asked = self.request.asked()?;
-        let mut run = asked
-            .among_many(scenario, files, effort, watcher)
-            .map_err(failed)?;
-        run.services.retain(|(name, _)| self.keeps(name));
         let design = (
             scenario,
             self.sources[self.points.scenario(index)].files.as_ref(),
         );
-        if self.has_forecast(index, scenario)
-            && let Some(forecaster) = Forecaster::new(&[design], effort)
-        {
-            let forecaster = forecaster.among(FORECAST_SHARING);
-            forecaster
-                .complete(&mut run, design, watcher)
-                .map_err(failed)?;
+        let (extras, mut evaluator) = (
+            self.extras(scenario),
+            Evaluator::new(&self.request, &[design], Purpose::Point)?,
+        );
+        if !extras.has(Extra::Forecast) {
+            evaluator = evaluator.without_forecast();
         }
+        let mut run = evaluator.availability(design, watcher).map_err(failed)?;
+        if extras.has(Extra::Failover) {
+            evaluator::add_failover(&mut run, (scenario, files), watcher);
+        }
+        evaluator::add_recovery(&mut run, (scenario, files), watcher);
+        run.services.retain(|(name, _)| self.keeps(name));
         // A stop may also have cut short what follows the replications.
         if run.interrupted || watcher.stop().load(Ordering::Relaxed) {
             return Err(Failure::Interrupted);

@@ -168,6 +168,10 @@ impl Points for Grid {
         (all.map(|(path, value, _)| (path.clone(), value.clone()))).collect()
     }
 
+    fn times_failovers(&self) -> bool {
+        true
+    }
+
     fn counts_data_loss(&self) -> bool {
         self.counts_data_loss
     }

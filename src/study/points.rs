@@ -33,6 +33,12 @@ pub trait Points: Sync {
         true
     }
 
+    /// Whether rows have the failover time, although no measure names it.
+    #[doc(hidden)]
+    fn times_failovers(&self) -> bool {
+        false
+    }
+
     /// Whether runs count lost writes even if no column keeps them.
     fn counts_data_loss(&self) -> bool {
         false

@@ -50,12 +50,8 @@ pub(super) fn figures(rows: &[Row], columns: &Columns) -> Option<u64> {
         .iter()
         .flat_map(|row| measures.iter().map(|name| row.found(name)));
     let numbers = found.flat_map(|one| [one.estimate, one.low, one.high]);
-    let forecasts = rows.iter().filter_map(|row| row.forecast(true));
-    Some(fnv1a(
-        numbers
-            .chain(forecasts.flatten())
-            .flat_map(f64::to_le_bytes),
-    ))
+    let extras = rows.iter().flat_map(|row| row.extra_text().bytes());
+    Some(fnv1a(numbers.flat_map(f64::to_le_bytes).chain(extras)))
 }
 
 /// Warns of each swept path whose values all give the same figures, whatever the other paths are.

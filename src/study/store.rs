@@ -16,6 +16,7 @@ use earlier::Origin;
 use quorate_analysis::report::files::lock::{Lock, NoLock};
 use quorate_analysis::report::files::replace::{prepare, replace_with};
 use quorate_analysis::report::files::sweep::{Columns, Making, Row};
+use quorate_analysis::report::files::sweep_extras::Extras;
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::sort::Sort;
@@ -39,10 +40,8 @@ pub struct Plan {
     /// Its services, in order.
     pub services: Arc<[String]>,
     pub(super) remarks: Arc<Remarks>,
-    /// Whether its rows have forecasts.
-    pub(super) has_forecast: bool,
-    /// Whether a demand has a latency objective.
-    pub(super) has_latency: bool,
+    /// The optional columns that its rows fill.
+    pub(super) extras: Extras,
     /// The revision in which one of its models last changed.
     pub(super) revision: u32,
     key: u64,
@@ -65,8 +64,7 @@ impl Plan {
             making,
             services: services.into(),
             remarks: Arc::default(),
-            has_forecast: false,
-            has_latency: false,
+            extras: Extras::default(),
             fingerprints: Fingerprints::default(),
             meaning_key: None,
             spelling: Box::default(),

@@ -15,7 +15,7 @@ pub(super) const FORECAST_COLUMNS: [&str; 6] = [
 ];
 
 /// The cells of [`FORECAST_COLUMNS`]; empty where the service has no such forecast.
-pub(super) fn forecast_cells(service: &ServiceOutcome) -> impl Iterator<Item = String> {
+fn forecast_cells(service: &ServiceOutcome) -> impl Iterator<Item = String> {
     [&service.forecast, &service.request_forecast]
         .into_iter()
         .flat_map(|forecast| match forecast {

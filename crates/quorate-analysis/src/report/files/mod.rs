@@ -11,4 +11,5 @@ pub mod parquet;
 #[cfg(feature = "files")]
 pub mod replace;
 pub mod sweep;
+pub mod sweep_extras;
 pub mod trace;

@@ -5,7 +5,7 @@
 //! comes out tomorrow byte for byte. Files are read and written row by row, because those of
 //! large sweeps are long.
 
-use super::csv::{FORECAST_COLUMNS, forecast_cells};
+use super::sweep_extras::{Extras, ends};
 use crate::estimate::{Estimate, Quantiles};
 use crate::experiment::scripted::Scripted;
 use crate::report::escape::{csv_cell, without_controls};
@@ -32,13 +32,6 @@ const MADE: [&str; 12] = [
     "confidence",
     "events",
     "service",
-];
-/// The last measures of a sweep in which some demand has a latency objective.
-const LATENCY: [&str; 4] = [
-    "latency_p50_s",
-    "latency_p95_s",
-    "latency_p99_s",
-    "latency_missed_share",
 ];
 /// All that a point's numbers depend on, known before it is computed.
 #[derive(Clone, Debug, PartialEq)]
@@ -69,10 +62,7 @@ pub struct Columns {
     paths: Vec<String>,
     /// What was found; each has an estimate and the ends of its interval.
     measures: Arc<[&'static str]>,
-    /// Whether rows end with forecasts, because some point has uncertain inputs.
-    has_forecast: bool,
-    /// Whether the measures of [`LATENCY`] follow.
-    has_latency: bool,
+    extras: Extras,
 }
 
 /// One point and service. Sweeps have hundreds of thousands of them.
@@ -82,7 +72,7 @@ pub struct Row {
     text: Box<str>,
     ends: Box<[u32]>,
     paths: usize,
-    has_forecast: bool,
+    extras: Extras,
     measures: Arc<[&'static str]>,
 }
 
@@ -92,8 +82,7 @@ impl Columns {
         Columns {
             paths,
             measures: MEASURES.into(),
-            has_forecast: false,
-            has_latency: false,
+            extras: Extras::default(),
         }
     }
 
@@ -117,21 +106,13 @@ impl Columns {
         shares.iter().any(|name| self.measures.contains(name))
     }
 
-    /// Appends the columns of forecasts.
-    #[cfg(feature = "studies")]
+    /// Appends optional columns.
     #[doc(hidden)]
-    pub fn add_forecast(&mut self) {
-        self.has_forecast = true;
+    pub fn add(&mut self, extras: Extras) {
+        self.extras = self.extras.union(extras);
     }
 
-    /// Appends the columns of latency.
-    #[cfg(feature = "studies")]
-    #[doc(hidden)]
-    pub fn add_latency(&mut self) {
-        self.has_latency = true;
-    }
-
-    /// Appends the columns of forecasts and of latency that a stored file of this sweep has.
+    /// Appends the optional columns that a stored file of this sweep has.
     #[cfg(feature = "studies")]
     #[doc(hidden)]
     pub fn add_those_of(&mut self, file: &mut dyn Read) {
@@ -141,8 +122,7 @@ impl Columns {
             .ok()
             .and_then(|header| self.variant(header))
         {
-            self.has_forecast |= stored.has_forecast;
-            self.has_latency |= stored.has_latency;
+            self.add(stored.extras);
         }
     }
 
@@ -152,21 +132,11 @@ impl Columns {
         if !header.iter().take(FRONT.len()).eq(FRONT) {
             return None;
         }
-        let has = |name: &str| header.iter().any(|column| column == name);
         let variant = Columns {
-            has_forecast: has(FORECAST_COLUMNS[0]),
-            has_latency: has(LATENCY[0]),
+            extras: Extras::in_header(header),
             ..self.clone()
         };
         (variant.header() == *header).then_some(variant)
-    }
-
-    fn forecast_columns(&self) -> &'static [&'static str] {
-        if self.has_forecast {
-            &FORECAST_COLUMNS
-        } else {
-            &[]
-        }
     }
 
     /// The measures.
@@ -191,7 +161,7 @@ impl Columns {
         let ends = ["", "_low", "_high"];
         let with_ends = |name: &&str| ends.map(|end| format!("{name}{end}"));
         let found = self.measures.iter().flat_map(with_ends);
-        let latency = LATENCY.iter().filter(|_| self.has_latency);
+
         let fixed = |names: &[&str]| names.iter().map(|n| (*n).to_owned()).collect::<Vec<_>>();
         fixed(&FRONT)
             .into_iter()
@@ -199,8 +169,11 @@ impl Columns {
             .chain(fixed(&MADE))
             .chain(found)
             .chain(["warnings".to_owned()])
-            .chain(fixed(self.forecast_columns()))
-            .chain(latency.flat_map(with_ends))
+            .chain(
+                self.extras
+                    .columns()
+                    .map(|(name, suffix)| format!("{name}{suffix}")),
+            )
             .collect()
     }
 
@@ -224,10 +197,9 @@ impl Columns {
         );
         let names = [&MEASURES[..], &LOSS_MEASURES].concat();
         let row = |(name, service): &(String, ServiceOutcome)| {
-            let forecast = forecast_cells(service).take(self.forecast_columns().len());
-            let last = [run.warnings.len().to_string()].into_iter().chain(forecast);
-            let latency = self.has_latency.then(|| latency(service));
-            let last = last.chain(latency.into_iter().flatten().flatten().map(number));
+            let last = [run.warnings.len().to_string()]
+                .into_iter()
+                .chain(self.extras.values(run, service).map(number));
             self.row(&head, name, (&names, &found(service)), last)
         };
         run.services.iter().map(row).collect()
@@ -325,7 +297,7 @@ impl Columns {
         Ok(rows)
     }
 
-    /// Reads a file of this sweep and hands each row on. Cells of forecasts and latency that the
+    /// Reads a file of this sweep and hands each row on. Cells of optional columns that the
     /// file lacks are empty.
     pub fn read_each(
         &self,
@@ -403,10 +375,6 @@ fn unguarded(cell: &str) -> &str {
         .unwrap_or(cell)
 }
 
-fn ends(found: &Estimate) -> [f64; 3] {
-    [found.estimate, found.low, found.high]
-}
-
 /// A path that is also the name of a column in front gets a word before it.
 fn column_name(path: &str) -> String {
     match FRONT.contains(&path) || MADE.contains(&path) || MEASURES.contains(&path) {
@@ -440,20 +408,6 @@ fn found(service: &ServiceOutcome) -> [[f64; 3]; 8] {
     ]
 }
 
-/// Estimate, low and high of everything in [`LATENCY`].
-fn latency(service: &ServiceOutcome) -> [[f64; 3]; 4] {
-    let load = service.load.as_ref();
-    let found = load.and_then(|load| load.latency_s());
-    let [p50, p95, p99] = found.map_or([[f64::NAN; 3]; 3], |found| {
-        found
-            .with_intervals()
-            .map(|(at, [low, high])| [at, low, high])
-    });
-    let objective = load.and_then(|load| load.latency_objective.as_ref());
-    let missed = objective.map_or([f64::NAN; 3], |one| ends(&one.missed_share));
-    [p50, p95, p99, missed]
-}
-
 impl Row {
     fn new<'c>(cells: impl Iterator<Item = &'c str>, columns: &Columns) -> Row {
         let (mut text, mut ends) = (String::new(), Vec::new());
@@ -465,7 +419,7 @@ impl Row {
             text: text.into(),
             ends: ends.into(),
             paths: columns.paths.len(),
-            has_forecast: columns.has_forecast,
+            extras: columns.extras,
             measures: columns.measures.clone(),
         }
     }
@@ -532,7 +486,7 @@ impl Row {
     /// Whether its table has the columns of forecasts, even if they are empty in this row.
     #[cfg(feature = "pictures")]
     pub(crate) fn is_among_forecasts(&self) -> bool {
-        self.has_forecast
+        self.extras.has(super::sweep_extras::Extra::Forecast)
     }
 
     /// The low end, median and high end of the forecast of its unavailability, or of its failed
@@ -545,12 +499,57 @@ impl Row {
     }
 
     fn forecast_at(&self, place: usize) -> Option<[f64; 3]> {
-        let number = |at: usize| {
-            self.cell(self.warnings_at() + 1 + 3 * place + at)
-                .parse()
-                .ok()
+        let cells = self.extra_cells(["forecast_low", "request_forecast_low"][place])?;
+        Some([cells(0)?, cells(1)?, cells(2)?])
+    }
+
+    /// Reads the cells from an optional column on.
+    fn extra_cells(&self, name: &str) -> Option<impl Fn(usize) -> Option<f64> + use<'_>> {
+        let first =
+            self.warnings_at() + 1 + self.extras.columns().position(|(own, _)| own == name)?;
+        Some(move |at: usize| self.cell(first + at).parse().ok())
+    }
+
+    /// The value in an optional column.
+    #[doc(hidden)]
+    pub fn extra(&self, name: &str) -> Option<f64> {
+        self.extra_cells(name)?(0)
+    }
+
+    /// The cells of all optional columns.
+    #[doc(hidden)]
+    pub fn extra_text(&self) -> &str {
+        &self.text[self.ends[self.warnings_at()] as usize..]
+    }
+
+    /// Whether it has a forecast without a mean, as earlier releases stored it.
+    #[doc(hidden)]
+    pub fn lacks_mean(&self) -> bool {
+        self.forecast_at(0).is_some() && self.extra("expected_unavailability").is_none()
+    }
+
+    /// A measure as `run` leads with it: its mean over the ranges, if the row has that.
+    #[doc(hidden)]
+    pub fn headline(&self, name: &str) -> Estimate {
+        let central = self.found(name);
+        let mean = |column: &str| {
+            let cells = self.extra_cells(column)?;
+            Some(Estimate {
+                estimate: cells(0)?,
+                low: cells(1)?,
+                high: cells(2)?,
+                ..central
+            })
         };
-        Some([number(0)?, number(1)?, number(2)?]).filter(|_| self.has_forecast)
+        let expected = match name {
+            "unavailability" => mean("expected_unavailability"),
+            "downtime_s_per_year" => mean("expected_downtime_s_per_year"),
+            "request_availability" => {
+                mean("expected_failed_share").map(|failed| failed.complement())
+            }
+            _ => None,
+        };
+        expected.unwrap_or(central)
     }
 
     /// The name of the scenario.
@@ -641,7 +640,14 @@ pub fn remembered(rows: &[Row]) -> Value {
                 .collect();
             for (place, key) in ["forecast", "request_forecast"].into_iter().enumerate() {
                 if let Some([low, median, high]) = row.forecast_at(place) {
-                    let range = json!({ "low": low, "median": median, "high": high });
+                    let mut range = json!({ "low": low, "median": median, "high": high });
+                    if let Some(cells) = row
+                        .extra_cells(["expected_unavailability", "expected_failed_share"][place])
+                        .filter(|_| !row.lacks_mean())
+                    {
+                        range["mean"] = json!(cells(0));
+                        range["mean_interval"] = json!([cells(1), cells(2)]);
+                    }
                     found.insert(key.to_owned(), range);
                 }
             }

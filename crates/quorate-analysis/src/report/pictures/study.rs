@@ -20,6 +20,7 @@ use crate::sort::Sort;
 const FEW: usize = 8;
 /// More are put into so many groups.
 const GROUPS: usize = 5;
+const REQUESTS: &str = "request_availability";
 
 /// One measure at one point. A study has a million, and no picture needs more digits.
 #[derive(Clone, Copy)]
@@ -84,10 +85,10 @@ pub fn described(measure: &str) -> (&str, Unit) {
 /// A measure of a row; not a number if it is a percentile of a handful of failovers. Rows do not
 /// count failovers, but a small sample shows: its interval is wide, and ends at its largest value.
 fn found(row: &Row, measure: &str) -> Estimate {
-    let found = row.found(measure);
+    let found = row.headline(measure);
     let largest = match measure {
         "request_availability" => return found.complement(),
-        "failover_p50_s" => row.found("failover_p99_s").high,
+        "failover_p50_s" => row.headline("failover_p99_s").high,
         "failover_p99_s" => found.estimate,
         _ => return found,
     };
@@ -161,7 +162,8 @@ impl<'a> Samples<'a> {
     pub fn new(study: &'a Study) -> Self {
         let mut measures = study.measures.clone();
         measures.retain(|name| {
-            *name == study.measures[0] || study.figures.iter().any(|spec| spec.measure == *name)
+            [study.measures[0], REQUESTS].contains(name)
+                || study.figures.iter().any(|spec| spec.measure == *name)
         });
         Samples {
             study,
@@ -204,15 +206,32 @@ impl<'a> Samples<'a> {
         }
     }
 
-    /// For each service its first row, and its best points by the worse end of the first measure.
+    /// Failed requests take the place of a downtime that hides them, as in the terminal.
+    pub(crate) fn deciding(&self, measure: &'static str) -> &'static str {
+        let is_downtime = ["unavailability", "downtime_s_per_year"].contains(&measure);
+        if is_downtime && self.worst_failed > 0.0 && self.measures.contains(&REQUESTS) {
+            REQUESTS
+        } else {
+            measure
+        }
+    }
+
+    fn index_of(&self, measure: &str) -> usize {
+        self.measures
+            .iter()
+            .position(|name| *name == measure)
+            .expect("it was kept")
+    }
+
+    /// For each service its first row, and its best points by the worse end of the deciding measure.
     pub fn best(&self, count: usize) -> impl Iterator<Item = (&Row, Vec<Sample>)> {
-        let measure = self.measures[0];
+        let measure = self.deciding(self.measures[0]);
         let worth = move |sample: &Sample| match sample.found {
             [_, low, _] if measure == "up_at_end" => low,
             [.., high] => -high.min(f32::INFINITY),
         };
         self.services.iter().map(move |(first, samples)| {
-            let mut all = samples[0].clone();
+            let mut all = samples[self.index_of(measure)].clone();
             all.order_by(|a, b| worth(b).total_cmp(&worth(a)));
             (first, all[..count.min(all.len())].to_vec())
         })
@@ -220,11 +239,14 @@ impl<'a> Samples<'a> {
 
     /// The charts of the figure with this number, with the names of their files.
     pub fn figures(&self, number: usize, spec: &FigureSpec) -> Vec<(String, Chart)> {
-        let measure = self
-            .measures
-            .iter()
-            .position(|name| *name == spec.measure)
-            .expect("it was kept for the figure");
+        let spec = &FigureSpec {
+            measure: match spec.kind {
+                FigureKind::Pareto { .. } => self.deciding(spec.measure),
+                _ => spec.measure,
+            },
+            ..spec.clone()
+        };
+        let measure = self.index_of(spec.measure);
         let is_at = |sample: &Sample| {
             spec.at
                 .iter()
@@ -367,7 +389,12 @@ impl View<'_> {
             caption.subtitle +=
                 " · caution: covers only the outages that end without a repair, however few";
         }
-        with_basis(caption, self.first, self.shows_forecast())
+        let is_heat = matches!(self.spec.kind, FigureKind::Heat { .. });
+        with_basis(
+            caption,
+            self.first,
+            self.shows_forecast() || is_heat && !self.first.lacks_mean(),
+        )
     }
 
     /// Heat maps have no room for ranges, so they keep the estimates.

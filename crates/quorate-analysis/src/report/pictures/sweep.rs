@@ -122,10 +122,14 @@ fn by_service(values: &[Vec<String>], rows: &[&Row], has_bands: bool) -> Vec<Ser
         let Some(value) = index else {
             continue;
         };
-        let failed = row.found("request_availability").complement();
+        let failed = row.headline("request_availability").complement();
         let by_requests = (overloaded.contains(&row.service()))
             .then(|| (format!("{}-requests", row.service()), failed, true));
-        let by_time = (row.service().to_owned(), row.unavailability(), false);
+        let by_time = (
+            row.service().to_owned(),
+            row.headline("unavailability"),
+            false,
+        );
         for (service, share, is_by_requests) in std::iter::once(by_time).chain(by_requests) {
             let band = if has_bands {
                 banded(row, share, is_by_requests)
@@ -181,7 +185,11 @@ fn lines(axis: &Swept, first: &Row, lines: Vec<ServiceLine>) -> Lines {
 /// interval would be mistaken for one, so it is left out.
 pub(super) fn banded(row: &Row, share: Estimate, is_by_requests: bool) -> Estimate {
     match row.forecast(is_by_requests).map(Spread::from) {
-        Some(forecast) if forecast.median > 0.0 => forecast.as_interval(),
+        Some(forecast) if forecast.median > 0.0 && row.lacks_mean() => forecast.as_interval(),
+        Some(forecast) if forecast.median > 0.0 => Estimate {
+            estimate: share.estimate,
+            ..forecast.as_interval()
+        },
         _ if row.is_among_forecasts() && resolved(share).estimate > 0.0 => {
             Estimate::exact(share.estimate, share.confidence)
         }
@@ -193,7 +201,8 @@ pub(super) fn banded(row: &Row, share: Estimate, is_by_requests: bool) -> Estima
 pub(super) fn with_basis(mut caption: Caption, row: &Row, shows_forecast: bool) -> Caption {
     caption.subtitle += match (row.is_among_forecasts(), shows_forecast) {
         (false, _) => "",
-        (true, true) => " · medians of the forecast",
+        (true, true) if row.lacks_mean() => " · medians of the forecast",
+        (true, true) => " · means over the uncertain inputs",
         (true, false) => " · inputs at their central values",
     };
     caption
@@ -242,7 +251,7 @@ fn heats(
             // Services can be many nines apart, and a shared scale would flatten each map.
             let scale = scale(std::slice::from_ref(&line));
             let heat = Heat {
-                caption: with_basis(caption(title, first), first, false),
+                caption: with_basis(caption(title, first), first, !first.lacks_mean()),
                 rows: down.clone(),
                 columns: across.clone(),
                 cells: line.points,

@@ -150,12 +150,12 @@ pub fn measured(measure: &str, found: &Estimate) -> (String, String) {
 fn cells(columns: &Columns, row: &Row, value: impl Fn(usize, &str) -> String) -> Vec<String> {
     let found = match other_measures(columns) {
         None => vec![
-            numbers::nines(&row.unavailability()),
-            numbers::duration(&row.downtime()),
+            numbers::nines(&row.headline("unavailability")),
+            numbers::duration(&row.headline("downtime_s_per_year")),
         ],
         Some(all) => all
             .iter()
-            .map(|name| measured(name, &row.found(name)))
+            .map(|name| measured(name, &row.headline(name)))
             .collect(),
     };
     row.values()

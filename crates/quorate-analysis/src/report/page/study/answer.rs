@@ -105,7 +105,7 @@ fn trade_offs(
             answers.push((Tone::Plain, text.value("cost", writer.cost(cheaper))));
         }
         let next = 10f64.powi(-nines - 1);
-        let least = |one: &Point| one.forecast.map_or(one.value.low, |[low, _]| low);
+        let least = |one: &Point| one.bounds()[0];
         let open = service.designs.iter().filter(|one| least(one) <= next);
         let beyond = match open.count() {
             0 => message("study-page-none-reaches"),
@@ -121,7 +121,7 @@ fn trade_offs(
         for (row, (nines, _)) in table.rows.iter_mut().zip(&cheapest) {
             row.insert(0, Cell::new(nines_target(*nines)));
         }
-        table.legend = vec![words.sentence(match found.has_forecasts() {
+        table.legend = vec![words.sentence(match point.lacks_mean {
             true => message("study-page-whole-forecast"),
             false => message("study-page-whole-interval"),
         })];
@@ -191,7 +191,12 @@ fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone,
     };
     let mut answers = vec![(headline.0, about(headline.1, winner).value("count", count))];
     if let Some(forecast) = writer.forecast(winner) {
-        let text = about(message("study-page-ranked-at-central-values"), winner);
+        let text = if winner.lacks_mean {
+            message("study-page-ranked-at-central-values")
+        } else {
+            message("study-page-ranked-by-means")
+        };
+        let text = about(text, winner);
         answers.push((Tone::Plain, text.value("forecast", forecast)));
     }
     if winners.len() > 1 {

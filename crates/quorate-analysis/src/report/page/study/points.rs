@@ -19,6 +19,8 @@ pub struct Point {
     loss: Estimate,
     /// The ends of its forecast, if the measure has one.
     pub forecast: Option<[f64; 2]>,
+    /// Whether `value` is that at the central values, as earlier releases stored it.
+    pub lacks_mean: bool,
     pub cost: Option<f64>,
 }
 
@@ -31,10 +33,16 @@ impl Point {
         }
     }
 
-    /// Whether its whole forecast, or else its whole confidence interval, is within an
-    /// unavailability.
+    /// Whether the whole interval of its mean is within an unavailability. Without a mean, its whole
+    /// forecast has to be.
     pub fn meets(&self, allowed: f64) -> bool {
-        self.forecast.map_or(self.loss.high, |[_, high]| high) <= allowed * (1.0 + ROUNDING)
+        self.bounds()[1] <= allowed * (1.0 + ROUNDING)
+    }
+
+    pub fn bounds(&self) -> [f64; 2] {
+        self.forecast
+            .filter(|_| self.lacks_mean)
+            .unwrap_or([self.loss.low, self.loss.high])
     }
 
     pub fn is_worse_than(&self, other: &Point) -> bool {
@@ -79,7 +87,7 @@ impl Service {
             let found = all.iter().find(|one| one.meets(10f64.powi(-nines)));
             found.map(|one| (nines, *one))
         };
-        let mut found: Vec<_> = (2..=12).rev().filter_map(cheapest).collect();
+        let mut found: Vec<_> = (2..=11).rev().filter_map(cheapest).collect();
         found.dedup_by_key(|(_, point)| point.index);
         found.reverse();
         found
@@ -103,7 +111,7 @@ pub struct Findings<'a> {
 
 impl<'a> Findings<'a> {
     pub fn new(samples: &Samples<'a>, done: usize) -> Findings<'a> {
-        let (study, measure) = (samples.study, samples.study.measures[0]);
+        let (study, measure) = (samples.study, samples.deciding(samples.study.measures[0]));
         let costs = study.figures.iter().find_map(|spec| match &spec.kind {
             FigureKind::Pareto { unit, costs } => Some((unit.as_str(), costs)),
             _ => None,
@@ -137,6 +145,7 @@ impl<'a> Findings<'a> {
                 value: sample.estimate(),
                 loss: sample.estimate().scaled(sign),
                 forecast: is_forecast.then(|| sample.band()),
+                lacks_mean: first.lacks_mean(),
                 cost: costs.map(|(_, costs)| costs[sample.point()]),
             });
             let points: Vec<Point> = points.collect();

@@ -46,13 +46,14 @@ impl Row {
     /// The share of failed requests, where it is clearly more than downtime explains.
     #[doc(hidden)]
     pub fn failures_beyond_downtime(&self) -> Option<Estimate> {
-        let failed = self.found("request_availability").complement();
-        ServiceOutcome::exceeds_downtime(&failed, &self.unavailability()).then_some(failed)
+        let failed = self.headline("request_availability").complement();
+        ServiceOutcome::exceeds_downtime(&failed, &self.headline("unavailability"))
+            .then_some(failed)
     }
 }
 
 fn cells((row, utilisation): &Loaded<'_>) -> Vec<String> {
-    let failed = row.found("request_availability").complement();
+    let failed = row.headline("request_availability").complement();
     let ((value, interval), share) = match failed.estimate.is_nan() {
         true => (("not stored".to_owned(), String::new()), String::new()),
         false => (availability(&failed), requests::failed(&failed)),

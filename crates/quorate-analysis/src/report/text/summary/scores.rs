@@ -66,8 +66,8 @@ impl Measure {
 
     pub fn of(self, row: &Row) -> Estimate {
         match self.0 {
-            REQUESTS | "up_at_end" => row.found(self.0).complement(),
-            name => row.found(name),
+            REQUESTS | "up_at_end" => row.headline(self.0).complement(),
+            name => row.headline(name),
         }
     }
 
@@ -137,6 +137,13 @@ fn maximum(a: Estimate, b: Estimate) -> Estimate {
     }
 }
 
+fn recovery(row: &Row) -> ([Option<f64>; 2], Option<bool>) {
+    (
+        ["rpo_s", "rto_s"].map(|name| row.extra(name)),
+        row.extra("recovery_targets_met").map(|met| met == 1.0),
+    )
+}
+
 /// One combination of settings. Failure profiles and fault scripts are no choice of the user, so
 /// a setting has the worst of its results under them.
 pub struct Setting {
@@ -148,6 +155,8 @@ pub struct Setting {
     pub worst: (Estimate, usize),
     /// The forecast of that service at that point.
     pub forecast: Option<Spread>,
+    /// The RPO and RTO at that point, and whether they meet their targets.
+    pub recovery: ([Option<f64>; 2], Option<bool>),
 }
 
 impl Setting {
@@ -171,6 +180,8 @@ pub struct Scores<'a> {
     pub finished: usize,
     pub points_with_warnings: usize,
     pub hides_failed_requests: bool,
+    /// Whether some row has a forecast without a mean.
+    pub lacks_means: bool,
 }
 
 impl<'a> Scores<'a> {
@@ -194,6 +205,7 @@ impl<'a> Scores<'a> {
             sample: None,
             finished: 0,
             points_with_warnings: 0,
+            lacks_means: false,
             hides_failed_requests,
         };
         let mut known: HashMap<Vec<String>, usize> = HashMap::new();
@@ -212,6 +224,7 @@ impl<'a> Scores<'a> {
     /// Counts a point, and returns the index of its setting, which may be the next free one.
     fn begin_point(&mut self, row: &Row, known: &mut HashMap<Vec<String>, usize>) -> usize {
         self.finished += 1;
+        self.lacks_means |= row.lacks_mean();
         self.points_with_warnings += usize::from(row.has_warnings());
         self.sample.get_or_insert_with(|| row.clone());
         if self.conditions.is_empty() {
@@ -242,6 +255,7 @@ impl<'a> Scores<'a> {
                 results: Vec::new(),
                 worst: (value, service),
                 forecast: self.measure.forecast(row),
+                recovery: recovery(row),
             });
         }
         let setting = &mut self.settings[setting];
@@ -252,7 +266,7 @@ impl<'a> Scores<'a> {
         setting.results[service] = Some(known.map_or(value, |known| maximum(known, value)));
         if key(&value) > key(&setting.worst.0) {
             (setting.point, setting.worst.1) = (point, service);
-            setting.forecast = self.measure.forecast(row);
+            (setting.forecast, setting.recovery) = (self.measure.forecast(row), recovery(row));
         }
         setting.worst.0 = maximum(setting.worst.0, value);
     }
