@@ -65,7 +65,7 @@ pub fn advise(
     if let Some(name) = &options.service {
         design.service_index(name)?;
     }
-    let (costs, unused_prices) = checked_price_list(
+    let (costs, price_warnings) = checked_price_list(
         options.cost.as_deref(),
         std::slice::from_ref(design),
         progress,
@@ -100,7 +100,7 @@ pub fn advise(
         progress.stop(),
     ));
     report.diagnose(about_design.into_iter().chain(about_others.cloned()));
-    report.diagnose(unused_prices);
+    report.diagnose(price_warnings);
     report.design = Some(Description::of(design.scenario()));
     report.assumed = Assumed::of(design.scenario(), Basis::Forecast);
     report.settings = settings::of(design, options);

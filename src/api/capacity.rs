@@ -111,7 +111,7 @@ pub fn capacity(
 ) -> Result<CapacityPlan, Error> {
     options.validate()?;
     let scenario = design.scenario();
-    let (costs, unused_prices) = checked_price_list(
+    let (costs, price_warnings) = checked_price_list(
         options.cost.as_deref(),
         std::slice::from_ref(design),
         progress,
@@ -149,7 +149,7 @@ pub fn capacity(
         (plan.diagnostics).push(Diagnostic::note("capacity-peaks-at-busiest-hour"));
     }
     plan.diagnostics.extend_from_slice(design.diagnostics());
-    plan.diagnostics.extend(unused_prices);
+    plan.diagnostics.extend(price_warnings);
     let late =
         node_loss::late_recoveries((scenario, design.files()), question.seed, progress.stop());
     plan.diagnostics

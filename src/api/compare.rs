@@ -192,7 +192,7 @@ pub fn compare(
     for name in &options.service {
         find_service(name, &Vec::from_iter(&scenarios))?;
     }
-    let (costs, unused_prices) = checked_price_list(options.cost.as_deref(), designs, progress)?;
+    let (costs, price_warnings) = checked_price_list(options.cost.as_deref(), designs, progress)?;
     let descriptions = Vec::from_iter(scenarios.iter().map(Description::of));
     let entrants = entrants(designs, &scenarios, (&descriptions, &costs))?;
     let diagnostics = ineffective::of_all(designs, &options.simulation, progress);
@@ -216,7 +216,7 @@ pub fn compare(
         }
         share.end();
     }
-    outcomes[0].diagnose(unused_prices);
+    outcomes[0].diagnose(price_warnings);
     warn_of_missing(&mut outcomes, &scenarios);
     warn_of_equal_variants(&mut outcomes, designs);
     let sources: Vec<&str> = designs.iter().map(|one| one.source().name()).collect();

@@ -223,7 +223,7 @@ pub fn plan(
         failover_s: options.failover.map(Nanos::seconds),
         utilisation,
     };
-    let (costs, unused_prices) = checked_price_list(
+    let (costs, price_warnings) = checked_price_list(
         options.cost.as_deref(),
         std::slice::from_ref(design),
         progress,
@@ -276,7 +276,7 @@ pub fn plan(
     if peak.is_shown || utilisation.is_some_and(|(_, lost)| lost > 0) {
         report.loss_scope = LossScope::of(scenario, base.files());
     }
-    report.diagnose(unused_prices);
+    report.diagnose(price_warnings);
     let unpriced = Inventory::of(scenario)
         .cost(&costs)
         .map(|cost| cost.unpriced)

@@ -62,7 +62,7 @@ pub(crate) fn price_list(path: Option<&Path>) -> Result<Costs, Error> {
     })
 }
 
-/// The price list for these designs, and a warning for each of its items that prices nothing.
+/// The price list for these designs, and the warnings about it.
 pub(super) fn checked_price_list(
     path: Option<&Path>,
     designs: &[Design],
@@ -74,7 +74,7 @@ pub(super) fn checked_price_list(
             .map(|design| Inventory::of(design.scenario())),
     );
     let costs = price_list(path)?;
-    let warnings = inventory::unused_prices(&costs, &Costs::built_in()?, &inventories);
+    let warnings = inventory::price_warnings(&costs, &Costs::built_in()?, &inventories);
     warnings
         .iter()
         .for_each(|warning| progress.diagnostic(warning));

@@ -198,8 +198,9 @@ impl Inventory {
     }
 }
 
-/// A warning for each item that is neither in the `built_in` list nor the price of anything in these designs.
-pub fn unused_prices(costs: &Costs, built_in: &Costs, designs: &[Inventory]) -> Vec<Diagnostic> {
+/// A warning for each item that is neither in the `built_in` list nor the price of anything in these designs,
+/// and one if their sites have no price.
+pub fn price_warnings(costs: &Costs, built_in: &Costs, designs: &[Inventory]) -> Vec<Diagnostic> {
     let mut known = Vec::from_iter(built_in.prices.iter().map(|(item, _)| item.clone()));
     known.push(built_in.vm_item(""));
     for design in designs {
@@ -226,5 +227,9 @@ pub fn unused_prices(costs: &Costs, built_in: &Costs, designs: &[Inventory]) -> 
             .value("item", item)
             .value("help", suggestion(item, &known).unwrap_or_default())
     };
-    unused.map(|(item, _)| warning(item)).collect()
+    let lacks_site = !costs.has(SITE) && designs.iter().any(|design| design.further_sites > 0);
+    unused
+        .map(|(item, _)| warning(item))
+        .chain(lacks_site.then(|| Diagnostic::warning("price-of-site-missing")))
+        .collect()
 }
