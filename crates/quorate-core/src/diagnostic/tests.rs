@@ -98,6 +98,7 @@ fn the_source_and_the_catalogue_have_the_same_codes() {
             "forecast-rare-overloads",
             "forecast-splitting-failed",
             "forecast-without-splitting",
+            "solve-for-central-values",
         ]
         .contains(&&**code);
         if !is_retired && !source.contains(&format!("\"{code}\"")) {
