@@ -188,16 +188,22 @@ impl<'a> Refiner<'a> {
         (0..whole.services().len()).map(search).collect()
     }
 
-    /// Refines by importance splitting. Returns whether that gave an answer.
+    /// Refines by importance splitting, if its replications fit into the events. Returns whether that gave an answer.
     pub fn split(
         &self,
         outcome: &mut RunOutcome,
         cuts: &[ShortestCut],
-        replications: u64,
+        (replications, events): (u64, u64),
     ) -> Result<bool, RunError> {
         let services: Vec<String> = cuts.iter().map(|cut| cut.service.clone()).collect();
         let (part, config) = (self.restricted_to(&services), self.sized(replications));
-        let result = rare::run(&part, self.files, &config, Method::Splitting, self.observer);
+        let result = rare::run_within(
+            &part,
+            self.files,
+            (&config, Some(events)),
+            Method::Splitting,
+            self.observer,
+        );
         let is_merged = self.merge(outcome, result, EngineKind::Rare, &services)?;
         if is_merged {
             self.check_splitting(outcome, &services, replications)?;

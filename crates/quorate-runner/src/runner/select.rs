@@ -66,6 +66,8 @@ const TARGET_EXCESS: f64 = 0.1;
 /// Refinement may always spend this many events. Beyond that it spends no more than the first
 /// simulation did.
 const FREE_EVENTS: u64 = 200_000;
+/// With its clones, splitting may take this multiple of the events of a [`Budget`].
+const WITH_CLONES: u64 = 4;
 /// Splitting needs this many replications to estimate its own variance.
 const MIN_SPLIT_REPLICATIONS: u64 = 32;
 
@@ -630,7 +632,13 @@ fn refine_others(
         let mut candidates = refiner.shortest_cuts(outcome, &imprecise)?;
         // If one event takes a service down, splitting makes no clones and is a slow simulation.
         candidates.retain(|service| service.order > 1);
-        if !candidates.is_empty() && refiner.split(outcome, &candidates, replications)? {
+        if !candidates.is_empty()
+            && refiner.split(
+                outcome,
+                &candidates,
+                (replications, WITH_CLONES * budget.events),
+            )?
+        {
             imprecise.retain(|name| candidates.iter().all(|split| split.service != *name));
         }
     }

@@ -33,6 +33,17 @@ pub fn run(
     method: Method,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
+    run_within(scenario, files, (config, None), method, observer)
+}
+
+/// The same, but splitting is refused if it would take more than this many events, clones included.
+pub(super) fn run_within(
+    scenario: &Scenario,
+    files: &dyn Files,
+    work: (&RunConfig, Option<u64>),
+    method: Method,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
     if scenario.follows_queues() {
         let refusal = crate::diagnostic::Diagnostic::note("queues-need-simulation");
         return Err(RunError::Rare(refusal.to_string()));
@@ -48,14 +59,14 @@ pub fn run(
         )));
     }
     let outcome =
-        with_width!(scenario, W => run_with_width::<W>(scenario, files, config, method, observer));
+        with_width!(scenario, W => run_with_width::<W>(scenario, files, work, method, observer));
     Ok(super::requests::withdrawn(outcome?, scenario))
 }
 
 fn run_with_width<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
-    config: &RunConfig,
+    (config, budget): (&RunConfig, Option<u64>),
     method: Method,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
@@ -67,7 +78,7 @@ fn run_with_width<const W: usize>(
         )));
     }
     match method {
-        Method::Splitting => splitting::run::<W>(scenario, files, config, observer),
+        Method::Splitting => splitting::run::<W>(scenario, files, (config, budget), observer),
         Method::Biasing => biasing::run::<W>(scenario, files, config, observer),
     }
 }
@@ -79,4 +90,34 @@ fn empty_outcome(scenario: &Scenario, config: &RunConfig) -> RunOutcome {
         outcome.diagnose([Diagnostic::note("maintenance-not-counted")]);
     }
     outcome
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::automaton::Nanos;
+    use crate::runner::testing::{self, NoProgress};
+    use crate::scenario::NoFiles;
+
+    #[test]
+    fn splitting_is_refused_beyond_its_budget_and_unchanged_within_it() {
+        let scenario = testing::scenario(
+            "schema = 1\nname = 't'\nnode = [{ name = 'n', count = 3, mtbf = '1y', mttr = '8h' }]\nservice.s.up = 'any(node.up)'",
+        );
+        let config = testing::effort(32, Nanos::from_seconds(10.0 * Nanos::SECONDS_PER_YEAR));
+        let events = |budget| {
+            run_within(
+                &scenario,
+                &NoFiles,
+                (&config, budget),
+                Method::Splitting,
+                &NoProgress::default(),
+            )
+            .map(|run| run.events)
+            .ok()
+        };
+        let needed = events(None).unwrap();
+        assert_eq!(events(Some(4 * needed)), Some(needed));
+        assert_eq!(events(Some(needed / 4)), None);
+    }
 }

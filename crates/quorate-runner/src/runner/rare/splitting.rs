@@ -35,6 +35,9 @@ const MIN_EFFECTIVE_SHARE: f64 = 0.5;
 /// Limit on the events of one replication with all its clones.
 const MAX_TREE_EVENTS: u64 = 200_000_000;
 
+/// Replications whose cost tells whether a pass fits its budget. They are no part of the estimate.
+const TRIALS: std::ops::Range<u64> = 1 << 48..(1 << 48) + 4;
+
 /// Services that share their levels.
 struct Group {
     services: Vec<usize>,
@@ -63,11 +66,11 @@ struct Runner<'a, const W: usize> {
     sources: Arc<Sources<W>>,
 }
 
-/// Runs all passes.
+/// Runs all passes, unless they would take more events than a `budget`.
 pub fn run<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
-    config: &RunConfig,
+    (config, budget): (&RunConfig, Option<u64>),
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
     let runner = Runner::<W>::new(scenario, files, config, observer)?;
@@ -77,7 +80,8 @@ pub fn run<const W: usize>(
     let count = groups.len() as u64;
     for (index, group) in groups.into_iter().enumerate() {
         let before = index as u64 * target;
-        let pass = runner.pass(&group, index == 0, target, (before, count * target))?;
+        let size = (target, budget.map(|events| events / (count * target)));
+        let pass = runner.pass(&group, index == 0, size, (before, count * target))?;
         let interrupted = pass.interrupted;
         if interrupted && pass.rows.is_empty() {
             return Err(RunError::Interrupted);
@@ -175,7 +179,7 @@ impl<'a, const W: usize> Runner<'a, W> {
         &self,
         group: &Group,
         first: bool,
-        target: u64,
+        (target, events_each): (u64, Option<u64>),
         (before, of): (u64, u64),
     ) -> Result<Pass, RunError> {
         let model = self.model(group.needed)?;
@@ -188,6 +192,9 @@ impl<'a, const W: usize> Runner<'a, W> {
         } else {
             levels
         };
+        if let Some(events_each) = events_each {
+            self.check_cost(&model, &levels, events_each)?;
+        }
         let mut pass = self.empty_pass(group, &model, first, &levels);
         let mut check_at = match self.config.relative_error {
             Some(_) => FIRST_CHECK.max(self.config.replications).min(target),
@@ -202,6 +209,28 @@ impl<'a, const W: usize> Runner<'a, W> {
                 return Ok(pass);
             }
             check_at = next_check(done, worst / wanted).min(target);
+        }
+    }
+
+    /// Fails if a replication with all its clones takes more events than this, on average.
+    fn check_cost(
+        &self,
+        model: &Model<W>,
+        levels: &Levels,
+        events_each: u64,
+    ) -> Result<(), RunError> {
+        let allowed = events_each * (TRIALS.end - TRIALS.start);
+        let config = RunConfig {
+            max_events: allowed,
+            ..*self.config
+        };
+        let mut splitter = splitter(model, levels.clone(), &config).heeding(self.observer.stop());
+        let trials =
+            TRIALS.map(|replication| splitter.replicate(replication).map(|totals| totals.events));
+        match trials.sum::<Result<u64, _>>() {
+            Ok(events) if events <= allowed => Ok(()),
+            Ok(_) => Err(failed("the trial", TreeError::TooLarge { events: allowed })),
+            Err(error) => Err(failed("the trial", error)),
         }
     }
 
