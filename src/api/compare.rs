@@ -335,7 +335,11 @@ fn warn_of_equal_variants(outcomes: &mut [RunOutcome], designs: &[Design]) {
     let [first, others @ ..] = outcomes else {
         return;
     };
-    if varied.is_empty() || others.is_empty() {
+    if varied
+        .iter()
+        .all(|(path, _)| ineffective::only_judges(path))
+        || others.is_empty()
+    {
         return;
     }
     let figures = ineffective::figures(first);

@@ -153,6 +153,12 @@ fn is_visible(path: &str) -> bool {
         || path.ends_with(".count")
         || path.starts_with("claim.")
         || path.starts_with("data.")
+        || only_judges(path)
+}
+
+/// Whether a setting changes a cost or a verdict, but nothing that is simulated.
+pub(super) fn only_judges(path: &str) -> bool {
+    path == "recovery_deadline" || path.ends_with(".price")
 }
 
 /// Whether reading the design has already produced a warning about this path.
