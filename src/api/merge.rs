@@ -63,6 +63,7 @@ pub fn merge_into(
     let opened = reopen(&manifest, options.command_reader)?;
     let mut batch = opened.batch();
     let plans = batch.check(&host)?;
+    batch.columns.keep_released();
     let mut merged = opened.manifest(&plans, manifest.command);
     let continued = options.out.iter().filter(|out| merged.is_stored_in(out));
     for folder in with_rows.iter().chain(continued) {

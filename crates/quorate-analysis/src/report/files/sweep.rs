@@ -5,7 +5,7 @@
 //! comes out tomorrow byte for byte. Files are read and written row by row, because those of
 //! large sweeps are long.
 
-use super::sweep_extras::{Extras, ends};
+use super::sweep_extras::{Extra, Extras, ends};
 use crate::estimate::{Estimate, Quantiles};
 use crate::experiment::scripted::Scripted;
 use crate::report::escape::{csv_cell, without_controls};
@@ -104,6 +104,14 @@ impl Columns {
             "downtime_s_per_year",
         ];
         shares.iter().any(|name| self.measures.contains(name))
+    }
+
+    /// Drops the optional columns that earlier releases lack, so that their files merge unchanged.
+    #[doc(hidden)]
+    pub fn keep_released(&mut self) {
+        self.extras = Extras::those(|extra| {
+            self.extras.has(extra) && [Extra::Forecast, Extra::Latency].contains(&extra)
+        });
     }
 
     /// Appends optional columns.
@@ -486,7 +494,7 @@ impl Row {
     /// Whether its table has the columns of forecasts, even if they are empty in this row.
     #[cfg(feature = "pictures")]
     pub(crate) fn is_among_forecasts(&self) -> bool {
-        self.extras.has(super::sweep_extras::Extra::Forecast)
+        self.extras.has(Extra::Forecast)
     }
 
     /// The low end, median and high end of the forecast of its unavailability, or of its failed
