@@ -135,10 +135,10 @@ impl Table<'_> {
         }
     }
 
-    /// Adds a row that names the tier in each cell, or in its title if that is the same in all.
+    /// Adds a row with its tier: in the full title if that is the same in all designs, or else in a row below.
     fn add_by_tier(
         &mut self,
-        titles: [Diagnostic; 2],
+        [title, brief]: [Diagnostic; 2],
         tier: fn(&DesignFigures) -> &Option<String>,
         cell: impl Fn(&DesignFigures) -> Option<String>,
     ) {
@@ -148,29 +148,19 @@ impl Table<'_> {
             .iter()
             .filter(|design| cell(design).is_some());
         let tiers = BTreeSet::from_iter(shown.map(|design| tier(design).as_ref()));
-        match tiers
+        if let Some(only) = tiers
             .first()
             .copied()
             .flatten()
             .filter(|_| tiers.len() == 1)
         {
-            Some(only) => self.add(
-                Plain,
-                titles.map(|title| {
-                    message("decision-of-tier")
-                        .value("text", title)
-                        .value("tier", only)
-                }),
-                cell,
-            ),
-            None => self.add(Plain, titles, |design| {
-                let text = cell(design)?;
-                Some(
-                    tier(design)
-                        .as_ref()
-                        .map_or(text.clone(), |tier| format!("{text} ({tier})")),
-                )
-            }),
+            let title = message("decision-of-tier").value("text", title);
+            self.add(Plain, [title.value("tier", only), brief], cell);
+        } else {
+            self.add(Plain, [title, brief], cell);
+            self.add(Detail, both(message("decision-tier")), |design| {
+                tier(design).clone()
+            });
         }
     }
 
