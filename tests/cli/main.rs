@@ -4,6 +4,7 @@
 mod support;
 
 mod advise;
+mod agreement;
 mod assumptions;
 mod backtest;
 mod claims;

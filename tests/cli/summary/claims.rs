@@ -60,7 +60,7 @@ fn reasons_name_quantities_and_requirements_in_words() {
         ),
         (
             "survives(web, any 2 at once)",
-            "After a simultaneous power loss of n1 + n2, the web service does not recover by itself.",
+            "After a simultaneous power loss of n1 + n2, the web service does not recover by itself in time.",
         ),
     ];
     let place = book("claims-reasons", &cases.map(|(statement, _)| statement));

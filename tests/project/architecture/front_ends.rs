@@ -109,3 +109,38 @@ fn no_message_below_the_command_line_names_a_flag() {
     }
     assert!(found.is_empty(), "{found:#?}");
 }
+
+/// Otherwise one of them could state another figure than `run` does.
+#[test]
+fn front_ends_renderers_and_claims_choose_no_engine() {
+    let readers = [
+        "cli",
+        "lab",
+        "study",
+        "render",
+        "report",
+        "api::run",
+        "api::compare",
+        "analysis::claims",
+        "analysis::decision",
+    ];
+    let mut sources = sources();
+    sources.retain(|source| {
+        readers
+            .iter()
+            .any(|module| source.module().starts_with(module))
+    });
+    let signs = [
+        "select::",
+        "Forecaster",
+        ".asked()?.",
+        ".among_many(",
+        "runner::run(",
+        "solve::run(",
+        "rare::run(",
+    ];
+    let found = lines_where(&sources, |line| {
+        signs.iter().any(|sign| line.contains(sign))
+    });
+    assert!(found.is_empty(), "use `runner::evaluator`: {found:#?}");
+}
