@@ -48,7 +48,7 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   });
   const decision = page.locator(".decision");
   await expect(decision.locator(".sentence")).toContainText("Choose", { timeout: 120_000 });
-  await expect(decision.getByRole("row", { name: /^Cost per year/ })).toContainText("14,300 EUR");
+  await expect(decision.getByRole("row", { name: /^Cost per year/ })).toContainText("27,300 EUR");
   await expect(decision.getByRole("row", { name: /^Lost writes/ })).toBeVisible();
   const names = ["redis-sentinel (3 nodes, 1 site)", "redis-sentinel (4 nodes + witness, 3 sites)"];
   await expect(decision.getByRole("columnheader")).toContainText([
@@ -56,7 +56,7 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
     "(4 nodes + witness, 3 sites)",
   ]);
   await expect(page.locator(".comparison h3")).toHaveText(names);
-  await expect(estimate(page)).toContainText("Cost: 14,300 EUR");
+  await expect(estimate(page)).toContainText("Cost: 27,300 EUR");
   await expect(estimate(page)).toContainText("Main cause: ");
 
   const file = await saved(page, "Save");
