@@ -220,7 +220,7 @@ impl Part {
             }
             Part::Dependency { name, .. } => {
                 let [mtbf, mttr] = times;
-                format!("[dependency.{name}]\nmtbf = {mtbf}\nmttr = {mttr}")
+                format!("[dependency.{name}]\nmtbf = {mtbf}\nmttr = {mttr}\nprice = '0/y'")
             }
             Part::Stops { .. } => {
                 let [every, takes] = times;
