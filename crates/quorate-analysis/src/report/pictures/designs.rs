@@ -171,6 +171,7 @@ fn availability(
                 is_by_requests,
                 claim: claimed.map(|claimed| 1.0 - claimed),
                 forecast: forecast.as_ref().map(Spread::from),
+                mean: forecast.as_ref().map(|found| found.mean),
             });
         }
     }

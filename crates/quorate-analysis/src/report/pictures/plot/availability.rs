@@ -65,6 +65,8 @@ pub(crate) struct RowMeaning {
     pub claim: Option<f64>,
     /// The range over the uncertain inputs. The row's estimate is then that at their central values.
     pub forecast: Option<Spread>,
+    /// The mean over them, which may lie outside that range.
+    pub mean: Option<f64>,
 }
 
 impl Row for AvailabilityRow {
@@ -182,8 +184,8 @@ impl Availability {
             if let Some(claim) = meanings[place.index].claim {
                 layout.draw_own_claim(&mut scene, place, claim);
             }
-            match forecast(place.index) {
-                Some(range) => layout.draw_forecast(&mut scene, place, range),
+            match meanings[place.index].mean {
+                Some(mean) => layout.draw_forecast(&mut scene, place, mean),
                 None => layout.draw_row(&mut scene, place),
             }
             layout.draw_cells(&mut scene, place, cells);
@@ -270,6 +272,7 @@ impl Availability {
         let own = meanings.iter().filter_map(|row| row.claim);
         let ranges = meanings.iter().filter_map(|row| row.forecast);
         let ranges = ranges.flat_map(|range| [range.high, range.low.max(range.median / 1e3)]);
+        let ranges = ranges.chain(meanings.iter().filter_map(|row| row.mean));
         let all = ends.chain(marked).chain(claimed).chain(own).chain(ranges);
         NinesAxis::enclosing(all, left, right)
     }
@@ -283,7 +286,7 @@ impl Availability {
         if meanings.iter().any(|row| row.forecast.is_some()) {
             key.add(
                 Picture::Forecast,
-                "forecast: median and 90% range over the uncertain inputs",
+                "forecast: mean and 90% range over the uncertain inputs",
             );
             key.add(
                 Picture::Central,
@@ -415,11 +418,11 @@ impl Layout<'_> {
         }
     }
 
-    /// The median on its bar, and below it the estimate at the central values.
-    fn draw_forecast(&self, scene: &mut Scene, place: &Place<AvailabilityRow>, range: Spread) {
+    /// The mean on its bar, and below it the estimate at the central values.
+    fn draw_forecast(&self, scene: &mut Scene, place: &Place<AvailabilityRow>, mean: f64) {
         let (row, style, x) = (place.row, place.style, |share| self.axis.x(share));
         let y = self.rows_top + place.middle - RAISED;
-        style.filled(scene, (x(range.median), y));
+        style.filled(scene, (x(mean), y));
         if row.is_estimate() && !row.is_bound() {
             let (y, at) = (y + 11.0, x(row.unavailability));
             scene.path(vec![(x(row.high), y), (x(row.low.max(0.0)), y)], 1.5, INK);
