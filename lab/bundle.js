@@ -2,7 +2,7 @@
 //   node bundle.js OUTPUT [ENGINE.wasm]
 
 import { execFileSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { buildSync } from "esbuild";
 
 const [, , output, engine] = process.argv;
@@ -30,7 +30,9 @@ if (engine) {
 `;
 }
 const page = readFileSync("page/page.html", "utf8");
-writeFileSync(
-  output,
-  page.replace(/(?:\/\*|<!--) (style|engine|script) (?:\*\/|-->)/g, (_, name) => parts[name]),
+const text = page.replace(
+  /(?:\/\*|<!--) (style|engine|script) (?:\*\/|-->)/g,
+  (_, name) => parts[name],
 );
+// The program embeds the page, so a newer file makes Cargo compile it and its tests again.
+if (!existsSync(output) || readFileSync(output, "utf8") !== text) writeFileSync(output, text);
