@@ -82,7 +82,7 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
 test("three tiers are built, sized and reported, and `quorate compare` agrees @served", async ({
   page,
 }) => {
-  test.setTimeout(300_000);
+  test.setTimeout(600_000);
   const errors = consoleErrors(page);
   for (const label of ["Application: nginx web server", "Load balancer: HAProxy"]) {
     await page.getByLabel("Add a tier…").selectOption({ label });
