@@ -184,7 +184,7 @@ impl Availability {
             if let Some(claim) = meanings[place.index].claim {
                 layout.draw_own_claim(&mut scene, place, claim);
             }
-            match meanings[place.index].mean {
+            match meanings[place.index].mean.filter(|mean| *mean > 0.0) {
                 Some(mean) => layout.draw_forecast(&mut scene, place, mean),
                 None => layout.draw_row(&mut scene, place),
             }
