@@ -58,6 +58,13 @@ pub fn designs() -> Vec<Design> {
         timeout: Between(30.0, 180.0),
         boot: 10.0 * MINUTE,
     };
+    let four_copies = Part::Servers {
+        needed: 1,
+        count: 4,
+        mtbf: Between(21_637_026.405, 270_382_142.15),
+        mttr: Between(4_435.317, 56_678.897),
+        repair: Repair::Exponential,
+    };
     let wearing = Part::WearingServer {
         shape: 3.0,
         life: Between(2.0 * YEAR, 8.0 * YEAR),
@@ -70,6 +77,7 @@ pub fn designs() -> Vec<Design> {
             "major-upgrade",
             vec![pair(Between(YEAR, 4.0 * YEAR)), stops],
         ),
+        ("one-of-four", vec![four_copies]),
         ("one-of-three", vec![uncertain(1, 3)]),
         ("other", vec![pair(Fixed(2.0 * YEAR)), feed]),
         ("peak", vec![loaded(0.75, 1.0, Overload::StopsService)]),

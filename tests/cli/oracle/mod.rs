@@ -40,7 +40,7 @@ fn designs_of_each_kind_agree_with_their_formulas() {
 #[test]
 #[ignore = "runs 300 designs, for minutes"]
 fn three_hundred_designs_agree_with_their_formulas() {
-    let seed = std::env::var("QUORATE_ORACLE_SEED").map_or(3, |seed| {
+    let seed = std::env::var("QUORATE_ORACLE_SEED").map_or(5, |seed| {
         seed.parse().expect("QUORATE_ORACLE_SEED is a number")
     });
     check_generated(seed, 300, 32);

@@ -24,8 +24,12 @@ const MAX_TRANSIENT: f64 = 1e-3;
 const OFTEN_DOWN: f64 = 0.05;
 /// Replications of a forecast begin here, apart from those at the central values.
 const FIRST_REPLICATION: u64 = 3 << 48;
+/// Those of trials lie this far behind them.
+const TRIAL_OFFSET: u64 = 1 << 47;
 /// The most replications of one point.
 pub(super) const MAX_ROUNDS: u64 = 1 << 8;
+
+type Built<'a, const W: usize> = (&'a Scenario, &'a Model<W>, &'a Arc<Sources<W>>);
 
 /// How the downtime of a point is computed.
 #[derive(Clone)]
@@ -244,17 +248,49 @@ impl PointEvaluator<'_> {
 
     fn sample<const W: usize>(
         &self,
-        (part, model, sources): (&Scenario, &Model<W>, &Arc<Sources<W>>),
+        design: Built<'_, W>,
         (first, weight): (u64, f64),
         work: &Work,
     ) -> Result<IncidentTotals, RunError> {
-        // Where the inputs make overlaps common, plain simulation is the more precise. It also reports
-        // an error of the model if it meets it too.
-        if often_down_nodes(part) <= often_down_nodes(self.scenario)
-            && let Ok(Some(totals)) = self.incidents((part, model, sources), (first, weight), work)
+        // Plain simulation also reports an error of the model if it meets it too.
+        if !self.has_common_long_outages(design, first, work)
+            && let Ok(Some(totals)) = self.incidents(design, (first, weight), work)
         {
             return Ok(totals);
         }
+        self.simulate(design, first, work)
+    }
+
+    /// Whether the inputs keep nodes down so often that plain simulation is the more precise. An outage
+    /// that needs many of them can still be rare, so a trial with its own random numbers has to see some.
+    fn has_common_long_outages<const W: usize>(
+        &self,
+        design: Built<'_, W>,
+        first: u64,
+        work: &Work,
+    ) -> bool {
+        let (part, model, _) = design;
+        // All of n nodes are down together for 1/n of a repair.
+        let outage_s =
+            model.slowest_repair().min(self.config.horizon).seconds() / part.nodes.len() as f64;
+        matches!(work.method, Method::Incidents { .. })
+            && often_down_nodes(part) > often_down_nodes(self.scenario)
+            && self
+                .simulate(design, first + TRIAL_OFFSET, work)
+                .is_ok_and(|trial| {
+                    self.services.iter().all(|name| {
+                        trial.sum(index_of(name, part), |totals| totals.down_s) * work.rounds as f64
+                            >= outage_s
+                    })
+                })
+    }
+
+    fn simulate<const W: usize>(
+        &self,
+        (_, model, sources): Built<'_, W>,
+        first: u64,
+        work: &Work,
+    ) -> Result<IncidentTotals, RunError> {
         let mut simulator = self
             .simulator(model, work.max_events)
             .tracing(sources.clone());
@@ -274,7 +310,7 @@ impl PointEvaluator<'_> {
     /// None with another method, or if the cluster is seldom healthy at these inputs.
     fn incidents<const W: usize>(
         &self,
-        (part, model, sources): (&Scenario, &Model<W>, &Arc<Sources<W>>),
+        (part, model, sources): Built<'_, W>,
         (first, weight): (u64, f64),
         work: &Work,
     ) -> Result<Option<IncidentTotals>, SimulationError> {

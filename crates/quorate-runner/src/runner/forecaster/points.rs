@@ -17,6 +17,7 @@ const MIXED: f64 = 0.01;
 /// Differences below this fraction are rounding errors.
 const ROUNDING: f64 = 1e-6;
 
+#[derive(Clone)]
 pub(in crate::runner) struct Point {
     /// Identifies its Sobol point and its random numbers.
     pub number: usize,
@@ -24,6 +25,12 @@ pub(in crate::runner) struct Point {
     /// The likelihood ratio of its inputs.
     pub weight: f64,
     pub(super) services: Vec<ServiceShares>,
+}
+
+impl Point {
+    pub(super) fn is_plain(&self) -> bool {
+        self.services.iter().any(|shares| shares.is_plain)
+    }
 }
 
 /// One service at one point.
@@ -132,9 +139,7 @@ impl Series {
     ) -> Series {
         // With two engines, each cause would seem to vanish where the other one takes over.
         let is_mixed = [false, true].into_iter().all(|is_plain| {
-            let same = points
-                .iter()
-                .filter(|point| point.services[service].is_plain == is_plain);
+            let same = points.iter().filter(|point| point.is_plain() == is_plain);
             same.map(|point| point.weight).sum::<f64>() > MIXED * points.len() as f64
         });
         let mut causes = BTreeMap::new();

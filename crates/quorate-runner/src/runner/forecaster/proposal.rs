@@ -57,10 +57,11 @@ impl Proposal {
         measures: &[Series],
         overlaps: &[[f64; 2]],
     ) -> Proposal {
-        let scores = Vec::from_iter(pilot.iter().map(|point| point.scores.clone()));
         let component = |values: &[f64], sigmas: &[f64], probability: f64| {
-            let slopes = slopes(values, &scores, sigmas);
-            let factor = supported_fraction(&slopes, values, pilot);
+            let (values, points) = observed(values, pilot);
+            let scores = Vec::from_iter(points.iter().map(|point| point.scores.clone()));
+            let slopes = slopes(&values, &scores, sigmas);
+            let factor = supported_fraction(&slopes, &values, &points);
             Component {
                 probability,
                 shifts: slopes
@@ -134,6 +135,17 @@ impl Proposal {
         let density: f64 = self.components.iter().map(relative_density).sum();
         (dimensions.iter().map(score).collect(), 1.0 / density)
     }
+}
+
+/// The points that could show a cause. Plain simulation has no classes of incidents, and takes over at
+/// the worst inputs. Its zeros would flatten their slopes.
+fn observed(values: &[f64], points: &[Point]) -> (Vec<f64>, Vec<Point>) {
+    let pairs = || values.iter().copied().zip(points);
+    let is_of_incidents = pairs().all(|(value, point)| value == 0.0 || !point.is_plain());
+    pairs()
+        .filter(|(_, point)| !(is_of_incidents && point.is_plain()))
+        .map(|(value, point)| (value, point.clone()))
+        .unzip()
 }
 
 fn weighted(values: &[f64], points: &[Point]) -> impl Iterator<Item = f64> {
