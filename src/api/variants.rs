@@ -73,8 +73,12 @@ pub(super) fn checked_price_list(
             .iter()
             .map(|design| Inventory::of(design.scenario())),
     );
-    let costs = price_list(path)?;
-    let warnings = inventory::price_warnings(&costs, &Costs::built_in()?, &inventories);
+    let built_in = Costs::built_in()?;
+    let costs = match path {
+        Some(_) => price_list(path)?,
+        None => built_in.clone(),
+    };
+    let warnings = inventory::price_warnings(&costs, &built_in, &inventories);
     warnings
         .iter()
         .for_each(|warning| progress.diagnostic(warning));

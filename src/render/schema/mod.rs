@@ -80,8 +80,9 @@ const TOP: Fields = &[
     ("regions", Any),
 ];
 
-/// The fields of a zone.
-const ZONE: Fields = &[
+/// The fields of parts that fail as a whole. The first is only a dependency's, and the last a zone's.
+const FAILING: Fields = &[
+    ("price", Text),
     ("availability", Share),
     ("mtbf", Time),
     ("mttr", Time),
@@ -89,9 +90,9 @@ const ZONE: Fields = &[
     ("repair", Distribution),
     ("replaces", Flag),
 ];
-
-/// The fields of a region and a dependency: those of a zone without `replaces`.
-const OUTAGES: Fields = ZONE.split_at(ZONE.len() - 1).0;
+const DEPENDENCY: Fields = FAILING.split_at(FAILING.len() - 1).0;
+const ZONE: Fields = FAILING.split_at(1).1;
+const REGION: Fields = DEPENDENCY.split_at(1).1;
 
 /// Every table: its name, a part of its heading in the reference, and its fields.
 const TABLES: &[(&str, Form, &str, Fields)] = &[
@@ -187,20 +188,8 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
         ],
     ),
     ("zone", Form::Named, "`[zone.NAME]`", ZONE),
-    ("region", Form::Named, "`[region.NAME]`", OUTAGES),
-    (
-        "dependency",
-        Form::Named,
-        "`[dependency.NAME]`",
-        &[
-            ("availability", Share),
-            ("mtbf", Time),
-            ("mttr", Time),
-            ("failure", Distribution),
-            ("repair", Distribution),
-            ("price", Text),
-        ],
-    ),
+    ("region", Form::Named, "`[region.NAME]`", REGION),
+    ("dependency", Form::Named, "`[dependency.NAME]`", DEPENDENCY),
     (
         "data",
         Form::Named,

@@ -14,14 +14,15 @@ pub(super) const FORECAST_COLUMNS: [&str; 6] = [
     "request_forecast_high",
 ];
 
-/// The cells of [`FORECAST_COLUMNS`]; empty where the service has no such forecast.
-fn forecast_cells(service: &ServiceOutcome) -> impl Iterator<Item = String> {
+/// The values of [`FORECAST_COLUMNS`]; NaN where the service has no such forecast.
+pub(super) fn forecast_values(service: &ServiceOutcome) -> Vec<f64> {
     [&service.forecast, &service.request_forecast]
-        .into_iter()
-        .flat_map(|forecast| match forecast {
-            Some(one) => [one.low, one.median, one.high].map(|share| share.to_string()),
-            None => Default::default(),
+        .map(|forecast| {
+            forecast
+                .as_ref()
+                .map_or([f64::NAN; 3], |found| [found.low, found.median, found.high])
         })
+        .concat()
 }
 
 /// A table in memory.
@@ -99,7 +100,16 @@ pub fn replications(designs: &[RunOutcome]) -> String {
                     outages.to_string(),
                     row.events.to_string(),
                 ];
-                let forecast = forecast_cells(result).take(forecast_columns.len());
+                let forecast = forecast_values(result)
+                    .into_iter()
+                    .take(forecast_columns.len())
+                    .map(|share| {
+                        if share.is_nan() {
+                            String::new()
+                        } else {
+                            share.to_string()
+                        }
+                    });
                 rows.add(cells.into_iter().chain(forecast));
             }
         }

@@ -1,6 +1,6 @@
 //! The optional columns at the end of a sweep's rows. A file has those that apply to any of its points.
 
-use super::csv::FORECAST_COLUMNS;
+use super::csv::{FORECAST_COLUMNS, forecast_values};
 use crate::automaton::Nanos;
 use crate::estimate::{Estimate, sample_quantile};
 use crate::runner::RunOutcome;
@@ -73,13 +73,7 @@ impl Extra {
 
     fn values(self, run: &RunOutcome, service: &ServiceOutcome) -> Vec<f64> {
         match self {
-            Extra::Forecast => [&service.forecast, &service.request_forecast]
-                .map(|forecast| {
-                    forecast
-                        .as_ref()
-                        .map_or(UNKNOWN, |found| [found.low, found.median, found.high])
-                })
-                .concat(),
+            Extra::Forecast => forecast_values(service),
             Extra::Latency => latency(service).concat(),
             Extra::Expected if service.has_ranges && service.forecast.is_none() => {
                 [UNKNOWN; 3].concat()

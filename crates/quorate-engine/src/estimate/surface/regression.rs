@@ -4,6 +4,8 @@
 //! outages (1) and that of a changing length (2). A weak Cauchy prior keeps a few outliers from
 //! producing a steep slope.
 
+use crate::sort::sort_numbers;
+
 /// Curved terms are constant beyond this score, where there are no observations.
 const EDGE: f64 = 2.6;
 /// The prior scale of an elasticity.
@@ -242,7 +244,7 @@ impl Fit {
             points.map(|(point, value)| value / mean(&self.terms, &self.coefficients, point)),
         );
         let mut sorted = ratios.clone();
-        sorted.sort_by(f64::total_cmp);
+        sort_numbers(&mut sorted);
         let rank = |ratio: &f64| {
             let larger = sorted.len() - sorted.partition_point(|other| other <= ratio);
             sorted.partition_point(|other| other < ratio) as f64 - larger as f64

@@ -164,7 +164,10 @@ fn measure<const W: usize>(
         }
     }
     let names = model.services().iter().map(|one| one.name.clone());
-    let crashes = samples.iter().map(|one| one.summary(model, scenario));
+    let has_tiers = Inventory::of(scenario).has_tiers();
+    let crashes = samples
+        .iter()
+        .map(|sample| sample.summary(model, scenario, has_tiers));
     Ok(names.zip(crashes).collect())
 }
 
@@ -201,7 +204,12 @@ struct Sample {
 }
 
 impl Sample {
-    fn summary<const W: usize>(&self, model: &Model<W>, scenario: &Scenario) -> Crashes {
+    fn summary<const W: usize>(
+        &self,
+        model: &Model<W>,
+        scenario: &Scenario,
+        has_tiers: bool,
+    ) -> Crashes {
         let mut times_s = Vec::from_iter(self.recoveries.iter().map(|one| one.time.seconds()));
         sort_numbers(&mut times_s);
         let count = times_s.len() as u64;
@@ -217,7 +225,7 @@ impl Sample {
         // Where no loss interrupts the service, no tier stands out.
         let group = self
             .group
-            .filter(|_| times_s.last() != Some(&0.0) && Inventory::of(scenario).has_tiers());
+            .filter(|_| times_s.last() != Some(&0.0) && has_tiers);
         Crashes {
             tier: group.map(|group| scenario.groups[group].name.clone()),
             failover: failover.unwrap_or_default(),
