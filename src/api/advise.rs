@@ -11,6 +11,7 @@ use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::runner::description::Description;
 use quorate_runner::runner::disaster;
+use quorate_runner::runner::evaluator::Purpose;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -86,7 +87,7 @@ pub fn advise(
         only: &options.change,
         others: others.iter().map(Design::scenario).collect(),
         costs: &costs,
-        config: simulation.request().effort(scenario, u64::MAX),
+        evaluator: design.evaluator(simulation, Purpose::Baseline)?,
         adaptive: simulation.is_sized_by_effort(),
     };
     let mut report = AdviceReport::of(question.rank(progress)?, &costs.currency);
@@ -96,7 +97,7 @@ pub fn advise(
     let judged = (scenario, design.files() as _);
     report.diagnose(disaster::missed_targets(
         judged,
-        question.config.seed,
+        question.evaluator.config().seed,
         progress.stop(),
     ));
     report.diagnose(about_design.into_iter().chain(about_others.cloned()));

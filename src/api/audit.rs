@@ -266,7 +266,7 @@ fn check_files(
                 findings.retain(|one| one.code != SHARED_HOST_NOTE);
             }
             if !options.no_cost {
-                assumed = Assumed::of(design.scenario(), Basis::Central);
+                assumed = Assumed::of(design.scenario(), Basis::Forecast);
                 let mut fixes = costs::fixes(&design, &findings)?;
                 fixes.extend(model.fixes());
                 costs = Costs::simulate(&design, fixes, &options.simulation, progress)?;
@@ -316,7 +316,7 @@ fn check_design(
     Ok(Checked {
         findings: findings.iter().map(report).chain(of_model).collect(),
         costs,
-        assumed: Assumed::of(design.scenario(), Basis::Central),
+        assumed: Assumed::of(design.scenario(), Basis::Forecast),
         diagnostics: [design.diagnostics(), model.warning.as_slice()].concat(),
     })
 }

@@ -11,7 +11,7 @@ use quorate_analysis::analysis::explain::{self as analysis};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::experiment::explain::Subject;
 use quorate_runner::experiment::explain::sensitivity::Source;
-use quorate_runner::runner::RunConfig;
+use quorate_runner::runner::evaluator::Purpose;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
@@ -47,15 +47,14 @@ impl ExplainOptions {
         check_range("replications", self.replications, Self::REPLICATIONS)
     }
 
-    /// The run configuration. Unless `replications` is given, it leaves the engine open.
-    pub(super) fn config(&self, design: &Design) -> RunConfig {
-        let simulation = SimulationOptions {
+    /// Unless `replications` is given, it leaves the engine open.
+    fn requested(&self) -> SimulationOptions {
+        SimulationOptions {
             seed: self.seed,
             replications: self.replications,
             effort: self.effort,
             ..SimulationOptions::default()
-        };
-        (simulation.request()).effort(design.scenario(), Self::MAX_DEFAULT_REPLICATIONS)
+        }
     }
 
     /// How much each run simulates.
@@ -85,7 +84,10 @@ pub fn explain(
     let subject = subject(design, options.service.as_deref())?;
     let simulation = options.simulation(design);
     let about_design = design.diagnostics_checked(&simulation, progress);
-    let config = options.config(design);
+    let config = options
+        .requested()
+        .request()
+        .effort(design.scenario(), ExplainOptions::MAX_DEFAULT_REPLICATIONS);
     let source = Source {
         name: design.source().name(),
         text: design.text(),
@@ -93,6 +95,7 @@ pub fn explain(
     };
     let question = Question {
         design: (design.scenario(), design.files()),
+        evaluator: design.evaluator(&options.requested(), Purpose::Baseline)?,
         variant: design.variant(),
         target: options.target,
     };

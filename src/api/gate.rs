@@ -10,14 +10,16 @@ use super::{
 use quorate_analysis::analysis::gate::{self as analysis, MAX_RUNS, Question};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_core::scenario::units;
+use quorate_runner::runner::evaluator::{Evaluator, Purpose, cases};
 use quorate_runner::runner::outcome::is_static_model;
-use quorate_runner::runner::select::Budget;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
 const DEFAULT_TOLERANCE: &str = "1%";
 /// An undecided gate goes on to this many times its first sample size.
 const EXTENSION: u64 = 256;
+/// At quick effort it ends soon after the size of a default run.
+const QUICK_EXTENSION: u64 = 16;
 /// The events that it may spend at normal effort: one to three CPU minutes.
 const EVENTS: u64 = 200_000_000;
 
@@ -190,6 +192,7 @@ pub fn gate(
     let max_runs = match simulation.max_replications {
         Some(most) => most,
         None if is_fixed => config.replications,
+        None if simulation.is_quick() => config.replications.saturating_mul(QUICK_EXTENSION),
         None => config.replications.saturating_mul(EXTENSION),
     };
     let has_default_budget = !is_fixed && simulation.max_replications.is_none();
@@ -201,7 +204,7 @@ pub fn gate(
         max_runs: max_runs.min(MAX_RUNS),
         max_events: has_default_budget.then(|| simulation.effort.of(EVENTS)),
         states: (!is_fixed && simulation.engine == EngineName::Auto)
-            .then(|| simulation.states.unwrap_or(Budget::ALONE.states)),
+            .then(|| simulation.states.unwrap_or(cases::DESIGN_STATES)),
     };
     let unlimited = SimulationOptions {
         max_replications: None,
@@ -209,11 +212,13 @@ pub fn gate(
     };
     let about_design = design.design.diagnostics_checked(&unlimited, progress);
     let (own, other) = (&design.design, baseline.map(|one| &one.design));
+    let designs =
+        Vec::from_iter(inputs().map(|input| (input.design.scenario(), input.design.files() as _)));
     let mut report = analysis::run(
-        (own.scenario(), own.files()),
-        other.map(|one| (one.scenario(), one.files() as _)),
+        designs[0],
+        designs.get(1).copied(),
         &question,
-        &config,
+        &Evaluator::new(&request, &designs, Purpose::Compared)?.sized(config.replications),
         progress,
     )?;
     report.diagnose(remarks(design, baseline, options));

@@ -3,11 +3,12 @@
 
 use super::observer::Silent;
 use super::quantity;
-use super::variants::{SEARCH_REPLICATIONS, missing};
+use super::variants::missing;
 use super::{Design, Diagnostic, Error, LatencyGoal, Nanos, Progress, SimulationOptions};
 use quorate_analysis::analysis::advise::default_service;
 use quorate_analysis::analysis::latency_target::LatencyTarget;
 use quorate_analysis::analysis::objective::has_demand;
+use quorate_runner::runner::evaluator::Purpose;
 
 /// What one service has to reach.
 pub(super) struct Goal {
@@ -101,12 +102,9 @@ impl Stated<'_> {
                 1
             }));
         }
-        let config = self
-            .simulation
-            .request()
-            .effort(scenario, SEARCH_REPLICATIONS);
-        let (base, sampling) = ((scenario, design.files() as _), (&config, true));
-        let (chosen, _) = default_service(base, &candidates, sampling, &Silent(progress))?;
+        let evaluator = design.evaluator(self.simulation, Purpose::Baseline)?;
+        let ranking = || evaluator.ranking((scenario, design.files()), &Silent(progress));
+        let chosen = default_service(scenario, &candidates, &ranking)?;
         let is_main = scenario
             .main_service()
             .is_some_and(|main| main.name == chosen);

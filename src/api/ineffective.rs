@@ -7,8 +7,8 @@
 use super::observer::Silent;
 use super::{Design, Diagnostic, EngineName, Progress, SimulationOptions};
 use quorate_core::scenario::read;
+use quorate_runner::runner::evaluator::Evaluator;
 use quorate_runner::runner::request::Request;
-use quorate_runner::runner::select::{Engine, EngineChoice};
 use quorate_runner::runner::{RunConfig, RunError, RunOutcome};
 use serde_json::Value;
 
@@ -120,14 +120,14 @@ fn warnings(
         max_events: requested.max_events.min(MAX_EVENTS),
         ..requested
     };
-    for engine in [Engine::Simulate, Engine::Auto] {
+    for refines in [false, true] {
         if suspects.is_empty() {
             return Ok(warnings);
         }
-        let with = run(design, engine, &config, progress)?;
+        let with = run(design, refines, &config, progress)?;
         let is_same = |other: RunOutcome| figures(&other) == figures(&with);
-        suspects.retain(|(_, without)| run(without, engine, &config, progress).is_ok_and(is_same));
-        if engine == Engine::Simulate {
+        suspects.retain(|(_, without)| run(without, refines, &config, progress).is_ok_and(is_same));
+        if !refines {
             let affordable = MAX_EVENTS * PILOT_RUNS / with.events.max(1);
             config.replications = affordable.min(requested.replications).max(1);
         }
@@ -176,17 +176,15 @@ fn is_reported(design: &Design, path: &str) -> bool {
 
 fn run(
     design: &Design,
-    engine: Engine,
+    refines: bool,
     config: &RunConfig,
     progress: &dyn Progress,
 ) -> Result<RunOutcome, RunError> {
-    let choice = EngineChoice {
-        engine,
-        counted: false,
-    };
     let scenario = read::drawn(design.scenario(), design.files(), &|_| OFF_CENTRE)
         .map_err(RunError::Scenario)?;
-    let outcome = choice.among_many(&scenario, design.files(), config, &Silent(progress))?;
+    let outcome = Evaluator::of_config(config, &[])
+        .rough(refines)
+        .availability((&scenario, design.files()), &Silent(progress))?;
     match outcome.interrupted {
         true => Err(RunError::Interrupted),
         false => Ok(outcome),

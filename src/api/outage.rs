@@ -1,11 +1,13 @@
 //! `outage`: the timeline of one outage.
 
+use super::SimulationOptions;
 use super::explain::subject;
 use super::options::{check_duration, check_range};
-use super::{Design, Error, ExplainOptions, Nanos, OutageReport, Progress, quantity, settings};
+use super::{Design, Error, Nanos, OutageReport, Progress, quantity, settings};
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_runner::experiment::explain::outage::Question;
 use quorate_runner::experiment::explain::typical;
+use quorate_runner::runner::evaluator::Purpose;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
@@ -74,15 +76,19 @@ pub fn outage(
     };
     let mut notes = Vec::new();
     if let Some(row) = options.risk {
-        let seed = options.seed;
-        let config = ExplainOptions {
-            seed,
-            ..ExplainOptions::default()
-        }
-        .config(design);
+        let simulation = SimulationOptions {
+            seed: options.seed,
+            ..SimulationOptions::default()
+        };
+        let evaluator = design.evaluator(&simulation, Purpose::Baseline)?;
         let service = &scenario.services[question.subject.index].name;
-        let (found, note) =
-            typical::outage((&scenario, design.files()), service, row, &config, progress)?;
+        let (found, note) = typical::outage(
+            (&scenario, design.files()),
+            service,
+            row,
+            &evaluator,
+            progress,
+        )?;
         (question.number, question.at_least) = (found.number, Nanos::ZERO);
         scenario.run.replications = found.replication + 1;
         notes.push(note);

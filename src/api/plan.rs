@@ -14,26 +14,28 @@ use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::analysis::capacity::check_area;
 use quorate_analysis::analysis::objective::has_demand;
 use quorate_analysis::analysis::plan::peak::PeakGoal;
-use quorate_analysis::analysis::plan::probability::Requirement;
+use quorate_analysis::analysis::plan::probability::{CentralRun, Requirement};
 use quorate_analysis::analysis::plan::sizes::NodeCounts;
 use quorate_analysis::analysis::plan::tiers::{Space, search};
-use quorate_analysis::analysis::plan::{Further, Targets};
+use quorate_analysis::analysis::plan::{Further, Planned, Targets};
 use quorate_analysis::analysis::planning_year::{BusiestDay, stated_limit};
 use quorate_analysis::analysis::uncertain::{ServiceForecaster, unless_interrupted};
 use quorate_analysis::report::text::plan::Making;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::experiment::loss_scope::LossScope;
 use quorate_runner::runner::description::Description;
+use quorate_runner::runner::evaluator::{Allowance, HALVING, Purpose};
 use quorate_runner::runner::inventory::Inventory;
 use quorate_runner::runner::share::Shares;
-use quorate_runner::runner::{RunConfig, parallel};
+use quorate_runner::runner::{RunError, RunOutcome, parallel};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 use std::path::PathBuf;
+use std::sync::Arc;
 
-/// About this many designs get a forecast during a search.
-const SEARCH_FORECASTS: usize = 12;
+/// A record can move another design to the top. This many are evaluated in turn, and one at quick effort.
+const MAX_RECORDS: usize = 4;
 
 /// Options of [`plan`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -232,19 +234,33 @@ pub fn plan(
     let about_design = base.diagnostics_checked(simulation, progress);
     let config = simulation.request().effort(scenario, SEARCH_REPLICATIONS);
     let adaptive = simulation.is_sized_by_effort();
-    let designs = [(scenario, base.files() as _)];
-    let forecaster = ServiceForecaster::new(&designs, &targets.service, &config, SEARCH_FORECASTS);
-    let required = forecaster.map(|forecaster| Requirement {
+    let evaluator = base.evaluator(simulation, Purpose::Baseline)?;
+    let forecaster = |evaluator| ServiceForecaster {
+        evaluator,
+        files: base.files(),
+        service: &targets.service,
+    };
+    let required = evaluator.has_ranges().then(|| Requirement {
         probability: options.probability,
-        forecaster,
+        forecaster: forecaster(evaluator.sized(config.replications.div_ceil(HALVING))),
     });
+    let is_quick = simulation.is_quick();
+    let current = is_quick
+        .then(|| evaluator.availability((scenario, base.files()), progress))
+        .transpose()?;
+    let (allowance, records) = (
+        current.as_ref().map(Allowance::quick),
+        forecaster(evaluator),
+    );
     let further = Further {
         required: required.as_ref(),
+        records: Some(&records),
+        allowance: allowance.as_ref(),
         is_latency_only: goal.is_latency_only,
         peak,
         downtime_cost,
     };
-    let planned = search(space, (&targets, further), &config, adaptive, progress)?;
+    let mut planned = search(space, (&targets, further), &config, adaptive, progress)?;
     let making = Making {
         scenario: &scenario.name,
         seed: config.seed,
@@ -252,10 +268,22 @@ pub fn plan(
         currency: &costs.currency,
         why_service: None,
     };
-    let mut report = PlanReport::new(&planned, &targets, &making);
-    if let Some(price) = downtime_cost {
-        report.price_downtime(price);
-    }
+    let report_on = |planned: &Planned| {
+        let mut report = PlanReport::new(planned, &targets, &making);
+        if let Some(price) = downtime_cost {
+            report.price_downtime(price);
+        }
+        report
+    };
+    let confirmed = confirm(
+        &mut planned,
+        (base, current),
+        (&targets, &further),
+        &report_on,
+        progress,
+    );
+    planned.interrupted |= unless_interrupted(confirmed)?.is_none();
+    let mut report = report_on(&planned);
     report.lost_area = options.lost_area;
     report.planning_year =
         BusiestDay::of(scenario).filter(|_| peak.is_shown || utilisation.is_some());
@@ -266,9 +294,16 @@ pub fn plan(
     if !autoscaled.is_empty() {
         report.diagnose([Diagnostic::warning("plan-autoscaled").services(autoscaled)]);
     }
-    report.required_probability = required.and_then(|required| required.probability);
+    report.required_probability = required.as_ref().and_then(|required| required.probability);
     report.diagnose((options.probability).and(base.lacks_ranges_for("probability")));
-    add_forecasts(&mut report, base, &config, progress)?;
+    if let Some(required) = &required {
+        let wanted = if is_quick {
+            Vec::new()
+        } else {
+            report.to_forecast(scenario)
+        };
+        add_forecasts(&mut report, &wanted, &required.forecaster, progress)?;
+    }
     if options.service.is_none() && scenario.services.len() > 1 && goal.why_service.is_none() {
         report.note_default_service();
     }
@@ -317,21 +352,52 @@ fn utilisation_limit(goal: &Goal, options: &PlanOptions) -> Option<(f64, usize)>
     (options.utilisation.map(|limit| (limit, options.lost))).or(stated)
 }
 
-/// Forecasts the designs that the report shows.
+/// Gives the unchanged design, and the one that the report leads with, the figures of their records.
+/// That of the former is `known` at quick effort.
+fn confirm(
+    planned: &mut Planned,
+    (base, known): (&Design, Option<RunOutcome>),
+    goals: (&Targets, &Further<'_>),
+    report_on: &dyn Fn(&Planned) -> PlanReport,
+    progress: &dyn Progress,
+) -> Result<(), RunError> {
+    let (rounds, sizes) = (
+        if known.is_some() { 1 } else { MAX_RECORDS },
+        Inventory::of(base.scenario()).sizes(),
+    );
+    let stages = Shares::new(progress, 1, 1);
+    let mut unchanged = planned
+        .tried
+        .iter_mut()
+        .filter(|design| design.changes.is_empty());
+    if let Some(current) = unchanged.find(|design| design.groups == sizes) {
+        current.confirm(base.variant(), goals, known, &stages.aside("as it is"))?;
+    }
+    for _ in 0..rounds {
+        let report = report_on(planned);
+        let Some(featured) = report
+            .featured()
+            .and_then(|shown| planned.tried.iter_mut().find(|design| shown.is_of(design)))
+        else {
+            break;
+        };
+        if !featured.confirm(base.variant(), goals, None, &stages.aside("best design"))? {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// Forecasts the other designs that the report shows.
 fn add_forecasts(
     report: &mut PlanReport,
-    base: &Design,
-    config: &RunConfig,
+    wanted: &[(usize, Arc<CentralRun>)],
+    forecaster: &ServiceForecaster<'_>,
     progress: &dyn Progress,
 ) -> Result<(), Error> {
-    let wanted = report.to_forecast(base.scenario());
-    let (designs, target) = ([(base.scenario(), base.files() as _)], &report.target);
-    let Some(forecaster) = ServiceForecaster::new(&designs, &target.service, config, wanted.len())
-    else {
-        return Ok(());
-    };
+    let target = &report.target;
     let shares = Shares::new(progress, 0, wanted.len());
-    let forecasts = parallel::try_map(&wanted, |(_, central)| {
+    let forecasts = parallel::try_map(wanted, |(_, central)| {
         let (design, share) = ((&central.scenario, &central.run), shares.begin("forecasts"));
         forecaster.against(target.availability, design, &share)
     });

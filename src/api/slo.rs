@@ -11,6 +11,7 @@ use quorate_analysis::analysis::load::year::YearLoad;
 use quorate_analysis::analysis::slo::{self as analysis, Question};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::runner::description::Description;
+use quorate_runner::runner::evaluator::Purpose;
 use serde::{Deserialize, Serialize};
 
 /// Options of [`slo`].
@@ -69,10 +70,10 @@ pub fn slo(
     let question = Question {
         target: options.target,
         services: &options.service,
-        refine: simulation.engine == EngineName::Auto,
     };
-    let config = simulation.request().effort(scenario, u64::MAX);
-    let mut report = analysis::run(scenario, design.files(), &question, &config, progress)?;
+    let evaluator = base.evaluator(simulation, Purpose::Periods)?;
+    let config = evaluator.config();
+    let mut report = analysis::run(scenario, design.files(), &question, &evaluator, progress)?;
     let variant = base.variant();
     let unreachable = services.iter().filter_map(|service| {
         let sizer = Sizer {

@@ -11,6 +11,7 @@ use quorate_analysis::analysis::solve_for::variable::Variable;
 use quorate_analysis::report::text::solve_for::About;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::runner::description::Description;
+use quorate_runner::runner::evaluator::{Allowance, Purpose};
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::Ordering;
 
@@ -83,15 +84,30 @@ pub fn solve_for(
     }
     let about_design = base.diagnostics_checked(simulation, progress);
     let config = simulation.request().effort(scenario, SEARCH_REPLICATIONS);
+    let purpose = if scenario.ranges().is_empty() {
+        Purpose::Baseline
+    } else {
+        Purpose::Compared
+    };
+    let evaluator = base.evaluator(simulation, purpose)?;
+    // Root finding takes few steps, and has no answer before the last.
+    let is_limited =
+        simulation.is_quick() && matches!(variable, Variable::Tiers | Variable::Count { .. });
+    let allowance = if is_limited {
+        Allowance::quick(&evaluator.availability((scenario, base.files()), progress)?)
+    } else {
+        Allowance::default()
+    };
     let question = Question {
         design: base.variant(),
         scenario,
         files: base.files(),
-        request: simulation.request(),
+        evaluator,
+        allowance,
         service,
         allowed: 1.0 - target,
         config: &config,
-        full_config: &simulation.request().effort(scenario, u64::MAX),
+
         may_extend: simulation.is_sized_by_effort(),
         progress,
     };

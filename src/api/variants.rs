@@ -1,7 +1,8 @@
 //! Helpers of the functions that compare variants of a design: `advise`, `plan` and `solve_for`.
 
-use super::{Design, Diagnostic, EngineName, Error, Progress, SimulationOptions, Source};
+use super::{Design, Diagnostic, EngineName, Error, Preset, Progress, SimulationOptions, Source};
 use quorate_core::scenario::advice::{Costs, Variant};
+use quorate_runner::runner::evaluator::{Evaluator, Purpose};
 use quorate_runner::runner::inventory::{self, Inventory};
 use std::path::Path;
 
@@ -15,6 +16,18 @@ impl Design {
         self.scenario().ranges().is_empty().then_some(warning)
     }
 
+    pub(super) fn evaluator(
+        &self,
+        simulation: &SimulationOptions,
+        purpose: Purpose,
+    ) -> Result<Evaluator, Error> {
+        Ok(Evaluator::new(
+            &simulation.request(),
+            &[(self.scenario(), self.files())],
+            purpose,
+        )?)
+    }
+
     /// The design as the base of its variants.
     pub(crate) fn variant(&self) -> Variant<'_> {
         let context = self.context();
@@ -26,6 +39,13 @@ impl Design {
             profile: context.profile,
             set: context.overrides.to_vec(),
         }
+    }
+}
+
+impl SimulationOptions {
+    /// Whether a search has to stay within the work of a few default runs.
+    pub(super) fn is_quick(&self) -> bool {
+        self.is_sized_by_effort() && self.effort == Preset::Quick
     }
 }
 

@@ -61,7 +61,7 @@ pub mod analysis {
         };
     }
     pub mod part {
-        pub use quorate_runner::experiment::part::{Read, told};
+        pub use quorate_runner::runner::part::{Read, told};
     }
     pub mod plan {
         pub use quorate_analysis::analysis::plan::{

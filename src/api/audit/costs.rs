@@ -2,13 +2,17 @@
 
 use crate::api::{Design, Diagnostic, Error, Progress, SimulationOptions};
 use crate::render::audit::Cost;
-use quorate_analysis::analysis::advise::{Candidate, Tried, search};
+use quorate_analysis::analysis::advise::{Advice, Candidate, Tried, Worth, search_from};
+use quorate_analysis::analysis::uncertain::unless_interrupted;
 use quorate_core::scenario::advice::{Catalogue, Proposal};
 use quorate_engine::estimate::Estimate;
 use quorate_import::configuration::audit::{Finding, Mended};
+use quorate_runner::runner::RunError;
+use quorate_runner::runner::evaluator::savings::MINUTES;
+use quorate_runner::runner::evaluator::{self, Evaluator, Purpose};
 
-/// The default number of replications of the design and of each fix is capped at this.
-const REPLICATIONS: u64 = 200;
+/// A service with less downtime at the central values is far from a finding, so none states its mean.
+const NOTABLE: f64 = 1e-3;
 
 /// The simulated fixes.
 #[derive(Default)]
@@ -26,14 +30,34 @@ impl Costs {
         options: &SimulationOptions,
         progress: &dyn Progress,
     ) -> Result<Costs, Error> {
-        let (scenario, files) = (design.scenario(), design.files());
-        let config = options.request().effort(scenario, REPLICATIONS);
-        let stops_early = options.is_sized_by_effort();
-        let advice = search(None, scenario, fixes, files, &config, stops_early, progress)?;
+        let evaluator = design.evaluator(options, Purpose::Baseline)?;
+        let design = (design.scenario(), design.files() as _);
+        let central = evaluator
+            .clone()
+            .without_forecast()
+            .availability(design, progress)?;
+        let sampling = (evaluator.config(), options.is_sized_by_effort());
+        let mut advice = search_from(None, (design, central), &fixes, sampling, progress)?;
+        let is_often_down = advice
+            .baseline
+            .services
+            .iter()
+            .any(|(_, service)| service.unavailability.estimate > NOTABLE);
+        if is_often_down
+            || advice
+                .tried
+                .iter()
+                .filter_map(largest_saving)
+                .any(|worth| worth.saved_minutes.low > 0.0)
+        {
+            let averaged = average(&mut advice, (design, &fixes), &evaluator, progress);
+            advice.interrupted |=
+                unless_interrupted(averaged)?.is_none() || advice.baseline.interrupted;
+        }
         let services = advice.baseline.services.into_iter();
         Ok(Costs {
             unavailability: services
-                .map(|(name, one)| (name, one.unavailability))
+                .map(|(name, one)| (name, one.expected_share(false)))
                 .collect(),
             tried: advice.tried,
             interrupted: advice.interrupted,
@@ -52,9 +76,7 @@ impl Costs {
 
     pub fn of_fix(&self, id: &str) -> Option<Cost> {
         let tried = self.tried.iter().find(|one| one.id == id)?;
-        let services = tried.found.as_ref().ok()?.iter();
-        let most = services
-            .max_by(|a, b| f64::total_cmp(&a.saved_minutes.estimate, &b.saved_minutes.estimate))?;
+        let most = largest_saving(tried)?;
         Some(Cost {
             service: most.service.clone(),
             minutes_per_year: most.saved_minutes,
@@ -74,6 +96,51 @@ impl Costs {
                 .then(|| Diagnostic::warning("audit-interrupted")),
         )
     }
+}
+
+fn largest_saving(tried: &Tried) -> Option<&Worth> {
+    tried.found.iter().flatten().max_by(|a, b| {
+        a.saved_minutes
+            .estimate
+            .total_cmp(&b.saved_minutes.estimate)
+    })
+}
+
+/// Replaces the significant savings by their means over the ranges, as `advise` has them.
+fn average(
+    advice: &mut Advice,
+    (design, fixes): (evaluator::Design<'_>, &[Candidate]),
+    evaluator: &Evaluator,
+    progress: &dyn Progress,
+) -> Result<(), RunError> {
+    let record = &mut advice.baseline;
+    evaluator.add_forecasts(record, design, progress)?;
+    for tried in &mut advice.tried {
+        if let Some(worth) = largest_saving(tried).filter(|worth| worth.saved_minutes.low > 0.0)
+            && let Some(before) = record
+                .service(&worth.service)
+                .and_then(|service| service.forecast.as_ref())
+            && let Some(Ok(fixed)) = fixes
+                .iter()
+                .find(|fix| fix.id == tried.id)
+                .map(|fix| &fix.scenario)
+            && let Some(after) = evaluator.forecast_variant(
+                (fixed, design.1),
+                &worth.service,
+                (before, None),
+                progress,
+            )?
+        {
+            let saved_minutes = before
+                .minus(&after.unavailability, record.confidence)
+                .scaled(MINUTES);
+            tried.found = Ok(vec![Worth {
+                saved_minutes,
+                ..worth.clone()
+            }]);
+        }
+    }
+    Ok(())
 }
 
 /// The distinct fixes of findings in configuration files, as variants of the imported design.

@@ -30,4 +30,3 @@ pub mod slo;
 pub mod solve_for;
 pub mod uncertain;
 pub mod verify;
-mod weigh;

@@ -5,8 +5,8 @@
 use crate::diagnostic::Diagnostic;
 use crate::experiment::explain::importance;
 use crate::experiment::inspect;
-use crate::experiment::part::{Read, told};
 use crate::runner::inventory::Inventory;
+use crate::runner::part::{Read, told};
 use crate::runner::{self, ProgressObserver, RunConfig, RunError};
 use crate::scenario::advice::{Catalogue, Costs, Overrides, Proposal, Timer, Tuning, Variant};
 use crate::scenario::error::ScenarioError;

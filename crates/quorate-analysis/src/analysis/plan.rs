@@ -12,24 +12,24 @@ mod assessed;
 pub mod peak;
 pub mod probability;
 mod pruning;
+pub mod records;
 pub mod sizes;
 pub mod tiers;
 mod utilisation;
 mod verdict;
 
 use super::decision::downtime_cost;
+use super::uncertain::ServiceForecaster;
 use crate::sort::Sort;
 
-use super::objective::{self, Objective};
-use super::weigh::{ChangeEvaluator, Evaluation};
+use super::objective;
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
-use crate::experiment::part::{Read, told};
-use crate::runner::select::{self, Budget, Effort};
+use crate::runner::evaluator::Allowance;
+use crate::runner::evaluator::variants::{Difference, Evaluation, Stopping, Variants};
+use crate::runner::part::{Read, told};
 use crate::runner::share::Shares;
-use crate::runner::{
-    InterimAnalysis, ProgressObserver, RunConfig, RunError, RunOutcome, paired, run_until,
-};
+use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, paired};
 use crate::scenario::{Files, Scenario};
 pub use assessed::{Assessed, Measured, TargetKind, Unknown};
 use peak::PeakGoal;
@@ -38,8 +38,6 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use verdict::Judgement;
 
-/// The pilot run uses the requested replications divided by this.
-const PILOT_DIVISOR: u64 = 4;
 /// The maximum number of changes in one design.
 const MAX_CHANGES: usize = 4;
 /// The maximum number of designs that get more replications because their interval includes the
@@ -68,6 +66,9 @@ pub struct Targets {
 pub struct Further<'a> {
     /// How designs with ranges are judged. Without it, at the central values.
     pub required: Option<&'a Requirement<'a>>,
+    /// Evaluates designs in full. Without it, all figures are those of the search.
+    pub records: Option<&'a ServiceForecaster<'a>>,
+    pub allowance: Option<&'a Allowance>,
     /// The availability target is only what the latency objective implies.
     pub is_latency_only: bool,
     pub peak: PeakGoal,
@@ -166,8 +167,8 @@ struct Simulated {
     run: RunOutcome,
     /// The unavailability that the binding target is about.
     judged: Estimate,
-    /// Whether that is the latency objective.
-    is_bound_by_latency: bool,
+    /// The paired difference in that, if it is a share of requests.
+    difference: Difference,
     /// See [`Measured::shortfall`].
     shortfall: f64,
     /// How much of it the changes save.
@@ -240,9 +241,19 @@ impl<'a> Search<'a> {
         1.0 - self.targets.availability
     }
 
-    /// The failover quantile and a priced downtime need all replications.
-    fn may_stop_early(&self) -> bool {
-        self.targets.failover_s.is_none() && self.further.downtime_cost.is_none()
+    /// A priced downtime needs all replications.
+    fn stopping(&self) -> Stopping {
+        match (self.adaptive, self.further.downtime_cost) {
+            (false, _) => Stopping::Fixed,
+            (true, Some(_)) => Stopping::Late,
+            (true, None) => Stopping::Early,
+        }
+    }
+
+    fn is_out_of_work(&self) -> bool {
+        self.further
+            .allowance
+            .is_some_and(|allowance| !allowance.permits_variant())
     }
 
     fn is_stopped(&self) -> bool {
@@ -268,6 +279,7 @@ impl<'a> Search<'a> {
     fn finish(self, mut diagnostics: Vec<Diagnostic>) -> Result<Planned, RunError> {
         let note = Diagnostic::note("plan-search-pruned");
         diagnostics.extend(self.has_pruned.then_some(note));
+        diagnostics.extend(self.further.allowance.and_then(Allowance::warning));
         let interrupted = self.is_stopped();
         if interrupted && self.tried.is_empty() {
             return Err(RunError::Interrupted);
@@ -336,7 +348,7 @@ impl<'a> Search<'a> {
         if self.further.required.is_some() && base.is_some() && cost_per_year > self.best_cost() {
             return None;
         }
-        if base.is_some() && self.prunes(cost_per_year) {
+        if base.is_some() && self.prunes(cost_per_year) || self.is_out_of_work() {
             return None;
         }
         let evaluated = (size.scenario)(chosen).and_then(|scenario| {
@@ -348,6 +360,27 @@ impl<'a> Search<'a> {
                 return Ok((found, simulated));
             }
             self.extensions -= 1;
+            let confirmed = records::confirm(
+                &found,
+                &scenario,
+                (self.targets, &self.further),
+                None,
+                &progress,
+            );
+            // More work is worth it only for a design that seems to meet its target.
+            if let Some(found) = confirmed.map_err(|error| error.to_string())?
+                && !(found.needs_more_runs(self.allowed())
+                    && found.shortfall(self.allowed(), None) <= self.allowed())
+            {
+                let misses = found.misses.len();
+                return Ok((
+                    found,
+                    Simulated {
+                        misses,
+                        ..simulated
+                    },
+                ));
+            }
             let (found, extended) = self.evaluate(&scenario, base, true, &progress)?;
             let saved = simulated.saved;
             Ok((found, Simulated { saved, ..extended }))
@@ -394,15 +427,28 @@ impl<'a> Search<'a> {
         let slice = told(&part);
         let before = base.map(|base| &base.run);
         let same = base.filter(|base| base.part == slice);
+        let variants = Variants {
+            service,
+            files: self.files,
+            config: self.config,
+            stopping: self.stopping(),
+            allowed: self.allowed(),
+            judged: objective::judged,
+            progress,
+        };
         let evaluation = match same {
-            _ if extended => self.simulate_extended(&part, progress),
+            _ if extended => variants
+                .extended(&part)
+                .map(|run| Evaluation { run, saved: None }),
             // A change outside the service's model slice has no effect.
             Some(base) => Ok(Evaluation {
                 run: base.run.clone(),
                 saved: None,
             }),
-            None if by_requests => self.simulate_requests(&part, base, progress),
-            None => self.simulate_downtime(&part, before, progress),
+            None if by_requests => {
+                variants.requests(&part, base.map(|base| (&base.run, base.difference)))
+            }
+            None => variants.downtime(&part, before),
         };
         let Evaluation { run, saved } = evaluation.map_err(|error| error.to_string())?;
         let (design, stop) = ((scenario, self.files), self.progress.stop());
@@ -414,18 +460,17 @@ impl<'a> Search<'a> {
                 .map_err(|error| error.to_string())?,
             (None, None) => None,
         };
+        if let Some(allowance) = self.further.allowance.filter(|_| same.is_none()) {
+            allowance
+                .charge(run.work() + judgement.as_ref().map_or(0, |judgement| judgement.events));
+        }
         let runs = (&run, judgement.as_ref());
         let (goals, seed) = ((self.targets, &self.further), self.config.seed);
         let mut found = verdict::measure(goals, design, runs, seed, stop)?;
         // Of designs with changes, only those that could be recommended are worth the analysis.
-        let peak = self.further.peak;
-        if peak.lost.is_some() || peak.is_shown && (base.is_none() || found.misses.is_empty()) {
-            let limit = self.targets.utilisation.map(|(limit, _)| limit);
-            found.add_peak(
-                peak.examine(design, (service, limit), seed, stop),
-                peak.lost,
-            );
-        }
+        let is_notable = base.is_none() || found.misses.is_empty();
+        found.examine_peak(goals, design, is_notable, seed, stop);
+        found.is_final = extended && !found.needs_more_runs(self.allowed());
         let latency = found.binding_latency(self.allowed());
         found.central = (!scenario.ranges().is_empty()).then(|| {
             let (scenario, run) = (scenario.clone(), run.clone());
@@ -435,146 +480,17 @@ impl<'a> Search<'a> {
             part: slice,
             run,
             judged: latency.map_or(found.judged(), |missed| missed.share),
-            is_bound_by_latency: latency.is_some(),
-            shortfall: found.shortfall(self.allowed(), peak.lost),
+            difference: if latency.is_some() {
+                paired::missed_share
+            } else {
+                paired::failed_share
+            },
+            shortfall: found.shortfall(self.allowed(), self.further.peak.lost),
             saved,
             is_overloaded: found.is_overloaded(self.allowed()),
             misses: found.misses.len(),
             judgement,
         };
         Ok((found, simulated))
-    }
-
-    /// Estimates a design from incidents, paired with those of `base`. None if that is not the way.
-    fn sample_incidents(
-        &self,
-        part: &Scenario,
-        base: Option<&RunOutcome>,
-        progress: &dyn ProgressObserver,
-    ) -> Result<Option<RunOutcome>, RunError> {
-        let (service, config) = (&self.targets.service, self.config);
-        let sample = base.map(|run| run.service(service)?.incidents.as_ref());
-        if !self.adaptive
-            || !select::takes_incidents(part, config)
-            || sample.is_some_and(|one| one.is_none())
-        {
-            return Ok(None);
-        }
-        let effort = Effort {
-            budget: &Budget::AMONG_MANY,
-            plan: sample.flatten().map(|sample| &sample.plan),
-            is_coarse: false,
-            with_distributions: base.is_none() || self.targets.failover_s.is_some(),
-        };
-        let asked = &|name: &str| name == service;
-        select::by_incidents(part, self.files, config, asked, effort, progress).map(Some)
-    }
-
-    /// Simulates a design with the budget of a single run.
-    fn simulate_extended(
-        &self,
-        part: &Scenario,
-        progress: &dyn ProgressObserver,
-    ) -> Result<Evaluation, RunError> {
-        let target = Objective {
-            service: &self.targets.service,
-            allowed: self.allowed(),
-            first: Some(2 * self.config.replications),
-            budget: &Budget::ALONE,
-        };
-        let run = target.run(part, self.files, self.config, progress)?;
-        Ok(Evaluation { run, saved: None })
-    }
-
-    /// Simulates a design whose target is about requests.
-    fn simulate_requests(
-        &self,
-        part: &Scenario,
-        base: Option<&Simulated>,
-        progress: &dyn ProgressObserver,
-    ) -> Result<Evaluation, RunError> {
-        let (service, all) = (&self.targets.service, self.config.replications);
-        let may_stop_early = self.may_stop_early() && all / PILOT_DIVISOR >= paired::FEWEST;
-        let target = Objective {
-            service,
-            allowed: self.allowed(),
-            first: self.adaptive.then_some(if may_stop_early {
-                all / PILOT_DIVISOR
-            } else {
-                all
-            }),
-            budget: &Budget::AMONG_MANY,
-        };
-        let (files, config) = (self.files, self.config);
-        let sampled = self.sample_incidents(part, base.map(|base| &base.run), progress)?;
-        let is_refined = sampled.is_some();
-        let mut run = match sampled {
-            Some(run) => run,
-            None => target.simulate(part, files, config, progress)?,
-        };
-        let saved = base.and_then(|base| match base.is_bound_by_latency {
-            true => paired::missed_share(&base.run, &run, service),
-            false => paired::failed_share(&base.run, &run, service),
-        });
-        // Time availability decides nothing here: refining it is wasted on a change without effect.
-        if !is_refined && saved.is_none_or(|saved| saved.low > 0.0) {
-            let asked = &|name: &str| name == service;
-            select::refine(
-                &mut run,
-                part,
-                files,
-                config,
-                asked,
-                target.budget,
-                progress,
-            )?;
-        }
-        Ok(Evaluation { run, saved })
-    }
-
-    /// Simulates a design whose target is about time. A pilot run usually decides both the target
-    /// and the saving over `base`.
-    fn simulate_downtime(
-        &self,
-        part: &Scenario,
-        base: Option<&RunOutcome>,
-        progress: &dyn ProgressObserver,
-    ) -> Result<Evaluation, RunError> {
-        let (service, files, config) = (&self.targets.service, self.files, self.config);
-        if let Some(run) = self.sample_incidents(part, base, progress)? {
-            let saved = base.and_then(|base| paired::unavailability(base, &run, service));
-            return Ok(Evaluation { run, saved });
-        }
-        let adaptive = self.adaptive && self.may_stop_early();
-        let pilot = config.replications / PILOT_DIVISOR;
-        let first = (adaptive && pilot >= paired::FEWEST).then_some(pilot);
-        let allowed = self.allowed();
-        let decides = |down: &Estimate| down.high <= allowed || down.low > allowed;
-        let Some(before) = base else {
-            let is_enough = &|run: &RunOutcome| {
-                let down = run.service(service).map(|found| found.unavailability);
-                paired::is_even(run, service) && down.as_ref().is_some_and(decides)
-            };
-            let looks = first.map(|first| InterimAnalysis {
-                partial: None,
-                first,
-                is_enough,
-            });
-            let mut run = run_until(part, files, config, looks, progress)?.finish();
-            let (budget, asked) = (&Budget::AMONG_MANY, &|name: &str| name == service);
-            select::refine(&mut run, part, files, config, asked, budget, progress)?;
-            return Ok(Evaluation { run, saved: None });
-        };
-        let first = match adaptive && paired::is_even(before, service) {
-            true => Some((pilot / PILOT_DIVISOR).max(paired::GLANCE)),
-            false => first,
-        };
-        let evaluator = ChangeEvaluator {
-            service,
-            before,
-            files,
-            config,
-        };
-        evaluator.evaluate(part, None, first, &decides, progress)
     }
 }

@@ -20,11 +20,11 @@ use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
 use crate::engine::record::MONTHS;
 use crate::estimate::{Estimate, Moments, Quantiles, mean, rare_total, sample_quantile};
 use crate::runner::description::Description;
+use crate::runner::evaluator::Evaluator;
 pub use crate::runner::months::Months;
 use crate::runner::outcome::{SCHEMA, in_order};
 use crate::runner::saved::{self, Word};
-use crate::runner::select::{self, Budget};
-use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
+use crate::runner::{ProgressObserver, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 use crate::sort::sort_numbers;
 use serde::ser::Error as _;
@@ -43,9 +43,6 @@ pub struct Question<'a> {
     /// The services to report; empty: all.
     #[doc(hidden)]
     pub services: &'a [String],
-    /// Refine their mean downtime with the other engines after the simulation.
-    #[doc(hidden)]
-    pub refine: bool,
 }
 
 /// The availability target of a service, or else the availability that it claims.
@@ -59,22 +56,26 @@ pub fn run(
     scenario: &Scenario,
     files: &(dyn Files + Sync),
     question: &Question<'_>,
-    config: &RunConfig,
+    evaluator: &Evaluator,
     progress: &dyn ProgressObserver,
 ) -> Result<SloReport, RunError> {
     let services = question.services;
     let is_selected = |name: &str| services.is_empty() || services.iter().any(|one| one == name);
-    let is_refined = |name: &str| question.refine && is_selected(name);
-    let budget = &Budget::ALONE;
-    let outcome = select::simulate_refined(scenario, files, config, &is_refined, budget, progress)?;
+    let outcome = evaluator.availability((scenario, files), progress)?;
     let stated = |name: &str| question.target.or_else(|| own_target(scenario, name));
     let mut report = report(&outcome, |name| {
         is_selected(name).then(|| stated(name).unwrap_or(DEFAULT_TARGET))
     });
     let names = report.services.iter().map(|(name, _)| name.clone());
     report.stated_targets = names.filter(|name| stated(name).is_some()).collect();
-    if !outcome.interrupted {
-        let added = over_ranges::add(&mut report, (scenario, files), &outcome, config, progress);
+    if !outcome.interrupted && evaluator.has_ranges() {
+        let added = over_ranges::add(
+            &mut report,
+            (scenario, files),
+            &outcome,
+            evaluator,
+            progress,
+        );
         if unless_interrupted(added)?.is_none() {
             report.interrupted = true;
             report.diagnose([Diagnostic::warning("forecast-interrupted")]);

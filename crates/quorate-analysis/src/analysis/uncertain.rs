@@ -3,10 +3,10 @@
 
 use super::objective;
 use crate::diagnostic::Diagnostic;
+use crate::runner::evaluator::Evaluator;
 use crate::runner::forecast::Forecast;
-use crate::runner::forecaster::{Design, Forecaster, Forecasts};
 use crate::runner::incidents::Breakdown;
-use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
+use crate::runner::{ProgressObserver, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 use serde::{Deserialize, Serialize};
 
@@ -52,20 +52,24 @@ pub struct TargetForecast {
     pub target_probability: f64,
 }
 
+impl LatencyForecast {
+    fn new((missed_share, allowed): (Forecast, f64)) -> LatencyForecast {
+        LatencyForecast {
+            probability: missed_share.probability_within(allowed),
+            missed_share,
+            allowed,
+        }
+    }
+}
+
 impl DesignForecast {
-    /// Takes one service out of the forecasts of a design.
-    pub(crate) fn take(all: &mut Forecasts, service: &str) -> Option<DesignForecast> {
-        all.services.remove(service).map(|found| DesignForecast {
-            forecast: found.unavailability,
-            expected: found.expected,
-            request_forecast: found.failed_requests,
-            latency_forecast: (found.missed_latency).map(|(missed_share, allowed)| {
-                LatencyForecast {
-                    probability: missed_share.probability_within(allowed),
-                    missed_share,
-                    allowed,
-                }
-            }),
+    pub(crate) fn in_record(record: &RunOutcome, service: &str) -> Option<DesignForecast> {
+        let found = record.service(service)?;
+        Some(DesignForecast {
+            forecast: found.forecast.clone()?,
+            expected: found.expected.clone(),
+            request_forecast: found.request_forecast.clone(),
+            latency_forecast: found.latency_forecast.clone().map(LatencyForecast::new),
         })
     }
 
@@ -83,7 +87,7 @@ impl DesignForecast {
     }
 
     /// Like [`Self::against`], but a case must meet the latency objective too.
-    fn against_both(self, target: f64, by_requests: bool) -> TargetForecast {
+    pub(crate) fn against_both(self, target: f64, by_requests: bool) -> TargetForecast {
         let Some(latency) = &self.latency_forecast else {
             return self.against(target, by_requests);
         };
@@ -103,50 +107,44 @@ pub(crate) type Forecasted<T = DesignForecast> = (Option<T>, Vec<Diagnostic>);
 
 /// Forecasts one service of a design and of its variants.
 pub struct ServiceForecaster<'a> {
-    forecaster: Forecaster,
-    files: &'a (dyn Files + Sync),
-    service: String,
+    pub evaluator: Evaluator,
+    pub files: &'a (dyn Files + Sync),
+    pub service: &'a str,
 }
 
-impl<'a> ServiceForecaster<'a> {
-    /// For about `count` forecasts; none if no design has a range.
-    pub fn new(
-        designs: &[Design<'a>],
-        service: &str,
-        config: &RunConfig,
-        count: usize,
-    ) -> Option<ServiceForecaster<'a>> {
-        Some(ServiceForecaster {
-            forecaster: Forecaster::new(designs, config)?.among(count),
-            files: designs.first()?.1,
-            service: service.to_owned(),
-        })
-    }
-
-    /// The forecast of one design, given its run at the central values.
-    pub fn alone(
+impl ServiceForecaster<'_> {
+    /// A variant's run at the central values, reduced to the service and with its forecast.
+    pub(crate) fn complete(
         &self,
-        scenario: &Scenario,
-        central: &RunOutcome,
+        (scenario, central): (&Scenario, &RunOutcome),
         progress: &dyn ProgressObserver,
-    ) -> Result<Forecasted, RunError> {
-        let (design, services) = ((scenario, self.files), [self.service.clone()]);
-        let mut all = (self.forecaster).forecast(design, &services, central, progress)?;
-        let found = DesignForecast::take(&mut all, &self.service);
-        Ok((found, all.diagnostics))
+    ) -> Result<RunOutcome, RunError> {
+        let mut run = central.clone();
+        run.services.retain(|(name, _)| name == self.service);
+
+        self.evaluator
+            .add_forecasts(&mut run, (scenario, self.files), progress)?;
+        if run.interrupted {
+            Err(RunError::Interrupted)
+        } else {
+            Ok(run)
+        }
     }
 
-    /// [`Self::alone`], measured against a target and the latency objective.
+    /// That forecast, measured against a target and the latency objective.
     pub fn against(
         &self,
         target: f64,
-        (scenario, central): (&Scenario, &RunOutcome),
+        design: (&Scenario, &RunOutcome),
         progress: &dyn ProgressObserver,
     ) -> Result<Forecasted<TargetForecast>, RunError> {
-        let (found, diagnostics) = self.alone(scenario, central, progress)?;
-        let by_requests = objective::has_demand(scenario, &self.service);
-        let found = found.map(|found| found.against_both(target, by_requests));
-        Ok((found, diagnostics))
+        let run = self.complete(design, progress)?;
+        let by_requests = objective::has_demand(design.0, self.service);
+        let found = DesignForecast::in_record(&run, self.service);
+        Ok((
+            found.map(|found| found.against_both(target, by_requests)),
+            run.forecast_warnings(),
+        ))
     }
 
     /// The forecast of a variant, which shares its sampling error with that of the unchanged design.
@@ -155,15 +153,20 @@ impl<'a> ServiceForecaster<'a> {
         scenario: &Scenario,
         baseline: &DesignForecast,
         progress: &dyn ProgressObserver,
-    ) -> Result<Forecasted, RunError> {
-        let (design, service) = ((scenario, self.files), &self.service);
-        let mut all = (self.forecaster).forecast_variant(
-            design,
-            service,
-            (&baseline.forecast, baseline.request_forecast.as_ref()),
+    ) -> Result<Option<DesignForecast>, RunError> {
+        let baseline = (&baseline.forecast, baseline.request_forecast.as_ref());
+        let found = self.evaluator.forecast_variant(
+            (scenario, self.files),
+            self.service,
+            baseline,
             progress,
         )?;
-        Ok((DesignForecast::take(&mut all, service), all.diagnostics))
+        Ok(found.map(|found| DesignForecast {
+            forecast: found.unavailability,
+            expected: None,
+            request_forecast: found.failed_requests,
+            latency_forecast: found.missed_latency.map(LatencyForecast::new),
+        }))
     }
 }
 

@@ -15,7 +15,6 @@ pub mod load_latency;
 pub mod loss_scope;
 pub mod lost;
 pub mod node_loss;
-pub mod part;
 pub mod recorded_outages;
 pub mod replay;
 pub mod replay_cache;

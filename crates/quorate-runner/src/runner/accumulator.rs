@@ -23,6 +23,7 @@ use crate::estimate::{
     rare_total,
 };
 use crate::model::Model;
+use crate::runner::method::MeanMethod;
 use crate::scenario::{Scenario, ServiceSpec};
 use std::collections::BTreeMap;
 
@@ -474,6 +475,8 @@ impl Accumulator {
             request_forecast: None,
             claim_probability: None,
             has_ranges: false,
+            latency_forecast: None,
+            unavailability_method: Some(MeanMethod::Simulate),
             forecast_basis: None,
             expected: None,
             risks: Vec::new(),

@@ -10,6 +10,7 @@ use super::incidents::Breakdown;
 use super::incidents::risks::Risk;
 use super::incidents::sample::Sample;
 use super::latency::{LatencyDistribution, LatencyObjectiveOutcome, LatencyQuantiles};
+use super::method::MeanMethod;
 use super::months::Months;
 use crate::data::words::Text;
 use crate::diagnostic::{Diagnosed, Diagnostic, Language, Severity};
@@ -87,6 +88,9 @@ pub struct RunOutcome {
     pub simulated_years: f64,
     /// Events of all replications.
     pub events: u64,
+    /// Those of refinements and forecasts.
+    #[serde(skip)]
+    pub(crate) further_events: u64,
     /// Confidence level of all intervals.
     pub confidence: f64,
     /// Was the run stopped before it was complete?
@@ -174,6 +178,7 @@ impl RunOutcome {
             horizon_years: config.horizon.years(),
             simulated_years: 0.0,
             events: 0,
+            further_events: 0,
             confidence: config.confidence,
             interrupted: false,
             services: Vec::new(),
@@ -372,12 +377,20 @@ pub struct ServiceOutcome {
     pub availability: Estimate,
     /// Share of time in which it is not, summed as such.
     pub unavailability: Estimate,
+    /// The method behind `unavailability`; unknown in older results.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub unavailability_method: Option<MeanMethod>,
     /// The range of the expected unavailability over the uncertain inputs, if there are any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub forecast: Option<Forecast>,
     /// The same for the share of requests that fail, with a demand or a `success` share.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request_forecast: Option<Forecast>,
+    /// The same for those that miss the latency objective, with the share that may.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub latency_forecast: Option<(Forecast, f64)>,
     /// The share of plausible cases in which the service meets `claimed`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub claim_probability: Option<f64>,

@@ -5,6 +5,7 @@
 
 use super::incidents::{self, Estimates, Incidents, Plan};
 use super::outcome::{EngineKind, ServiceOutcome, restrict_warnings};
+use super::part::{for_incidents, restricted_to};
 use super::rare::{self, Method};
 use super::{ProgressObserver, RunConfig, RunError, RunOutcome, absorbing, solve};
 use crate::automaton::Nanos;
@@ -63,34 +64,6 @@ impl<'a> Refiner<'a> {
         }
     }
 
-    /// The scenario with only these services, and without other measures.
-    pub fn restricted_to(&self, services: &[String]) -> Scenario {
-        self.part(services, false)
-    }
-
-    /// The same with their lost writes and their requests, which depend on all demands.
-    pub(crate) fn for_incidents(&self, services: &[String]) -> Scenario {
-        let has_demand = self
-            .scenario
-            .services
-            .iter()
-            .any(|spec| spec.demand.is_some() && services.contains(&spec.name));
-        let mut part = self.part(services, has_demand);
-        part.counts_data_loss = self.scenario.counts_data_loss;
-        part
-    }
-
-    fn part(&self, services: &[String], keeps_demands: bool) -> Scenario {
-        let mut part = self.scenario.clone();
-        if !keeps_demands && !part.load_feeds_back() {
-            part.services.iter_mut().for_each(|spec| spec.demand = None);
-        }
-        (part.services).retain(|spec| services.contains(&spec.name) || spec.demand.is_some());
-        part.tallies.clear();
-        part.counts_data_loss = false;
-        part
-    }
-
     /// Refines by the exact solution, if there is one with at most `states` states.
     pub fn solve(
         &self,
@@ -103,7 +76,7 @@ impl<'a> Refiner<'a> {
             exact: true,
             ..Limits::default()
         };
-        let part = self.restricted_to(services);
+        let part = restricted_to(self.scenario, services);
         let result = solve::run(&part, self.files, &self.config, &limits, self.observer);
         self.merge(outcome, result, EngineKind::Solve, services)
     }
@@ -116,13 +89,16 @@ impl<'a> Refiner<'a> {
         plan: Option<&Arc<Plan>>,
     ) -> Result<Option<Estimates>, RunError> {
         let incidents = Incidents {
-            scenario: &self.for_incidents(services),
+            scenario: &for_incidents(self.scenario, services),
             files: self.files,
             config: &self.config,
             observer: self.observer,
         };
         match incidents.estimate_of(services, plan) {
-            Ok(Ok(estimates)) => Ok(Some(estimates)),
+            Ok(Ok(estimates)) => {
+                outcome.further_events += estimates.events;
+                Ok(Some(estimates))
+            }
             Ok(Err(reason)) => {
                 outcome.diagnose([Diagnostic::note("incidents-not-used").value("reason", reason)]);
                 Ok(None)
@@ -139,7 +115,7 @@ impl<'a> Refiner<'a> {
         outcome: &mut RunOutcome,
         services: &[String],
     ) -> Result<Vec<ShortestCut>, RunError> {
-        let part = self.restricted_to(services);
+        let part = restricted_to(self.scenario, services);
         let mut all = with_width!(&part, W => self.search_cuts::<W>(&part))?;
         let note =
             |cut: &ShortestCut| Diagnostic::note("cut-search-over-budget").service(&cut.service);
@@ -196,7 +172,10 @@ impl<'a> Refiner<'a> {
         (replications, events): (u64, u64),
     ) -> Result<bool, RunError> {
         let services: Vec<String> = cuts.iter().map(|cut| cut.service.clone()).collect();
-        let (part, config) = (self.restricted_to(&services), self.sized(replications));
+        let (part, config) = (
+            restricted_to(self.scenario, &services),
+            self.sized(replications),
+        );
         let result = rare::run_within(
             &part,
             self.files,
@@ -233,7 +212,7 @@ impl<'a> Refiner<'a> {
         }
         self.consult_incidents(
             outcome,
-            (&self.restricted_to(&rare), &rare),
+            (&restricted_to(self.scenario, &rare), &rare),
             replications,
             Estimates::correct_splitting,
         )
@@ -253,7 +232,7 @@ impl<'a> Refiner<'a> {
         }
         self.consult_incidents(
             outcome,
-            (&self.for_incidents(services), services),
+            (&for_incidents(self.scenario, services), services),
             replications,
             Estimates::refine_last,
         )
@@ -274,7 +253,10 @@ impl<'a> Refiner<'a> {
             observer: self.observer,
         };
         match incidents.estimate_of(services, None) {
-            Ok(Ok(estimates)) => merge(estimates, outcome),
+            Ok(Ok(estimates)) => {
+                outcome.further_events += estimates.events;
+                merge(estimates, outcome);
+            }
             Ok(Err(_)) => {}
             Err(RunError::Interrupted) => outcome.interrupted = true,
             Err(other) => return Err(other),
@@ -289,7 +271,10 @@ impl<'a> Refiner<'a> {
         services: &[String],
         replications: u64,
     ) -> Result<(), RunError> {
-        let (part, config) = (self.restricted_to(services), self.sized(replications));
+        let (part, config) = (
+            restricted_to(self.scenario, services),
+            self.sized(replications),
+        );
         let result = super::run(&part, self.files, &config, self.observer);
         self.merge(outcome, result, EngineKind::Simulate, services)?;
         Ok(())
@@ -324,6 +309,7 @@ impl<'a> Refiner<'a> {
             Err(RunError::Play { .. }) if engine != EngineKind::Simulate => return Ok(false),
             Err(other) => return Err(other),
         };
+        outcome.further_events += better.events;
         better.services.retain(|(name, _)| services.contains(name));
         let note = refinement_note(&better, engine);
         let is_refined = |name: &String| note.services.contains(name);
@@ -422,6 +408,7 @@ impl ServiceOutcome {
 
     /// Takes the means of another result; distributions remain.
     fn take_means(&mut self, other: ServiceOutcome) {
+        self.unavailability_method = other.unavailability_method;
         self.availability = other.availability;
         self.unavailability = other.unavailability;
         if self.load.is_none() {

@@ -6,8 +6,7 @@
 use super::forecast::{FORECAST_CONFIDENCE, Forecast};
 
 use super::outcome::ServiceOutcome;
-use super::refine::Refiner;
-use super::{ProgressObserver, RunConfig, RunError, RunOutcome, incidents, precision};
+use super::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::estimate::Estimate;
 use crate::scenario::{Files, Scenario};
@@ -135,53 +134,33 @@ impl RunOutcome {
         config: &RunConfig,
         observer: &dyn ProgressObserver,
     ) -> Result<(), RunError> {
-        self.check_failed_requests(scenario, files, service, config, observer)
-            .map(drop)
-    }
-
-    /// Like [`Self::warn_of_failed_requests`], and returns what it warns of.
-    #[doc(hidden)]
-    pub fn check_failed_requests(
-        &mut self,
-        scenario: &Scenario,
-        files: &dyn Files,
-        service: &str,
-        config: &RunConfig,
-        observer: &dyn ProgressObserver,
-    ) -> Result<Option<ExcessFailures>, RunError> {
-        /// Enough for an overload that matters, and little beside the command's own work.
+        /// Enough for an overload that matters, and little beside the caller's own work.
         const REPLICATIONS: u64 = 16;
         let mut specs = scenario.services.iter();
-        if self.interrupted || !specs.any(|spec| spec.name == service && spec.demand.is_some()) {
-            return Ok(None);
+        if !self.interrupted && specs.any(|spec| spec.name == service && spec.demand.is_some()) {
+            let config = RunConfig {
+                replications: config.replications.min(REPLICATIONS),
+                relative_error: None,
+                ..*config
+            };
+            match super::run(scenario, files, &config, observer) {
+                // The caller keeps what it has.
+                Err(RunError::Interrupted) => {}
+                found => self.diagnose(found?.failed_requests_warning(service)),
+            }
         }
-        let config = RunConfig {
-            replications: config.replications.min(REPLICATIONS),
-            relative_error: None,
-            ..*config
-        };
-        let mut found = match super::run(scenario, files, &config, observer) {
-            // The caller keeps what it has.
-            Err(RunError::Interrupted) => return Ok(None),
-            found => found?,
-        };
-        if incidents::applies(scenario, &config)
-            && found
+        Ok(())
+    }
+
+    /// The warning for a service whose downtime does not explain its failed requests.
+    #[doc(hidden)]
+    pub fn failed_requests_warning(&self, service: &str) -> Option<Diagnostic> {
+        let finding = self.service(service)?.failed_requests_diagnostic()?;
+        Some(
+            Diagnostic::warning("requests-fail-beyond-downtime")
                 .service(service)
-                .is_some_and(precision::needs_incidents)
-            && let Some(estimates) = Refiner::new(scenario, files, &config, observer).incidents(
-                &mut found,
-                &[service.to_owned()],
-                None,
-            )?
-        {
-            estimates.refine(&mut found);
-        }
-        let finding = (found.service(service)).and_then(ServiceOutcome::failed_requests_diagnostic);
-        let warning = Diagnostic::warning("requests-fail-beyond-downtime").service(service);
-        self.diagnose(finding.map(|finding| warning.value("finding", finding)));
-        found.put_into_words(scenario);
-        Ok(found.excess_failures(service))
+                .value("finding", finding),
+        )
     }
 }
 

@@ -1,4 +1,4 @@
-//! Engine selection: the only place that decides which engine computes a number.
+//! Engine selection at the central values, for the evaluator.
 //!
 //! For a whole run, [`auto`] takes the first of these that applies:
 //!
@@ -25,6 +25,7 @@
 
 use super::incidents::{self, Plan};
 use super::outcome::{EngineKind, ServiceOutcome};
+use super::part::restricted_to;
 use super::precision::{MOSTLY_UP, is_narrow, is_precise, needs_incidents};
 use super::rare::{self, Method};
 use super::refine::{Refiner, with_exact_means};
@@ -109,13 +110,13 @@ pub struct Budget {
 }
 
 impl Budget {
-    /// For a single design.
+    /// For the record of a design.
     pub const ALONE: Budget = Budget {
         states: 20_000,
         split: 1_000,
         events: 8_000_000,
     };
-    /// For one of many designs that are compared.
+    /// For one of the many variants of a search.
     pub const AMONG_MANY: Budget = Budget {
         states: 1_000,
         split: 128,
@@ -139,10 +140,6 @@ impl EngineChoice {
         observer: &dyn ProgressObserver,
     ) -> Result<RunOutcome, RunError> {
         let outcome = match self.engine {
-            Engine::Auto if starts_with_incidents(scenario, config, self.counted) => {
-                let effort = Effort::beside_forecast(&Budget::ALONE, scenario);
-                by_incidents(scenario, files, config, &|_| true, effort, observer)
-            }
             Engine::Auto => auto_refined(scenario, files, config, self.counted, observer),
             _ => self.run(scenario, files, config, true, observer),
         };
@@ -160,31 +157,15 @@ impl EngineChoice {
     ) -> Result<RunOutcome, RunError> {
         let mut run = self.run(scenario, files, config, false, observer)?;
         if self.engine == Engine::Auto && !self.counted && config.relative_error.is_none() {
-            let (budget, all) = (&Budget::AMONG_MANY, |_: &str| true);
+            let (budget, all) = (&Budget::ALONE, |_: &str| true);
             refine(&mut run, scenario, files, config, &all, budget, observer)?;
         }
         Ok(with_design_diagnostics(run, scenario))
     }
 
-    /// [`Self::among_many`] for a caller that does not need all configured replications.
-    pub(super) fn side_by_side(
-        self,
-        scenario: &Scenario,
-        files: &dyn Files,
-        config: &RunConfig,
-        observer: &dyn ProgressObserver,
-    ) -> Result<RunOutcome, RunError> {
-        if self.engine != Engine::Auto || self.counted || !takes_incidents(scenario, config) {
-            return self.among_many(scenario, files, config, observer);
-        }
-        let effort = Effort::beside_forecast(&Budget::AMONG_MANY, scenario);
-        let run = by_incidents(scenario, files, config, &|_| true, effort, observer)?;
-        Ok(with_design_diagnostics(run, scenario))
-    }
-
     /// Runs the named engine. With `years`, solve also computes the distribution of yearly
     /// downtime, which is too slow for many designs.
-    fn run(
+    pub(super) fn run(
         self,
         scenario: &Scenario,
         files: &dyn Files,
@@ -238,14 +219,18 @@ fn checked_rare(
     Ok(outcome)
 }
 
-fn with_design_diagnostics(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutcome {
+pub(super) fn with_design_diagnostics(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutcome {
     outcome.diagnose(scenario.diagnostics.iter().cloned());
     outcome.put_into_words(scenario);
     outcome.of(scenario)
 }
 
 /// The chain of a design without maintenance may be small enough to solve.
-fn starts_with_incidents(scenario: &Scenario, config: &RunConfig, fixed_sample_size: bool) -> bool {
+pub(super) fn starts_with_incidents(
+    scenario: &Scenario,
+    config: &RunConfig,
+    fixed_sample_size: bool,
+) -> bool {
     !fixed_sample_size && takes_incidents(scenario, config) && solve::omission(scenario).is_some()
 }
 
@@ -333,28 +318,6 @@ fn solve_exactly(
     solve::try_run(scenario, files, config, &limits, observer)
 }
 
-/// Whether a scenario has an exact solution within the budget of one design among many.
-pub(super) fn has_small_chain(
-    scenario: &Scenario,
-    files: &dyn Files,
-    config: &RunConfig,
-    observer: &dyn ProgressObserver,
-) -> Result<bool, RunError> {
-    if solve::omission(scenario).is_some() {
-        return Ok(false);
-    }
-    let limits = Limits {
-        states: Budget::AMONG_MANY.states,
-        exact: true,
-        ..Limits::default()
-    };
-    match solve::run(scenario, files, config, &limits, observer) {
-        Ok(_) => Ok(true),
-        Err(RunError::Solve(_)) => Ok(false),
-        Err(other) => Err(other),
-    }
-}
-
 /// A short simulation, if a precision is requested and splitting might reach it sooner.
 fn pilot_run(
     scenario: &Scenario,
@@ -373,7 +336,7 @@ fn pilot_run(
     super::run(scenario, files, &short, observer).map(Some)
 }
 
-pub fn can_split(scenario: &Scenario) -> bool {
+pub(super) fn can_split(scenario: &Scenario) -> bool {
     !scenario.services.is_empty()
         && scenario.fails_by_calendar().next().is_none()
         && !scenario.follows_queues()
@@ -408,55 +371,9 @@ pub fn simulate_refined(
     Ok(run)
 }
 
-/// The fewest simulation runs, with their means from incidents: a first answer, whose interval may
-/// be wide. None if incidents do not suit the scenario.
-pub(super) fn at_a_glance(
-    scenario: &Scenario,
-    files: &dyn Files,
-    config: &RunConfig,
-    observer: &dyn ProgressObserver,
-) -> Result<Option<RunOutcome>, RunError> {
-    if !takes_incidents(scenario, config) {
-        return Ok(None);
-    }
-    let mut run = super::run(scenario, files, config, observer)?;
-    let names = mostly_up(&run, &|_| true);
-    let refiner = Refiner::new(scenario, files, config, observer);
-    if !names.is_empty()
-        && let Some(estimates) = refiner.incidents(&mut run, &names, None)?
-    {
-        estimates.refine(&mut run);
-    }
-    Ok(Some(run))
-}
-
-/// [`simulate_refined`] for a caller that does not need all configured replications.
-pub fn estimate(
-    scenario: &Scenario,
-    files: &dyn Files,
-    config: &RunConfig,
-    wanted: &dyn Fn(&str) -> bool,
-    budget: &Budget,
-    observer: &dyn ProgressObserver,
-) -> Result<RunOutcome, RunError> {
-    if !takes_incidents(scenario, config) {
-        return simulate_refined(scenario, files, config, wanted, budget, observer);
-    }
-    let mut run = by_incidents(
-        scenario,
-        files,
-        config,
-        wanted,
-        Effort::new(budget),
-        observer,
-    )?;
-    run.put_into_words(scenario);
-    Ok(run)
-}
-
 /// Whether the means of a scenario come from incidents. A fixed sample size or precision asks for
 /// plain simulation.
-pub fn takes_incidents(scenario: &Scenario, config: &RunConfig) -> bool {
+pub(super) fn takes_incidents(scenario: &Scenario, config: &RunConfig) -> bool {
     config.relative_error.is_none()
         && config.limit >= PRECISION_LIMIT
         && incidents::suits(scenario, config)
@@ -464,7 +381,7 @@ pub fn takes_incidents(scenario: &Scenario, config: &RunConfig) -> bool {
 
 /// The work of [`by_incidents`].
 #[derive(Clone, Copy)]
-pub struct Effort<'a> {
+pub(super) struct Effort<'a> {
     /// For services whose means do not come from incidents.
     pub budget: &'a Budget,
     /// The plan of the design that this one is compared with.
@@ -484,18 +401,11 @@ impl<'a> Effort<'a> {
             is_coarse: false,
         }
     }
-
-    fn beside_forecast(budget: &'a Budget, scenario: &Scenario) -> Effort<'a> {
-        Effort {
-            is_coarse: !scenario.ranges().is_empty(),
-            ..Effort::new(budget)
-        }
-    }
 }
 
 /// A short simulation with the means of the `wanted` services from incident sampling. If that does
 /// not give them all, the result is that of [`simulate_refined`].
-pub fn by_incidents(
+pub(super) fn by_incidents(
     scenario: &Scenario,
     files: &dyn Files,
     config: &RunConfig,
@@ -549,7 +459,10 @@ pub fn by_incidents(
                 .into_iter()
                 .filter(|one| one.is("incidents-not-used")),
         );
-        run = simulate(Some(short), config.replications, &|_| false)?.finish();
+        run = RunOutcome {
+            further_events: run.further_events,
+            ..simulate(Some(short), config.replications, &|_| false)?.finish()
+        };
         run.diagnose(notes);
     }
     if let Some(estimates) = estimates {
@@ -566,7 +479,7 @@ pub fn by_incidents(
 }
 
 /// The `wanted` services whose incidents can be sampled.
-fn mostly_up(run: &RunOutcome, wanted: &dyn Fn(&str) -> bool) -> Vec<String> {
+pub(super) fn mostly_up(run: &RunOutcome, wanted: &dyn Fn(&str) -> bool) -> Vec<String> {
     service_names(run, |name, service| {
         wanted(name) && service.unavailability.estimate < MOSTLY_UP
     })
@@ -593,7 +506,7 @@ pub fn refine(
     let all = service_names(outcome, |name, _| wanted(name));
     let is_solved = !all.is_empty()
         && !is_stopped()
-        && solve::omission(&refiner.restricted_to(&all)).is_none()
+        && solve::omission(&restricted_to(scenario, &all)).is_none()
         && refiner.solve(outcome, &all, budget.states)?;
     let names = mostly_up(outcome, wanted);
     if !(is_solved || names.is_empty() || is_stopped())

@@ -6,8 +6,8 @@
 use crate::support::cases::{alone, effort, load, run_with, run_with_profile};
 use quorate_analysis::report::text::comparison::Comparison;
 use quorate_analysis::report::text::sentence;
-use quorate_runner::experiment::part::Read;
 use quorate_runner::runner::outcome::ServiceOutcome;
+use quorate_runner::runner::part::Read;
 use quorate_runner::runner::{self, RunConfig, RunOutcome};
 use std::sync::LazyLock;
 

@@ -2,12 +2,11 @@
 //! random numbers. See docs/explanation/methods.md#decisions-over-ranges.
 
 use super::{Advice, MINUTES, Tried};
-use crate::analysis::uncertain::{DesignForecast, ServiceForecaster};
+use crate::analysis::uncertain::{DesignForecast, ServiceForecaster, unless_interrupted};
 use crate::diagnostic::Diagnostic;
 use crate::runner::forecast::{BreakEven, Forecast};
-use crate::runner::forecaster::Design;
 use crate::runner::share::Shares;
-use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
+use crate::runner::{ProgressObserver, RunError, parallel};
 use crate::scenario::Scenario;
 use crate::sort::{Sort, sort_numbers};
 use serde::{Deserialize, Serialize};
@@ -77,39 +76,36 @@ pub struct OverRanges {
 
 /// Empty without ranges. `changed` follows `advice.tried`.
 pub(super) fn forecast(
-    advice: &Advice,
-    service: &str,
-    (baseline, changed): (Design<'_>, &[Option<&Scenario>]),
-    config: &RunConfig,
+    advice: &mut Advice,
+    changed: &[Option<&Scenario>],
+    forecaster: &ServiceForecaster<'_>,
     progress: &dyn ProgressObserver,
 ) -> Result<OverRanges, RunError> {
-    let chosen = that_matter(advice, service, changed);
-    let mut designs = vec![baseline];
-    designs.extend(chosen.iter().map(|(_, scenario)| (*scenario, baseline.1)));
-    // Only the unchanged design gets a whole forecast.
-    let Some(forecaster) = ServiceForecaster::new(&designs, service, config, 1) else {
+    let Some(before) = DesignForecast::in_record(&advice.baseline, forecaster.service) else {
         return Ok(OverRanges::default());
     };
-    let shares = Shares::new(progress, 0, designs.len());
-    let (before, diagnostics) =
-        forecaster.alone(baseline.0, &advice.baseline, &shares.begin("forecasts"))?;
-    let mut changes = Vec::new();
-    if let Some(before) = &before {
-        let all = parallel::try_map(&chosen, |(_, changed)| {
-            let share = shares.begin("forecasts");
-            let found = forecaster.paired(changed, before, &share);
-            share.end();
-            found
-        })?;
-        for ((tried, _), (after, _)) in chosen.iter().zip(all) {
-            let effect = |after| ChangeForecast::of(before, after, advice.ranks_by_requests);
-            changes.extend(after.map(|after| (tried.id.clone(), effect(after))));
-        }
-    }
+    let chosen = that_matter(advice, forecaster.service, changed);
+    let shares = Shares::new(progress, 0, chosen.len());
+    let changes = unless_interrupted(parallel::try_map(&chosen, |(tried, changed)| {
+        let share = shares.begin(&format!("{}, forecast", tried.id));
+        let after = forecaster.paired(changed, &before, &share)?;
+        share.end();
+        Ok(after.map(|after| {
+            (
+                tried.id.clone(),
+                ChangeForecast::of(&before, after, advice.ranks_by_requests),
+            )
+        }))
+    }))?;
+    advice.interrupted |= changes.is_none();
     Ok(OverRanges {
-        baseline: before,
-        changes,
-        diagnostics,
+        diagnostics: Vec::from_iter(
+            changes
+                .is_none()
+                .then(|| Diagnostic::warning("forecast-interrupted")),
+        ),
+        baseline: changes.is_some().then_some(before),
+        changes: changes.into_iter().flatten().flatten().collect(),
     })
 }
 

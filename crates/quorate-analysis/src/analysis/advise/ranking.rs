@@ -3,15 +3,16 @@
 
 use super::over_ranges::{self, OverRanges};
 use super::requests::{self, Changed};
-use super::{Advice, Candidate, default_service, overload, search_from, timeouts};
+use super::{Advice, Candidate, overload, search_from, timeouts, worst};
 use crate::analysis::modification::{self, Modification, Rejected, Rejection, TUNE};
 use crate::analysis::objective;
-use crate::analysis::uncertain::unless_interrupted;
+use crate::analysis::uncertain::ServiceForecaster;
 use crate::diagnostic::Diagnostic;
 use crate::experiment::error::AnalysisError;
+use crate::runner::evaluator::Evaluator;
 use crate::runner::inventory::{Inventory, SITE};
 use crate::runner::requests::ExcessFailures;
-use crate::runner::{ProgressObserver, RunConfig, RunError};
+use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::advice::{Catalogue, Costs, Overrides, Variant};
 use crate::scenario::{Files, Scenario};
 
@@ -29,7 +30,7 @@ pub struct Question<'a> {
     /// Whole designs to rank beside the changes.
     pub others: Vec<&'a Scenario>,
     pub costs: &'a Costs,
-    pub config: RunConfig,
+    pub evaluator: Evaluator,
     /// See [`super::search`].
     pub adaptive: bool,
 }
@@ -63,23 +64,27 @@ pub struct Alternative {
 impl Question<'_> {
     pub fn rank(&self, progress: &dyn ProgressObserver) -> Result<Ranking, AnalysisError> {
         let (scenario, files) = (self.scenario, self.design.files);
-        let (config, adaptive) = (&self.config, self.adaptive);
-        let (service, pilot) = match self.service {
-            Some(service) => (service.to_owned(), None),
-            None => {
-                let all = Vec::from_iter(scenario.services.iter().map(|one| one.name.as_str()));
-                default_service((scenario, files), &all, (config, adaptive), progress)?
-            }
+        let (config, adaptive) = (self.evaluator.config(), self.adaptive);
+        let design = (scenario, self.files);
+        let record = self.evaluator.availability(design, progress)?;
+        let named = self
+            .service
+            .or(scenario.main_service().map(|main| main.name.as_str()));
+        let service = named.map_or_else(|| worst(&record), str::to_owned);
+        let changes = if record.interrupted {
+            Vec::new()
+        } else {
+            self.changes(&service, progress)?
         };
         let mut alternatives = Vec::new();
-        for change in self.changes(&service, progress)? {
+        for change in changes {
             alternatives.push(self.alternative(change)?);
         }
         alternatives.extend(self.others.iter().copied().map(Alternative::whole));
         let candidates = Vec::from_iter(alternatives.iter().map(|one| one.candidate(scenario)));
         let ranked = Some(service.as_str());
-        let (baseline, sampling) = ((scenario, pilot), (config, adaptive));
-        let mut advice = search_from(ranked, baseline, candidates, files, sampling, progress)?;
+        let sampling = (config, adaptive);
+        let mut advice = search_from(ranked, (design, record), &candidates, sampling, progress)?;
         let mut excess_failures = None;
         if !advice.interrupted && objective::has_demand(scenario, &service) {
             let changed: Vec<_> = alternatives.iter().map(Alternative::changed).collect();
@@ -89,19 +94,13 @@ impl Question<'_> {
                 other => excess_failures = other?,
             }
         }
-        let mut over_ranges = None;
-        if !advice.interrupted {
-            let changed = Vec::from_iter(alternatives.iter().map(|one| one.changed().scenario));
-            let designs = ((scenario, self.files), &changed[..]);
-            let found = over_ranges::forecast(&advice, &service, designs, config, progress);
-            over_ranges = unless_interrupted(found)?;
-            advice.interrupted = over_ranges.is_none();
-        }
-        let is_lacking = over_ranges.is_none() && !scenario.ranges().is_empty();
-        let mut over_ranges = over_ranges.unwrap_or_default();
-        over_ranges
-            .diagnostics
-            .extend(is_lacking.then(|| Diagnostic::warning("forecast-interrupted")));
+        let changed = Vec::from_iter(alternatives.iter().map(|one| one.changed().scenario));
+        let forecaster = ServiceForecaster {
+            evaluator: self.evaluator.clone(),
+            files: self.files,
+            service: &service,
+        };
+        let over_ranges = over_ranges::forecast(&mut advice, &changed, &forecaster, progress)?;
         Ok(Ranking {
             over_ranges,
             excess_failures,
@@ -129,13 +128,13 @@ impl Question<'_> {
         changes.extend(resizes.filter(|one| only.contains(&one.id) || !known.contains(&set(one))));
         let wants_diagnosis = only.is_empty() || only.iter().any(|id| id.starts_with(TUNE));
         if wants_diagnosis && !scenario.services.is_empty() {
-            let (base, config) = ((design, scenario), &self.config);
+            let (base, config) = ((design, scenario), self.evaluator.config());
             modification::add_tuned(&mut changes, &catalogue, base, service, config, progress)?;
             timeouts::add(&mut changes, &catalogue, base, service, config, progress)?;
         }
         let is_unknown = |id: &String| changes.iter().all(|change| change.id != *id);
         if only.is_empty() || only.iter().any(is_unknown) {
-            let (base, config) = ((design, scenario), &self.config);
+            let (base, config) = ((design, scenario), self.evaluator.config());
             changes.extend(overload::remedies(
                 &catalogue, base, service, config, progress,
             )?);

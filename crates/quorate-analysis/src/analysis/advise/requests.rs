@@ -4,11 +4,11 @@
 //! Downtime does not show overload, so a design can be up all the time and still fail many
 //! requests. Reference: A. M. Law, *Simulation Modeling and Analysis*, 5th ed., 2015.
 
-use super::{Advice, Requests, pilot_config};
-use crate::analysis::objective::{failed_share, with_demands_only};
+use super::{Advice, Requests};
+use crate::analysis::objective::{failed_share, judged, with_demands_only};
+use crate::runner::evaluator::variants::{Evaluation, Stopping, Variants};
 use crate::runner::requests::ExcessFailures;
-use crate::runner::select::Budget;
-use crate::runner::{self, ProgressObserver, RunConfig, RunError, paired};
+use crate::runner::{ProgressObserver, RunConfig, RunError, paired};
 use crate::scenario::{Files, Scenario};
 
 /// A smaller share of failed requests is rounding error.
@@ -32,25 +32,28 @@ pub(crate) fn add(
     (config, adaptive): (&RunConfig, bool),
     progress: &dyn ProgressObserver,
 ) -> Result<Option<ExcessFailures>, RunError> {
-    let run = |scenario: &Scenario, config: &RunConfig| {
-        let run = runner::run(&with_demands_only(scenario), files, config, progress)?;
-        match run.interrupted {
-            true => Err(RunError::Interrupted),
-            false => Ok(run),
-        }
+    let stopping = if adaptive {
+        Stopping::Early
+    } else {
+        Stopping::Fixed
     };
-    let mut used = pilot_config(config, adaptive);
-    let mut before = run(baseline, &used)?;
-    let events = before.events / before.replications * config.replications;
-    if used.replications < config.replications && events <= Budget::AMONG_MANY.events {
-        (used, before) = (*config, run(baseline, config)?);
-    }
+    // There is no target to decide.
+    let variants = Variants {
+        service,
+        files,
+        config,
+        stopping,
+        allowed: 1.0,
+        judged,
+        progress,
+    };
+    let before = &advice.baseline;
     let Some(now) = before.service(service) else {
         return Ok(None);
     };
     // Load shedding turns the downtime of an overload into rejected requests, which only these show.
     let is_overloaded = (before.load.as_ref()).is_some_and(|nodes| nodes.overload.estimate > 0.0);
-    // The allowance for unobserved downtime in this short run must not hide what fails while it is up.
+    // The allowance for unobserved downtime  must not hide what fails while it is up.
     let fails_while_up = (now.load.as_ref())
         .is_some_and(|load| load.failed_while_up > 0.5 * load.failed_share.estimate.max(ROUNDING));
     let by_requests = now.failures_beyond_downtime().is_some()
@@ -63,15 +66,20 @@ pub(crate) fn add(
             continue;
         };
         progress.about(&format!("requests with {}", tried.id));
-        let after = run(scenario, &used)?;
-        let failed = after.service(service).and_then(failed_share);
-        let both = failed.zip(paired::failed_share(&before, &after, service));
+        let Evaluation { run, saved } = variants.requests(
+            &with_demands_only(scenario),
+            Some((before, paired::failed_share)),
+        )?;
+        if run.interrupted {
+            return Err(RunError::Interrupted);
+        }
+        let both = run.service(service).and_then(failed_share).zip(saved);
         tried.requests = both.map(|(failed_share, saved_share)| Requests {
             failed_share,
             saved_share,
         });
     }
     advice.ranks_by_requests = by_requests;
-    before.put_into_words(baseline);
+
     Ok(before.excess_failures(service))
 }

@@ -5,7 +5,7 @@
 //! direction. It has a seed of its own, so that the selection does not bias the reported saving.
 
 use crate::analysis::modification::{self, LONGER, Modification, TUNE, accepted, diagnosis_config};
-use crate::experiment::part::Read;
+use crate::runner::part::Read;
 use crate::runner::{self, ProgressObserver, RunConfig, RunError};
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Catalogue, Overrides, Tuning, Variant};

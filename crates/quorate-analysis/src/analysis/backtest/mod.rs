@@ -14,6 +14,7 @@ pub use result::{
     BacktestSplit, BacktestVerdict, NodeSource, RecordedOutage,
 };
 
+use super::uncertain::unless_interrupted;
 use crate::analysis::assumptions::{Assumed, Basis};
 use crate::automaton::Nanos;
 use crate::diagnostic::Diagnostic;
@@ -21,10 +22,11 @@ use crate::experiment::error::AnalysisError;
 use crate::experiment::recorded_outages;
 use crate::history::History;
 use crate::history::time::Zone;
-use crate::runner::forecaster::{Design, Forecasts};
+use crate::runner::ProgressObserver;
+use crate::runner::RunOutcome;
+use crate::runner::evaluator::Design;
 use crate::runner::request::Request;
 use crate::runner::without_causes;
-use crate::runner::{ProgressObserver, RunError};
 use example::timestamp;
 use fleet::Fleet;
 use placement::Placement;
@@ -129,14 +131,9 @@ pub fn run(
             ..Request::default()
         };
         let inputs = (fitted.profile.as_str(), &transitions[..]);
-        let forecasts = match split::forecast(design, inputs, &request, progress) {
-            Err(RunError::Interrupted) => {
-                result.interrupted = true;
-                Forecasts::default()
-            }
-            forecasts => forecasts?,
-        };
-        add_forecasts(&mut result, fitted, forecasts);
+        let record = unless_interrupted(split::forecast(design, inputs, &request, progress))?;
+        result.interrupted |= record.as_ref().is_none_or(|record| record.interrupted);
+        add_forecasts(&mut result, fitted, record.as_ref());
     }
     if result.interrupted {
         let warning = Diagnostic::warning("backtest-interrupted");
@@ -171,7 +168,7 @@ fn add_remarks(result: &mut Backtest, history: &History, placement: &Placement) 
     }
 }
 
-fn add_forecasts(result: &mut Backtest, fitted: &Fitted, mut forecasts: Forecasts) {
+fn add_forecasts(result: &mut Backtest, fitted: &Fitted, record: Option<&RunOutcome>) {
     result.split = Some(BacktestSplit {
         fitted_from: timestamp(fitted.from_s),
         failures: fitted.failures,
@@ -185,10 +182,7 @@ fn add_forecasts(result: &mut Backtest, fitted: &Fitted, mut forecasts: Forecast
     };
     let mut scattered = Vec::new();
     for (name, service) in &mut result.services {
-        service.forecast = forecasts
-            .services
-            .remove(name)
-            .map(|one| one.unavailability);
+        service.forecast = record.and_then(|record| record.service(name)?.forecast.clone());
         let verdict =
             BacktestVerdict::of(&service.unplanned_unavailability, service.forecast.as_ref());
         service.verdict = Some(verdict);
@@ -201,5 +195,7 @@ fn add_forecasts(result: &mut Backtest, fitted: &Fitted, mut forecasts: Forecast
         let warning = Diagnostic::warning("backtest-few-outages").services(scattered);
         result.diagnostics.push(warning);
     }
-    result.diagnostics.extend(forecasts.diagnostics);
+    result
+        .diagnostics
+        .extend(record.iter().flat_map(|record| record.forecast_warnings()));
 }

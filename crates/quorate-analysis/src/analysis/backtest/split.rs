@@ -3,10 +3,10 @@
 
 use crate::automaton::Distribution;
 use crate::protocol::CATALOGUE;
-use crate::runner::forecaster::{Design, Forecaster, Forecasts};
+use crate::runner::evaluator::{Design, Evaluator, Purpose};
 use crate::runner::request::Request;
 use crate::runner::without_causes;
-use crate::runner::{ProgressObserver, RunError};
+use crate::runner::{ProgressObserver, RunError, RunOutcome};
 use crate::scenario::range::{Scores, Uncertainty};
 use crate::scenario::read::{self, Surroundings};
 use crate::scenario::{Files, Scenario};
@@ -31,23 +31,13 @@ pub(super) fn forecast(
     (profile, transitions): (&str, &[String]),
     request: &Request,
     progress: &dyn ProgressObserver,
-) -> Result<Forecasts, RunError> {
-    let fitted = with_profile(scenario, files, profile, transitions)?;
-    let mut config = request.effort(&fitted, u64::MAX);
-    if request.replications.is_none() {
-        let repeats = scenario.run.horizon.years() / config.horizon.years();
-        config.replications =
-            ((config.replications as f64 * repeats.min(MAX_REPEATS)) as u64).max(2);
-    }
-    let Some(forecaster) = Forecaster::new(&[(&fitted, files)], &config) else {
-        return Ok(Forecasts::default());
-    };
-    let central = request.asked()?.alone(&fitted, files, &config, progress)?;
-    if central.interrupted {
-        return Err(RunError::Interrupted);
-    }
-    let services: Vec<String> = fitted.services.iter().map(|one| one.name.clone()).collect();
-    forecaster.forecast((&fitted, files), &services, &central, progress)
+) -> Result<RunOutcome, RunError> {
+    let mut fitted = with_profile(scenario, files, profile, transitions)?;
+    let horizon = request.effort(&fitted, u64::MAX).horizon;
+    let repeats = (scenario.run.horizon.years() / horizon.years()).min(MAX_REPEATS);
+    fitted.run.replications = ((fitted.run.replications as f64 * repeats) as u64).max(2);
+    let design = (&fitted, files);
+    Evaluator::new(request, &[design], Purpose::Alone)?.availability(design, progress)
 }
 
 /// The design with the profile's failures in place of all its own causes. It keeps the ranges that

@@ -4,11 +4,11 @@
 use super::{Design, Settings};
 use crate::analysis::load::{CapacityAnalysis, survey_unless};
 use crate::engine::loss::Loss;
-use crate::experiment::part::Read;
 use crate::experiment::{inspect, load};
 use crate::runner::evaluator::{self, Evaluator, Purpose};
 use crate::runner::failover_time::Crashes;
 use crate::runner::outcome::ServiceOutcome;
+use crate::runner::part::Read;
 use crate::runner::request::Request;
 use crate::runner::{ProgressObserver, RunError, RunOutcome, failover};
 use crate::scenario::read;
@@ -85,7 +85,8 @@ impl<'a> Evidence<'a> {
         design: &Design<'_>,
         (purpose, times): (Purpose, u64),
     ) -> Result<(), RunError> {
-        let mut scenario = if evaluator::is_sampled_jointly(&design.scenario) {
+        // A longer run is no record of any other command, so it can leave out what is not read.
+        let mut scenario = if times == 1 || evaluator::is_sampled_jointly(&design.scenario) {
             design.scenario.clone()
         } else {
             self.read[index].of(&design.scenario, design.files)
@@ -102,8 +103,12 @@ impl<'a> Evidence<'a> {
             ..Request::default()
         };
         let design = (&scenario, &files as _);
-        let record =
-            Evaluator::new(&request, &[design], purpose)?.availability(design, self.progress)?;
+        let evaluator = Evaluator::new(&request, &[design], purpose)?;
+        let record = if times == 1 {
+            evaluator.availability_of(&self.read[index], design, self.progress)?
+        } else {
+            evaluator.availability(design, self.progress)?
+        };
         if record.interrupted {
             return Err(stopped());
         }

@@ -21,9 +21,9 @@ mod surroundings;
 mod values;
 
 use crate::experiment::choices::binomial;
-use crate::experiment::part::Read;
 pub use crate::experiment::replay_cache::Design;
 use crate::experiment::replay_cache::{Course, Observed, ReplayCache};
+use crate::runner::part::Read;
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::claims::language::{
     CourseTest, CourseTime, LossOrder, LossTest, Statement, When, Who, Word,

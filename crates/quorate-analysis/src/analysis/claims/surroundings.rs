@@ -10,7 +10,7 @@ use super::finding::{Fact, Judged, Nearest, Truth, Verdict};
 use super::{Design, Elsewhere, Judge, Settings, Task};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, message};
-use crate::experiment::part::Read;
+use crate::runner::part::Read;
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::Scenario;
 use crate::scenario::claims::language::{

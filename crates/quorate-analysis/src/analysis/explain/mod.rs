@@ -12,6 +12,7 @@ mod elasticity;
 pub mod outage;
 pub mod uncertainty;
 
+use super::objective;
 use super::uncertain::{DesignForecast, unless_interrupted};
 use crate::analysis::assumptions::Assumed;
 use crate::automaton::Nanos;
@@ -25,13 +26,12 @@ use crate::experiment::explain::importance::{Cut, Importance, ServiceImportance,
 use crate::experiment::explain::sensitivity::{Flip, Sensitivity, ServiceSensitivity, Source};
 use crate::experiment::explain::{Subject, importance, sensitivity};
 use crate::experiment::explore::{self, ShortCuts};
-use crate::experiment::part::Read;
 use crate::runner::causes::Causes;
 use crate::runner::incidents::Breakdown;
 use crate::runner::incidents::risks::Risk;
 use crate::runner::outcome::{CauseShare, SCHEMA};
+use crate::runner::part::Read;
 use crate::runner::requests::ExcessFailures;
-use crate::runner::select::{self, Budget};
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 use serde::Serialize;
@@ -53,10 +53,11 @@ pub fn run(
     let slice = &Read::downtime_of(service).with_causes().of(scenario, files);
 
     progress.about("1 of 3, downtime and root causes");
-    let is_subject = |name: &str| name == service;
-    let budget = &Budget::ALONE;
-    let mut run = select::estimate(slice, files, config, &is_subject, budget, progress)?;
-    let excess_failures = run.check_failed_requests(scenario, files, service, config, progress)?;
+    let read = objective::read_by_target(scenario, service).with_causes();
+    let mut run = question
+        .evaluator
+        .availability_of(&read, question.design, progress)?;
+    run.diagnose(run.failed_requests_warning(service));
 
     progress.about("2 of 3, component importance");
     let cuts = cut_sequences(scenario, files, service, config.seed, progress)?;
@@ -77,13 +78,15 @@ pub fn run(
         .chain(cuts.left_out);
     let interrupted = progress.stop().load(Ordering::Relaxed);
     let mut explanation = Explanation::new(&run, service, importance, effects, interrupted);
-    explanation.excess_failures = excess_failures;
+    explanation.excess_failures = run.excess_failures(service);
     explanation.diagnose(diagnostics);
     if !interrupted {
-        let answered = question.answer(&mut explanation, &run, config, progress);
+        let answered = question.answer(&mut explanation, &run, progress);
         explanation.interrupted = unless_interrupted(answered)?.is_none();
     }
     if explanation.interrupted && explanation.forecast.is_none() && !scenario.ranges().is_empty() {
+        explanation
+            .edit_diagnostics(|all| all.retain(|earlier| !earlier.is("forecast-interrupted")));
         explanation.diagnose_first(Diagnostic::warning("forecast-interrupted"));
     }
     Ok(explanation)
@@ -129,9 +132,9 @@ pub struct Explanation {
     pub engine: &'static str,
     /// The seed of all random streams.
     pub seed: u64,
-    /// Replications of each run.
+    /// Replications of the run that estimated the downtime.
     pub replications: u64,
-    /// Simulated years of each run.
+    /// Simulated years of that run.
     pub simulated_years: f64,
     /// Confidence level of all intervals.
     pub confidence: f64,

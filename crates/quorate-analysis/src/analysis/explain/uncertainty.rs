@@ -6,11 +6,11 @@ use super::elasticity::{self, Paired};
 use crate::analysis::advise::over_ranges::ChangeForecast;
 use crate::analysis::uncertain::{DesignForecast, ServiceForecaster};
 use crate::analysis::{modification, objective};
-use crate::diagnostic::Diagnosed;
 use crate::experiment::explain::sensitivity::Sensitivity;
+use crate::runner::evaluator::Evaluator;
 use crate::runner::forecast::{BreakEven, Forecast, InputShare};
 use crate::runner::forecaster::Design;
-use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
+use crate::runner::{ProgressObserver, RunError, RunOutcome};
 use crate::scenario::Scenario;
 use crate::scenario::advice::Variant;
 use serde::Serialize;
@@ -89,6 +89,7 @@ impl Uncertainty {
 /// The design, and the target that the user gave.
 pub struct Question<'a> {
     pub design: Design<'a>,
+    pub evaluator: Evaluator,
     pub variant: Variant<'a>,
     pub target: Option<f64>,
 }
@@ -98,22 +99,21 @@ impl Question<'_> {
     pub(super) fn answer(
         &self,
         explanation: &mut Explanation,
-        central: &RunOutcome,
-        config: &RunConfig,
+        record: &RunOutcome,
         progress: &dyn ProgressObserver,
     ) -> Result<(), RunError> {
         let (scenario, service) = (self.design.0, &explanation.service.clone());
         let spec = scenario.services.iter().find(|one| one.name == *service);
         let given = self.target.map(|target| (target, TargetSource::Option));
         let given = given.or_else(|| Some((spec?.claimed?, TargetSource::Claimed)));
-        let Some(forecaster) = ServiceForecaster::new(&[self.design], service, config, 1) else {
+        let Some(found) = DesignForecast::in_record(record, service) else {
             return Ok(());
         };
-        progress.about("forecast");
-        let (found, diagnostics) = forecaster.alone(scenario, central, progress)?;
-        explanation.diagnose(diagnostics);
-        let Some(found) = found else {
-            return Ok(());
+        progress.about("sensitivity of the forecast");
+        let forecaster = ServiceForecaster {
+            evaluator: self.evaluator.clone(),
+            files: self.design.1,
+            service,
         };
         let by_requests = objective::has_demand(scenario, service);
         let forecast = found.of(by_requests);
@@ -138,10 +138,10 @@ impl Question<'_> {
             sensitivity: Vec::new(),
         });
         let baseline = &*explanation.forecast.insert(found);
-        let paired = |design: &Scenario| Ok(forecaster.paired(design, baseline, progress)?.0);
+        let paired = |design: &Scenario| forecaster.paired(design, baseline, progress);
         let known = (&baseline.forecast, &explanation.sensitivity[..]);
         uncertainty.sensitivity =
-            elasticity::over_ranges((scenario, &self.variant), known, &paired, config.confidence)?;
+            elasticity::over_ranges((scenario, &self.variant), known, &paired, record.confidence)?;
         if given.is_none() {
             uncertainty.alternatives = self.alternatives(baseline, &paired, by_requests)?;
         }

@@ -3,9 +3,9 @@
 use super::checks::{adopt_objectives, find};
 use super::result::{GateCheck, GateMeasure};
 use crate::experiment::inspect;
-use crate::experiment::part::{self, Read};
-use crate::runner::forecaster::{Design, Forecaster};
-use crate::runner::{RunConfig, RunError};
+use crate::runner::RunError;
+use crate::runner::evaluator::{Design, Evaluator};
+use crate::runner::part::{self, Read};
 use crate::scenario::{Files, Scenario};
 use std::cell::RefCell;
 
@@ -16,20 +16,16 @@ const COMPARED_CASES: usize = 4;
 /// The design under test, and after it the baseline if there is one.
 pub(super) struct Designs<'a> {
     pub all: Vec<Design<'a>>,
-    /// None without ranges.
-    pub forecaster: Option<Forecaster>,
+    pub evaluator: Evaluator,
 }
 
 impl<'a> Designs<'a> {
     /// Checks that the models can be built.
-    pub fn new(all: Vec<Design<'a>>, config: &RunConfig) -> Result<Designs<'a>, RunError> {
+    pub fn new(all: Vec<Design<'a>>, evaluator: Evaluator) -> Result<Designs<'a>, RunError> {
         for (scenario, files) in &all {
             inspect::check(scenario, *files).map_err(RunError::Scenario)?;
         }
-        Ok(Designs {
-            forecaster: Forecaster::new(&all, config),
-            all,
-        })
+        Ok(Designs { evaluator, all })
     }
 
     pub fn files(&self, side: usize) -> &'a (dyn Files + Sync) {
@@ -38,8 +34,8 @@ impl<'a> Designs<'a> {
 
     /// One design in a plausible case, or at its central values, without what no check reads.
     pub fn at(&self, side: usize, case: Option<usize>) -> Result<Scenario, RunError> {
-        let mut scenario = match self.forecaster.as_ref().zip(case) {
-            Some((forecaster, case)) => forecaster.plausible(self.all[side], case)?,
+        let mut scenario = match case {
+            Some(case) => self.evaluator.plausible(self.all[side], case)?,
             None => self.all[side].0.clone(),
         };
         (scenario.counts_data_loss, scenario.traces_causes) = (false, false);
@@ -64,7 +60,7 @@ impl<'a> Designs<'a> {
         if agree(None) != Some(true) {
             return false;
         }
-        if self.forecaster.is_none() {
+        if !self.evaluator.has_ranges() {
             return true;
         }
         let cases = Vec::from_iter((0..COMPARED_CASES).filter_map(|case| agree(Some(case))));

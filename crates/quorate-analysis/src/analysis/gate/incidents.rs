@@ -5,23 +5,18 @@ use super::designs::Designs;
 use super::result::{GateCheck, GateMeasure};
 use super::rule::Series;
 use super::sample::EVENTS_PER_CASE;
-use crate::engine::incidents::Allocation;
-use crate::runner::incidents::Incidents;
-use crate::runner::refine::Refiner;
+use crate::runner::evaluator::cases::CaseIncidents;
+use crate::runner::part::restricted_to;
 use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::scenario::Scenario;
-
-/// The incidents of a replication get this many times the events of a plain run.
-const RELATIVE_EVENTS: f64 = 3.0;
 
 /// The replications so far, for some checks.
 pub(super) struct IncidentSample<'a> {
     designs: &'a Designs<'a>,
     config: RunConfig,
-    observer: &'a dyn ProgressObserver,
     checks: Vec<GateCheck>,
     /// None once the method has failed for a design.
-    allocation: Option<Allocation>,
+    incidents: Option<CaseIncidents<'a>>,
     /// For each check and design, the bad share in each replication.
     series: Vec<Vec<Series>>,
     replications: u64,
@@ -41,21 +36,19 @@ impl<'a> IncidentSample<'a> {
             series: checks.iter().map(series).collect(),
             designs,
             config: *config,
-            observer,
             checks,
-            allocation: None,
+            incidents: None,
             replications: 0,
             events: 0,
         };
         let part = sample.part(0, &designs.at(0, None)?);
-        let plan = sample.incidents(0, &part).pilot()?.ok();
-        sample.allocation = plan.map(|plan| plan.for_events(RELATIVE_EVENTS * plan.plain_events()));
+        sample.incidents = CaseIncidents::new((&part, designs.files(0)), config, observer)?;
         Ok(sample)
     }
 
     /// Samples up to this number of replications. Invalid plausible cases are left out.
     pub fn extend(&mut self, until: u64) -> Result<(), RunError> {
-        let Some(allocation) = &self.allocation else {
+        let Some(incidents) = &self.incidents else {
             return Ok(());
         };
         let count = self.checks.iter().map(GateCheck::sides).max().unwrap_or(0);
@@ -65,9 +58,9 @@ impl<'a> IncidentSample<'a> {
             let scenarios: Vec<Scenario> = read.collect::<Result<_, _>>().unwrap_or_default();
             let replicate = |(side, scenario)| {
                 let part = self.part(side, scenario);
-                let totals = self.incidents(side, &part).replicate(*number, allocation)?;
+                let totals = incidents.sample((&part, self.designs.files(side)), *number)?;
                 let names = Vec::from_iter(part.services.into_iter().map(|spec| spec.name));
-                Ok((names, totals.ok()))
+                Ok((names, totals))
             };
             let all = scenarios.iter().enumerate().map(replicate);
             all.collect::<Result<Vec<_>, RunError>>()
@@ -79,7 +72,7 @@ impl<'a> IncidentSample<'a> {
         {
             // Leaving out a case in which the cluster is seldom healthy would hide the worst.
             let Some(totals) = totals else {
-                self.allocation = None;
+                self.incidents = None;
                 break;
             };
             self.events += totals.events + EVENTS_PER_CASE;
@@ -105,22 +98,12 @@ impl<'a> IncidentSample<'a> {
         };
         let sides = &self.series[self.checks.iter().position(is_same)?];
         let has_downtime = |side: &Series| side.values.iter().any(|value| *value > 0.0);
-        (self.allocation.is_some() && sides.iter().all(has_downtime)).then_some(sides)
+        (self.incidents.is_some() && sides.iter().all(has_downtime)).then_some(sides)
     }
 
     fn part(&self, side: usize, scenario: &Scenario) -> Scenario {
         let read = self.checks.iter().filter(|check| side < check.sides());
         let names = Vec::from_iter(read.map(|check| check.service.clone()));
-        let files = self.designs.files(side);
-        Refiner::new(scenario, files, &self.config, self.observer).restricted_to(&names)
-    }
-
-    fn incidents<'s>(&'s self, side: usize, scenario: &'s Scenario) -> Incidents<'s> {
-        Incidents {
-            scenario,
-            files: self.designs.files(side),
-            config: &self.config,
-            observer: self.observer,
-        }
+        restricted_to(scenario, &names)
     }
 }

@@ -10,8 +10,8 @@
 
 mod checks;
 mod designs;
-mod engines;
 mod incidents;
+mod records;
 pub mod result;
 mod rule;
 mod sample;
@@ -22,12 +22,13 @@ use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::estimate::Estimate;
 use crate::experiment::error::AnalysisError;
 use crate::runner::disaster;
-use crate::runner::forecaster::Design;
+use crate::runner::evaluator::cases::CaseIncidents;
+use crate::runner::evaluator::{Design, Evaluator, HALVING};
 use crate::runner::outcome::SCHEMA;
-use crate::runner::{ProgressObserver, RunConfig, RunError, select, target};
+use crate::runner::{ProgressObserver, RunConfig, RunError, target};
 use designs::Designs;
-use engines::Engines;
 use incidents::IncidentSample;
+use records::Records;
 use result::{
     GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateTolerance, GateVerdict,
 };
@@ -47,8 +48,6 @@ const MIN_CASES: u64 = 32;
 const SOLVED_CASES: [usize; 5] = [64, 256, 1024, 4096, 16_384];
 /// If a larger share of the plausible cases is invalid, the others say too little.
 const MAX_INVALID: f64 = 0.1;
-/// Runs with importance splitting at the first analysis.
-const FIRST_SPLIT: u64 = 128;
 /// Outages are rare if the sample has less downtime than this many repairs take.
 const RARE: f64 = 100.0;
 
@@ -67,19 +66,23 @@ pub struct Question<'a> {
     pub states: Option<usize>,
 }
 
-/// Checks a design. `config.replications` is the sample size of the first analysis.
+/// Checks a design. The evaluator's replications are the sample size of the first analysis.
 pub fn run(
     design: Design<'_>,
     baseline: Option<Design<'_>>,
     question: &Question<'_>,
-    config: &RunConfig,
+    evaluator: &Evaluator,
     progress: &dyn ProgressObserver,
 ) -> Result<GateReport, AnalysisError> {
+    let config = evaluator.config();
     target(config, 1, u64::MAX)?;
     let (scenario, before) = (design.0, baseline.map(|(scenario, _)| scenario));
     let (checks, mut remarks) = checks::list(scenario, before, question)?;
-    let designs = Designs::new([design].into_iter().chain(baseline).collect(), config)?;
-    let over_ranges = designs.forecaster.is_some();
+    let designs = Designs::new(
+        [design].into_iter().chain(baseline).collect(),
+        evaluator.clone(),
+    )?;
+    let over_ranges = designs.evaluator.has_ranges();
     let mut cautions = scenario.latency_cautions();
     let times = |check: &&GateCheck| check.measure == GateMeasure::Latency;
     cautions.retain(|one| (checks.iter().filter(times)).any(|check| one.concerns(&check.service)));
@@ -97,13 +100,14 @@ pub fn run(
     );
     let confidence = single_confidence(config.confidence, &checks, question, sizes.len());
     let mut search = Search {
-        engines: Engines {
+        records: Records {
             designs: &designs,
             config: RunConfig {
                 confidence,
                 ..*config
             },
             observer: progress,
+            known: Default::default(),
         },
         rule: Rule {
             tolerance: question.tolerance,
@@ -195,7 +199,7 @@ fn single_confidence(
 
 /// The state of a gate while it runs.
 struct Search<'a> {
-    engines: Engines<'a>,
+    records: Records<'a>,
     rule: Rule,
     question: &'a Question<'a>,
     probability: Option<f64>,
@@ -213,8 +217,6 @@ type Known = [Option<(Estimate, GateMethod)>; 2];
 struct Open {
     index: usize,
     known: Known,
-    /// For each design whose outages are rare, see [`Engines::splitting_order`].
-    orders: [Option<usize>; 2],
 }
 
 impl<'a> Search<'a> {
@@ -224,22 +226,18 @@ impl<'a> Search<'a> {
             let mut check = self.checks[index].clone();
             let known = self.without_sampling(&mut check)?;
             self.checks[index] = check;
-            open.extend(known.map(|known| Open {
-                index,
-                known,
-                orders: [None; 2],
-            }));
+            open.extend(known.map(|known| Open { index, known }));
         }
         if open.is_empty() {
             return Ok(());
         }
         let checks = open.iter().map(|one| self.checks[one.index].clone());
-        let mut sample = Sample::new(self.engines.designs, checks.collect(), &self.engines.config)?;
+        let mut sample = Sample::new(self.records.designs, checks.collect(), &self.records.config)?;
         let (before, mut incidents) = (self.events, None);
         for (look, size) in self.sizes.iter().enumerate() {
-            self.engines.observer.about(&format!("{size} runs"));
+            self.records.observer.about(&format!("{size} runs"));
             let spent = sample.events;
-            sample.extend(*size, self.engines.observer)?;
+            sample.extend(*size, self.records.observer)?;
             self.events += sample.events - spent;
             self.runs = *size;
             self.note_invalid_cases(&sample)?;
@@ -273,7 +271,7 @@ impl<'a> Search<'a> {
 
     /// Tries everything but paired simulation. If that is still needed, returns what is known.
     fn without_sampling(&mut self, check: &mut GateCheck) -> Result<Option<Known>, RunError> {
-        let designs = self.engines.designs;
+        let designs = self.records.designs;
         if check.kind == GateCheckKind::Presence {
             return Ok(None);
         }
@@ -289,7 +287,7 @@ impl<'a> Search<'a> {
         let Some(states) = self.question.states else {
             return Ok(Some(known));
         };
-        if designs.forecaster.is_some() {
+        if designs.evaluator.has_ranges() {
             // Unweighted cases miss the tails of the ranges, which can hold most of the mean.
             let is_judged = match check.kind {
                 GateCheckKind::Target => self.by_forecast(check, None)?,
@@ -298,12 +296,17 @@ impl<'a> Search<'a> {
             return Ok((!is_judged && !self.by_solved_cases(check)?).then_some(known));
         }
         for (side, slot) in known.iter_mut().enumerate().take(check.sides()) {
-            let solved = self.engines.solve((side, None), check, states)?;
+            let solved = self.records.solve((side, None), check, states)?;
             *slot = solved.map(|found| (found, GateMethod::Solve));
         }
         let solved = Vec::from_iter(known.iter().flatten().map(|(found, _)| *found));
         if solved.len() == check.sides() {
             self.rule.by_estimates(check, &solved, GateMethod::Solve);
+        } else if check.kind == GateCheckKind::Target {
+            known[0] = self.expected(0, check, self.sizes[0])?;
+            if let Some((share, method)) = known[0] {
+                self.rule.by_estimates(check, &[share], method);
+            }
         }
         Ok((check.verdict == GateVerdict::Undecided).then_some(known))
     }
@@ -315,20 +318,25 @@ impl<'a> Search<'a> {
         check: &mut GateCheck,
         required: Option<f64>,
     ) -> Result<bool, RunError> {
-        for size in self.sizes.iter().step_by(2) {
-            let (forecast, events) = self.engines.forecast(0, check, *size)?;
+        let most = self.question.max_runs;
+        let first = self.records.config.replications.min(most);
+        let sizes = std::iter::successors(Some(first), |size| {
+            Some(HALVING * size).filter(|next| *next <= most)
+        });
+        for size in sizes.take(self.sizes.len().max(SOLVED_CASES.len())) {
+            let (forecast, events) = self.records.forecast(0, check, size)?;
             self.events += events;
             let Some(forecast) = forecast else {
                 break;
             };
-            self.runs = self.runs.max(*size);
-            let mean = forecast.expected(self.engines.config.confidence);
+            self.runs = self.runs.max(size);
+            let mean = forecast.expected(self.records.config.confidence);
             self.rule.by_estimates(check, &[mean], GateMethod::Forecast);
             if let Some(required) = required {
-                let share = self.engines.share_within(&forecast, rule::allowed(check));
+                let share = self.records.share_within(&forecast, rule::allowed(check));
                 rule::by_probability(check, share, required);
             }
-            if check.verdict != GateVerdict::Undecided || !self.affords(4 * events) {
+            if check.verdict != GateVerdict::Undecided || !self.affords(HALVING * events) {
                 break;
             }
         }
@@ -339,12 +347,15 @@ impl<'a> Search<'a> {
     fn fails_by_forecasts(&mut self, check: &mut GateCheck) -> Result<bool, RunError> {
         let mut means = Vec::new();
         for side in 0..check.sides() {
-            let (forecast, events) = self.engines.forecast(side, check, self.sizes[0])?;
-            self.events += events;
-            let Some(forecast) = forecast else {
+            let Some((mean, _)) = self.expected(
+                side,
+                check,
+                self.records.config.replications.min(self.sizes[0]),
+            )?
+            else {
                 return Ok(false);
             };
-            means.push(forecast.expected(self.engines.config.confidence));
+            means.push(mean);
         }
         let mut judged = check.clone();
         self.rule
@@ -361,7 +372,7 @@ impl<'a> Search<'a> {
         let mut sides = vec![Series::default(); check.sides()];
         let mut done = 0;
         for cases in SOLVED_CASES {
-            if !self.engines.solve_cases(done..cases, check, &mut sides)? {
+            if !self.records.solve_cases(done..cases, check, &mut sides)? {
                 return Ok(false);
             }
             self.events += EVENTS_PER_CASE * ((cases - done) * sides.len()) as u64;
@@ -379,9 +390,10 @@ impl<'a> Search<'a> {
     /// One interim analysis of one check.
     fn analyse(&mut self, open: &mut Open, runs: &[Series], look: usize) -> Result<(), RunError> {
         let mut check = self.checks[open.index].clone();
-        let per_case = match self.engines.designs.forecaster {
-            Some(_) => RUNS_PER_CASE as usize,
-            None => 1,
+        let per_case = if self.records.designs.evaluator.has_ranges() {
+            RUNS_PER_CASE as usize
+        } else {
+            1
         };
         let sides = Vec::from_iter(runs.iter().map(|side| side.by_case(per_case)));
         self.rule
@@ -398,8 +410,10 @@ impl<'a> Search<'a> {
         }
         for (side, series) in sides.iter().enumerate() {
             let is_solved = matches!(open.known[side], Some((_, GateMethod::Solve)));
-            if !is_solved && is_rare(series) && !self.has_failed() {
-                self.estimate_rare(open, side, &check, look)?;
+            // Every second analysis halves the error of a record.
+            let is_due = look.is_multiple_of(2) && !self.records.designs.needs_load(&check);
+            if !is_solved && is_due && is_rare(series) && !self.has_failed() {
+                open.known[side] = self.expected(side, &check, self.runs)?.or(open.known[side]);
             }
         }
         let best = |(side, known): (&Series, &Option<(Estimate, GateMethod)>)| {
@@ -424,15 +438,15 @@ impl<'a> Search<'a> {
 
     /// Whether incident sampling could decide a check that is still open.
     fn suits_incidents(&self, check: &GateCheck) -> bool {
-        let Engines {
+        let Records {
             designs, config, ..
-        } = &self.engines;
+        } = &self.records;
         check.verdict == GateVerdict::Undecided
             && check.method == Some(GateMethod::Simulate)
             && self.required_probability(check).is_none()
             && self.question.states.is_some()
             && !designs.needs_load(check)
-            && (designs.all.iter()).all(|(scenario, _)| select::takes_incidents(scenario, config))
+            && (designs.all.iter()).all(|(scenario, _)| CaseIncidents::suit(scenario, config))
     }
 
     /// Judges the open checks by incidents. Those can miss a rare race in routine maintenance, so
@@ -444,11 +458,12 @@ impl<'a> Search<'a> {
     ) -> Result<(), RunError> {
         let mut indices = Vec::from_iter(open.iter().map(|one| one.index));
         indices.retain(|index| self.suits_incidents(&self.checks[*index]) && !self.has_failed());
-        let Engines {
+        let Records {
             designs,
             config,
             observer,
-        } = self.engines;
+            ..
+        } = self.records;
         let checks = Vec::from_iter(indices.iter().map(|index| self.checks[*index].clone()));
         if !checks.is_empty() {
             let sample = match sample {
@@ -471,42 +486,16 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// Estimates a design whose outages plain simulation hardly sees.
-    fn estimate_rare(
+    fn expected(
         &mut self,
-        open: &mut Open,
         side: usize,
         check: &GateCheck,
-        look: usize,
-    ) -> Result<(), RunError> {
-        let engines = &self.engines;
-        let (found, events) = if engines.designs.forecaster.is_some() {
-            if engines.designs.needs_load(check) || look % 2 == 1 {
-                return Ok(());
-            }
-            let (forecast, events) = engines.forecast(side, check, self.runs)?;
-            let mean = forecast.map(|one| {
-                (
-                    one.expected(engines.config.confidence),
-                    GateMethod::Forecast,
-                )
-            });
-            (mean, events)
-        } else {
-            if look == 0 {
-                open.orders[side] = engines.splitting_order(side, check)?;
-            }
-            let Some(order) = open.orders[side] else {
-                return Ok(());
-            };
-            let (found, events) = engines.split((side, order), check, FIRST_SPLIT << look)?;
-            // An engine that has refused once would refuse again.
-            open.orders[side].take_if(|_| events == 0);
-            (found.map(|found| (found, GateMethod::Rare)), events)
-        };
+        runs: u64,
+    ) -> Result<Option<(Estimate, GateMethod)>, RunError> {
+        let (found, events) = self.records.expected(side, check, runs)?;
         self.events += events;
-        open.known[side] = found.or(open.known[side]);
-        Ok(())
+        self.runs = self.runs.max(runs);
+        Ok(found)
     }
 
     fn note_invalid_cases(&mut self, sample: &Sample<'_>) -> Result<(), AnalysisError> {

@@ -6,7 +6,8 @@ use super::result::{GateCheck, GateMeasure};
 use super::rule::{Series, Unseen};
 use crate::automaton::Distribution;
 use crate::experiment::bad_shares::{Batch, Counter, Measure, ShareSampler, lasting_bound};
-use crate::runner::refine::Refiner;
+use crate::runner::evaluator::Design;
+use crate::runner::part::restricted_to;
 use crate::runner::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::scenario::Scenario;
 use std::ops::Range;
@@ -52,10 +53,8 @@ impl<'a> Sample<'a> {
         let count = checks.iter().map(GateCheck::sides).max().unwrap_or(0);
         let side = |side: usize| {
             let (scenario, files) = designs.all[side];
-            let lasting = |check: &GateCheck| {
-                Ok(lasting_bound((scenario, files), &check.service, 0, config)?
-                    + unrepaired_bound(scenario, config))
-            };
+            let lasting =
+                |check: &GateCheck| unseen_bound((scenario, files), &check.service, config);
             Ok(Side {
                 values: vec![Vec::new(); checks.len()],
                 repairs: 0.0,
@@ -94,9 +93,9 @@ impl<'a> Sample<'a> {
             let sides = (0..count).map(|side| self.designs.at(side, case));
             sides.collect::<Result<Vec<Scenario>, RunError>>()
         };
-        let cases = match self.designs.forecaster {
-            None => vec![Ok(simulate(read(None)?, self.runs..until)?)],
-            Some(_) => {
+        let cases = match self.designs.evaluator.has_ranges() {
+            false => vec![Ok(simulate(read(None)?, self.runs..until)?)],
+            true => {
                 let cases = Vec::from_iter(self.runs / RUNS_PER_CASE..until / RUNS_PER_CASE);
                 parallel::try_map(&cases, |case| match read(Some(*case as usize)) {
                     Ok(scenarios) => {
@@ -137,7 +136,8 @@ impl<'a> Sample<'a> {
             // Sized so that the interval extends by the bound, until such outages would be seen.
             let lasting = (side.lasting[index] * runs / UNSEEN_OUTAGES).min(0.5);
             let is_constant = values.windows(2).all(|pair| pair[0] == pair[1]);
-            let is_certain = side.never_fails && (is_constant || self.designs.forecaster.is_some());
+            let is_certain =
+                side.never_fails && (is_constant || self.designs.evaluator.has_ranges());
             let unseen = match lasting.max(side.repairs / runs) {
                 _ if is_certain => Unseen::Nothing,
                 share if share > 0.0 => Unseen::Share(share),
@@ -167,9 +167,7 @@ impl<'a> Sample<'a> {
                 (part.services).retain(|one| one.demand.is_some() || names.contains(&one.name));
                 part
             }
-            false => {
-                Refiner::new(scenario, files, &self.config, counter.observer).restricted_to(&names)
-            }
+            false => restricted_to(scenario, &names),
         };
         let measure = |check: &GateCheck| {
             let mut services = part.services.iter();
@@ -190,6 +188,15 @@ impl<'a> Sample<'a> {
         };
         sampler.run(&part, files, runs)
     }
+}
+
+/// The unavailability by outages that nobody ends, which a simulation may have missed.
+pub(super) fn unseen_bound(
+    (scenario, files): Design<'_>,
+    service: &str,
+    config: &RunConfig,
+) -> Result<f64, RunError> {
+    Ok(lasting_bound((scenario, files), service, 0, config)? + unrepaired_bound(scenario, config))
 }
 
 /// Like [`lasting_bound`], for parts that are never repaired.

@@ -68,6 +68,8 @@ pub struct Measured {
     pub(crate) latency_p99_s: Option<f64>,
     /// The busiest hour by the number of lost nodes, if it was examined.
     pub(crate) peak: Vec<BusiestHour>,
+    /// Whether its figures are those of its record, or of a longer run.
+    pub(crate) is_final: bool,
     /// What a later forecast needs, if the design has ranges.
     pub(crate) central: Option<Arc<CentralRun>>,
 }

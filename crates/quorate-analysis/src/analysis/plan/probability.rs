@@ -5,7 +5,7 @@ use super::verdict::{Judgement, Verdict};
 use super::{NEGLIGIBLE, Simulated, Targets};
 use crate::analysis::latency_target::{self, Missed};
 use crate::analysis::objective;
-use crate::analysis::uncertain::ServiceForecaster;
+use crate::analysis::uncertain::{DesignForecast, ServiceForecaster};
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
 use crate::runner::{ProgressObserver, RunError, RunOutcome};
@@ -48,10 +48,8 @@ impl Requirement<'_> {
     ) -> Result<Judgement, RunError> {
         let central = run.service(&targets.service);
         let allowed = 1.0 - targets.availability;
-        let misses_centrally = central.is_some_and(|found| {
-            let down = objective::failed_share(found).unwrap_or(found.unavailability);
-            latency_target::joint(down, allowed, Missed::of(found)).low > allowed
-        });
+        let misses_centrally =
+            central.is_some_and(|found| objective::judged(found, allowed).low > allowed);
         if misses_centrally && self.probability.is_none_or(|least| least >= BEYOND_CENTRAL) {
             return Ok(Judgement::without_forecast(Verdict::Missed));
         }
@@ -65,24 +63,33 @@ impl Requirement<'_> {
         {
             return Ok(Judgement::without_forecast(before.verdict.clone()));
         }
-        let (forecast, diagnostics) =
-            (self.forecaster).against(targets.availability, (scenario, run), progress)?;
+        let completed = self.forecaster.complete((scenario, run), progress)?;
+        Ok(Judgement {
+            events: completed.work() - run.work(),
+            ..self.by_forecast(targets, scenario, &completed)
+        })
+    }
+
+    /// For a run that has its forecast, or the reason why there is none.
+    pub(super) fn by_forecast(
+        &self,
+        targets: &Targets,
+        scenario: &Scenario,
+        run: &RunOutcome,
+    ) -> Judgement {
+        let by_requests = objective::has_demand(scenario, &targets.service);
+        let forecast = DesignForecast::in_record(run, &targets.service)
+            .map(|found| found.against_both(targets.availability, by_requests));
+        let mut diagnostics = run.forecast_warnings();
+        diagnostics.retain(|warning| warning.concerns(&targets.service));
         let verdict = match (&forecast, self.probability) {
             (Some(found), Some(least)) if found.target_probability >= least => Verdict::Met,
             (Some(_), Some(_)) => Verdict::Missed,
             (Some(found), None) => {
-                let by_requests = objective::has_demand(scenario, &targets.service);
                 let down = found.design.of(by_requests).expected(run.confidence);
-                let late = found.design.latency_forecast.as_ref();
-                let missed = central
-                    .and_then(Missed::of)
-                    .zip(late)
-                    .map(|(missed, late)| Missed {
-                        share: late.missed_share.expected(run.confidence),
-                        ..missed
-                    });
+                let missed = run.service(&targets.service).and_then(Missed::of);
                 Verdict::of(
-                    &latency_target::joint(down, allowed, missed),
+                    &latency_target::joint(down, 1.0 - targets.availability, missed),
                     targets.availability,
                 )
             }
@@ -91,10 +98,11 @@ impl Requirement<'_> {
                 Verdict::Unknown(reason.unwrap_or(Diagnostic::warning("forecast-without-outages")))
             }
         };
-        Ok(Judgement {
+        Judgement {
             verdict,
             forecast,
             diagnostics,
-        })
+            events: 0,
+        }
     }
 }

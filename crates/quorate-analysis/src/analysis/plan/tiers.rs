@@ -468,7 +468,7 @@ impl<'a> Space<'a> {
     /// Tries the changes of the catalogue and of the diagnosis on one combination of sizes.
     fn refine(&self, search: &mut Search<'_>, sized: &EvaluatedSize) -> Result<(), RunError> {
         // No change is free, so none could win.
-        if search.prunes(sized.cost) {
+        if search.prunes(sized.cost) || search.is_out_of_work() {
             return Ok(());
         }
         let design = self.resized(&sized.counts);

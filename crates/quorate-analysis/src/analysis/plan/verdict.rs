@@ -26,6 +26,25 @@ pub(super) enum Verdict {
 }
 
 impl Measured {
+    /// Adds the busiest hour if it has a target, or if it is shown for a design that `is_notable`.
+    pub(super) fn examine_peak(
+        &mut self,
+        (targets, further): (&Targets, &Further<'_>),
+        design: (&Scenario, &dyn Files),
+        is_notable: bool,
+        seed: u64,
+        stop: &AtomicBool,
+    ) {
+        let peak = further.peak;
+        if peak.lost.is_some() || peak.is_shown && is_notable {
+            let limit = targets.utilisation.map(|(limit, _)| limit);
+            self.add_peak(
+                peak.examine(design, (&targets.service, limit), seed, stop),
+                peak.lost,
+            );
+        }
+    }
+
     fn add_recovery(&mut self, design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) {
         for found in disaster::of(design, seed, stop) {
             for (objective, _, status) in found.targets() {
@@ -82,7 +101,14 @@ pub(super) fn measure(
     };
     let failovers = service.failover_s.as_ref();
     let mut diagnostics = run.remarks_on(&targets.service);
-    diagnostics.extend(judgement.iter().flat_map(|one| one.diagnostics.clone()));
+    for warning in judgement
+        .iter()
+        .flat_map(|judgement| &judgement.diagnostics)
+    {
+        if !diagnostics.contains(warning) {
+            diagnostics.push(warning.clone());
+        }
+    }
     let mut found = Measured {
         unavailability: service.unavailability,
         failed_share: objective::failed_share(service),
@@ -101,6 +127,7 @@ pub(super) fn measure(
             .flatten(),
         peak: Vec::new(),
         central: None,
+        is_final: false,
         expected: None,
     };
     let by_requests = found.failed_share.is_some();
@@ -206,6 +233,8 @@ pub(super) struct Judgement {
     pub verdict: Verdict,
     pub forecast: Option<TargetForecast>,
     pub diagnostics: Vec<Diagnostic>,
+    /// The work of that forecast.
+    pub events: u64,
 }
 
 impl Judgement {
@@ -214,6 +243,7 @@ impl Judgement {
             verdict,
             forecast: None,
             diagnostics: Vec::new(),
+            events: 0,
         }
     }
 }

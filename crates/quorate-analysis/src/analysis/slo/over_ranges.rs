@@ -10,7 +10,7 @@ use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::engine::record::MONTHS;
 use crate::estimate::{Estimate, Moments, rare_total};
-use crate::runner::forecaster::{Design, Forecaster};
+use crate::runner::evaluator::{Design, Evaluator};
 use crate::runner::share::Shares;
 use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome, parallel};
 use serde::{Deserialize, Serialize};
@@ -49,26 +49,20 @@ pub struct BreachRisk {
 /// For each period, the share of them that were breached, and how many were simulated.
 type Breaches = [Option<(f64, usize)>; 3];
 
-/// Adds the forecasts to the report of the run `central`, if the design has ranges.
+/// Adds the forecasts of a record to its report.
 pub(super) fn add(
     report: &mut SloReport,
     design: Design<'_>,
-    central: &RunOutcome,
-    config: &RunConfig,
+    record: &RunOutcome,
+    evaluator: &Evaluator,
     progress: &dyn ProgressObserver,
 ) -> Result<(), RunError> {
-    let Some(forecaster) = Forecaster::new(&[design], config) else {
-        return Ok(());
-    };
-    let names = Vec::from_iter(report.services.iter().map(|(name, _)| name.clone()));
-    progress.about("forecast");
-    let mut forecasts = forecaster.forecast(design, &names, central, progress)?;
-    let replications = central.replications / DIVISOR;
+    let (config, replications) = (evaluator.config(), record.replications / DIVISOR);
     // A power of two of Sobol points covers the inputs evenly.
     let points = 1 << replications.clamp(POINTS.0, POINTS.1).ilog2();
     let shares = Shares::new(progress, 0, points);
     let simulate = |point: usize| {
-        let mut scenario = forecaster.plausible(design, point)?;
+        let mut scenario = evaluator.plausible(design, point)?;
         (scenario.counts_data_loss, scenario.traces_causes) = (false, false);
         let config = RunConfig {
             replications: (replications / points as u64).max(1),
@@ -102,7 +96,7 @@ pub(super) fn add(
     if let Some(reason) = results.iter().find_map(|one| one.as_ref().err()) {
         let share = 1.0 - mixed.len() as f64 / points as f64;
         let warning = Diagnostic::warning("slo-cases-left-out").value("share", share);
-        (forecasts.diagnostics).push(warning.value("reason", reason.to_string()));
+        report.diagnose([warning.value("reason", reason.to_string())]);
         if share >= 0.5 {
             mixed.clear();
         }
@@ -122,14 +116,14 @@ pub(super) fn add(
         budget.over_ranges = Some(risk(report.services.len() + index));
     }
     for (index, (name, objective)) in report.services.iter().enumerate() {
-        let expected = DesignForecast::take(&mut forecasts, name);
+        let expected = DesignForecast::in_record(record, name);
         let forecast = ObjectiveForecast {
             expected: expected.map(|it| it.against(objective.target, objective.counts_requests())),
             over_ranges: risk(index),
         };
         report.forecasts.push((name.clone(), forecast));
     }
-    report.diagnose(forecasts.diagnostics);
+
     Ok(())
 }
 

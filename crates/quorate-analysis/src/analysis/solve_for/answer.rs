@@ -7,15 +7,14 @@ use super::{Solved, count, factor, meets, threshold};
 use crate::analysis::demand_sizes::{Needed, Sizer};
 use crate::analysis::latency_target::{self, Missed};
 use crate::analysis::modification::{self, MAX_NODES, Rejected, Rejection};
-use crate::analysis::objective::{self, Objective};
+use crate::analysis::objective;
 use crate::analysis::sizing::{self, Score};
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
 use crate::experiment::error::AnalysisError;
 use crate::runner::disaster::DisasterRecovery;
-use crate::runner::evaluator::{Evaluator, Purpose};
-use crate::runner::request::Request;
-use crate::runner::select::{self, Budget};
+use crate::runner::evaluator::variants::{Stopping, Variants};
+use crate::runner::evaluator::{Allowance, Evaluator, HALVING};
 use crate::runner::target::TargetStatus;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, disaster};
 use crate::scenario::advice::{Overrides, Variant};
@@ -36,9 +35,6 @@ const WRITING_ERROR: f64 = 0.01;
 /// The steps to the safe side where a full run does not confirm a number of the load, in ln(factor).
 const RETREATS: [f64; 8] = [0.0, 0.005, 0.015, 0.03, 0.06, 0.12, 0.25, 0.5];
 
-/// With ranges, a run of the search has the replications of a full one divided by this.
-const SEARCH_DIVISOR: u64 = 4;
-
 /// The result of one set of values.
 #[derive(Clone)]
 pub struct Trial {
@@ -54,6 +50,7 @@ pub struct Trial {
     pub recovery: f64,
     /// What a user of these values should know.
     pub remarks: Vec<Diagnostic>,
+    is_full: bool,
 }
 
 impl Trial {
@@ -96,13 +93,14 @@ pub struct Question<'a> {
     /// The design as it is.
     pub scenario: &'a Scenario,
     pub files: &'a (dyn Files + Sync),
-    pub request: Request,
+    pub evaluator: Evaluator,
+    pub allowance: Allowance,
     pub service: &'a str,
     /// The unavailability that the target allows.
     pub allowed: f64,
-    /// The configuration of each run of the search; `full_config` is that of the confirming runs.
+    /// The configuration of each run of the search.
     pub config: &'a RunConfig,
-    pub full_config: &'a RunConfig,
+
     /// Whether a run may go on while it leaves a target for requests undecided.
     pub may_extend: bool,
     pub progress: &'a dyn ProgressObserver,
@@ -129,6 +127,7 @@ impl Question<'_> {
             return Err(AnalysisError::Refused(error.value("reason", reason)));
         }
         searched?;
+        answer.notes.extend(self.allowance.warning());
         Ok(answer)
     }
 
@@ -162,7 +161,7 @@ impl Question<'_> {
             self.record(at, vec![(path.to_owned(), at.to_string())], answer)
         })?;
         let is_it = |trial: &&Trial| solved.at.is_some_and(|at| at.estimate == trial.at);
-        answer.chosen = answer.trials.iter().find(is_it).cloned();
+        answer.chosen = self.with_record(answer.trials.iter().find(is_it))?;
         answer.solved = solved;
         Ok(())
     }
@@ -205,7 +204,8 @@ impl Question<'_> {
         });
         if let Some((counts, _)) = found.best.filter(|(_, score)| score.misses == 0) {
             let set = modification::resize_all(self.scenario, &counts);
-            answer.chosen = answer.trials.iter().find(|trial| trial.set == set).cloned();
+            answer.chosen =
+                self.with_record(answer.trials.iter().find(|trial| trial.set == set))?;
             answer.solved.at = Some(Estimate::exact(counts[0] as f64, self.config.confidence));
         }
         Ok(())
@@ -347,6 +347,9 @@ impl Question<'_> {
         set: Overrides,
         answer: &mut Answer,
     ) -> Result<Option<Estimate>, RunError> {
+        if !self.allowance.permits_variant() {
+            return Ok(None);
+        }
         let words = in_words(&set);
         let mut result = self.run(at, set.clone(), false)?;
         // Whole numbers are not confirmed later, so a rough forecast must not pass one over.
@@ -391,7 +394,9 @@ impl Question<'_> {
             Ok(scenario) => scenario,
             Err(rejected) => return Ok(Err(rejected)),
         };
+        self.progress.about(&in_words(&set));
         let (service, run) = (self.service, self.evaluate(&scenario, is_full)?);
+        self.allowance.charge(run.work());
         let Some(found) = run.service(service) else {
             return Ok(Err(Rejected {
                 kind: Rejection::Invalid,
@@ -425,52 +430,71 @@ impl Question<'_> {
             failed_share: found.load.as_ref().map(|_| found.judged_share(true)),
             missed: Missed::of(found),
             remarks,
+            is_full,
         }))
     }
 
-    /// With ranges, a full evaluation is that of `run`.
+    /// A full evaluation is the record, unless that leaves a target for requests open.
     fn evaluate(&self, scenario: &Scenario, is_full: bool) -> Result<RunOutcome, RunError> {
-        let (service, files, progress) = (self.service, self.files, self.progress);
-        if !scenario.ranges().is_empty() {
-            let mut scenario = scenario.clone();
-            if !is_full {
-                scenario.run.replications = scenario.run.replications.div_ceil(SEARCH_DIVISOR);
-                scenario.counts_data_loss = false;
-                scenario
-                    .services
-                    .retain(|spec| spec.name == service || spec.demand.is_some());
-            }
-            let design = (&scenario, files);
-            return Evaluator::new(&self.request, &[design], Purpose::Compared)?
-                .availability(design, progress);
-        }
-        let (config, budget) = if is_full {
-            (self.full_config, &Budget::ALONE)
-        } else {
-            (self.config, &Budget::AMONG_MANY)
-        };
-        if !objective::has_demand(scenario, service) {
-            return select::estimate(
-                scenario,
-                files,
-                config,
-                &|name| name == service,
-                budget,
-                progress,
-            );
-        }
-        let target = Objective {
+        let Question {
             service,
-            allowed: self.allowed,
-            first: self.may_extend.then_some(config.replications),
-            budget,
-        };
-        target.run(
-            &objective::with_demands_only(scenario),
             files,
-            config,
+            allowed,
             progress,
-        )
+            ..
+        } = *self;
+        let evaluator = self.evaluator.of_variant((scenario, files));
+        let by_requests = objective::has_demand(scenario, service);
+        let read = objective::read_by_target(scenario, service);
+        let stopping = if self.may_extend {
+            Stopping::Late
+        } else {
+            Stopping::Fixed
+        };
+        let variants = Variants {
+            service,
+            files,
+            config: self.config,
+            stopping,
+            allowed,
+            judged: objective::judged,
+            progress,
+        };
+        if is_full {
+            let record = evaluator.availability_of(&read, (scenario, files), progress)?;
+            let is_open = record.service(service).is_some_and(|found| {
+                TargetStatus::at_most(&objective::judged(found, allowed), allowed)
+                    == TargetStatus::Undecided
+            });
+            if is_open && by_requests && self.may_extend && !evaluator.has_ranges() {
+                return variants.extended(&objective::with_demands_only(scenario));
+            }
+            Ok(record)
+        } else if evaluator.has_ranges() {
+            let mut part = scenario.clone();
+            part.counts_data_loss = false;
+            part.services
+                .retain(|spec| spec.name == service || spec.demand.is_some());
+            let rough = evaluator.sized(evaluator.config().replications.div_ceil(HALVING));
+            rough.availability((&part, files), progress)
+        } else if by_requests {
+            Ok(variants
+                .requests(&objective::with_demands_only(scenario), None)?
+                .run)
+        } else {
+            Ok(variants.downtime(&read.of(scenario, files), None)?.run)
+        }
+    }
+
+    /// A trial of whole numbers with the figures of its record, if that confirms it.
+    fn with_record(&self, trial: Option<&Trial>) -> Result<Option<Trial>, RunError> {
+        let Some(rough) = trial.filter(|trial| !trial.is_full) else {
+            return Ok(trial.cloned());
+        };
+        let full = self.run(rough.at, rough.set.clone(), true)?.ok();
+        Ok(full
+            .filter(|full| meets(&full.judged(self.allowed), self.allowed))
+            .or(trial.cloned()))
     }
 }
 

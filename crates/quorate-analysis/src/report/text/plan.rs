@@ -477,6 +477,15 @@ impl DesignReport {
         self.failed_share.or(self.unavailability)
     }
 
+    #[doc(hidden)]
+    pub fn is_of(&self, design: &Assessed) -> bool {
+        self.groups == design.groups
+            && self
+                .changes
+                .iter()
+                .eq(design.changes.iter().map(|change| &change.id))
+    }
+
     fn down(&self) -> f64 {
         self.judged().map_or(f64::INFINITY, |down| down.estimate)
     }

@@ -31,7 +31,9 @@ impl<'a> IncidentBaseline<'a> {
         let mut base = IncidentBaseline {
             config,
             progress,
-            allocation: central.plan.for_points(SHARE),
+            allocation: central
+                .plan
+                .for_points(SHARE * central.relative_effort(config)),
             down: Downtimes {
                 each_s: Vec::new(),
                 margin_s: 0.0,

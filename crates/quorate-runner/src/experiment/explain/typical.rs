@@ -8,11 +8,10 @@ use crate::engine::causes::Sources;
 use crate::engine::incidents::Classifier;
 use crate::engine::outage_timeline::{self, Outage, Replication};
 use crate::experiment::error::AnalysisError;
-use crate::experiment::part::Read;
 use crate::model::{build, with_width};
-use crate::runner::forecaster::{Design, Forecaster};
+use crate::runner::evaluator::{Design, Evaluator};
 use crate::runner::incidents::risks::Risk;
-use crate::runner::select::{self, Budget};
+use crate::runner::part::Read;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::{Files, Scenario};
 use crate::sort::Sort;
@@ -32,22 +31,20 @@ pub struct Typical {
     length: Nanos,
 }
 
-/// `row` counts from 1 in the table that `explain` shows with this configuration. Also returns a note
+/// `row` counts from 1 in the table that `explain` shows with this evaluator. Also returns a note
 /// that names the row.
 pub fn outage(
     (scenario, files): Design<'_>,
     service: &str,
     row: u64,
-    config: &RunConfig,
+    evaluator: &Evaluator,
     progress: &dyn ProgressObserver,
 ) -> Result<(Typical, Diagnostic), AnalysisError> {
     let slice = &Read::downtime_of(service).with_causes().of(scenario, files);
-    let is_subject = |name: &str| name == service;
-    let mut run = select::estimate(slice, files, config, &is_subject, &Budget::ALONE, progress)?;
-    if let Some(forecaster) = Forecaster::new(&[(scenario, files)], config) {
-        run.services.retain(|(name, _)| name == service);
-        forecaster.complete(&mut run, (scenario, files), progress)?;
-    }
+    let (run, config) = (
+        evaluator.availability((scenario, files), progress)?,
+        evaluator.config(),
+    );
     let risks = run
         .service(service)
         .map_or(&[][..], |found| found.expected_risks());

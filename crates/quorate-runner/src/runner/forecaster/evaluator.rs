@@ -11,7 +11,7 @@ use crate::engine::solve::Limits;
 use crate::model::{Model, with_width};
 use crate::runner::causes::Names;
 use crate::runner::incidents::{self, Breakdown, Replications};
-use crate::runner::refine::Refiner;
+use crate::runner::part::for_incidents;
 use crate::runner::{ProgressObserver, RunConfig, RunError, main_cause, solve};
 use crate::scenario::{Files, Scenario, read};
 use std::sync::Arc;
@@ -120,8 +120,7 @@ pub(super) struct PointEvaluator<'a> {
 impl PointEvaluator<'_> {
     /// A scenario with only these services, their requests and their lost writes.
     fn part(&self, scenario: &Scenario) -> Scenario {
-        let mut part = Refiner::new(scenario, self.files, &self.config, self.observer)
-            .for_incidents(&self.services);
+        let mut part = for_incidents(scenario, &self.services);
         // A drawn scenario is read again, without what the caller has switched off.
         part.counts_data_loss = self.scenario.counts_data_loss;
         part

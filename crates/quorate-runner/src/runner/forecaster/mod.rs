@@ -29,8 +29,6 @@ use summary::Summary;
 
 /// The equally likely inputs over which percentiles and probabilities are taken.
 const CASES: usize = 4096;
-/// More forecasts than this in one command each get the effort divided by this.
-const FEW_FORECASTS: usize = 4;
 
 /// A scenario with the files that it names.
 pub type Design<'a> = (&'a Scenario, &'a (dyn Files + Sync));
@@ -79,19 +77,10 @@ impl Forecaster {
         (!space.is_empty()).then_some(Forecaster { space, config })
     }
 
-    /// For about this many forecasts.
+    /// With the same draws, and the effort of this many replications.
     #[must_use]
-    pub fn among(mut self, forecasts: usize) -> Forecaster {
-        if forecasts > FEW_FORECASTS {
-            self.config.replications = self.config.replications.div_ceil(FEW_FORECASTS as u64);
-        }
-        self
-    }
-
-    /// With half the sampling error, for a decision that is close.
-    #[must_use]
-    pub(super) fn with_more_effort(mut self) -> Forecaster {
-        self.config.replications = self.config.replications.saturating_mul(4);
+    pub(super) fn sized(mut self, replications: u64) -> Forecaster {
+        self.config.replications = replications;
         self
     }
 
@@ -144,8 +133,10 @@ impl Forecaster {
                 {
                     objective.expected_missed_share = found
                         .missed_latency
+                        .as_ref()
                         .map(|(forecast, _)| forecast.expected(outcome.confidence));
                 }
+                service.latency_forecast = found.missed_latency;
                 let judged = service.experienced_forecast().zip(service.claimed);
                 // `1 - claimed` has lost digits.
                 service.claim_probability = judged.map(|(forecast, claimed)| {
@@ -156,6 +147,7 @@ impl Forecaster {
         outcome
             .edit_diagnostics(|all| all.retain(|earlier| !earlier.code.starts_with("forecast-")));
         outcome.diagnose(forecasts.diagnostics);
+        outcome.further_events += forecasts.events;
         Ok(())
     }
 
@@ -208,14 +200,21 @@ impl Forecaster {
         observer: &dyn ProgressObserver,
     ) -> Result<Forecasts, RunError> {
         let (mut all, cases) = (Forecasts::default(), &self.cases(design.0));
-        let has_service = design.0.services.iter().any(|spec| spec.name == service);
+        let exists = |name: &str| design.0.services.iter().any(|spec| spec.name == name);
         let (judged, measure) = baseline
             .1
             .map_or((baseline.0, Measure::Downtime), |requests| {
                 (requests, Measure::FailedRequests)
             });
-        if let Some(mean) = judged.average().filter(|_| has_service) {
-            let evaluator = self.evaluator(design, vec![service.to_owned()], observer);
+        if let Some(mean) = judged.average().filter(|_| exists(service)) {
+            // With the same services, an incident ends where it does in the baseline.
+            let others = mean
+                .plan
+                .services
+                .iter()
+                .filter(|name| *name != service && exists(name));
+            let services = [service.to_owned()].into_iter().chain(others.cloned());
+            let evaluator = self.evaluator(design, services.collect(), observer);
             let sampler =
                 &match Sampler::new(evaluator, &cases.dimensions, !design.0.follows_queues()) {
                     // A variant that cannot be simulated has no forecast, and does not end the analysis.

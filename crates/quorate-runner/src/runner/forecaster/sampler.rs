@@ -38,6 +38,7 @@ const PAIRED: (f64, f64) = (3.0, 0.4);
 
 /// Where a design is evaluated, and how. Variants follow that of their design, which pairs them.
 pub(in crate::runner) struct Plan {
+    pub(super) services: Vec<String>,
     proposal: Proposal,
     work: Work,
 }
@@ -267,6 +268,7 @@ impl<'a> Sampler<'a> {
 
     fn simulated(&self, plan: &Plan) -> Arc<Plan> {
         Arc::new(Plan {
+            services: plan.services.clone(),
             proposal: plan.proposal.clone(),
             work: self.even.clone(),
         })
@@ -290,6 +292,7 @@ impl<'a> Sampler<'a> {
     /// Its first round has the same inputs and incidents in all similar designs.
     fn pilot(&self) -> Result<Sample, RunError> {
         let mut plan = Plan {
+            services: self.evaluator.services.clone(),
             proposal: Proposal::wide(self.dimensions),
             work: self.even.clone(),
         };

@@ -48,7 +48,9 @@ impl Summary<'_> {
             Some(_) => Vec::new(),
         };
         let mut breakdowns = breakdowns.into_iter();
-        for (service, name) in sampler.evaluator.services.iter().enumerate() {
+        // A variant is asked about its first service only.
+        let asked = self.baseline.map_or(usize::MAX, |_| 1);
+        for (service, name) in sampler.evaluator.services.iter().enumerate().take(asked) {
             let measures = sampler.measures(service);
             let optional = |measure| {
                 measures

@@ -13,6 +13,7 @@ use crate::estimate::Estimate;
 use crate::model::Model;
 use crate::runner::causes::Names;
 use crate::runner::data_loss::LostWrites;
+use crate::runner::method::MeanMethod;
 use crate::runner::outcome::{
     NodesDown, PlannedOutcome, RunOutcome, ServiceOutcome, restrict_warnings,
 };
@@ -32,7 +33,7 @@ pub struct Estimates {
     /// For each replicated system.
     losses: Vec<LostWrites>,
     pub incidents: u64,
-    events: u64,
+    pub(crate) events: u64,
 }
 
 pub struct Means {
@@ -245,6 +246,7 @@ impl Means {
 
     fn replace_in(self, service: &mut ServiceOutcome) {
         service.put_downtime(self.unavailability);
+        service.unavailability_method = Some(MeanMethod::Incidents);
         if service.load.is_none() {
             service.request_availability = self.failed.complement();
         }

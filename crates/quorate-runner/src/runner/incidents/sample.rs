@@ -96,6 +96,11 @@ impl Sample {
         }
     }
 
+    /// The events of a plan for `config`, relative to its own.
+    pub(crate) fn relative_effort(&self, config: &RunConfig) -> f64 {
+        (config.replications as f64 / self.config.replications as f64).sqrt()
+    }
+
     pub fn unobserved_s(&self) -> f64 {
         UNPAIRED * self.largest_s
     }

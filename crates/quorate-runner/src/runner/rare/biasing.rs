@@ -14,6 +14,7 @@ use crate::estimate::{Concentration, Estimate, Moments, mean, rare_total};
 use crate::model::{Model, build};
 use crate::runner::causes::Causes;
 use crate::runner::chain_causes::{long_run_causes, unknown_note};
+use crate::runner::method::MeanMethod;
 use crate::runner::parallel;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario, ServiceSpec};
@@ -258,6 +259,8 @@ impl Sum {
             request_forecast: None,
             claim_probability: None,
             has_ranges: false,
+            latency_forecast: None,
+            unavailability_method: Some(MeanMethod::Rare),
             forecast_basis: None,
             expected: None,
             risks: Vec::new(),

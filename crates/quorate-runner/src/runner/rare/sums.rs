@@ -11,6 +11,7 @@ use crate::engine::record::LOST_LEVELS;
 use crate::estimate::{Estimate, Moments, mean, rare_total};
 use crate::runner::RunConfig;
 use crate::runner::causes::{CauseSum, Names};
+use crate::runner::method::MeanMethod;
 use crate::scenario::ServiceSpec;
 use crate::sort::Sort;
 
@@ -144,6 +145,8 @@ impl ServiceSum {
             request_forecast: None,
             claim_probability: None,
             has_ranges: false,
+            latency_forecast: None,
+            unavailability_method: Some(MeanMethod::Rare),
             forecast_basis: None,
             expected: None,
             risks: Vec::new(),

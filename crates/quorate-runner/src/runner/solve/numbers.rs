@@ -9,6 +9,7 @@ use crate::engine::solve::Limits;
 use crate::engine::solve::measures::{ServiceAnswer, Shares, TallyAnswer};
 use crate::estimate::Estimate;
 use crate::runner::causes::Causes;
+use crate::runner::method::MeanMethod;
 use crate::runner::outcome::{CauseShare, ServiceOutcome, TallyLevel, TallyMean};
 use crate::scenario::ServiceSpec;
 use crate::sort::Sort;
@@ -103,6 +104,8 @@ impl<const W: usize> Solver<'_, W> {
             request_forecast: None,
             claim_probability: None,
             has_ranges: false,
+            latency_forecast: None,
+            unavailability_method: Some(MeanMethod::Solve),
             forecast_basis: None,
             expected: None,
             risks: Vec::new(),

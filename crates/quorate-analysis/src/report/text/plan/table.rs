@@ -170,10 +170,13 @@ fn header(report: &PlanReport) -> Vec<String> {
         Meaning::Time => &["availability"],
         Meaning::Requests => &["request\navailability", "time\navailability"],
     };
-    let rest =
-        availabilities
-            .iter()
-            .chain(&["failover\np99", "peak\nutilisation", "targets\nnot met"]);
+    // Crashes are injected only for a target. Otherwise the figure is the automatic recovery time.
+    let time = report
+        .target
+        .failover_p99_s
+        .map_or("recovery\np99", |_| "failover\np99");
+    let others = [time, "peak\nutilisation", "targets\nnot met"];
+    let rest = availabilities.iter().chain(&others);
     header.extend(rest.map(|name| (*name).to_owned()));
     header.extend((report.downtime_cost_per_hour).map(|_| "total with\ndowntime".to_owned()));
     header

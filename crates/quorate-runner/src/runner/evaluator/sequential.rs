@@ -13,7 +13,7 @@ use crate::runner::{
 use crate::scenario::{Files, Scenario};
 
 /// Compares variants with a baseline for one service.
-pub struct ChangeEvaluator<'a> {
+pub(super) struct ChangeEvaluator<'a> {
     /// The name of the service.
     pub service: &'a str,
     /// The baseline run, with its replications and the refined estimate of the service.

@@ -75,6 +75,35 @@ impl Read {
     }
 }
 
+/// The scenario with only these services, and without other measures.
+pub fn restricted_to(scenario: &Scenario, services: &[String]) -> Scenario {
+    with_services(scenario, services, false)
+}
+
+/// The same with their lost writes and their requests, which depend on all demands.
+pub(super) fn for_incidents(scenario: &Scenario, services: &[String]) -> Scenario {
+    let has_demand = scenario
+        .services
+        .iter()
+        .any(|spec| spec.demand.is_some() && services.contains(&spec.name));
+    Scenario {
+        counts_data_loss: scenario.counts_data_loss,
+        ..with_services(scenario, services, has_demand)
+    }
+}
+
+fn with_services(scenario: &Scenario, services: &[String], keeps_demands: bool) -> Scenario {
+    let mut part = scenario.clone();
+    if !keeps_demands && !part.load_feeds_back() {
+        part.services.iter_mut().for_each(|spec| spec.demand = None);
+    }
+    part.services
+        .retain(|spec| services.contains(&spec.name) || spec.demand.is_some());
+    part.tallies.clear();
+    part.counts_data_loss = false;
+    part
+}
+
 /// A canonical form of a slice: equal for equal slices, whatever the design's name and source.
 pub fn told(part: &Scenario) -> String {
     let mut part = part.clone();

@@ -1,0 +1,187 @@
+//! What a gate takes from the evaluator: the records of its designs, and exact solutions of single cases.
+
+use super::designs::Designs;
+use super::result::{GateCheck, GateMeasure, GateMethod};
+use super::rule::{Series, Unseen};
+use super::sample::unseen_bound;
+use crate::diagnostic::Severity;
+use crate::estimate::Estimate;
+use crate::runner::evaluator::cases;
+use crate::runner::forecast::Forecast;
+use crate::runner::method::MeanMethod;
+use crate::runner::part::restricted_to;
+use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, parallel};
+use std::collections::btree_map::{BTreeMap, Entry};
+use std::ops::Range;
+
+/// Evaluates each design of a gate once at each size. `side` is its place in [`Designs`].
+pub(super) struct Records<'a> {
+    pub designs: &'a Designs<'a>,
+    /// With the confidence level of a single interval.
+    pub config: RunConfig,
+    pub observer: &'a dyn ProgressObserver,
+    pub known: BTreeMap<(usize, u64), RunOutcome>,
+}
+
+impl Records<'_> {
+    /// The record with the work of this many replications, and the events that were spent on it now.
+    fn record(&mut self, side: usize, replications: u64) -> Result<(&RunOutcome, u64), RunError> {
+        let entry = match self.known.entry((side, replications)) {
+            Entry::Occupied(known) => return Ok((known.into_mut(), 0)),
+            Entry::Vacant(entry) => entry,
+        };
+        let evaluator = self
+            .designs
+            .evaluator
+            .sized(replications)
+            .with_confidence(self.config.confidence);
+        let record = evaluator.availability(self.designs.all[side], self.observer)?;
+        if record.interrupted {
+            return Err(RunError::Interrupted);
+        }
+        let events = record.work();
+        Ok((entry.insert(record), events))
+    }
+
+    /// The expected bad share if its interval can be trusted, and the events spent.
+    pub fn expected(
+        &mut self,
+        side: usize,
+        check: &GateCheck,
+        replications: u64,
+    ) -> Result<(Option<(Estimate, GateMethod)>, u64), RunError> {
+        if self.designs.evaluator.has_ranges() {
+            let (forecast, events) = self.forecast(side, check, replications)?;
+            return Ok((
+                forecast
+                    .map(|found| (found.expected(self.config.confidence), GateMethod::Forecast)),
+                events,
+            ));
+        }
+        let unseen = unseen_bound(self.designs.all[side], &check.service, &self.config)?;
+        let (record, events) = self.record(side, replications)?;
+        let is_doubtful = record
+            .remarks_on(&check.service)
+            .iter()
+            .any(|remark| remark.severity != Severity::Note && !remark.services.is_empty());
+        let method = record
+            .service(&check.service)
+            .and_then(|found| found.unavailability_method);
+        let found = bad_share(record, check)
+            .zip(method)
+            .map(|(share, method)| match method {
+                MeanMethod::Solve => (share, GateMethod::Solve),
+                MeanMethod::Rare => (share, GateMethod::Rare),
+                MeanMethod::Incidents => (share, GateMethod::Incidents),
+                MeanMethod::Simulate => (
+                    Estimate {
+                        high: (share.high + unseen).min(1.0),
+                        ..share
+                    },
+                    GateMethod::Simulate,
+                ),
+            });
+        Ok((found.filter(|_| !is_doubtful), events))
+    }
+
+    /// The forecast of the bad share if there is one, and the events spent.
+    pub fn forecast(
+        &mut self,
+        side: usize,
+        check: &GateCheck,
+        replications: u64,
+    ) -> Result<(Option<Forecast>, u64), RunError> {
+        let (record, events) = self.record(side, replications)?;
+        let found = record
+            .service(&check.service)
+            .and_then(|service| match check.measure {
+                // A baseline's record counts slow requests by its own objective.
+                GateMeasure::Latency => service
+                    .latency_forecast
+                    .as_ref()
+                    .filter(|_| side == 0)
+                    .map(|(forecast, _)| forecast),
+                measure => service.measured(measure == GateMeasure::Requests).1,
+            });
+        Ok((
+            found
+                .filter(|forecast| forecast.sampling_error().is_finite())
+                .cloned(),
+            events,
+        ))
+    }
+
+    /// The exact bad share, in a plausible case or at the central values, if the chain is small.
+    pub fn solve(
+        &self,
+        (side, case): (usize, Option<usize>),
+        check: &GateCheck,
+        states: usize,
+    ) -> Result<Option<Estimate>, RunError> {
+        let Ok(scenario) = self.designs.at(side, case) else {
+            return Ok(None);
+        };
+        if self.designs.needs_load(check) {
+            return Ok(None);
+        }
+        let part = restricted_to(&scenario, std::slice::from_ref(&check.service));
+        let solved = cases::solve(
+            (&part, self.designs.files(side)),
+            &self.config,
+            states,
+            self.observer,
+        )?;
+        Ok(solved.and_then(|run| bad_share(&run, check)))
+    }
+
+    /// Adds the exact bad shares of these plausible cases. False if one of them has none.
+    pub fn solve_cases(
+        &self,
+        cases: Range<usize>,
+        check: &GateCheck,
+        sides: &mut [Series],
+    ) -> Result<bool, RunError> {
+        for (side, series) in sides.iter_mut().enumerate() {
+            let solved = parallel::try_map(&Vec::from_iter(cases.clone()), |case| {
+                match self.solve((side, Some(*case)), check, cases::CASE_STATES) {
+                    Ok(Some(found)) => Ok(found.estimate),
+                    // The other cases are then of no use.
+                    other => Err(other.err()),
+                }
+            });
+            match solved {
+                Ok(values) => series.values.extend(values),
+                Err(error) => return error.map_or(Ok(false), Err),
+            }
+            series.unseen = Unseen::Nothing;
+        }
+        Ok(true)
+    }
+
+    /// The share of its plausible cases that are at most `limit`.
+    pub fn share_within(&self, forecast: &Forecast, limit: f64) -> Estimate {
+        let margin = forecast.margin(self.config.confidence);
+        Estimate {
+            low: forecast.probability_within(limit / margin),
+            high: forecast.probability_within(limit * margin),
+            ..Estimate::exact(forecast.probability_within(limit), self.config.confidence)
+        }
+    }
+}
+
+fn bad_share(run: &RunOutcome, check: &GateCheck) -> Option<Estimate> {
+    let service = run.service(&check.service)?;
+    let found = match check.measure {
+        GateMeasure::Time => service.unavailability,
+        GateMeasure::Latency => {
+            service
+                .load
+                .as_ref()?
+                .latency_objective
+                .as_ref()?
+                .missed_share
+        }
+        _ => service.failed_share_with_outages(),
+    };
+    found.estimate.is_finite().then_some(found)
+}

@@ -1,0 +1,79 @@
+//! Replaces the rough figures of a design by those of its record, which `run` shows for it.
+
+use super::{Assessed, Further, Measured, Targets, verdict};
+use crate::analysis::objective::read_by_target;
+use crate::runner::{ProgressObserver, RunError, RunOutcome};
+use crate::scenario::Scenario;
+use crate::scenario::advice::Variant;
+
+impl Assessed {
+    /// Returns whether there was anything to do. `known` is the record, if the caller has it.
+    #[doc(hidden)]
+    pub fn confirm(
+        &mut self,
+        design: Variant<'_>,
+        goals: (&Targets, &Further<'_>),
+        known: Option<RunOutcome>,
+        progress: &dyn ProgressObserver,
+    ) -> Result<bool, RunError> {
+        let Some(found) = self.found.as_mut().ok().filter(|found| !found.is_final) else {
+            return Ok(false);
+        };
+        let variant = Variant {
+            set: self.set.clone(),
+            ..design
+        };
+        let scenario = variant.scenario().map_err(RunError::Scenario)?;
+        found.is_final = true;
+        // A search that has run on until its verdict knows more than the record.
+        if let Some(confirmed) = confirm(found, &scenario, goals, known, progress)?
+            && (confirmed.unknown.len() <= found.unknown.len() || goals.1.required.is_some())
+        {
+            *found = confirmed;
+        }
+        Ok(true)
+    }
+}
+
+/// None in a search without records.
+pub(super) fn confirm(
+    rough: &Measured,
+    scenario: &Scenario,
+    (targets, further): (&Targets, &Further<'_>),
+    known: Option<RunOutcome>,
+    progress: &dyn ProgressObserver,
+) -> Result<Option<Measured>, RunError> {
+    let Some(records) = further.records else {
+        return Ok(None);
+    };
+    let (read, files) = (read_by_target(scenario, &targets.service), records.files);
+    let record = match known {
+        Some(record) => record,
+        None => records
+            .evaluator
+            .of_variant((scenario, files))
+            .availability_of(&read, (scenario, files), progress)?,
+    };
+    if record.interrupted {
+        return Err(RunError::Interrupted);
+    }
+    let judgement = further
+        .required
+        .map(|required| required.by_forecast(targets, scenario, &record));
+    let (goals, seed, stop) = ((targets, further), record.seed, progress.stop());
+    let mut found = verdict::measure(
+        goals,
+        (scenario, files),
+        (&record, judgement.as_ref()),
+        seed,
+        stop,
+    )
+    .map_err(RunError::Effort)?;
+    let is_notable = !rough.peak.is_empty() || found.misses.is_empty();
+    found.examine_peak(goals, (scenario, files), is_notable, seed, stop);
+    Ok(Some(Measured {
+        central: rough.central.clone(),
+        is_final: true,
+        ..found
+    }))
+}

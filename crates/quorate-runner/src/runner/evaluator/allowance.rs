@@ -1,0 +1,54 @@
+//! The work that a search over variants may do at quick effort. It counts events, so the search ends
+//! at the same design on every machine.
+
+use crate::diagnostic::Diagnostic;
+use crate::runner::RunOutcome;
+use crate::runner::request::STEP;
+use std::cell::Cell;
+
+/// A search gets the work of this many default runs of its design.
+const DEFAULT_RUNS: f64 = 2.0;
+/// About two seconds, so that the search of a small design is complete.
+const LEAST_EVENTS: u64 = 2_000_000;
+/// Reading a variant, building its models and searching its cut sets cost about this many events.
+const VARIANT_EVENTS: u64 = 20_000;
+
+/// The default has no limit.
+#[derive(Default)]
+pub struct Allowance {
+    limit: Option<u64>,
+    spent: Cell<u64>,
+    has_refused: Cell<bool>,
+}
+
+impl Allowance {
+    /// From the design's record at quick effort.
+    pub fn quick(record: &RunOutcome) -> Allowance {
+        // Simulation grows with the replications, and incidents and forecasts with their square root.
+        let step = STEP as f64;
+        let default_run = step * record.events as f64 + step.sqrt() * record.further_events as f64;
+        Allowance {
+            limit: Some(LEAST_EVENTS.max((DEFAULT_RUNS * default_run) as u64)),
+            ..Allowance::default()
+        }
+    }
+
+    pub fn charge(&self, events: u64) {
+        self.spent.set(self.spent.get() + events);
+    }
+
+    /// Asks for one more variant.
+    pub fn permits_variant(&self) -> bool {
+        self.has_refused
+            .set(self.limit.is_some_and(|limit| self.spent.get() > limit));
+        self.charge(VARIANT_EVENTS);
+        !self.has_refused.get()
+    }
+
+    /// The warning that variants were left out.
+    pub fn warning(&self) -> Option<Diagnostic> {
+        self.has_refused
+            .get()
+            .then(|| Diagnostic::warning("search-cut-short"))
+    }
+}

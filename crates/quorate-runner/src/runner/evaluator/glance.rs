@@ -1,0 +1,63 @@
+//! A first estimate, for a front end that answers while its user edits.
+
+use super::Design;
+use crate::runner::refine::Refiner;
+use crate::runner::request::Request;
+use crate::runner::select::{mostly_up, takes_incidents};
+use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome};
+use crate::scenario::{Files, Scenario};
+
+/// The work of a [`glance`]. It is counted in events, so the result is the same on every machine.
+const GLANCE_EVENTS: u64 = 25_000;
+/// The simulation runs that measure the events per run. Fewer give no confidence interval.
+const PILOT_RUNS: u64 = 2;
+
+/// A first estimate of the downtime at the central values: a few incidents, or a plain simulation with
+/// fewer runs. Their length is kept, because downtime can depend on it.
+pub fn glance(
+    (scenario, files): Design<'_>,
+    observer: &dyn ProgressObserver,
+) -> Result<RunOutcome, RunError> {
+    let mut scenario = scenario.clone();
+    scenario.counts_data_loss = false;
+    if !scenario.load_feeds_back() {
+        scenario
+            .services
+            .iter_mut()
+            .for_each(|spec| spec.demand = None);
+    }
+    let config = |runs: u64| Request::default().effort(&scenario, runs);
+    if let Some(record) = from_incidents(&scenario, files, &config(PILOT_RUNS), observer)? {
+        return Ok(record);
+    }
+    let simulate = |runs: u64| runner::run(&scenario, files, &config(runs), observer);
+    let pilot = simulate(PILOT_RUNS)?;
+    let runs = PILOT_RUNS * GLANCE_EVENTS.saturating_sub(pilot.events) / pilot.events.max(1);
+    if runs > PILOT_RUNS {
+        simulate(runs)
+    } else {
+        Ok(pilot)
+    }
+}
+
+/// The fewest simulation runs, with their means from incidents: a first answer, whose interval may
+/// be wide. None if incidents do not suit the scenario.
+fn from_incidents(
+    scenario: &Scenario,
+    files: &dyn Files,
+    config: &RunConfig,
+    observer: &dyn ProgressObserver,
+) -> Result<Option<RunOutcome>, RunError> {
+    if !takes_incidents(scenario, config) {
+        return Ok(None);
+    }
+    let mut run = runner::run(scenario, files, config, observer)?;
+    let names = mostly_up(&run, &|_| true);
+    let refiner = Refiner::new(scenario, files, config, observer);
+    if !names.is_empty()
+        && let Some(estimates) = refiner.incidents(&mut run, &names, None)?
+    {
+        estimates.refine(&mut run);
+    }
+    Ok(Some(run))
+}

@@ -1,0 +1,414 @@
+//! The evaluation of a design: it chooses the engines and fills in the record, a [`RunOutcome`].
+//!
+//! See docs/contributing/architecture.md#from-scenario-to-figures.
+
+mod allowance;
+pub mod cases;
+mod glance;
+pub mod savings;
+mod sequential;
+pub mod variants;
+
+pub use super::forecaster::Design;
+pub use allowance::Allowance;
+pub use glance::glance;
+
+use super::forecaster::{Baseline, Forecaster, ServiceForecast};
+use super::part::Read;
+use super::request::Request;
+use super::select::{self, Budget, Effort, Engine, EngineChoice};
+use super::share::Shares;
+use super::{
+    ProgressObserver, RunConfig, RunError, RunOutcome, disaster, failover, main_service, paired,
+    precision,
+};
+use crate::diagnostic::Diagnostic;
+use crate::scenario::{Files, Scenario};
+
+/// Four times the work halves the sampling error.
+pub const HALVING: u64 = 4;
+
+/// What a record has to contain beside its means. Those are the same for every purpose, unless the
+/// user fixes the sample size.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Purpose {
+    /// All that a Markov chain tells, if it is solved.
+    Alone,
+    /// Simulation runs that pair with those of other designs.
+    Compared,
+    /// The same, with all the configured replications: a point of a sweep.
+    Point,
+    /// Precise central values, from which the effects of changes are measured. They are refined also
+    /// with a fixed sample size.
+    Baseline,
+    /// The months of all the configured replications; refined like a baseline.
+    Periods,
+    /// As for a comparison, but a small Markov chain is solved in full, also with a fixed sample size.
+    Claim,
+    /// The same with any chain that `run` would solve.
+    UndecidedClaim,
+}
+
+/// Evaluates some designs with the same effort, random numbers and drawn inputs.
+#[derive(Clone)]
+pub struct Evaluator {
+    choice: EngineChoice,
+    config: RunConfig,
+    budget: Budget,
+    purpose: Purpose,
+    forecaster: Option<Forecaster>,
+}
+
+impl Evaluator {
+    /// The first design supplies what the request leaves open.
+    pub fn new(
+        request: &Request,
+        designs: &[Design<'_>],
+        purpose: Purpose,
+    ) -> Result<Evaluator, RunError> {
+        let config = request.effort(designs[0].0, u64::MAX);
+        let mut evaluator = Evaluator {
+            choice: request.asked()?,
+            purpose,
+            ..Evaluator::of_config(&config, designs)
+        };
+        evaluator.budget.states = request.states.unwrap_or(evaluator.budget.states);
+        Ok(evaluator)
+    }
+
+    /// For a baseline, where a caller has no request.
+    pub fn of_config(config: &RunConfig, designs: &[Design<'_>]) -> Evaluator {
+        Evaluator {
+            choice: EngineChoice {
+                engine: Engine::Auto,
+                counted: false,
+            },
+            config: *config,
+            budget: Budget::ALONE,
+            purpose: Purpose::Baseline,
+            forecaster: Forecaster::new(designs, config),
+        }
+    }
+
+    /// For a variant, with the draws that it gets when it is run alone.
+    #[must_use]
+    pub fn of_variant(&self, variant: Design<'_>) -> Evaluator {
+        Evaluator {
+            forecaster: Forecaster::new(&[variant], &self.config),
+            ..*self
+        }
+    }
+
+    pub fn config(&self) -> &RunConfig {
+        &self.config
+    }
+
+    pub fn has_ranges(&self) -> bool {
+        self.forecaster.is_some()
+    }
+
+    /// With the work of this many replications.
+    #[must_use]
+    pub fn sized(&self, replications: u64) -> Evaluator {
+        let times = (replications / self.config.replications).max(1);
+        Evaluator {
+            config: RunConfig {
+                replications,
+                ..self.config
+            },
+            budget: Budget {
+                split: times * self.budget.split,
+                events: times * self.budget.events,
+                ..self.budget
+            },
+            forecaster: self
+                .forecaster
+                .clone()
+                .map(|forecaster| forecaster.sized(replications)),
+            ..*self
+        }
+    }
+
+    /// With this confidence level at the central values. A forecast gives its interval at any level.
+    #[must_use]
+    pub fn with_confidence(mut self, confidence: f64) -> Evaluator {
+        self.config.confidence = confidence;
+        self
+    }
+
+    /// For a check whose figures are not shown: simulation, which the small budget of a variant `refines`.
+    #[must_use]
+    pub fn rough(mut self, refines: bool) -> Evaluator {
+        (self.choice.counted, self.budget, self.purpose) =
+            (!refines, Budget::AMONG_MANY, Purpose::Point);
+        self
+    }
+
+    /// For a caller that reads no mean over the ranges.
+    #[must_use]
+    pub fn without_forecast(self) -> Evaluator {
+        Evaluator {
+            forecaster: None,
+            ..self
+        }
+    }
+
+    /// The whole record.
+    pub fn record(
+        &self,
+        design: Design<'_>,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        let mut record = self.availability(design, observer)?;
+        add_failover(&mut record, (design.0, design.1), observer);
+        add_recovery(&mut record, (design.0, design.1), observer);
+        Ok(record)
+    }
+
+    /// The record with what random failures cause: downtime, failed requests and lost writes.
+    pub fn availability(
+        &self,
+        design: Design<'_>,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        let Some(forecaster) = &self.forecaster else {
+            observer.about("downtime");
+            return self.central(design, observer);
+        };
+        let stages = Shares::new(observer, 0, 2);
+        let first = stages.begin("central values");
+        let mut record = self.central(design, &first)?;
+        first.end();
+        forecaster.complete(&mut record, design, &stages.begin("forecast"))?;
+        Ok(record)
+    }
+
+    /// The same for a caller that reads only a part. That is evaluated alone where the rest would not
+    /// change its figures.
+    pub fn availability_of(
+        &self,
+        read: &Read,
+        design: Design<'_>,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        if is_sampled_jointly(design.0) {
+            return self.availability(design, observer);
+        }
+        let part = read.of(design.0, design.1);
+        // Imprecise services are refined together, from one budget.
+        let unrefined = Evaluator {
+            budget: Budget {
+                events: 0,
+                ..self.budget
+            },
+            ..self.clone()
+        };
+        let record = unrefined.availability((&part, design.1), observer)?;
+        let is_final = record.services.iter().all(|(_, service)| {
+            precision::is_precise(service) && !precision::needs_incidents(service)
+        });
+        if is_final || record.interrupted || !self.refines() {
+            return Ok(record);
+        }
+        self.availability(design, observer)
+    }
+
+    /// Just enough of the central values to tell which service is down longest.
+    pub fn ranking(
+        &self,
+        design: Design<'_>,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        let mut short = self.sized(self.config.replications.min(paired::FEWEST));
+        short.budget = Budget {
+            events: 0,
+            ..Budget::AMONG_MANY
+        };
+        let run = short.central(design, observer)?;
+        let mut shares = run
+            .services
+            .iter()
+            .map(|(_, service)| service.unavailability);
+        let most = shares.clone().fold(0.0, |most, share| share.high.max(most));
+        if shares.any(|share| share.high == most && precision::is_narrow(&share)) {
+            return Ok(run);
+        }
+        self.central(design, observer)
+    }
+
+    /// Gives a run at the central values the forecasts of its services, if the design has ranges.
+    pub fn add_forecasts(
+        &self,
+        run: &mut RunOutcome,
+        design: Design<'_>,
+        observer: &dyn ProgressObserver,
+    ) -> Result<(), RunError> {
+        let Some(forecaster) = &self.forecaster else {
+            return Ok(());
+        };
+        observer.about("forecast");
+        forecaster.complete(run, design, observer)
+    }
+
+    /// Halves the sampling error of a record's forecasts, for a close decision. False if it has none.
+    pub fn sharpen(
+        &self,
+        record: &mut RunOutcome,
+        design: Design<'_>,
+        observer: &dyn ProgressObserver,
+    ) -> Result<bool, RunError> {
+        self.sized(self.config.replications.saturating_mul(HALVING))
+            .add_forecasts(record, design, observer)?;
+        main_service::renew(record);
+        Ok(self.has_ranges())
+    }
+
+    /// The forecast of a variant, which shares its sampling error with the record of its baseline.
+    pub fn forecast_variant(
+        &self,
+        variant: Design<'_>,
+        service: &str,
+        baseline: Baseline<'_>,
+        observer: &dyn ProgressObserver,
+    ) -> Result<Option<ServiceForecast>, RunError> {
+        let Some(forecaster) = &self.forecaster else {
+            return Ok(None);
+        };
+        Ok(forecaster
+            .forecast_variant(variant, service, baseline, observer)?
+            .services
+            .remove(service))
+    }
+
+    /// A design with its inputs at their `index`th plausible values.
+    pub fn plausible(&self, design: Design<'_>, index: usize) -> Result<Scenario, RunError> {
+        match &self.forecaster {
+            Some(forecaster) => forecaster.plausible(design, index),
+            None => Ok(design.0.clone()),
+        }
+    }
+
+    fn refines(&self) -> bool {
+        let is_auto = self.choice.engine == Engine::Auto;
+        match self.purpose {
+            Purpose::Baseline => true,
+            Purpose::Periods => is_auto,
+            _ => is_auto && !self.choice.counted && self.config.relative_error.is_none(),
+        }
+    }
+
+    fn central(
+        &self,
+        (scenario, files): Design<'_>,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        let Evaluator {
+            choice,
+            config,
+            budget,
+            purpose,
+            ..
+        } = self;
+        let needs_all_runs = matches!(purpose, Purpose::Point | Purpose::Periods);
+        if self.refines()
+            && !needs_all_runs
+            && select::starts_with_incidents(scenario, config, false)
+        {
+            let is_coarse = !scenario.ranges().is_empty() && *purpose != Purpose::Baseline;
+            let effort = Effort {
+                is_coarse,
+                ..Effort::new(budget)
+            };
+            let run = select::by_incidents(scenario, files, config, &|_| true, effort, observer)?;
+            return Ok(self.described(run, scenario));
+        }
+        let auto = |counted| select::auto(scenario, files, config, counted, observer);
+        let is_small = || {
+            cases::solve(
+                (scenario, files),
+                config,
+                Budget::AMONG_MANY.states,
+                observer,
+            )
+        };
+        let mut run = match purpose {
+            Purpose::Alone if choice.engine == Engine::Auto => auto(choice.counted)?,
+            Purpose::UndecidedClaim => auto(false)?,
+            Purpose::Claim if is_small()?.is_some() => auto(false)?,
+            _ => choice.run(
+                scenario,
+                files,
+                config,
+                *purpose == Purpose::Alone,
+                observer,
+            )?,
+        };
+        if self.refines() {
+            select::refine(
+                &mut run,
+                scenario,
+                files,
+                config,
+                &|_| true,
+                budget,
+                observer,
+            )?;
+        }
+        Ok(self.described(run, scenario))
+    }
+
+    fn described(&self, mut run: RunOutcome, scenario: &Scenario) -> RunOutcome {
+        // The reports on these list the diagnostics of the design themselves.
+        if matches!(self.purpose, Purpose::Baseline | Purpose::Periods) {
+            run.put_into_words(scenario);
+            return run;
+        }
+        select::with_design_diagnostics(run, scenario)
+    }
+}
+
+impl RunOutcome {
+    /// The warnings about its forecasts, or about their absence.
+    #[doc(hidden)]
+    pub fn forecast_warnings(&self) -> Vec<Diagnostic> {
+        self.diagnostics
+            .iter()
+            .filter(|warning| warning.code.starts_with("forecast-"))
+            .cloned()
+            .collect()
+    }
+
+    /// The events of all engines that had a part in it.
+    #[doc(hidden)]
+    pub fn work(&self) -> u64 {
+        self.events + self.further_events
+    }
+}
+
+/// Adds the failover time of each service to a record.
+pub fn add_failover(
+    record: &mut RunOutcome,
+    design: (&Scenario, &dyn Files),
+    observer: &dyn ProgressObserver,
+) {
+    observer.about("failover time");
+    failover::add(record, design, observer.stop());
+}
+
+/// Adds RPO, RTO and permanent loss of each data set.
+pub fn add_recovery(
+    record: &mut RunOutcome,
+    design: (&Scenario, &dyn Files),
+    observer: &dyn ProgressObserver,
+) {
+    if !design.0.data_sets.is_empty() {
+        observer.about("disaster recovery");
+        record.disaster_recovery = disaster::of(design, record.seed, observer.stop());
+    }
+}
+
+/// Whether the services of a design are sampled together. Leaving out one of them, or the lost
+/// writes, then changes the random numbers of the others.
+pub fn is_sampled_jointly(scenario: &Scenario) -> bool {
+    !scenario.ranges().is_empty() || !scenario.environment.applied.is_empty()
+}

@@ -1,0 +1,224 @@
+//! Rough estimates of the many variants that a search tries, at the central values. Each is paired
+//! with its baseline, and stops once it lies on one side of the target.
+//!
+//! Reference: A. M. Law, *Simulation Modeling and Analysis*, 5th ed., 2015 (sequential procedures).
+
+use super::sequential::ChangeEvaluator;
+pub use super::sequential::Evaluation;
+use crate::estimate::Estimate;
+use crate::runner::outcome::ServiceOutcome;
+use crate::runner::select::{self, Budget, Effort};
+use crate::runner::{
+    InterimAnalysis, ProgressObserver, RunConfig, RunError, RunOutcome, paired, run_until,
+};
+use crate::scenario::{Files, Scenario};
+
+/// The pilot run uses the requested replications divided by this.
+const PILOT_DIVISOR: u64 = 4;
+/// An undecided run goes on to this many times its replications, within its budget of events.
+const EXTENSION: u64 = 64;
+/// The limit of such an extension.
+const MAX_REPLICATIONS: u64 = 100_000;
+/// A run stops before its last replication only where its interval is this narrow.
+const PRECISE: f64 = 0.1;
+
+/// How many replications a variant gets.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Stopping {
+    /// The configured number.
+    Fixed,
+    /// More, while a target for requests is open.
+    Late,
+    /// Also fewer, once its verdict and its saving are clear.
+    Early,
+}
+
+/// The paired difference of two runs in a measure of one service.
+pub type Difference = fn(&RunOutcome, &RunOutcome, &str) -> Option<Estimate>;
+
+/// Estimates one service in variants of a design.
+pub struct Variants<'a> {
+    pub service: &'a str,
+    pub files: &'a dyn Files,
+    pub config: &'a RunConfig,
+    pub stopping: Stopping,
+    /// The bad share that the target allows, and the share of a result that is compared with it.
+    pub allowed: f64,
+    pub judged: fn(&ServiceOutcome, f64) -> Estimate,
+    pub progress: &'a dyn ProgressObserver,
+}
+
+impl Variants<'_> {
+    /// The downtime of a variant, and what it saves of that of `base`.
+    pub fn downtime(
+        &self,
+        part: &Scenario,
+        base: Option<&RunOutcome>,
+    ) -> Result<Evaluation, RunError> {
+        let Variants {
+            service,
+            files,
+            config,
+            progress,
+            ..
+        } = *self;
+        if let Some(run) = self.by_incidents(part, base)? {
+            let saved = base.and_then(|base| paired::unavailability(base, &run, service));
+            return Ok(Evaluation { run, saved });
+        }
+        let Some(before) = base else {
+            let is_enough = |run: &RunOutcome| {
+                paired::is_even(run, service)
+                    && run
+                        .service(service)
+                        .is_some_and(|found| self.decides(&found.unavailability))
+            };
+            let run = self.simulate(part, config, self.pilot(), &is_enough)?;
+            let run = self.refined(run, part, &Budget::AMONG_MANY)?;
+            return Ok(Evaluation { run, saved: None });
+        };
+        let first = if self.stopping == Stopping::Early && paired::is_even(before, service) {
+            Some((config.replications / PILOT_DIVISOR / PILOT_DIVISOR).max(paired::GLANCE))
+        } else {
+            self.pilot()
+        };
+        ChangeEvaluator {
+            service,
+            before,
+            files,
+            config,
+        }
+        .evaluate(part, None, first, &|down| self.decides(down), progress)
+    }
+
+    /// The same for its requests.
+    pub fn requests(
+        &self,
+        part: &Scenario,
+        base: Option<(&RunOutcome, Difference)>,
+    ) -> Result<Evaluation, RunError> {
+        let saved = |run: &RunOutcome| {
+            base.and_then(|(base, difference)| difference(base, run, self.service))
+        };
+        if let Some(run) = self.by_incidents(part, base.map(|(run, _)| run))? {
+            return Ok(Evaluation {
+                saved: saved(&run),
+                run,
+            });
+        }
+        let all = (self.stopping != Stopping::Fixed).then_some(self.config.replications);
+        let mut run = self.until_decided(part, self.pilot().or(all), &Budget::AMONG_MANY)?;
+        let saved = saved(&run);
+        // Refinement is wasted on a change without effect.
+        if saved.is_none_or(|saved| saved.low > 0.0) {
+            run = self.refined(run, part, &Budget::AMONG_MANY)?;
+        }
+        Ok(Evaluation { run, saved })
+    }
+
+    /// A longer run, for a design whose target is still open.
+    pub fn extended(&self, part: &Scenario) -> Result<RunOutcome, RunError> {
+        let run = self.until_decided(part, Some(2 * self.config.replications), &Budget::ALONE)?;
+        self.refined(run, part, &Budget::ALONE)
+    }
+
+    fn decides(&self, share: &Estimate) -> bool {
+        share.high <= self.allowed || share.low > self.allowed
+    }
+
+    fn pilot(&self) -> Option<u64> {
+        Some(self.config.replications / PILOT_DIVISOR)
+            .filter(|pilot| self.stopping == Stopping::Early && *pilot >= paired::FEWEST)
+    }
+
+    /// None unless incidents suit both the variant and its `base`.
+    fn by_incidents(
+        &self,
+        part: &Scenario,
+        base: Option<&RunOutcome>,
+    ) -> Result<Option<RunOutcome>, RunError> {
+        let sample = base.map(|run| run.service(self.service)?.incidents.as_ref());
+        if self.stopping == Stopping::Fixed
+            || !select::takes_incidents(part, self.config)
+            || matches!(sample, Some(None))
+        {
+            return Ok(None);
+        }
+        let effort = Effort {
+            plan: sample.flatten().map(|sample| &sample.plan),
+            with_distributions: base.is_none(),
+            ..Effort::new(&Budget::AMONG_MANY)
+        };
+        let is_asked = &|name: &str| name == self.service;
+        select::by_incidents(
+            part,
+            self.files,
+            self.config,
+            is_asked,
+            effort,
+            self.progress,
+        )
+        .map(Some)
+    }
+
+    /// Simulates until the interval lies on one side of the target, or the budget is spent.
+    fn until_decided(
+        &self,
+        part: &Scenario,
+        first: Option<u64>,
+        budget: &Budget,
+    ) -> Result<RunOutcome, RunError> {
+        let configured = self.config.replications;
+        let is_enough = |run: &RunOutcome| {
+            run.service(self.service).is_none_or(|found| {
+                let share = (self.judged)(found, self.allowed);
+                if run.replications < configured {
+                    self.decides(&share) && share.relative_half_width() <= PRECISE
+                } else {
+                    self.decides(&share) || run.events > budget.events
+                }
+            })
+        };
+        let limit = (configured * first.map_or(1, |_| EXTENSION)).min(MAX_REPLICATIONS);
+        let extended = RunConfig {
+            replications: limit.max(configured),
+            ..*self.config
+        };
+        self.simulate(part, &extended, first, &is_enough)
+    }
+
+    /// With interim analyses from the `first` replications on, if that is given.
+    fn simulate(
+        &self,
+        part: &Scenario,
+        config: &RunConfig,
+        first: Option<u64>,
+        is_enough: &dyn Fn(&RunOutcome) -> bool,
+    ) -> Result<RunOutcome, RunError> {
+        let analyses = first.map(|first| InterimAnalysis {
+            partial: None,
+            first,
+            is_enough,
+        });
+        Ok(run_until(part, self.files, config, analyses, self.progress)?.finish())
+    }
+
+    fn refined(
+        &self,
+        mut run: RunOutcome,
+        part: &Scenario,
+        budget: &Budget,
+    ) -> Result<RunOutcome, RunError> {
+        let is_asked = &|name: &str| name == self.service;
+        select::refine(
+            &mut run,
+            part,
+            self.files,
+            self.config,
+            is_asked,
+            budget,
+            self.progress,
+        )?;
+        Ok(run)
+    }
+}
