@@ -203,7 +203,7 @@ impl Part {
                     "[[node]]\nname = 'host'\ncount = 2\n\
                      [[node]]\nname = 's'\nhosts = 'host'\nboot = {boot}\n\
                      storage = 'san'\nstorage_timeout = {timeout}\n\
-                     [[component]]\nname = 'san'\nkind = 'storage'\n\
+                     [[component]]\nname = 'san'\nkind = 'storage'\nprice = '0/y'\n\
                      mtbf = {mtbf}\nrepair = {outage}"
                 )
             }
