@@ -178,26 +178,26 @@ fn more_load_needs_more_nodes() {
 #[test]
 fn designs_that_are_weighed_at_a_glance_have_intervals_that_cover() {
     let file = folder("plan-glance").join("pair.toml");
-    let text = "schema = 1\nname = 'pair'\n[run]\nhorizon = '10y'\nwarm_up = '1y'\n\
-                [[node]]\nname = 'server'\ncount = 2\n\
+    let text = "schema = 1\nname = 'pair'\n[run]\nhorizon = '10y'\nwarm_up = '1y'\nreplications = 200\n\
+                [[node]]\nname = 'server'\ncount = 1\n\
                 failure = { dist = 'weibull', shape = 2, mean = '990h' }\n\
                 repair = { dist = 'exponential', mean = '10h' }\n\
                 [service.both]\nup = 'all(node.up)'\n";
     std::fs::write(&file, text).expect("it is written");
-    // Of the design as it is, and with repairs of four hours.
+    // Of two servers, also with repairs of four hours. One server is better, and gets the records.
     let intervals = |more: &[&str]| {
         let first = [
             "plan",
             file.to_str().expect("a plain name"),
             "--target=99.99%",
-            "--nodes=2",
+            "--nodes=1,2",
             "--format=json",
         ];
         let found: Value =
             serde_json::from_str(&succeeds(&[&first[..], more].concat())).expect("JSON");
         [Value::Null, "service-contract".into()].map(|change| {
             let mut designs = found["designs"].as_array().expect("a list").iter();
-            let design = designs.find(|one| one["changes"][0] == change);
+            let design = designs.find(|one| one["nodes"] == 2 && one["changes"][0] == change);
             let down = &design.expect("it is tried")["unavailability"];
             ["low", "high"].map(|end| down[end].as_f64().expect("a number"))
         })
