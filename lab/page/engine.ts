@@ -11,7 +11,11 @@ class Refused extends Error {
   }
 }
 
-type Transport = (request: string) => Promise<string>;
+/** Receives the share of a request's work that is done. */
+type Report = (done: number) => void;
+const POLL_MS = 500;
+
+type Transport = (request: string, report?: Report) => Promise<string>;
 
 /** The engine of the single-file lab. */
 interface Embedded {
@@ -42,22 +46,39 @@ async function unpack(): Promise<Embedded | undefined> {
 function inWorker({ workerUrl, module }: Embedded, signal?: AbortSignal): Transport {
   signal?.throwIfAborted();
   const worker = new Worker(workerUrl);
-  const waiting: ((answer: string) => void)[] = [];
-  worker.onmessage = (message: MessageEvent<string>) => waiting.shift()?.(message.data);
+  const waiting: { resolve(answer: string): void; report: Report | undefined }[] = [];
+  worker.onmessage = ({ data }: MessageEvent<string | number>) =>
+    typeof data === "number" ? waiting[0]?.report?.(data) : waiting.shift()?.resolve(data);
   worker.postMessage({ module });
   signal?.addEventListener("abort", () => worker.terminate());
-  return (request) =>
+  return (request, report) =>
     new Promise((resolve, reject) => {
       signal?.addEventListener("abort", reject);
-      waiting.push(resolve);
+      waiting.push({ resolve, report });
       worker.postMessage(request);
     });
 }
 
 /** The program stops its work when the connection closes. */
 function served(signal: AbortSignal | null): Transport {
-  const headers = { "Content-Type": "application/json" };
-  return async (body) => (await fetch("ask", { method: "POST", headers, body, signal })).text();
+  return async (body, report) => {
+    const headers = { "Content-Type": "application/json", "Quorate-Job": crypto.randomUUID() };
+    let isPending = true;
+    const poll = async () => {
+      const done = Number(await (await fetch("progress", { headers })).text());
+      if (isPending) {
+        report?.(done);
+      }
+    };
+    // The request itself reports a lost connection.
+    const timer = report && setInterval(() => poll().catch(() => undefined), POLL_MS);
+    try {
+      return await (await fetch("ask", { method: "POST", headers, body, signal })).text();
+    } finally {
+      isPending = false;
+      clearInterval(timer);
+    }
+  };
 }
 
 const embedded = unpack();
@@ -74,9 +95,15 @@ async function connect(signal?: AbortSignal): Promise<Transport> {
 
 const [foreground, background] = [connect(), connect()];
 
-async function send<T>(question: Question, connection: Promise<Transport>): Promise<T> {
+async function send<T>(
+  question: Question,
+  connection: Promise<Transport>,
+  report?: Report,
+): Promise<T> {
   const transport = await connection;
-  const answer = JSON.parse(await transport(JSON.stringify(question))) as T & { error?: Problem };
+  const answer = JSON.parse(await transport(JSON.stringify(question), report)) as T & {
+    error?: Problem;
+  };
   if (answer.error) {
     throw new Refused(answer.error);
   }
@@ -95,17 +122,23 @@ export function ask<T>(
  * Returns a function that runs one request at a time, each until its `signal` aborts. Only that ends
  * the worker, because a new one has to read the built-in models again.
  */
-export function cancellable(): <T>(question: Question, signal: AbortSignal) => Promise<T> {
+export function cancellable(): <T>(
+  question: Question,
+  signal: AbortSignal,
+  report?: Report,
+) => Promise<T> {
   let controller = new AbortController();
   let connection: Promise<Transport> | undefined;
   const cancel = () => {
     controller.abort();
     [controller, connection] = [new AbortController(), undefined];
   };
-  return <T>(question: Question, signal: AbortSignal) => {
+  return <T>(question: Question, signal: AbortSignal, report?: Report) => {
     connection ??= connect(controller.signal);
     signal.addEventListener("abort", cancel);
-    return send<T>(question, connection).finally(() => signal.removeEventListener("abort", cancel));
+    return send<T>(question, connection, report).finally(() =>
+      signal.removeEventListener("abort", cancel),
+    );
   };
 }
 

@@ -9,6 +9,8 @@ interface Exports {
   length(): number;
 }
 
+const page = { progress: (done: number) => self.postMessage(done) };
+
 let module: WebAssembly.Module;
 let engine: Exports | undefined;
 
@@ -23,7 +25,7 @@ function fromBase64(text: string): Uint8Array<ArrayBuffer> {
 
 function answer(question: string): string {
   try {
-    engine ??= new WebAssembly.Instance(module, {}).exports as unknown as Exports;
+    engine ??= new WebAssembly.Instance(module, { page }).exports as unknown as Exports;
     const bytes = new TextEncoder().encode(question);
     const room = engine.question(bytes.length);
     new Uint8Array(engine.memory.buffer, room, bytes.length).set(bytes);

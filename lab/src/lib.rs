@@ -11,6 +11,20 @@ thread_local! {
     static ANSWER: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
+/// Tells the page the share of the work that is done.
+#[cfg(target_arch = "wasm32")]
+fn report(done: f64) {
+    #[link(wasm_import_module = "page")]
+    unsafe extern "C" {
+        safe fn progress(done: f64);
+    }
+    progress(done);
+}
+
+/// A build for another target has no page.
+#[cfg(not(target_arch = "wasm32"))]
+fn report(_done: f64) {}
+
 /// Room for a question of so many bytes.
 #[unsafe(no_mangle)]
 pub extern "C" fn question(bytes: usize) -> *mut u8 {
@@ -25,7 +39,7 @@ pub extern "C" fn question(bytes: usize) -> *mut u8 {
 #[unsafe(no_mangle)]
 pub extern "C" fn answer() -> *const u8 {
     let question = QUESTION.with_borrow(|bytes| String::from_utf8_lossy(bytes).into_owned());
-    ANSWER.set(request::answer(&question));
+    ANSWER.set(request::answer_reporting(&question, &report));
     ANSWER.with_borrow(|answer| answer.as_ptr())
 }
 

@@ -99,6 +99,9 @@ test("three tiers are built, sized and reported, and `quorate compare` agrees @s
   await expect(page.locator(".tier").nth(1)).toContainText("20% busy");
 
   await press(page, "Compare 2, 3 and 4 nodes");
+  await expect(page.locator(".sizes progress")).not.toHaveJSProperty("value", 0, {
+    timeout: 100_000,
+  });
   const verdict = page.locator(".sizes .sentence");
   await expect(verdict).toContainText("Choose", { timeout: 200_000 });
   const [report, file] = [await saved(page, "Save the report"), await saved(page, "Save")];

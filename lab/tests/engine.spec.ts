@@ -47,7 +47,9 @@ interface Exports {
 
 async function engine(): Promise<(question: object) => string> {
   const module = readFileSync(new URL(ENGINE, import.meta.url));
-  const { instance } = await WebAssembly.instantiate(module, {});
+  const { instance } = await WebAssembly.instantiate(module, {
+    page: { progress: () => undefined },
+  });
   const { memory, ...own } = instance.exports as unknown as Exports;
   return (question) => {
     const bytes = new TextEncoder().encode(JSON.stringify(question));

@@ -1,6 +1,7 @@
 //! `quorate lab`: the page on which a class takes clusters apart, served from the program itself.
 
 mod http;
+mod jobs;
 mod start;
 
 use super::threads::ThreadOptions;
@@ -9,6 +10,7 @@ use crate::api::Progress;
 use crate::lab::request;
 use clap::Args;
 use http::{Request, Response};
+use jobs::Jobs;
 use quorate_core::scenario::disk::read_text;
 use start::Start;
 use std::net::TcpListener;
@@ -74,17 +76,17 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
     }
     let hosts = [format!("127.0.0.1:{port}"), format!("localhost:{port}")];
     let busy = Arc::new(AtomicUsize::new(0));
-    let shared = Arc::new((server, hosts, start));
+    let shared = Arc::new((server, hosts, start, Jobs::default()));
     // The workers are not joined: a study that is being computed must not delay the end.
     for _ in 0..THREADS {
         let (shared, busy) = (shared.clone(), busy.clone());
         std::thread::spawn(move || {
-            let (server, hosts, start) = &*shared;
+            let (server, hosts, start, jobs) = &*shared;
             for stream in server.incoming().flatten() {
                 // Whoever has asked may be gone.
                 let _ = http::exchange(&stream, &HEADERS, |request, progress| {
                     busy.fetch_add(1, Ordering::Relaxed);
-                    let response = answer(request, hosts, start, progress);
+                    let response = answer(request, hosts, start, jobs, progress);
                     busy.fetch_sub(1, Ordering::Relaxed);
                     response
                 });
@@ -103,18 +105,28 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
 
 /// Answers a request. Pages of other origins, and names that lead here by way of somebody's DNS, get
 /// nothing.
-fn answer(request: Request, hosts: &[String], start: &Start, progress: &dyn Progress) -> Response {
+fn answer(
+    request: Request,
+    hosts: &[String],
+    start: &Start,
+    jobs: &Jobs,
+    progress: &dyn Progress,
+) -> Response {
     let is_host = |host: &str| hosts.iter().any(|known| known == host);
     let is_ours = request.header("Host").is_some_and(is_host)
         && (request.header("Origin"))
             .is_none_or(|from| from.strip_prefix("http://").is_some_and(is_host));
+    let job = request.header("Quorate-Job").unwrap_or_default();
     let (content_type, text) = match (&*request.method, &*request.path) {
         _ if !is_ours => return Response::refusal("403 Forbidden", "this page may not ask here"),
         ("GET", "/") => ("text/html; charset=utf-8", start.page.to_string()),
+        ("GET", "/progress") => ("text/plain", jobs.done(job).to_string()),
         ("POST", "/ask") => match std::str::from_utf8(&request.body) {
             Ok(question) => (
                 "application/json",
-                request::answer_with(question, start.opened.as_ref(), progress),
+                jobs.run(job, progress, |progress| {
+                    request::answer_with(question, start.opened.as_ref(), progress)
+                }),
             ),
             Err(error) => return Response::refusal("400 Bad Request", &error.to_string()),
         },

@@ -19,6 +19,7 @@ pub(crate) mod opened;
 #[cfg(feature = "terminal")]
 pub(crate) mod packed;
 mod period;
+pub(crate) mod progress;
 mod quiz;
 mod reply;
 pub mod request;

@@ -9,6 +9,7 @@ use super::exercise::{self, Exercise};
 use super::failed::Failed;
 use super::language::Language;
 use super::opened::Opened;
+use super::progress::Reporter;
 use super::results::variation_of;
 use super::{quiz, study};
 use crate::api::{NoProgress, Progress};
@@ -92,6 +93,12 @@ struct Envelope {
 /// Answers a question. Whatever goes wrong is in the answer too, as `error`.
 pub fn answer(question: &str) -> String {
     answer_with(question, None, &NoProgress::default())
+}
+
+/// The same, while `report` receives the share of the work that is done.
+#[doc(hidden)]
+pub fn answer_reporting(question: &str, report: &(dyn Fn(f64) + Sync)) -> String {
+    answer_with(question, None, &Reporter::new(report, &false.into()))
 }
 
 /// The same in a lab that was started with a file. `progress` can cancel a simulation.

@@ -12,13 +12,18 @@ import { TEXTS } from "./words";
 
 const SIZES = [2, 3, 4];
 
-export function Decision({ compared, problem, name }: Decided & { name: string }) {
+export function Decision({ compared, problem, done, name }: Decided & { name: string }) {
   const texts = useTexts(TEXTS);
   if (problem) {
     return <Problem problem={problem} />;
   }
   if (!compared) {
-    return <p role="status">{texts.comparing}</p>;
+    return (
+      <>
+        <p role="status">{texts.comparing}</p>
+        <progress aria-label={texts.progress} value={done ?? 0} />
+      </>
+    );
   }
   return (
     <div class="decision">

@@ -15,6 +15,8 @@ const MAX_CACHED = 100;
 export interface Outcome {
   estimate?: Estimated | undefined;
   problem?: Problem;
+  /** The share of the pending work that is done. */
+  done?: number | undefined;
 }
 
 const cache = new Map<string, Outcome>();
@@ -30,6 +32,7 @@ const ask = { first: cancellable(), refined: cancellable(), compared: cancellabl
 export function useEstimates(sources: Source[]): Outcome[] {
   const language = useWords().code;
   const [, setArrived] = useState<Outcome>();
+  const [progress, setProgress] = useState<{ key: string; done: number }>();
   const keyOf = ({ name, text }: Source) => JSON.stringify([language, name, text]);
   const keys = sources.map(keyOf);
 
@@ -43,8 +46,9 @@ export function useEstimates(sources: Source[]): Outcome[] {
         return;
       }
       const question = { ask: "estimate", language, subject: { name, text }, stage } as const;
+      const report = stage === "refined" ? (done: number) => setProgress({ key, done }) : undefined;
       try {
-        cache.set(key, { estimate: await ask[stage]<Estimated>(question, signal) });
+        cache.set(key, { estimate: await ask[stage]<Estimated>(question, signal, report) });
       } catch (error) {
         if (!signal.aborted) {
           cache.set(key, { problem: problemOf(error) });
@@ -67,12 +71,17 @@ export function useEstimates(sources: Source[]): Outcome[] {
     return () => controller.abort();
   }, [[...new Set(keys)].join()]);
 
-  return keys.map((key) => cache.get(key) ?? {});
+  return keys.map((key) => ({
+    ...cache.get(key),
+    done: progress?.key === key ? progress.done : undefined,
+  }));
 }
 
 export interface Decided {
   compared?: Compared;
   problem?: Problem;
+  /** The share of the pending work that is done. */
+  done?: number | undefined;
 }
 
 /** Returns nothing until two or more designs have been compared. */
@@ -99,7 +108,7 @@ export function useComparison(sources: Source[], vary?: Vary): Decided {
         report: true,
         ...(vary && { vary }),
       } as const;
-      const answer = ask.compared<Compared>(question, signal);
+      const answer = ask.compared<Compared>(question, signal, (done) => setKnown({ key, done }));
       const decided = await answer.then(
         (compared) => ({ compared }),
         (error) => ({ problem: problemOf(error) }),

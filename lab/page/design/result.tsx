@@ -35,6 +35,7 @@ export function Result({ outcome, current }: Props) {
   const { services, summary, cost, scope, range_means, assumptions, not_modelled, diagnostics } =
     last.current;
   const stage = outcome.estimate?.stage ?? "stale";
+  const isCentral = last.current.is_central;
   const money = (amount: number) => `${amount.toLocaleString(words.code)} ${cost.currency}`;
   // A first estimate leaves out requests, so its nines must not lead if they fail.
   const [overloaded] = (current?.drawing.architecture.tiers ?? [])
@@ -45,8 +46,9 @@ export function Result({ outcome, current }: Props) {
   return (
     <div class="estimate" data-stage={stage} data-failing={!!overloaded || summary?.tone === "bad"}>
       <p class="progress-note" role="status">
-        {texts.stages[stage]}
+        {stage === "first" && isCentral ? texts.central : texts.stages[stage]}
       </p>
+      {stage === "first" && <progress aria-label={texts.progress} value={outcome.done ?? 0} />}
       {overloaded && stage !== "stale" && (
         <p class="sentence" data-tone="bad">
           <b>{texts.overloaded(overloaded.label, `${Math.round(100 * overloaded.share)}%`)}</b>
@@ -57,6 +59,7 @@ export function Result({ outcome, current }: Props) {
         <Service
           key={service.name}
           service={service}
+          isCentral={isCentral}
           awaitsRequests={!!overloaded && stage === "first"}
         />
       ))}
@@ -88,14 +91,21 @@ interface ServiceProps {
   service: Estimated["services"][number];
   /** Its nines are withheld until they include the requests that an overload fails. */
   awaitsRequests: boolean;
+  /** Its interval would not hold the expected value, so it is left out. */
+  isCentral: boolean;
 }
 
-function Service({ service, awaitsRequests }: ServiceProps) {
+function Service({ service, awaitsRequests, isCentral }: ServiceProps) {
   const words = useWords();
   const texts = useTexts(TEXTS);
   const { requests, main_cause, target_status } = service;
   const leading = requests ?? service;
-  const [count, countRange] = leading.shown.nines;
+  const labelled = ([value, range]: [string, string]): [string, string] => [
+    value,
+    isCentral ? texts.if_typical : range,
+  ];
+  const [count, countRange] = labelled(leading.shown.nines);
+  const [nines] = leading.nines;
   const withRange = ([value, range]: [string, string]) => (range ? `${value} (${range})` : value);
   const causeOfDowntime = requests || awaitsRequests ? texts.downtime_cause : words.main_cause;
   return (
@@ -107,7 +117,10 @@ function Service({ service, awaitsRequests }: ServiceProps) {
           <p class="headline">
             {service.label}: <b>{words.nines(count)}</b> {countRange && <span>({countRange})</span>}
           </p>
-          <Scale nines={leading.nines} target={service.target} />
+          <Scale
+            nines={isCentral ? [nines, nines, nines] : leading.nines}
+            target={service.target}
+          />
         </>
       )}
       {target_status && (
@@ -117,7 +130,7 @@ function Service({ service, awaitsRequests }: ServiceProps) {
       )}
       {requests && <p>{texts.failed_requests(withRange(requests.shown.failed))}</p>}
       {requests?.cause && <p>{words.main_cause(requests.cause)}</p>}
-      <p>{words.down_a_year(withRange(service.shown.downtime))}</p>
+      <p>{words.down_a_year(withRange(labelled(service.shown.downtime)))}</p>
       {main_cause && <p>{causeOfDowntime(main_cause)}</p>}
     </div>
   );

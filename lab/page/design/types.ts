@@ -148,6 +148,8 @@ export interface Compared {
 
 export interface Estimated {
   stage: "first" | "refined";
+  /** Whether it leaves out the ranges of the inputs, over which the downtime is mostly higher. */
+  is_central: boolean;
   /** Only a refined estimate has one. */
   summary: Summary | null;
   services: {

@@ -14,16 +14,21 @@ pub(super) fn warn_of_spared_causes(
 ) {
     // A design that avoids a shared component is not spared its failures: it is better.
     let has_bursts = scenarios.iter().any(has_correlated_nodes);
+    let has_partitions = scenarios
+        .iter()
+        .any(|scenario| scenario.partitions.len() > scenario.environment.site_links.len());
     let all_static = outcomes.iter().all(RunOutcome::is_arithmetic);
     let is_ranked = |outcome: &RunOutcome| all_static || !outcome.is_arithmetic();
     let peers = outcomes.iter().zip(assumed);
     let peers = peers.filter(|(outcome, _)| is_ranked(outcome));
     let peers = Vec::from_iter(peers.map(|(outcome, (_, assumed))| (outcome.nodes, assumed)));
-    for (outcome, (_, own)) in outcomes.iter_mut().zip(assumed) {
+    for ((outcome, (_, own)), scenario) in outcomes.iter_mut().zip(assumed).zip(scenarios) {
         let is_faced = |cause: &&Diagnostic| {
             let mut able = peers.iter().filter(|(nodes, _)| can_face(*nodes, cause));
             (has_bursts || !cause.is("not-modelled-correlated-failures"))
-                && can_face(outcome.nodes, cause)
+                // Nor is a single site spared the link to another.
+&& (has_partitions || scenario.sites().len() > 1 || !cause.is("not-modelled-partitions"))
+&& can_face(outcome.nodes, cause)
                 && able.any(|(_, other)| other.faces(cause))
         };
         let spared = Vec::from_iter(own.missing_causes().filter(is_faced));

@@ -102,6 +102,7 @@ pub(crate) fn estimate(
     };
     Ok(json!({
         "stage": stage,
+        "is_central": stage == Stage::First && !scenario.ranges().is_empty(),
         "years": rounded(outcome.simulated_years),
         "confidence": outcome.confidence,
         "services": services.collect::<Value>(),
@@ -156,6 +157,10 @@ fn omitted(scenario: &Scenario, assumed: &Assumed) -> Vec<String> {
     let mut codes = Vec::from_iter(assumed.not_modelled.iter().map(|one| one.code.clone()));
     // A site with two machines counts as a correlated failure.
     let mut apart = scenario.clone();
+    // And the link between two sites as a partition.
+    apart
+        .partitions
+        .retain(|partition| !scenario.environment.site_links.contains(&partition.name));
     for component in &mut apart.components {
         if component.kind == ComponentKind::Site {
             component.nodes.truncate(1);

@@ -11,6 +11,9 @@ use quorate_core::scenario::{ComponentKind, Scenario, extend, reader, resize};
 /// Edits do not grow a design beyond this size.
 const MAX_MACHINES: usize = 64;
 
+/// The table with the failures of the links between sites.
+pub(super) const LINKS: &str = "environment.site_links";
+
 /// One `[[node]]` table.
 pub(super) struct Group {
     pub name: String,
@@ -172,7 +175,11 @@ impl<'a> Layout<'a> {
         let sites = domains
             .iter()
             .filter(|one| one.is_site && !one.machines.is_empty());
-        if sites.count() != self.sites.len() {
+        let sites = sites.count();
+        if sites < 2 && self.sites.len() >= 2 && !self.has_zones() {
+            draft.unset(LINKS);
+        }
+        if sites != self.sites.len() {
             draft.reword(
                 format!("# {} sites (", self.sites.len()),
                 "# Sites (".to_owned(),

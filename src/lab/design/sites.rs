@@ -2,15 +2,16 @@
 
 use super::Refusable;
 use super::draft::Draft;
-use super::layout::{Domain, Layout};
+use super::layout::{Domain, LINKS, Layout};
 use quorate_core::diagnostic::{Diagnostic, message};
 use quorate_core::scenario::document::{Item, Value};
 use quorate_core::scenario::mean_times::{MTBF, MTTR};
 
-/// The failure times of a first site, as in the templates.
-const ASSUMED: [(&str, &str); 2] = [("mtbf", "5y"), ("mttr", "4h")];
+/// The failure times of the link between two sites, and of a site, as `new` writes them.
+const LINK: [(&str, &str); 2] = [("mtbf", "2y"), ("mttr", "1h")];
+const SITE: [(&str, &str); 2] = [("mtbf", "5y"), ("mttr", "4h")];
 
-/// The first site holds all machines. A further one takes a machine, preferably a witness.
+/// The first site holds all machines. A further one takes a witness, or else its share of each group.
 /// Virtual machines are in no list, because they follow their hosts.
 pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> Refusable {
     check_editable(layout)?;
@@ -38,10 +39,18 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
         let spare = machines.into_iter().filter(|machine| crowd(machine) > 1);
         let chosen = spare.max_by_key(|machine| (witnesses.contains(machine), crowd(machine)));
         let machine = chosen.ok_or_else(|| message("board-no-machine-for-site"))?;
-        check_movable(layout, &machine)?;
-        put(&mut domains, &machine, &name);
-        draft.changes.push(placed(&machine, &name));
-        machines = vec![machine];
+        machines = share_of_groups(layout);
+        if machines.is_empty() || witnesses.contains(&machine) {
+            machines = vec![machine];
+        }
+        for machine in &machines {
+            check_movable(layout, machine)?;
+            put(&mut domains, machine, &name);
+            draft.changes.push(placed(machine, &name));
+        }
+        if layout.sites.len() == 1 && layout.document.at(LINKS).is_none() {
+            assume(LINKS, &LINK, draft)?;
+        }
     }
     let path = format!("component.{name}");
     draft.set(&format!("{path}.kind"), "site".into())?;
@@ -54,12 +63,43 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
     if let Some(first) = layout.sites.first() {
         return copy_times(layout, &format!("component.{}", first.name), &path, draft);
     }
-    for (key, time) in ASSUMED {
-        let value = toml_edit::Value::from(time).decorated(" ", "                # assumed");
-        draft.set(&format!("{path}.{key}"), value)?;
-    }
     draft.changes.push(message("board-first-site"));
-    Ok(())
+    // Such a profile gives each site its own power and switch, which are its outages.
+    if layout.scenario.environment.applied.contains(&"power") {
+        draft.set(&format!("{path}.failure"), "never".into())?;
+        return assume(&path, &SITE[1..], draft);
+    }
+    assume(&path, &SITE, draft)
+}
+
+fn assume(path: &str, times: &[(&str, &str)], draft: &mut Draft) -> Refusable {
+    times.iter().try_for_each(|&(key, time)| {
+        let value = toml_edit::Value::from(time).decorated(" ", "                # assumed");
+        draft.set(&format!("{path}.{key}"), value)
+    })
+}
+
+/// The machines that one more site takes, so that every group is spread evenly. No site is emptied.
+fn share_of_groups(layout: &Layout) -> Vec<String> {
+    let mut taken = Vec::new();
+    for group in layout
+        .groups
+        .iter()
+        .filter(|group| !layout.is_virtual(&group.name))
+    {
+        let of_site = |site: &Domain| {
+            Vec::from_iter(group.machines.iter().filter(|machine| site.holds(machine)))
+        };
+        let mut by_site = Vec::from_iter(layout.sites.iter().map(of_site));
+        for _ in 0..group.machines.len() / (layout.sites.len() + 1) {
+            let fullest = by_site
+                .iter_mut()
+                .filter(|peers| peers.len() > 1)
+                .max_by_key(|peers| peers.len());
+            taken.extend(fullest.and_then(Vec::pop).cloned());
+        }
+    }
+    taken
 }
 
 pub(super) fn remove(layout: &Layout, name: &str, draft: &mut Draft) -> Refusable {

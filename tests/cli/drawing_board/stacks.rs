@@ -377,3 +377,41 @@ fn sites_take_hosts_and_their_vms_follow() {
         json!(["design-vm-in-other-site"])
     );
 }
+
+#[test]
+fn two_sites_have_the_failures_of_new_and_half_of_each_tier() {
+    let design = |top: &str, end: &str| {
+        format!(
+            "schema = 1\nname = 'd'\nprofile = 'data-centre'\n{top}\n[[node]]\nname = 'web'\ncount = 2\n\
+        [[node]]\nname = 'db'\ncount = 4\n[service.s]\nup = 'any(node.up & net.clients)'\n{end}"
+        )
+    };
+    let drawn = after(
+        &after(&super::written(&design("", "")), "add-site"),
+        "add-site",
+    );
+    assert_eq!(drawn["sites"][1]["machines"], json!(["web2", "db4", "db3"]));
+    let failures = |text: &str| {
+        let file = crate::support::paths::folder("board-two-sites").join("d.toml");
+        std::fs::write(&file, text).unwrap();
+        let (scenario, _) = crate::support::scenarios::load(file.to_str().unwrap(), &[]);
+        let parts = scenario
+            .components
+            .iter()
+            .map(|part| format!("{:?} {} {:?}", part.kind, part.nodes.len(), part.failure));
+        let links = scenario
+            .partitions
+            .iter()
+            .map(|link| format!("{:?}", link.every));
+        let mut all = Vec::from_iter(parts.chain(links));
+        all.sort();
+        all
+    };
+    assert_eq!(
+        failures(text(&drawn)),
+        failures(&design(
+            "zones = 2",
+            "[environment.site_links]\nmtbf = '2y'\nmttr = '1h'"
+        ))
+    );
+}
