@@ -112,7 +112,8 @@ fn machines_and_sites_of_every_template_can_be_added_moved_and_removed_without_a
         assert!(grown["cost"]["per_year"].as_f64() > start["cost"]["per_year"].as_f64());
         let first = start["machines"][0]["name"].as_str().expect("a name");
         let spread = after(&after(&grown, "add-site"), "add-site");
-        assert_eq!(list(&spread["sites"][1]["machines"]).len(), 1);
+        assert!(text(&spread).contains("[environment.site_links]"));
+        assert_eq!(list(&spread["sites"]).len(), 2);
         let moved = ok(edit(
             &spread,
             json!({ "do": "move", "machine": first, "site": "site2" }),
