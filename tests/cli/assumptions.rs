@@ -313,6 +313,6 @@ fn the_figure_of_a_plan_shows_forecasts() {
         &out,
     ]);
     let figure = std::fs::read_to_string(format!("{out}/pareto.svg")).expect("a figure");
-    assert!(figure.contains("forecast: median and 90% range"));
+    assert!(figure.contains("forecast: mean and 90% range"));
     assert!(!figure.contains("confidence interval"));
 }

@@ -4,6 +4,7 @@ use super::saved::{Body, Header};
 use crate::report::escape::shell_word;
 use crate::report::files::json::{FILES, MODEL_REVISION, Settings};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 /// The command behind a result of this kind. A comparison has a header for each design.
 pub fn command(kind: &str, headers: &[&Header], body: &Body) -> String {
@@ -14,13 +15,39 @@ pub fn command(kind: &str, headers: &[&Header], body: &Body) -> String {
     let mut words = vec!["quorate".to_owned(), name.to_owned()];
     match headers.first().and_then(|first| first.settings.as_ref()) {
         Some(settings) => {
-            words.extend(headers.iter().flat_map(|one| one.option(FILES)).map(file));
-            words.extend(options(settings));
+            // A file with several values gives a design for each.
+            let of_files = headers
+                .iter()
+                .filter(|header| header.varied == headers[0].varied);
+            words.extend(of_files.flat_map(|header| header.option(FILES)).map(file));
+            words.extend(options(&with_lists(settings.clone(), headers)));
         }
         None => words.extend(guessed(headers, body)),
     }
     let words: Vec<_> = words.iter().map(|word| shell_word(word)).collect();
     words.join(" ")
+}
+
+/// The settings of the first design, with the values of all designs in place of its own.
+fn with_lists(mut settings: Settings, headers: &[&Header]) -> Settings {
+    for set in settings
+        .get_mut("set")
+        .and_then(Value::as_array_mut)
+        .into_iter()
+        .flatten()
+    {
+        let path = text(set).split('=').next().unwrap_or_default().to_owned();
+        let mut seen = BTreeSet::new();
+        let values = headers
+            .iter()
+            .filter_map(|header| header.varied.get(&path))
+            .map(text);
+        let values = Vec::from_iter(values.filter(|value| seen.insert(value.clone())));
+        if !values.is_empty() {
+            *set = format!("{path}={}", values.join(",")).into();
+        }
+    }
+    settings
 }
 
 /// The command that looks for improvements of the design of a run.

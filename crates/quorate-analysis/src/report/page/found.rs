@@ -7,6 +7,7 @@ use super::saved::{self, Body, Header, Pair, Run};
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::data::revision;
 use crate::diagnostic::Diagnostic;
+use crate::report::files::json::FILES;
 use crate::runner::inventory::{Cost, Inventory};
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
 use crate::scenario::advice::Costs;
@@ -90,9 +91,26 @@ impl<'a> Design<'a> {
     fn repeats(&self, other: &Design<'_>) -> bool {
         let (own, others) = (&self.run.header, &other.run.header);
         let is_same = own.fingerprint.is_some() && own.fingerprint == others.fingerprint;
-        (is_same || own == others)
+        // An override to the scenario's own value changes the fingerprint, but no figure.
+        let is_variant = own.varied.is_empty() != others.varied.is_empty()
+            && own.option(FILES) == others.option(FILES)
+            && own.design == others.design
+            && self.headlines() == other.headlines();
+        (is_same || is_variant || own == others)
             && own.revision == others.revision
             && self.document != other.document
+    }
+
+    fn headlines(&self) -> Value {
+        let outcome = &self.run.outcome;
+        let shares = outcome.services.iter().map(|(_, service)| {
+            [false, true].map(|by_requests| service.expected_share(by_requests).estimate)
+        });
+        json!([
+            Vec::from_iter(shares),
+            outcome.disaster_recovery,
+            outcome.data_loss
+        ])
     }
 
     /// Which result of a design is shown: a complete one, then one with paired differences, then

@@ -68,7 +68,7 @@ fn name(design: &DesignReport) -> String {
 }
 
 fn point(design: &DesignReport) -> Option<FrontPoint> {
-    let found = super::sweep::resolved(design.judged()?);
+    let found = super::sweep::resolved(design.expected_share.or(design.judged())?);
     Some(FrontPoint {
         name: name(design),
         cost: design.cost_per_year,

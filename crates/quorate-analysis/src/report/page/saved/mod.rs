@@ -26,6 +26,8 @@ use serde_json::{Error, Value};
 pub struct Header {
     pub scenario: Option<String>,
     pub settings: Option<Settings>,
+    /// In a comparison, its value of each setting that had several.
+    pub varied: Settings,
     pub design: Option<Description>,
     pub profile: Option<String>,
     #[serde(deserialize_with = "node_count")]

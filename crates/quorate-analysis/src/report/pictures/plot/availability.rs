@@ -451,3 +451,38 @@ impl Layout<'_> {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_forecast_of_zero_is_drawn_as_a_bound() {
+        let row = AvailabilityRow {
+            design: "a".into(),
+            service: "s".into(),
+            unavailability: 0.0,
+            low: 0.0,
+            high: 1e-6,
+        };
+        let data = Availability {
+            caption: Caption::new("title", "solve", None, 0),
+            interval: String::new(),
+            rows: vec![row],
+            claim: None,
+        };
+        let designs = Designs::new(data.rows.iter().map(Row::design));
+        let [bound, zero, positive] = [None, Some(0.0), Some(1e-6)].map(|mean| {
+            let meaning = RowMeaning {
+                mean,
+                ..RowMeaning::default()
+            };
+            data.chart_with(&designs, vec![meaning])
+                .unwrap()
+                .svg()
+                .unwrap()
+        });
+        assert_eq!(zero, bound);
+        assert_ne!(positive, bound);
+    }
+}

@@ -71,7 +71,7 @@ impl Front {
         self.chart_with(&vec![None; self.points.len()])
     }
 
-    /// The same, with a forecast in place of the estimate for each point that has one.
+    /// The same, with the range of a forecast in place of the interval for each point that has one.
     pub(crate) fn chart_with(&self, forecasts: &[Forecast]) -> Option<Chart> {
         let mut data = self.clone();
         let drawable = |one: &Forecast| one.filter(|(range, _)| range.median > 0.0);
@@ -85,8 +85,7 @@ impl Front {
         data.points = points;
         for (point, forecast) in data.points.iter_mut().zip(&forecasts) {
             if let Some((range, _)) = forecast {
-                (point.low, point.unavailability, point.high) =
-                    (range.low, range.median, range.high);
+                (point.low, point.high) = (range.low, range.high);
             }
         }
         let costs: Vec<f64> = data.points.iter().map(|point| point.cost).collect();
@@ -185,7 +184,7 @@ impl Front {
         if forecasts.iter().any(Option::is_some) {
             key.add(
                 Picture::Forecast,
-                "forecast: median and 90% range over the uncertain inputs",
+                "forecast: mean and 90% range over the uncertain inputs",
             );
         }
         if forecasts.iter().any(Option::is_none) {
