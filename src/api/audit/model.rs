@@ -32,7 +32,7 @@ impl<'a> ModelAudit<'a> {
         let scenario = design.scenario();
         let (found, warning) = match SinglePoints::without_faults(scenario, design.files()) {
             Ok(mut search) => {
-                search.search(&hosts(scenario));
+                search.search(&hosts(scenario), design.files());
                 let warning =
                     Diagnostic::warning("audit-losses-untried").value("count", search.untried);
                 (search.found, (search.untried > 0).then_some(warning))

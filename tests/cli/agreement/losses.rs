@@ -81,3 +81,26 @@ fn an_audit_finds_shared_storage_and_a_site_with_the_majority() {
     assert_says("audit vms.toml --no-cost", "shared storage san stops");
     assert_says("audit sites.toml --no-cost", "the site a stops");
 }
+
+/// Patching drains each node, and leaves both pods on one. Without it, etcd has no quorum to move them.
+#[test]
+fn two_kubernetes_nodes_tolerate_no_loss_after_patching() {
+    let file = folder("agreement-patched").join("pair.toml");
+    run_with("new kubernetes --nodes 2 -o", Some(&file));
+    for command in [
+        "compare --set nodes=1,2 --replications 2 --horizon 1d --details",
+        "explore --lost 1 --order 0 --service web --details",
+    ] {
+        let said = run_with(command, Some(&file)).stdout;
+        assert!(
+            Vec::from_iter(said.split_whitespace())
+                .join(" ")
+                .contains("but not once maintenance"),
+            "{said}"
+        );
+    }
+    assert_eq!(
+        claim(file.to_str().unwrap(), &[], "survives(web, any 1 down)")["verdict"],
+        "refuted"
+    );
+}

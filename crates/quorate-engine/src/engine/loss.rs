@@ -4,6 +4,7 @@
 use super::backtest::luck_timers;
 use super::critical_path::{CausalTrace, Wait};
 use super::event_loop::{EventLoop, SimulationError};
+use super::replay::begin_round;
 use crate::automaton::{Command, Nanos, Node, NodeCommand, NodeSet, State};
 use crate::engine::budget;
 use crate::model::Model;
@@ -22,6 +23,8 @@ pub enum Loss {
 const FIRST_LOSS: Nanos = Nanos(3_600_000_000_000);
 /// Time allowed for reactions: one day. A cluster that is still cycling is read as it is then.
 const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
+/// Time allowed for a round of maintenance: a week.
+pub const ROUND: Nanos = Nanos(7 * MAX_REACTION_TIME.0);
 /// A service that has recovered and then worked for this long has completed its failover.
 const SETTLED: Nanos = Nanos(300_000_000_000);
 /// Number of events after which a reaction counts as endless.
@@ -150,6 +153,36 @@ impl<'m, const W: usize> Injector<'m, W> {
         }
         self.count_work();
         Ok(longest)
+    }
+
+    /// Powers off nodes after one round of each of these maintenances, which can leave roles and
+    /// workloads elsewhere than at the start. Returns the recovery time of each service that was up.
+    pub fn power_off_after(
+        &mut self,
+        maintenances: &[&str],
+        nodes: NodeSet<W>,
+    ) -> Result<Vec<(usize, Option<Nanos>)>, SimulationError> {
+        let mut at = self.begin(0)?;
+        for name in maintenances {
+            self.event_loop.obey(at, &begin_round(name, false))?;
+            at = stabilise(&mut self.event_loop, at + ROUND.since(MAX_REACTION_TIME))?;
+        }
+        let services = self.event_loop.model().services();
+        let up = Vec::from_iter(
+            (0..services.len())
+                .filter(|index| !services[*index].read(self.event_loop.state()).is_down()),
+        );
+        let recoveries = self.inject(at, NodeCommand::PowerOff, nodes)?;
+        self.count_work();
+        Ok(up
+            .into_iter()
+            .map(|index| {
+                (
+                    index,
+                    recoveries[index].as_ref().map(|recovery| recovery.time),
+                )
+            })
+            .collect())
     }
 
     /// Returns a time by which the healthy cluster is quiescent.

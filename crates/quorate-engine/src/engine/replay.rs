@@ -355,11 +355,7 @@ impl<const W: usize> Lookup<'_, W> {
             return Err(ScenarioError::at(at, message, "cannot be bad")
                 .help("describe a bad release in the scenario: bad = { probability = 0, rollback = \"30min\" }"));
         }
-        Ok(Command::Operator {
-            protocol: format!("maintenance.{name}"),
-            action: if bad { "begin_bad" } else { "begin" }.to_owned(),
-            nodes: NodeSet::EMPTY,
-        })
+        Ok(begin_round(name, bad))
     }
 
     fn operator(
@@ -641,5 +637,14 @@ impl<'a, 'm, const W: usize> ScriptDraws<'a, 'm, W> {
         let stream = crate::automaton::StreamId::of_timer(crate::automaton::Timer(0));
         let delay = crate::automaton::Delay::Uniform { low, high };
         self.event_loop.streams().delay(delay, stream)
+    }
+}
+
+/// The command that starts a round of a maintenance, with a good release or a `bad` one.
+pub(super) fn begin_round<const W: usize>(name: &str, bad: bool) -> Command<W> {
+    Command::Operator {
+        protocol: format!("maintenance.{name}"),
+        action: if bad { "begin_bad" } else { "begin" }.to_owned(),
+        nodes: NodeSet::EMPTY,
     }
 }

@@ -5,6 +5,7 @@ use crate::engine::budget::{self, Meter};
 use crate::engine::chronicle::{Chronicle, Incident, IncidentKind};
 use crate::engine::event_loop::EventLoop;
 use crate::engine::replay::{self, Plan, Witness};
+use crate::experiment::node_loss::is_in_time;
 use crate::experiment::replay::{Timeline, is_selected, timeline_of};
 use crate::experiment::trajectory::is_served;
 use crate::model::{Model, build, with_width};
@@ -120,7 +121,7 @@ impl<const W: usize> Replayer for Built<W> {
             if down.last > observer.last_fault + GRACE {
                 harms.insert(outage.clone(), down.total.seconds());
             }
-            if down.last > observer.last_fault + self.scenario.recovery_deadline {
+            if !is_in_time(&self.scenario, Some(down.last.since(observer.last_fault))) {
                 late.push(service.name.clone());
             }
             downtimes.insert(outage, down.total.seconds());

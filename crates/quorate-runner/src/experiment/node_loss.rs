@@ -1,10 +1,12 @@
 //! How many nodes one service may lose. Nothing else fails or is repaired. The losses are power
-//! losses, as in `explore`, and the scenario's recovery deadline judges them.
+//! losses, as in `explore`, and the scenario's recovery deadline judges them. They start from the initial
+//! state, and from the one that maintenance leaves.
 
 use crate::automaton::{Nanos, Node, NodeSet};
 use crate::diagnostic::Diagnostic;
 use crate::engine::event_loop::SimulationError;
 use crate::engine::loss::Injector;
+pub use crate::engine::loss::ROUND;
 use crate::experiment::choices::{self, binomial};
 use crate::model::{Model, build, with_width};
 use crate::runner::RunError;
@@ -14,6 +16,8 @@ use std::sync::atomic::AtomicBool;
 
 /// Larger losses are not tried.
 const MAX_LOSSES: usize = 400;
+/// A round of maintenance costs as much as many losses, so this many of each size are tried after one.
+const MAX_LOSSES_AFTER_ROUND: usize = 24;
 /// Nodes of one group that are tried for a late recovery.
 const PER_GROUP: usize = 8;
 
@@ -24,6 +28,8 @@ pub struct Tolerance {
     pub tolerates_only_crashes: bool,
     /// The smallest simultaneous loss that it does not survive, if one was found.
     pub fatal: Vec<usize>,
+    /// Says so if it does survive that at the start.
+    pub warning: Option<Diagnostic>,
 }
 
 /// `crashes` are those of the service with this index.
@@ -75,7 +81,7 @@ pub(super) fn first_late<const W: usize>(
         let time = injector
             .power_off(service, &[set_of(lost)], 0)
             .map_err(|error| RunError::of_replication(0, error))?;
-        if let Some(time) = time.filter(|time| *time > scenario.recovery_deadline) {
+        if let Some(time) = time.filter(|time| !is_in_time(scenario, Some(*time))) {
             let warning = Diagnostic::warning("explore-slow-recovery")
                 .service(&scenario.services[service].name)
                 .value(
@@ -91,6 +97,75 @@ pub(super) fn first_late<const W: usize>(
     Ok(None)
 }
 
+/// The maintenances whose rounds can move roles and workloads, by name.
+pub fn rounds(scenario: &Scenario) -> Vec<&str> {
+    let recurring = scenario
+        .maintenances
+        .iter()
+        .filter(|spec| spec.every.mean().is_finite() && !scenario.protocols.is_empty());
+    recurring.map(|spec| spec.name.as_str()).collect()
+}
+
+/// The losses that a service survives at the start but not after those [`rounds`]: the index of each,
+/// with that of the service.
+pub fn fatal_after_rounds(
+    (scenario, files): (&Scenario, &dyn Files),
+    losses: &[Vec<usize>],
+    seed: u64,
+    stop: &AtomicBool,
+) -> Result<Vec<(usize, usize)>, RunError> {
+    if rounds(scenario).is_empty() {
+        return Ok(Vec::new());
+    }
+    with_width!(scenario, W => {
+        let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+        after_rounds(&mut Injector::new(&model, seed, stop), scenario, losses)
+            .map_err(|error| RunError::of_replication(0, error))
+    })
+}
+
+/// See [`fatal_after_rounds`].
+pub(super) fn after_rounds<const W: usize>(
+    injector: &mut Injector<'_, W>,
+    scenario: &Scenario,
+    losses: &[Vec<usize>],
+) -> Result<Vec<(usize, usize)>, SimulationError> {
+    let (rounds, mut fatal) = (rounds(scenario), Vec::new());
+    let step = losses.len().div_ceil(MAX_LOSSES_AFTER_ROUND).max(1);
+    for (index, lost) in losses
+        .iter()
+        .enumerate()
+        .step_by(step)
+        .filter(|_| !rounds.is_empty())
+    {
+        for (service, time) in injector.power_off_after(&rounds, set_of(lost))? {
+            if !is_in_time(scenario, time)
+                && is_in_time(scenario, injector.power_off(service, &[set_of(lost)], 0)?)
+            {
+                fatal.push((index, service));
+            }
+        }
+    }
+    Ok(fatal)
+}
+
+pub(super) fn fatal_after_rounds_warning(
+    (scenario, service): (&Scenario, usize),
+    lost: &[usize],
+) -> Diagnostic {
+    Diagnostic::warning("loss-fatal-after-maintenance")
+        .service(&scenario.services[service].name)
+        .value(
+            "nodes",
+            Vec::from_iter(lost.iter().map(|node| &scenario.nodes[*node].name)),
+        )
+}
+
+/// Whether a service has survived a loss from which it takes this long to recover, if it does.
+pub fn is_in_time(scenario: &Scenario, recovery: Option<Nanos>) -> bool {
+    recovery.is_some_and(|time| time <= scenario.recovery_deadline)
+}
+
 fn set_of<const W: usize>(nodes: &[usize]) -> NodeSet<W> {
     nodes.iter().map(|node| Node(*node as u16)).collect()
 }
@@ -99,19 +174,21 @@ struct Trials<'m, const W: usize> {
     injector: Injector<'m, W>,
     service: usize,
     nodes: usize,
-    deadline: Nanos,
+    scenario: &'m Scenario,
     /// The simultaneous loss that the service has not survived.
     fatal: Vec<usize>,
+    is_fatal_after_round: bool,
 }
 
 impl<'m, const W: usize> Trials<'m, W> {
-    fn new(scenario: &Scenario, injector: Injector<'m, W>, service: usize) -> Self {
+    fn new(scenario: &'m Scenario, injector: Injector<'m, W>, service: usize) -> Self {
         Trials {
             injector,
             service,
             nodes: scenario.machines(),
-            deadline: scenario.recovery_deadline,
+            scenario,
             fatal: Vec::new(),
+            is_fatal_after_round: false,
         }
     }
 
@@ -122,12 +199,16 @@ impl<'m, const W: usize> Trials<'m, W> {
             false => [(0, false); 2],
         };
         let slowest_s = crashes.times_s.last().filter(|_| !crashes.is_any_fatal);
-        let tolerates_crashes = slowest_s.is_some_and(|time| *time <= self.deadline.seconds());
+        let tolerates_crashes = !self.is_fatal_after_round
+            && is_in_time(self.scenario, slowest_s.copied().map(Nanos::from_seconds));
         Ok(Tolerance {
             tolerates_only_crashes: tolerates_crashes && at_once.0 == 0,
             at_once: at_once.0,
             in_sequence: in_sequence.0,
             may_tolerate_more: at_once.1 || in_sequence.1,
+            warning: self
+                .is_fatal_after_round
+                .then(|| fatal_after_rounds_warning((self.scenario, self.service), &self.fatal)),
             fatal: self.fatal,
         })
     }
@@ -156,7 +237,7 @@ impl<'m, const W: usize> Trials<'m, W> {
     fn survives(&mut self, lost: usize, in_sequence: bool) -> Result<bool, SimulationError> {
         let is_complete = self.is_complete(lost, in_sequence);
         let sets = choices::of(self.nodes, lost, MAX_LOSSES);
-        let losses = sets.into_iter().flat_map(|set| match in_sequence {
+        let losses = sets.iter().cloned().flat_map(|set| match in_sequence {
             true if is_complete => permutations(&set),
             true => vec![set.iter().map(|node| vec![*node]).collect()],
             false => vec![vec![set]],
@@ -164,14 +245,21 @@ impl<'m, const W: usize> Trials<'m, W> {
         for (trial, rounds) in (0..).zip(losses) {
             let sets = Vec::from_iter(rounds.iter().map(|nodes| set_of(nodes)));
             let time = self.injector.power_off(self.service, &sets, trial)?;
-            if time.is_none_or(|time| time > self.deadline) {
+            if !is_in_time(self.scenario, time) {
                 if !in_sequence {
                     self.fatal = rounds.concat();
                 }
                 return Ok(false);
             }
         }
-        Ok(true)
+        if in_sequence {
+            return Ok(true);
+        }
+        let fatal = after_rounds(&mut self.injector, self.scenario, &sets)?;
+        if let Some((loss, _)) = fatal.iter().find(|(_, service)| *service == self.service) {
+            (self.fatal, self.is_fatal_after_round) = (sets[*loss].clone(), true);
+        }
+        Ok(!self.is_fatal_after_round)
     }
 }
 

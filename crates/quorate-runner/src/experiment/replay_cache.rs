@@ -83,7 +83,7 @@ pub struct ReplayCache<'a> {
     known: HashMap<Key, Played>,
     small: Models<1>,
     large: Models<16>,
-    stop: &'a AtomicBool,
+    pub stop: &'a AtomicBool,
 }
 
 impl<'a> ReplayCache<'a> {

@@ -327,7 +327,7 @@ impl Judge<'_> {
             design,
             script: script(
                 LossOrder::AtOnce,
-                &nodes,
+                (&[], &nodes),
                 false,
                 self.designs[design].scenario.recovery_deadline,
             ),

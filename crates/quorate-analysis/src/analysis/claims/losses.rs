@@ -9,6 +9,7 @@ use super::changes::Change;
 use super::finding::{About, Example, Fact, LossFound, Truth};
 use crate::automaton::Nanos;
 use crate::experiment::choices::{self, binomial};
+use crate::experiment::node_loss::{self, ROUND};
 use crate::experiment::replay_cache::{Course, Observed, ReplayCache, Script};
 use crate::model::measure::Condition as State;
 use crate::runner::RunError;
@@ -17,6 +18,7 @@ use crate::scenario::claims::written;
 use crate::scenario::faults::{self, FaultScript};
 use std::fmt::Write;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 /// The time of the first loss, after the cluster has started up.
 const FIRST_LOSS_S: u64 = 3_600;
@@ -149,9 +151,9 @@ impl Question<'_> {
         };
         // A return or a further fault has an outage of its own.
         let has_deadline = self.asked != Asked::Returns && self.change.is_none();
-        let deadline_s = self.design.1.scenario.recovery_deadline.seconds();
+        let outage = Nanos::from_seconds((course.longest_outage_s(worst) - ROUNDING_S).max(0.0));
         course.at_end() <= worst
-            && (!has_deadline || course.longest_outage_s(worst) <= deadline_s + ROUNDING_S)
+            && (!has_deadline || node_loss::is_in_time(&self.design.1.scenario, Some(outage)))
     }
 
     fn play(
@@ -180,6 +182,30 @@ impl Question<'_> {
         Ok(found.collect())
     }
 
+    /// See [`node_loss::fatal_after_rounds`].
+    fn fatal_after_rounds(
+        &self,
+        how: LossOrder,
+        choices: &[Vec<String>],
+        stop: &AtomicBool,
+    ) -> Result<Vec<(usize, usize)>, RunError> {
+        let (design, names) = (self.design.1, self.design.1.nodes());
+        if how == LossOrder::CutOff || self.asked == Asked::Returns || self.change.is_some() {
+            return Ok(Vec::new());
+        }
+        let indices = |lost: &Vec<String>| {
+            (0..names.len())
+                .filter(|node| lost.contains(&names[*node]))
+                .collect()
+        };
+        node_loss::fatal_after_rounds(
+            (&design.scenario, design.files),
+            &Vec::from_iter(choices.iter().map(indices)),
+            self.seed,
+            stop,
+        )
+    }
+
     /// Replays the loss of each choice of nodes.
     fn courses(
         &self,
@@ -189,8 +215,17 @@ impl Question<'_> {
     ) -> Result<Vec<Replayed>, RunError> {
         let back = self.asked == Asked::Returns;
         let mut scripts: Vec<(&Vec<String>, String, FaultScript)> = Vec::new();
-        for nodes in choices {
-            let text = script(how, nodes, back, self.design.1.scenario.recovery_deadline);
+        let (scenario, fragile) = (
+            &self.design.1.scenario,
+            self.fatal_after_rounds(how, choices, plays.stop)?,
+        );
+        for (index, nodes) in choices.iter().enumerate() {
+            let rounds = if fragile.contains(&(index, self.service)) {
+                node_loss::rounds(scenario)
+            } else {
+                Vec::new()
+            };
+            let text = script(how, (&rounds, nodes), back, scenario.recovery_deadline);
             let read = faults::script("loss.toml", &text).map_err(RunError::Scenario)?;
             match self.change.map(|change| change.apply(&read)) {
                 None => scripts.push((nodes, text, read)),
@@ -249,8 +284,14 @@ impl Question<'_> {
     }
 }
 
-/// A fault script that loses these nodes, and brings them back where that is asked.
-pub fn script(how: LossOrder, nodes: &[String], back: bool, deadline: Nanos) -> String {
+/// A fault script that loses these nodes after these rounds of maintenance, and brings them back
+/// where that is asked.
+pub fn script(
+    how: LossOrder,
+    (rounds, nodes): (&[&str], &[String]),
+    back: bool,
+    deadline: Nanos,
+) -> String {
     let settling_s = SETTLING_S + deadline.seconds() as u64;
     let list = |nodes: &[String]| {
         let quoted: Vec<String> = nodes.iter().map(|node| format!("\"{node}\"")).collect();
@@ -272,8 +313,17 @@ pub fn script(how: LossOrder, nodes: &[String], back: bool, deadline: Nanos) -> 
         if back { ", and return" } else { "" }
     );
     let losses = stages.len() as u64;
-    let end = FIRST_LOSS_S + JITTER_S + settling_s * (losses + u64::from(back));
+    let round_s = |index: usize| FIRST_LOSS_S + index as u64 * ROUND.seconds() as u64;
+    let first_s = round_s(rounds.len());
+    let end = first_s + JITTER_S + settling_s * (losses + u64::from(back));
     let _ = writeln!(text, "until = \"{end}s\"");
+    for (index, name) in rounds.iter().enumerate() {
+        let _ = write!(
+            text,
+            "\n[[fault]]\nat = \"{}s\"\ndo = \"maintain\"\nname = \"{name}\"\n",
+            round_s(index)
+        );
+    }
     let mut fault = |verb: &str, at: u64, nodes: &[String]| {
         let late = at + JITTER_S;
         let _ = write!(
@@ -283,10 +333,10 @@ pub fn script(how: LossOrder, nodes: &[String], back: bool, deadline: Nanos) -> 
         );
     };
     for (index, stage) in stages.iter().enumerate() {
-        fault(lose, FIRST_LOSS_S + settling_s * index as u64, stage);
+        fault(lose, first_s + settling_s * index as u64, stage);
     }
     if back {
-        fault(bring, FIRST_LOSS_S + settling_s * losses, nodes);
+        fault(bring, first_s + settling_s * losses, nodes);
     }
     text
 }
@@ -316,7 +366,12 @@ mod tests {
             LossOrder::CutOff,
         ] {
             for back in [false, true] {
-                let text = script(how, &names(&["a", "b"]), back, Nanos::SECOND);
+                let text = script(
+                    how,
+                    (&["patching"], &names(&["a", "b"])),
+                    back,
+                    Nanos::SECOND,
+                );
                 let read = faults::script("loss.toml", &text);
                 assert!(read.is_ok(), "{text}");
             }

@@ -215,6 +215,7 @@ impl DesignFigures {
         self.may_tolerate_more = found.may_tolerate_more;
         self.tolerates_only_crashes = found.tolerates_only_crashes;
         self.weakest_tier = entrant.tier_of(&found.fatal);
+        self.diagnostics.extend(found.warning);
     }
 
     /// The busiest node at the peak, as `load` finds it; without a demand, the growth of its share.

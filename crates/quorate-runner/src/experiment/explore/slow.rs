@@ -1,5 +1,5 @@
-//! Losses after which a service works again by itself, but after the deadline. The search sees the
-//! quiescent state alone, so these are simulated.
+//! Losses after which a service works again by itself, but after the deadline, or only in a new
+//! cluster. The search sees the quiescent state alone and starts from the initial one, so these are simulated.
 
 use super::outcome::{Findings, Survival};
 use crate::diagnostic::Diagnostic;
@@ -11,6 +11,7 @@ use crate::model::measure::Condition;
 use crate::runner::RunError;
 use crate::scenario::Scenario;
 use crate::sort::Sort;
+use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
 /// The losses that are simulated for each service, the smallest first.
@@ -28,9 +29,7 @@ pub(super) fn warnings<const W: usize>(
     };
     let mut rows = Vec::from_iter(found.survivability.iter().filter(may_be_slow));
     rows.order_by_key(|row| row.lost.len());
-    if rows.is_empty() {
-        return Ok(Vec::new());
-    }
+
     let mut injector = Injector::new(model, found.seed, stop);
     let node = |name: &String| Some(model.blueprint().node_named(name)?.index());
     let mut warnings = Vec::new();
@@ -45,6 +44,28 @@ pub(super) fn warnings<const W: usize>(
             (scenario, index),
             &losses,
         )?);
+    }
+    let at_once = found
+        .survivability
+        .iter()
+        .filter(|row| row.how == LossOrder::AtOnce.words());
+    let mut losses: Vec<Vec<usize>> = at_once
+        .map(|row| row.lost.iter().filter_map(node).collect())
+        .collect();
+    losses.order_by_key(Vec::len);
+    let mut warned = BTreeSet::new();
+    for same_size in losses.chunk_by(|a, b| a.len() == b.len()) {
+        let fatal = node_loss::after_rounds(&mut injector, scenario, same_size)
+            .map_err(|error| RunError::of_replication(0, error))?;
+        for (loss, service) in fatal
+            .into_iter()
+            .filter(|(_, service)| warned.insert(*service))
+        {
+            warnings.push(node_loss::fatal_after_rounds_warning(
+                (scenario, service),
+                &same_size[loss],
+            ));
+        }
     }
     Ok(warnings)
 }

@@ -4,15 +4,17 @@
 use super::cases::{Step, step};
 use super::outcome::FaultKind;
 use super::{BUDGET, REPLICATIONS, unrepaired, words};
-use crate::automaton::KillTarget;
+use crate::automaton::{KillTarget, Nanos};
 use crate::data::words::Text;
 use crate::engine::budget::Meter;
 use crate::experiment::harm::{self, Replayer};
+use crate::experiment::node_loss::{self, ROUND};
 use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::error::{Origin, Result};
-use crate::scenario::faults::{Action, Verb};
+use crate::scenario::faults::{Action, FaultScript, Verb};
 use crate::scenario::{CLIENTS, Files, Scenario, document};
 use crate::sort::Sort;
+use std::sync::atomic::AtomicBool;
 
 /// What is lost, by indices into the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,6 +54,8 @@ pub struct SinglePoints<'a> {
     pub found: Vec<SinglePoint>,
     /// The losses that were beyond the budget, or whose replay did not finish.
     pub untried: usize,
+    /// Whether losses follow a round of each maintenance.
+    is_after_rounds: bool,
 }
 
 impl<'a> SinglePoints<'a> {
@@ -73,13 +77,14 @@ impl<'a> SinglePoints<'a> {
             meter,
             found: Vec::new(),
             untried: 0,
+            is_after_rounds: false,
         };
         search.lose(Loss::Nothing, &[]);
         Ok(search)
     }
 
     /// Tries every loss. `hosts` are the components that stand for machines.
-    pub fn search(&mut self, hosts: &[usize]) {
+    pub fn search(&mut self, hosts: &[usize], files: &dyn Files) {
         let scenario = self.scenario;
         let nodes = 0..scenario.machines();
         for &host in hosts {
@@ -88,6 +93,7 @@ impl<'a> SinglePoints<'a> {
         for node in nodes.clone() {
             self.lose(Loss::Machine(node), &[]);
         }
+        self.search_after_rounds(files);
         let sites = scenario.sites();
         for (index, site) in sites.iter().enumerate().filter(|_| sites.len() > 1) {
             if !hosts
@@ -121,6 +127,47 @@ impl<'a> SinglePoints<'a> {
                 self.lose(Loss::Path(a, Some(b)), &[a, b]);
             }
         }
+    }
+
+    /// Adds the machines that only a new cluster can lose.
+    fn search_after_rounds(&mut self, files: &dyn Files) {
+        let losses = Vec::from_iter((0..self.scenario.machines()).map(|node| vec![node]));
+        let fatal = node_loss::fatal_after_rounds(
+            (self.scenario, files),
+            &losses,
+            self.scenario.run.seed,
+            &AtomicBool::new(false),
+        );
+        self.untried += usize::from(fatal.is_err());
+        self.is_after_rounds = true;
+        for (node, _) in fatal.into_iter().flatten() {
+            self.lose(Loss::Machine(node), &[]);
+        }
+        self.is_after_rounds = false;
+    }
+
+    fn script(&self, loss: Loss) -> FaultScript {
+        let rounds = node_loss::rounds(self.scenario)
+            .into_iter()
+            .filter(|_| self.is_after_rounds);
+        let mut steps = Vec::from_iter(rounds.map(|name| {
+            step(
+                FaultKind::BadRelease,
+                Action::Maintain {
+                    name: (name.to_owned(), self.origin.clone()),
+                    bad: false,
+                },
+                None,
+            )
+        }));
+        let rounds = steps.len();
+        steps.extend(self.steps(loss));
+        for (index, step) in steps.iter_mut().enumerate() {
+            step.at = step.at + Nanos(ROUND.0 * index.min(rounds) as u64);
+        }
+        let mut script = unrepaired(&steps).script(&self.origin);
+        script.until = script.until + self.scenario.recovery_deadline.since(harm::GRACE);
+        script
     }
 
     fn steps(&self, loss: Loss) -> Vec<Step> {
@@ -187,8 +234,7 @@ impl<'a> SinglePoints<'a> {
     }
 
     fn replay(&mut self, loss: Loss, machines: &[usize]) -> Option<()> {
-        let mut script = unrepaired(&self.steps(loss)).script(&self.origin);
-        script.until = script.until + self.scenario.recovery_deadline.since(harm::GRACE);
+        let script = self.script(loss);
         // Elections are random, so the lost machine is the leader in only some replications.
         let replications = match loss {
             Loss::Path(..) => 1,

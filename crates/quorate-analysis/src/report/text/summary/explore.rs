@@ -136,15 +136,15 @@ fn fewest_lost(found: &Exploration, service: &str, ways: &[LossOrder]) -> Option
         .min()
 }
 
-/// The nodes of each loss from which a service recovers too late.
+/// The nodes of each loss from which a service recovers too late, or only in a new cluster.
 fn late_losses<'a>(
     found: &'a Exploration,
     service: &'a str,
 ) -> impl Iterator<Item = &'a Vec<serde_json::Value>> {
-    let warnings = found
-        .diagnostics
-        .iter()
-        .filter(|warning| warning.is("explore-slow-recovery") && warning.concerns(service));
+    let warnings = found.diagnostics.iter().filter(|warning| {
+        (warning.is("explore-slow-recovery") || warning.is("loss-fatal-after-maintenance"))
+            && warning.concerns(service)
+    });
     warnings.filter_map(|warning| warning.values.get("nodes")?.as_array())
 }
 
