@@ -73,3 +73,14 @@ fn a_price_of_nothing_gets_the_nearest_name() {
         "`node_hosts` of the price list prices nothing; did you mean `node_host`?",
     );
 }
+
+#[test]
+fn autoscaled_servers_are_not_free() {
+    let compared = text(
+        "compare web.toml --set nodes=3,4 --set service.site.demand.autoscale={max=8,delay='5min'} --replications 4",
+    );
+    assert!(
+        compared.contains("Costs leave out autoscaling"),
+        "{compared}"
+    );
+}

@@ -335,6 +335,10 @@ fn paid_parts(scenario: &Scenario) -> Vec<PaidPart> {
     services
         .map(|service| part(&service.name, service.is_component))
         .chain(components.filter(|part| part.price_per_year.is_some()))
+        .chain(
+            (!scenario.autoscaled_services().is_empty())
+                .then(|| part(&"autoscaling".to_owned(), false)),
+        )
         .collect()
 }
 
