@@ -263,7 +263,7 @@ pub fn report(outcome: &RunOutcome, target: impl Fn(&str) -> Option<f64>) -> Slo
     let services = outcome.services.iter().filter_map(|(name, service)| {
         let target = target(name)?;
         let (measure, months, bad) = match &service.load {
-            Some(load) => (REQUESTS, &load.months, load.failed_share),
+            Some(load) => (REQUESTS, &load.months, service.failed_share_with_outages()),
             None => ("time", &service.months, service.unavailability),
         };
         let confidence = outcome.confidence;
@@ -273,7 +273,10 @@ pub fn report(outcome: &RunOutcome, target: impl Fn(&str) -> Option<f64>) -> Slo
             target,
             measure,
             availability: service.availability,
-            request_availability: service.request_availability,
+            request_availability: service
+                .load
+                .as_ref()
+                .map_or(service.request_availability, |_| bad.complement()),
             month,
             year,
             time_budget_used: service.unavailability.scaled(1.0 / allowed),

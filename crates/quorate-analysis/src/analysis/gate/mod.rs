@@ -336,7 +336,10 @@ impl<'a> Search<'a> {
                 let share = self.records.share_within(&forecast, rule::allowed(check));
                 rule::by_probability(check, share, required);
             }
-            if check.verdict != GateVerdict::Undecided || !self.affords(HALVING * events) {
+            if check.verdict != GateVerdict::Undecided
+                || self.has_failed()
+                || !self.affords(HALVING * events)
+            {
                 break;
             }
         }

@@ -30,11 +30,7 @@ impl Records<'_> {
             Entry::Occupied(known) => return Ok((known.into_mut(), 0)),
             Entry::Vacant(entry) => entry,
         };
-        let evaluator = self
-            .designs
-            .evaluator
-            .sized(replications)
-            .with_confidence(self.config.confidence);
+        let evaluator = self.designs.evaluator.sized(replications);
         let record = evaluator.availability(self.designs.all[side], self.observer)?;
         if record.interrupted {
             return Err(RunError::Interrupted);
@@ -58,6 +54,7 @@ impl Records<'_> {
                 events,
             ));
         }
+        let confidence = self.config.confidence;
         let unseen = unseen_bound(self.designs.all[side], &check.service, &self.config)?;
         let (record, events) = self.record(side, replications)?;
         let is_doubtful = record
@@ -68,6 +65,7 @@ impl Records<'_> {
             .service(&check.service)
             .and_then(|found| found.unavailability_method);
         let found = bad_share(record, check)
+            .map(|share| widened(share, confidence))
             .zip(method)
             .map(|(share, method)| match method {
                 MeanMethod::Solve => (share, GateMethod::Solve),
@@ -81,7 +79,10 @@ impl Records<'_> {
                     GateMethod::Simulate,
                 ),
             });
-        Ok((found.filter(|_| !is_doubtful), events))
+        Ok((
+            found.filter(|(_, method)| *method == GateMethod::Simulate || !is_doubtful),
+            events,
+        ))
     }
 
     /// The forecast of the bad share if there is one, and the events spent.
@@ -167,6 +168,22 @@ impl Records<'_> {
             ..Estimate::exact(forecast.probability_within(limit), self.config.confidence)
         }
     }
+}
+
+/// An interval at a higher confidence level. It assumes exponential tails, as the bound on unobserved
+/// outages has, which is conservative for a normal mean.
+fn widened(share: Estimate, confidence: f64) -> Estimate {
+    let log_tail = |level: f64| libm::log(0.5 * (1.0 - level));
+    let end = |end: f64| {
+        share.estimate + (end - share.estimate) * log_tail(confidence) / log_tail(share.confidence)
+    };
+    Estimate {
+        low: end(share.low),
+        high: end(share.high),
+        confidence,
+        ..share
+    }
+    .clamped(0.0, 1.0)
 }
 
 fn bad_share(run: &RunOutcome, check: &GateCheck) -> Option<Estimate> {
