@@ -1,6 +1,7 @@
 //! Expected downtime, failed requests and RPO.
 
 use super::*;
+use ::quorate::report::page;
 
 #[test]
 fn the_headline_is_the_same_to_the_last_digit() {
@@ -89,4 +90,57 @@ fn verbose_names_each_stage() {
     ] {
         assert!(said.contains(stage), "{said}");
     }
+}
+
+#[test]
+fn a_quick_search_says_that_it_was_cut_short() {
+    let file = folder("agreement-quick").join("stack.toml");
+    run_with(
+        "new keepalived+haproxy+app+galera --layout tiered --profile none -o",
+        Some(&file),
+    );
+    let said = run_with(
+        "plan --target 99.99999% --effort quick --format json",
+        Some(&file),
+    )
+    .stdout;
+    assert!(said.contains("search-cut-short"));
+}
+
+#[test]
+fn a_report_shows_a_design_once_if_it_was_run_and_compared() {
+    let out = folder("agreement-once");
+    run_with("run sites.toml --replications 4 --out", Some(&out));
+    run_with(
+        "compare sites.toml --set nodes=2,3 --replications 4 --out",
+        Some(&out),
+    );
+    let mut results = page::Results::default();
+    for kind in ["run", "compare"] {
+        results
+            .add(
+                kind,
+                &std::fs::read_to_string(out.join(format!("{kind}.json"))).unwrap(),
+            )
+            .unwrap();
+    }
+    let settings = page::Settings {
+        title: None,
+        language: "en",
+        service: None,
+    };
+    assert_eq!(
+        page::data(&results, None, &settings)["designs"]
+            .as_array()
+            .unwrap()
+            .len(),
+        2
+    );
+}
+
+#[test]
+fn a_large_design_gets_a_few_runs_at_quick_effort() {
+    let run = json("run profile.toml --set nodes=60 --set run.horizon=100y --effort quick");
+    assert!(run.to_string().contains("forecast-beyond-quick"));
+    assert!(number(&run["replications"]) < 32.0);
 }

@@ -7,6 +7,7 @@
 //! Reference: W. M. McKeeman, "Differential Testing for Software", 1998.
 
 use crate::analysis::assumptions::Assumed;
+use crate::diagnostic::message;
 use crate::diagnostic::{Diagnostic, Severity, diagnosed};
 use crate::engine::solve::Limits;
 use crate::estimate::Estimate;
@@ -14,6 +15,7 @@ use crate::experiment::inspect;
 use crate::runner::incidents::{self, Incidents};
 use crate::runner::outcome::{EngineKind, SCHEMA};
 use crate::runner::rare::{self, Method};
+use crate::runner::select::PRECISION_LIMIT;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, solve};
 use crate::scenario::{Files, Scenario};
 use serde::Serialize;
@@ -149,18 +151,19 @@ pub fn answers(
     let sampled = incidents::suits(scenario, &config)
         .then(|| refusal(sample_incidents(&plain, scenario, files, &config, progress)));
     let sampled = sampled.transpose()?.map(|answer| ("incidents", answer));
+    let is_quick =
+        config.limit >= PRECISION_LIMIT && config.replications < scenario.run.replications;
+    // Under a realistic profile, its search for cut sets alone takes as long as several runs.
+    let split = if is_quick && sampled.is_some() {
+        Err(RunError::Rare(message("verify-left-out").to_string()))
+    } else {
+        progress.about("splitting");
+        rare::run(scenario, files, &few, Method::Splitting, progress)
+    };
+    progress.about("biasing and solver");
     let all = [
         ("simulate", Ok(plain)),
-        (
-            "splitting",
-            refusal(rare::run(
-                scenario,
-                files,
-                &few,
-                Method::Splitting,
-                progress,
-            ))?,
-        ),
+        ("splitting", refusal(split)?),
         (
             "biasing",
             refusal(rare::run(scenario, files, &few, Method::Biasing, progress))?

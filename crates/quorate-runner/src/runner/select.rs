@@ -24,6 +24,7 @@
 //! See docs/explanation/methods.md#engine-selection.
 
 use super::incidents::{self, Plan};
+use super::method::MeanMethod;
 use super::outcome::{EngineKind, ServiceOutcome};
 use super::part::restricted_to;
 use super::precision::{MOSTLY_UP, is_narrow, is_precise, needs_incidents};
@@ -518,6 +519,48 @@ pub fn refine(
     refine_others(outcome, (&refiner, scenario), wanted, budget, observer)
 }
 
+/// [`refine`] for one service of one of many variants. With cluster software, splitting takes several
+/// times as long as incident sampling, so it comes second.
+pub(super) fn refine_variant(
+    outcome: &mut RunOutcome,
+    (scenario, files): (&Scenario, &dyn Files),
+    config: &RunConfig,
+    service: &str,
+    observer: &dyn ProgressObserver,
+) -> Result<(), RunError> {
+    let (budget, is_asked) = (Budget::AMONG_MANY, &|name: &str| name == service);
+    refine(
+        outcome,
+        scenario,
+        files,
+        config,
+        is_asked,
+        &Budget {
+            events: 0,
+            ..budget
+        },
+        observer,
+    )?;
+    let refiner = Refiner::new(scenario, files, config, observer);
+    if !scenario.protocols.is_empty()
+        && !outcome.interrupted
+        && outcome.service(service).is_some_and(needs_incidents)
+    {
+        refiner.incidents_last(
+            outcome,
+            &[service.to_owned()],
+            config.replications.min(budget.split),
+        )?;
+    }
+    match outcome
+        .service(service)
+        .and_then(|found| found.unavailability_method)
+    {
+        Some(MeanMethod::Incidents) => Ok(()),
+        _ => refine_others(outcome, (&refiner, scenario), is_asked, &budget, observer),
+    }
+}
+
 /// Refines the means that are still imprecise, by splitting, more replications or incidents.
 fn refine_others(
     outcome: &mut RunOutcome,
@@ -526,7 +569,7 @@ fn refine_others(
     budget: &Budget,
     observer: &dyn ProgressObserver,
 ) -> Result<(), RunError> {
-    if outcome.interrupted {
+    if outcome.interrupted || outcome.replications == 0 {
         return Ok(());
     }
     let is_stopped = || observer.stop().load(Ordering::Relaxed);

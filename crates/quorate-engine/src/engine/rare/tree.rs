@@ -319,6 +319,8 @@ impl<'m, const W: usize> Splitter<'m, W> {
         if trajectory.timers.now() == Nanos::ZERO && trajectory.frames.is_empty() {
             self.consider(trajectory);
         }
+        // Windows that are far too short for their level pass without any event.
+        let mut empty_windows = 0;
         while self.failure.is_none() {
             let timers = &mut trajectory.timers;
             let next = timers.queue.peek_before(self.end);
@@ -327,6 +329,10 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 .filter(|until| next.is_none_or(|(time, _)| *until < time));
             if let Some(until) = checkpoint {
                 timers.queue.advance_to(until);
+                empty_windows += 1;
+                if empty_windows > self.watchdog.max_events() {
+                    self.failure = Some(self.too_large());
+                }
             } else if let Some((time, timer)) = next {
                 self.step(trajectory, time, timer);
             } else {

@@ -5,6 +5,7 @@
 mod allowance;
 pub mod cases;
 mod glance;
+mod large;
 pub mod savings;
 mod sequential;
 pub mod variants;
@@ -15,7 +16,7 @@ pub use glance::glance;
 
 use super::forecaster::{Baseline, Forecaster, ServiceForecast};
 use super::part::Read;
-use super::request::Request;
+use super::request::{Preset, Request};
 use super::select::{self, Budget, Effort, Engine, EngineChoice};
 use super::share::Shares;
 use super::{
@@ -56,6 +57,7 @@ pub struct Evaluator {
     config: RunConfig,
     budget: Budget,
     purpose: Purpose,
+    is_quick: bool,
     forecaster: Option<Forecaster>,
 }
 
@@ -69,6 +71,10 @@ impl Evaluator {
         let config = request.effort(designs[0].0, u64::MAX);
         let mut evaluator = Evaluator {
             choice: request.asked()?,
+            // The row of a sweep states its replications in advance.
+            is_quick: request.level == Preset::Quick
+                && purpose != Purpose::Point
+                && select::takes_incidents(designs[0].0, &config),
             purpose,
             ..Evaluator::of_config(&config, designs)
         };
@@ -86,6 +92,7 @@ impl Evaluator {
             config: *config,
             budget: Budget::ALONE,
             purpose: Purpose::Baseline,
+            is_quick: false,
             forecaster: Forecaster::new(designs, config),
         }
     }
@@ -129,13 +136,6 @@ impl Evaluator {
         }
     }
 
-    /// With this confidence level at the central values. A forecast gives its interval at any level.
-    #[must_use]
-    pub fn with_confidence(mut self, confidence: f64) -> Evaluator {
-        self.config.confidence = confidence;
-        self
-    }
-
     /// For a check whose figures are not shown: simulation, which the small budget of a variant `refines`.
     #[must_use]
     pub fn rough(mut self, refines: bool) -> Evaluator {
@@ -175,6 +175,11 @@ impl Evaluator {
             observer.about("downtime");
             return self.central(design, observer);
         };
+        if self.is_quick
+            && let Some(run) = large::few_runs(design, &self.config, observer)?
+        {
+            return Ok(self.described(run, design.0));
+        }
         let stages = Shares::new(observer, 0, 2);
         let first = stages.begin("central values");
         let mut record = self.central(design, &first)?;
@@ -195,6 +200,10 @@ impl Evaluator {
             return self.availability(design, observer);
         }
         let part = read.of(design.0, design.1);
+        // A part with most of the software saves too little to risk a second run.
+        if self.refines() && 2 * part.protocols.len() > design.0.protocols.len() {
+            return self.availability(design, observer);
+        }
         // Imprecise services are refined together, from one budget.
         let unrefined = Evaluator {
             budget: Budget {
@@ -257,6 +266,13 @@ impl Evaluator {
         design: Design<'_>,
         observer: &dyn ProgressObserver,
     ) -> Result<bool, RunError> {
+        if record
+            .diagnostics
+            .iter()
+            .any(|warning| warning.is("forecast-beyond-quick"))
+        {
+            return Ok(false);
+        }
         self.sized(self.config.replications.saturating_mul(HALVING))
             .add_forecasts(record, design, observer)?;
         main_service::renew(record);

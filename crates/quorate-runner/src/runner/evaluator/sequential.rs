@@ -5,7 +5,8 @@
 //! paired confidence intervals).
 
 use crate::estimate::Estimate;
-use crate::runner::select::{self, Budget};
+use crate::runner::method::MeanMethod;
+use crate::runner::select;
 use crate::runner::{
     InterimAnalysis, PartialRun, ProgressObserver, RunConfig, RunError, RunOutcome, paired,
     run_until,
@@ -69,7 +70,12 @@ impl ChangeEvaluator<'_> {
         }
         // Other engines estimate outages that are too rare for plain simulation.
         let evaluation = self.refined(run, changed, progress)?;
-        if is_complete || self.is_enough(&evaluation, decides) {
+        // More replications would only lead to the same incidents again.
+        let is_sampled = evaluation
+            .run
+            .service(self.service)
+            .is_some_and(|found| found.unavailability_method == Some(MeanMethod::Incidents));
+        if is_complete || is_sampled || self.is_enough(&evaluation, decides) {
             return Ok(evaluation);
         }
         let remainder = InterimAnalysis {
@@ -105,9 +111,13 @@ impl ChangeEvaluator<'_> {
         changed: &Scenario,
         progress: &dyn ProgressObserver,
     ) -> Result<Evaluation, RunError> {
-        let (budget, asked) = (&Budget::AMONG_MANY, &|name: &str| name == self.service);
-        let (files, config) = (self.files, self.config);
-        select::refine(&mut run, changed, files, config, asked, budget, progress)?;
+        select::refine_variant(
+            &mut run,
+            (changed, self.files),
+            self.config,
+            self.service,
+            progress,
+        )?;
         Ok(self.with_saving(run))
     }
 

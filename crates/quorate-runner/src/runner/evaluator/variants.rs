@@ -74,7 +74,7 @@ impl Variants<'_> {
                         .is_some_and(|found| self.decides(&found.unavailability))
             };
             let run = self.simulate(part, config, self.pilot(), &is_enough)?;
-            let run = self.refined(run, part, &Budget::AMONG_MANY)?;
+            let run = self.refined(run, part)?;
             return Ok(Evaluation { run, saved: None });
         };
         let first = if self.stopping == Stopping::Early && paired::is_even(before, service) {
@@ -111,15 +111,26 @@ impl Variants<'_> {
         let saved = saved(&run);
         // Refinement is wasted on a change without effect.
         if saved.is_none_or(|saved| saved.low > 0.0) {
-            run = self.refined(run, part, &Budget::AMONG_MANY)?;
+            run = self.refined(run, part)?;
         }
         Ok(Evaluation { run, saved })
     }
 
     /// A longer run, for a design whose target is still open.
     pub fn extended(&self, part: &Scenario) -> Result<RunOutcome, RunError> {
-        let run = self.until_decided(part, Some(2 * self.config.replications), &Budget::ALONE)?;
-        self.refined(run, part, &Budget::ALONE)
+        let mut run =
+            self.until_decided(part, Some(2 * self.config.replications), &Budget::ALONE)?;
+        let is_asked = &|name: &str| name == self.service;
+        select::refine(
+            &mut run,
+            part,
+            self.files,
+            self.config,
+            is_asked,
+            &Budget::ALONE,
+            self.progress,
+        )?;
+        Ok(run)
     }
 
     fn decides(&self, share: &Estimate) -> bool {
@@ -203,20 +214,12 @@ impl Variants<'_> {
         Ok(run_until(part, self.files, config, analyses, self.progress)?.finish())
     }
 
-    fn refined(
-        &self,
-        mut run: RunOutcome,
-        part: &Scenario,
-        budget: &Budget,
-    ) -> Result<RunOutcome, RunError> {
-        let is_asked = &|name: &str| name == self.service;
-        select::refine(
+    fn refined(&self, mut run: RunOutcome, part: &Scenario) -> Result<RunOutcome, RunError> {
+        select::refine_variant(
             &mut run,
-            part,
-            self.files,
+            (part, self.files),
             self.config,
-            is_asked,
-            budget,
+            self.service,
             self.progress,
         )?;
         Ok(run)

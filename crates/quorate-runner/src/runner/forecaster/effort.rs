@@ -61,7 +61,12 @@ impl Effort {
         Effort {
             pilot_points: (first_points / 2).clamp(FEWEST_POINTS, POINTS as usize),
             first_points,
-            most_points: first_points.max(most as usize),
+            // Further points would make a rough forecast of a stack nearly as slow as a normal one.
+            most_points: if is_costly && replications < scenario.run.replications {
+                first_points
+            } else {
+                first_points.max(most as usize)
+            },
             error: ERROR / scale,
             plain_rounds: ((events / (plain + START_EVENTS.0)) as u64).clamp(1, MAX_ROUNDS),
             rounds,

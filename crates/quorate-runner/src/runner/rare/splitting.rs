@@ -38,6 +38,9 @@ const MAX_TREE_EVENTS: u64 = 200_000_000;
 /// Replications whose cost tells whether a pass fits its budget. They are no part of the estimate.
 const TRIALS: std::ops::Range<u64> = 1 << 48..(1 << 48) + 4;
 
+/// Untuned levels can clone without end, so a replication of the pilot gets a budget divided by this.
+const PILOT_DIVISOR: u64 = 8;
+
 /// Services that share their levels.
 struct Group {
     services: Vec<usize>,
@@ -185,10 +188,20 @@ impl<'a, const W: usize> Runner<'a, W> {
         let model = self.model(group.needed)?;
         let levels = self.untuned(group, &model);
         let levels = if levels.knows_anything() {
-            splitter(&model, levels, self.config)
-                .heeding(self.observer.stop())
-                .tune()
-                .map_err(|error| failed("the pilot run", error))?
+            let max_events = events_each
+                .map_or(u64::MAX, |events| events * target / PILOT_DIVISOR)
+                .min(self.config.max_events);
+            splitter(
+                &model,
+                levels,
+                &RunConfig {
+                    max_events,
+                    ..*self.config
+                },
+            )
+            .heeding(self.observer.stop())
+            .tune()
+            .map_err(|error| failed("the pilot run", error))?
         } else {
             levels
         };
