@@ -69,7 +69,7 @@ fn korean(arguments: &[&str], max_lines: usize) -> String {
 }
 
 /// The arguments of the suggested command, as a shell would split them.
-fn next_command(text: &str) -> Vec<String> {
+pub(crate) fn next_command(text: &str) -> Vec<String> {
     let last = text.lines().last().unwrap_or_default();
     let command = NEXT.iter().find_map(|next| last.strip_prefix(next));
     let command = command.unwrap_or_else(|| panic!("no next command in {text}"));

@@ -2,6 +2,7 @@
 
 mod downtime;
 mod losses;
+mod matrix;
 mod prices;
 
 use crate::support::paths::{folder, repository};

@@ -112,35 +112,36 @@ fn no_message_below_the_command_line_names_a_flag() {
 
 /// Otherwise one of them could state another figure than `run` does.
 #[test]
-fn front_ends_renderers_and_claims_choose_no_engine() {
-    let readers = [
-        "cli",
-        "lab",
-        "study",
-        "render",
-        "report",
-        "api::run",
-        "api::compare",
-        "analysis::claims",
-        "analysis::decision",
-    ];
+fn only_the_evaluator_and_verify_choose_an_engine() {
     let mut sources = sources();
+    let above = ["src", "crates/quorate-analysis", "crates/quorate-import"];
     sources.retain(|source| {
-        readers
-            .iter()
-            .any(|module| source.module().starts_with(module))
+        above.iter().any(|folder| source.path.starts_with(folder))
+            && source.module() != "analysis::verify"
     });
+    sources.extend(sources_in("python/src"));
     let signs = [
         "select::",
-        "Forecaster",
-        ".asked()?.",
+        " Forecaster",
+        "::Forecaster",
         ".among_many(",
-        "runner::run(",
-        "solve::run(",
-        "rare::run(",
+        ".alone(",
+        "Incidents {",
+        "run_until",
+        "solve::run",
+        "rare::run",
     ];
-    let found = lines_where(&sources, |line| {
+    let mut found = lines_where(&sources, |line| {
         signs.iter().any(|sign| line.contains(sign))
     });
+    // These simulate to choose the changes to try, or to count months. They state no mean.
+    let simulating = [
+        "analysis::advise::overload",
+        "analysis::advise::timeouts",
+        "analysis::modification",
+        "analysis::slo::over_ranges",
+    ];
+    sources.retain(|source| !simulating.contains(&source.module().as_str()));
+    found.extend(lines_where(&sources, |line| line.contains("runner::run(")));
     assert!(found.is_empty(), "use `runner::evaluator`: {found:#?}");
 }
