@@ -22,7 +22,7 @@ PIXEL_TOLERANCE = 0.05
 def executed(stored: nbformat.NotebookNode) -> nbformat.NotebookNode:
     """Run a copy of the notebook, and keep only what every run reproduces."""
     notebook = copy.deepcopy(stored)
-    NotebookClient(notebook, timeout=300, record_timing=False, coalesce_streams=True).execute()
+    NotebookClient(notebook, timeout=600, record_timing=False, coalesce_streams=True).execute()
     notebook["metadata"] = stored["metadata"]
     for cell in notebook["cells"]:
         if "outputs" in cell:
