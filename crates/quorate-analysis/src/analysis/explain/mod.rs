@@ -81,7 +81,7 @@ pub fn run(
     explanation.excess_failures = run.excess_failures(service);
     explanation.diagnose(diagnostics);
     if !interrupted {
-        let answered = question.answer(&mut explanation, &run, progress);
+        let answered = question.answer(&mut explanation, &run, config.replications, progress);
         explanation.interrupted = unless_interrupted(answered)?.is_none();
     }
     if explanation.interrupted && explanation.forecast.is_none() && !scenario.ranges().is_empty() {

@@ -100,6 +100,7 @@ impl Question<'_> {
         &self,
         explanation: &mut Explanation,
         record: &RunOutcome,
+        variant_replications: u64,
         progress: &dyn ProgressObserver,
     ) -> Result<(), RunError> {
         let (scenario, service) = (self.design.0, &explanation.service.clone());
@@ -111,7 +112,7 @@ impl Question<'_> {
         };
         progress.about("sensitivity of the forecast");
         let forecaster = ServiceForecaster {
-            evaluator: self.evaluator.clone(),
+            evaluator: self.evaluator.sized(variant_replications),
             files: self.design.1,
             service,
         };
