@@ -157,12 +157,13 @@ impl Question<'_> {
         let group = group.or((path == NODES).then_some(0));
         let needed = group.and_then(|group| self.needed(answer)?.counts[group]);
         let from = now.max(needed.unwrap_or_default());
-        let solved = count(self.allowed, from, MAX_NODES, &mut |at| {
-            self.record(at, vec![(path.to_owned(), at.to_string())], answer)
+        let set_of = |at: f64| vec![(path.to_owned(), at.to_string())];
+        answer.chosen = self.confirmed_search(answer, &mut |answer| {
+            answer.solved = count(self.allowed, from, MAX_NODES, &mut |at| {
+                self.record_once(at, set_of(at), answer)
+            })?;
+            Ok(answer.solved.at.map(|at| set_of(at.estimate)))
         })?;
-        let is_it = |trial: &&Trial| solved.at.is_some_and(|at| at.estimate == trial.at);
-        answer.chosen = self.with_record(answer.trials.iter().find(is_it))?;
-        answer.solved = solved;
         Ok(())
     }
 
@@ -189,25 +190,27 @@ impl Question<'_> {
         if let Some(needed) = self.needed(answer).filter(|needed| needed.exceeds(&now, 0)) {
             starts.extend([0, 1].map(|spares| needed.with_spares(spares, &now)));
         }
-        let found = sizing::search(&allowed, starts, &mut |counts| {
-            let set = modification::resize_all(self.scenario, counts);
-            let down = self.record(counts[0] as f64, set, answer)?;
-            Ok(down.map(|down| Score {
-                misses: usize::from(!meets(&down, self.allowed)),
-                unavailability: down.estimate,
-                cost: counts.iter().sum::<u64>() as f64,
-            }))
+        answer.chosen = self.confirmed_search(answer, &mut |answer| {
+            let found = sizing::search(&allowed, starts.clone(), &mut |counts| {
+                let set = modification::resize_all(self.scenario, counts);
+                let down = self.record_once(counts[0] as f64, set, answer)?;
+                Ok(down.map(|down| Score {
+                    misses: usize::from(!meets(&down, self.allowed)),
+                    unavailability: down.estimate,
+                    cost: counts.iter().sum::<u64>() as f64,
+                }))
+            })?;
+            answer.notes.push(match found.is_over_budget {
+                true => Diagnostic::note("solve-for-over-budget"),
+                false => Diagnostic::note("solve-for-groups-searched"),
+            });
+            let best = found.best.filter(|(_, score)| score.misses == 0);
+            Ok(best.map(|(counts, _)| modification::resize_all(self.scenario, &counts)))
         })?;
-        answer.notes.push(match found.is_over_budget {
-            true => Diagnostic::note("solve-for-over-budget"),
-            false => Diagnostic::note("solve-for-groups-searched"),
-        });
-        if let Some((counts, _)) = found.best.filter(|(_, score)| score.misses == 0) {
-            let set = modification::resize_all(self.scenario, &counts);
-            answer.chosen =
-                self.with_record(answer.trials.iter().find(|trial| trial.set == set))?;
-            answer.solved.at = Some(Estimate::exact(counts[0] as f64, self.config.confidence));
-        }
+        answer.solved.at = answer
+            .chosen
+            .as_ref()
+            .map(|chosen| Estimate::exact(chosen.at, self.config.confidence));
         Ok(())
     }
 
@@ -267,10 +270,7 @@ impl Question<'_> {
         };
         let bracket = threshold::search(self.allowed, grows, &mut |factor| {
             let (at, set) = written(factor);
-            match answer.trials.iter().find(|known| known.set == set) {
-                Some(known) => Ok(Some(known.judged(self.allowed))),
-                None => self.record(at, set, answer),
-            }
+            self.record_once(at, set, answer)
         })?;
         let Some(bracket) = bracket else {
             return Ok(());
@@ -338,6 +338,18 @@ impl Question<'_> {
             }
         }
         Ok(None)
+    }
+
+    fn record_once(
+        &self,
+        at: f64,
+        set: Overrides,
+        answer: &mut Answer,
+    ) -> Result<Option<Estimate>, RunError> {
+        match answer.trials.iter().find(|known| known.set == set) {
+            Some(known) => Ok(Some(known.judged(self.allowed))),
+            None => self.record(at, set, answer),
+        }
     }
 
     /// Runs a set of values for the search; none where the scenario does not take them.
@@ -486,15 +498,32 @@ impl Question<'_> {
         }
     }
 
-    /// A trial of whole numbers with the figures of its record, if that confirms it.
-    fn with_record(&self, trial: Option<&Trial>) -> Result<Option<Trial>, RunError> {
-        let Some(rough) = trial.filter(|trial| !trial.is_full) else {
-            return Ok(trial.cloned());
-        };
-        let full = self.run(rough.at, rough.set.clone(), true)?.ok();
-        Ok(full
-            .filter(|full| meets(&full.judged(self.allowed), self.allowed))
-            .or(trial.cloned()))
+    /// Repeats a search over whole numbers, with the record in place of the rough estimate of its last
+    /// answer, until that answer stands.
+    fn confirmed_search(
+        &self,
+        answer: &mut Answer,
+        search: &mut dyn FnMut(&mut Answer) -> Result<Option<Overrides>, RunError>,
+    ) -> Result<Option<Trial>, RunError> {
+        let notes = answer.notes.len();
+        loop {
+            answer.notes.truncate(notes);
+            let found = search(answer)?;
+            let Some(trial) = answer
+                .trials
+                .iter_mut()
+                .find(|trial| Some(&trial.set) == found.as_ref())
+            else {
+                return Ok(None);
+            };
+            if trial.is_full {
+                return Ok(Some(trial.clone()));
+            }
+            let Ok(full) = self.run(trial.at, trial.set.clone(), true)? else {
+                return Ok(None);
+            };
+            *trial = full;
+        }
     }
 }
 
