@@ -23,7 +23,6 @@ use crate::data;
 use crate::sort::Sort;
 use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, context};
-use serde_json::Value as Json;
 use surroundings::{Instance, Surroundings};
 use tuning::Tunings;
 
@@ -216,11 +215,7 @@ impl Catalogue {
                     let suffix = names.collect::<Vec<_>>().join("-");
                     let suffix = Some(suffix.as_str()).filter(|suffix| !suffix.is_empty());
                     let facts = context! { demand => Serde(demand), tier => tier.map(Serde) };
-                    let number = |amount: &Amount| match amount {
-                        Amount::Number(number) => *number,
-                        Amount::CountOf(_) => 0.0,
-                    };
-                    found.extend(change.render([&facts; 2], &self.macros, suffix, &number)?);
+                    found.extend(change.render([&facts; 2], &self.macros, suffix)?);
                 }
             }
         }
@@ -316,8 +311,8 @@ impl Change {
         };
         let central = context_of(around.central, instance.map(|both| both.1));
         let with_ranges = context_of(around.design, instance.map(|both| both.0));
-        let number = |amount: &Amount| around.design.number(amount);
-        self.render([&central, &with_ranges], around.macros, suffix, &number)
+
+        self.render([&central, &with_ranges], around.macros, suffix)
     }
 
     /// The change, if it applies to these facts: at their central values, and as they are written.
@@ -326,7 +321,6 @@ impl Change {
         [central, with_ranges]: [&minijinja::Value; 2],
         macros: &str,
         suffix: Option<&str>,
-        number: &dyn Fn(&Amount) -> f64,
     ) -> Result<Option<Proposal>> {
         let wrong = |error: minijinja::Error| {
             let message = format!("the change `{}` cannot be applied: {error:#}", self.id);
@@ -356,6 +350,17 @@ impl Change {
         let render = |template: &str, context: &minijinja::Value| {
             environment.render_str(template, context).map_err(wrong)
         };
+        let number = |amount: &Amount| match amount {
+            Amount::Number(number) => Ok(*number),
+            Amount::CountOf(list) => {
+                let items = environment
+                    .compile_expression_owned(list.clone())
+                    .and_then(|list| list.eval(central));
+                items
+                    .map(|items| items.len().unwrap_or(0) as f64)
+                    .map_err(wrong)
+            }
+        };
         Ok(Some(Proposal {
             id: match suffix {
                 Some(name) => format!("{}-{name}", self.id),
@@ -367,23 +372,9 @@ impl Change {
             cost: self
                 .cost
                 .iter()
-                .map(|(name, amount)| (name.clone(), number(amount)))
-                .collect(),
+                .map(|(name, amount)| Ok((name.clone(), number(amount)?)))
+                .collect::<Result<_>>()?,
         }))
-    }
-}
-
-impl Surroundings {
-    fn number(&self, amount: &Amount) -> f64 {
-        match amount {
-            Amount::Number(number) => *number,
-            Amount::CountOf(list) => {
-                match serde_json::to_value(self).map(|all| all[list].clone()) {
-                    Ok(Json::Array(items)) => items.len() as f64,
-                    _ => 0.0,
-                }
-            }
-        }
     }
 }
 
@@ -443,6 +434,18 @@ mod tests {
             .find(|p| p.id == "service-contract")
             .expect("there");
         assert_eq!(contract.cost, [("service_contract".to_owned(), 3.0)]);
+    }
+
+    #[test]
+    fn a_repair_contract_covers_only_the_nodes_that_need_it() {
+        let found = proposals(
+            r#"node = [{ name = "a", count = 2, mttr = "1d" }, { name = "b", count = 3, mttr = "1h" }]"#,
+        );
+        let contract = found
+            .iter()
+            .find(|change| change.id == "service-contract")
+            .unwrap();
+        assert_eq!(contract.cost, [("service_contract".to_owned(), 2.0)]);
     }
 
     #[test]
