@@ -188,6 +188,7 @@ pub(super) fn set_profile(layout: &Layout, name: &str, draft: &mut Draft) -> Ref
         }
     }
     if old.is_some() && new.is_none() {
+        super::sites::without_profile(layout, draft)?;
         draft.changes.push(
             message("board-assumed-rates")
                 .value("mtbf", FAILS_EVERY)

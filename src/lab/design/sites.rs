@@ -72,6 +72,23 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
     assume(&path, &SITE, draft)
 }
 
+/// Without the power and the switch of a profile, a site needs failures of its own.
+pub(super) fn without_profile(layout: &Layout, draft: &mut Draft) -> Refusable {
+    for site in &layout.sites {
+        let path = format!("component.{}", site.name);
+        let failure = format!("{path}.failure");
+        if layout
+            .document
+            .at(&failure)
+            .is_some_and(|item| item.toml().trim_matches('"') == "never")
+        {
+            draft.unset(&failure);
+            assume(&path, &SITE[..1], draft)?;
+        }
+    }
+    Ok(())
+}
+
 fn assume(path: &str, times: &[(&str, &str)], draft: &mut Draft) -> Refusable {
     times.iter().try_for_each(|&(key, time)| {
         let value = toml_edit::Value::from(time).decorated(" ", "                # assumed");

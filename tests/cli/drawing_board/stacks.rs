@@ -415,3 +415,14 @@ fn two_sites_have_the_failures_of_new_and_half_of_each_tier() {
         ))
     );
 }
+
+#[test]
+fn sites_still_fail_when_their_profile_is_taken_away() {
+    let two = after(&after(&under_profile("etcd"), "add-site"), "add-site");
+    let bare = ok(edit(
+        &two,
+        json!({ "do": "set-profile", "profile": "none" }),
+    ));
+    let sites = &meaning(text(&bare))["component"];
+    assert_eq!([&sites[0]["mtbf"], &sites[1]["mtbf"]], ["5y"; 2]);
+}
