@@ -347,7 +347,7 @@ pub(crate) fn told(cost: &Cost) -> String {
             terminal(&cost.service)
         ),
         false => format!(
-            "no statistically significant downtime: at most {} per year",
+            "no statistically significant downtime: at most {} per year at the central values",
             minutes(high.max(0.0))
         ),
     }

@@ -98,6 +98,7 @@ fn two_kubernetes_nodes_tolerate_no_loss_after_patching() {
                 .contains("but not once maintenance"),
             "{said}"
         );
+        assert!(!said.contains("web: survives every loss"), "{said}");
     }
     assert_eq!(
         claim(file.to_str().unwrap(), &[], "survives(web, any 1 down)")["verdict"],

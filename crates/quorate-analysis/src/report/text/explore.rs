@@ -72,6 +72,18 @@ impl fmt::Display for Exploration {
     }
 }
 
+/// The nodes of each loss from which a service recovers too late, or only in a new cluster.
+pub(super) fn late_losses<'a>(
+    found: &'a Exploration,
+    service: &'a str,
+) -> impl Iterator<Item = &'a Vec<serde_json::Value>> {
+    let warnings = found.diagnostics.iter().filter(|warning| {
+        (warning.is("explore-slow-recovery") || warning.is("loss-fatal-after-maintenance"))
+            && warning.concerns(service)
+    });
+    warnings.filter_map(|warning| warning.values.get("nodes")?.as_array())
+}
+
 pub(super) fn fold(text: &str) -> String {
     folded_to(WIDTH.into(), text)
 }
@@ -270,6 +282,16 @@ fn survives(found: &Exploration, service: &str) -> String {
             rows.all(|row| is_served(row, service))
         })
         .count();
+    if let Some(lost) = late_losses(found, service)
+        .map(Vec::len)
+        .min()
+        .filter(|lost| *lost <= every)
+    {
+        return format!(
+            "{service}: does not survive every loss of {}; the table is for a new cluster, without a deadline",
+            counted(lost, "node")
+        );
+    }
     let mut text = match every {
         0 => format!("{service}: does not survive every loss of 1 node"),
         n if is_complete_to(found, n) => format!("{service}: survives every loss of {}", up_to(n)),

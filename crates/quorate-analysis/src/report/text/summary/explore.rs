@@ -10,6 +10,7 @@ use crate::engine::explore::survive::LossOrder;
 use crate::experiment::explore::{CutSequence, DeadEnd, Return};
 use crate::experiment::replay::text::{reason, said};
 use crate::model::measure::Condition;
+use crate::report::text::explore::late_losses;
 use crate::report::text::explore::{select, sets};
 use crate::report::text::harm;
 use crate::sort::Sort;
@@ -134,18 +135,6 @@ fn fewest_lost(found: &Exploration, service: &str, ways: &[LossOrder]) -> Option
     (fresh.map(|row| row.lost.len()))
         .chain(later.map(|row| row.lost.len()))
         .min()
-}
-
-/// The nodes of each loss from which a service recovers too late, or only in a new cluster.
-fn late_losses<'a>(
-    found: &'a Exploration,
-    service: &'a str,
-) -> impl Iterator<Item = &'a Vec<serde_json::Value>> {
-    let warnings = found.diagnostics.iter().filter(|warning| {
-        (warning.is("explore-slow-recovery") || warning.is("loss-fatal-after-maintenance"))
-            && warning.concerns(service)
-    });
-    warnings.filter_map(|warning| warning.values.get("nodes")?.as_array())
 }
 
 fn tolerance(found: &Exploration, service: &str) -> Tolerance {
