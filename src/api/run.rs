@@ -6,7 +6,7 @@ use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::report::text::table;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::runner::description::Description;
-use quorate_runner::runner::evaluator::{Evaluator, Purpose};
+use quorate_runner::runner::evaluator::Purpose;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -64,7 +64,7 @@ pub fn run(design: &Design, options: &RunOptions, progress: &dyn Progress) -> Re
     options.validate()?;
     let request = options.simulation.request();
     let (scenario, files) = (design.scenario(), design.files());
-    let evaluator = Evaluator::new(&request, &[(scenario, files)], Purpose::Alone)?;
+    let evaluator = design.evaluator(&options.simulation, Purpose::Alone)?;
     let diagnostics = design.diagnostics_checked(&options.simulation, progress);
     let mut outcome = evaluator.record((scenario, files), progress)?;
     complete(&mut outcome, diagnostics, request.rel_err);

@@ -23,12 +23,13 @@ pub(super) fn warn_of_spared_causes(
     let peers = peers.filter(|(outcome, _)| is_ranked(outcome));
     let peers = Vec::from_iter(peers.map(|(outcome, (_, assumed))| (outcome.nodes, assumed)));
     for ((outcome, (_, own)), scenario) in outcomes.iter_mut().zip(assumed).zip(scenarios) {
+        // Nor is a single site spared the link to another.
+        let could_be_partitioned = has_partitions || scenario.sites().len() > 1;
         let is_faced = |cause: &&Diagnostic| {
             let mut able = peers.iter().filter(|(nodes, _)| can_face(*nodes, cause));
             (has_bursts || !cause.is("not-modelled-correlated-failures"))
-                // Nor is a single site spared the link to another.
-&& (has_partitions || scenario.sites().len() > 1 || !cause.is("not-modelled-partitions"))
-&& can_face(outcome.nodes, cause)
+                && (could_be_partitioned || !cause.is("not-modelled-partitions"))
+                && can_face(outcome.nodes, cause)
                 && able.any(|(_, other)| other.faces(cause))
         };
         let spared = Vec::from_iter(own.missing_causes().filter(is_faced));

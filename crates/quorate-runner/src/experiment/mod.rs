@@ -15,6 +15,7 @@ pub mod load_latency;
 pub mod loss_scope;
 pub mod lost;
 pub mod node_loss;
+mod record;
 pub mod recorded_outages;
 pub mod replay;
 pub mod replay_cache;

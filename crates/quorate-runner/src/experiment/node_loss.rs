@@ -11,6 +11,8 @@ use crate::experiment::choices::{self, binomial};
 use crate::model::{Model, build, with_width};
 use crate::runner::RunError;
 use crate::runner::failover_time::Crashes;
+use crate::runner::inventory::tier_of;
+use crate::runner::node_losses::Tolerance;
 use crate::scenario::{Files, Scenario};
 use std::sync::atomic::AtomicBool;
 
@@ -21,19 +23,8 @@ const MAX_LOSSES_AFTER_ROUND: usize = 24;
 /// Nodes of one group that are tried for a late recovery.
 const PER_GROUP: usize = 8;
 
-pub struct Tolerance {
-    pub at_once: u64,
-    pub in_sequence: u64,
-    pub may_tolerate_more: bool,
-    pub tolerates_only_crashes: bool,
-    /// The smallest simultaneous loss that it does not survive, if one was found.
-    pub fatal: Vec<usize>,
-    /// Says so if it does survive that at the start.
-    pub warning: Option<Diagnostic>,
-}
-
 /// `crashes` are those of the service with this index.
-pub fn tolerance(
+pub(super) fn tolerance(
     (scenario, files): (&Scenario, &dyn Files),
     (service, crashes): (usize, &Crashes),
     seed: u64,
@@ -209,7 +200,7 @@ impl<'m, const W: usize> Trials<'m, W> {
             warning: self
                 .is_fatal_after_round
                 .then(|| fatal_after_rounds_warning((self.scenario, self.service), &self.fatal)),
-            fatal: self.fatal,
+            tier: tier_of(self.scenario, &self.fatal),
         })
     }
 

@@ -67,6 +67,15 @@ impl NodeGroup {
     }
 }
 
+/// The tier that all these nodes are in, if the design has several.
+pub(crate) fn tier_of(scenario: &Scenario, nodes: &[usize]) -> Option<String> {
+    let group = |node: &usize| scenario.nodes[*node].group;
+    let first = group(nodes.first()?);
+    let is_named =
+        Inventory::of(scenario).has_tiers() && nodes.iter().all(|node| group(node) == first);
+    is_named.then(|| scenario.groups[first].name.clone())
+}
+
 fn item_of(part: &PaidPart) -> String {
     let kind = if part.is_component {
         "component"

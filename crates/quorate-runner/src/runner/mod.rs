@@ -32,6 +32,7 @@ pub mod main_cause;
 pub mod main_service;
 pub mod method;
 pub mod months;
+pub mod node_losses;
 pub mod outcome;
 pub mod paired;
 pub mod parallel;

@@ -12,6 +12,7 @@ use super::incidents::sample::Sample;
 use super::latency::{LatencyDistribution, LatencyObjectiveOutcome, LatencyQuantiles};
 use super::method::MeanMethod;
 use super::months::Months;
+use super::node_losses::NodeLosses;
 use crate::data::words::Text;
 use crate::diagnostic::{Diagnosed, Diagnostic, Language, Severity};
 use crate::engine::streams;
@@ -91,6 +92,8 @@ pub struct RunOutcome {
     /// Those of refinements and forecasts.
     #[serde(skip)]
     pub(crate) further_events: u64,
+    #[serde(skip)]
+    pub(crate) node_losses: NodeLosses,
     /// Confidence level of all intervals.
     pub confidence: f64,
     /// Was the run stopped before it was complete?
@@ -179,6 +182,7 @@ impl RunOutcome {
             simulated_years: 0.0,
             events: 0,
             further_events: 0,
+            node_losses: NodeLosses::default(),
             confidence: config.confidence,
             interrupted: false,
             services: Vec::new(),

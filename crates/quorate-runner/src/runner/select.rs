@@ -132,38 +132,6 @@ impl Budget {
 }
 
 impl EngineChoice {
-    /// Runs a single design.
-    pub fn alone(
-        self,
-        scenario: &Scenario,
-        files: &dyn Files,
-        config: &RunConfig,
-        observer: &dyn ProgressObserver,
-    ) -> Result<RunOutcome, RunError> {
-        let outcome = match self.engine {
-            Engine::Auto => auto_refined(scenario, files, config, self.counted, observer),
-            _ => self.run(scenario, files, config, true, observer),
-        };
-        Ok(with_design_diagnostics(outcome?, scenario))
-    }
-
-    /// Runs one of several designs that are compared. `auto` simulates, so that all designs share
-    /// common random numbers, and then [refines](refine) imprecise means.
-    pub fn among_many(
-        self,
-        scenario: &Scenario,
-        files: &dyn Files,
-        config: &RunConfig,
-        observer: &dyn ProgressObserver,
-    ) -> Result<RunOutcome, RunError> {
-        let mut run = self.run(scenario, files, config, false, observer)?;
-        if self.engine == Engine::Auto && !self.counted && config.relative_error.is_none() {
-            let (budget, all) = (&Budget::ALONE, |_: &str| true);
-            refine(&mut run, scenario, files, config, &all, budget, observer)?;
-        }
-        Ok(with_design_diagnostics(run, scenario))
-    }
-
     /// Runs the named engine. With `years`, solve also computes the distribution of yearly
     /// downtime, which is too slow for many designs.
     pub(super) fn run(

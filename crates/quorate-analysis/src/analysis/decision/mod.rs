@@ -8,15 +8,12 @@ mod rule;
 mod saved;
 mod targets;
 
-use crate::analysis::load::survey_within;
 use crate::analysis::load::year::YearLoad;
-use crate::experiment::load::{Question as LoadQuestion, Reach};
-use crate::experiment::node_loss;
 use crate::runner::description::Description;
 use crate::runner::inventory::{Cost, Inventory};
 use crate::runner::main_service::{MAIN, least_available};
 pub use crate::runner::target::TargetStatus;
-use crate::runner::{RunOutcome, failover, paired};
+use crate::runner::{RunOutcome, paired};
 use crate::scenario::advice::Costs;
 use crate::scenario::{Files, Scenario};
 pub(crate) use choice::downtime_cost;
@@ -38,17 +35,6 @@ pub struct Entrant<'a> {
     /// The same for the nodes of one named group.
     pub group_size: Option<(String, u64)>,
     pub cost: Cost,
-}
-
-impl Entrant<'_> {
-    /// The tier that all these nodes are in, if the design has several.
-    fn tier_of(&self, nodes: &[usize]) -> Option<String> {
-        let group = |node: &usize| self.scenario.nodes[*node].group;
-        let first = group(nodes.first()?);
-        let is_named = Inventory::from(self.description).has_tiers()
-            && nodes.iter().all(|node| group(node) == first);
-        is_named.then(|| self.scenario.groups[first].name.clone())
-    }
 }
 
 /// What the user wants the choice to follow.
@@ -75,7 +61,7 @@ pub fn decide(
     let complete = |index: usize, figures: &mut DesignFigures| {
         let (entrant, seed) = (&entrants[index], outcomes[index].seed);
         figures.set_cost(&entrant.cost);
-        figures.add_load(entrant, seed, stop);
+        figures.add_load(entrant, &outcomes[index], stop);
         let year = YearLoad::of((entrant.scenario, entrant.files), seed, stop);
         figures.utilisation_in_planning_year = year.as_ref().and_then(|year| year.utilisation);
         figures.targets =
@@ -193,53 +179,35 @@ impl DesignFigures {
         let crashes = outcome
             .service(service)
             .and_then(|found| found.crashes.as_ref());
-        let index = scenario
-            .services
-            .iter()
-            .position(|spec| spec.name == outcome.own_name(service));
-        let Some((index, crashes)) = index.zip(crashes).filter(|_| scenario.has_nodes) else {
-            return;
-        };
-        (self.failover_s, self.failover_tier) = (crashes.failover, crashes.tier.clone());
-        let found = match node_loss::tolerance(
-            (scenario, entrant.files),
-            (index, crashes),
-            outcome.seed,
-            stop,
-        ) {
-            Ok(found) => found,
-            Err(error) => return self.diagnostics.extend(failover::not_examined(error)),
+        if let Some(crashes) = crashes.filter(|_| scenario.has_nodes) {
+            (self.failover_s, self.failover_tier) = (crashes.failover, crashes.tier.clone());
+        }
+        let found = match outcome.tolerance(service, (scenario, entrant.files), stop) {
+            Ok(Some(found)) => found,
+            Ok(None) => return,
+            Err(warnings) => return self.diagnostics.extend(warnings),
         };
         self.failures_tolerated = Some(found.at_once);
         self.failures_tolerated_in_sequence = Some(found.in_sequence);
         self.may_tolerate_more = found.may_tolerate_more;
         self.tolerates_only_crashes = found.tolerates_only_crashes;
-        self.weakest_tier = entrant.tier_of(&found.fatal);
+        self.weakest_tier = found.tier;
         self.diagnostics.extend(found.warning);
     }
 
     /// The busiest node at the peak, as `load` finds it; without a demand, the growth of its share.
-    fn add_load(&mut self, entrant: &Entrant<'_>, seed: u64, stop: &AtomicBool) {
-        let scenario = entrant.scenario;
-        if scenario.services.iter().all(|one| one.demand.is_none()) {
-            let servers = Inventory::from(entrant.description).servers() as f64;
-            self.load_factor_one_lost = (servers > 1.0).then(|| servers / (servers - 1.0));
-            return;
+    fn add_load(&mut self, entrant: &Entrant<'_>, record: &RunOutcome, stop: &AtomicBool) {
+        match record.utilisation((entrant.scenario, entrant.files), stop) {
+            Ok(Some(found)) => {
+                (self.utilisation, self.utilisation_one_lost) = (found.intact, found.one_lost);
+                self.busiest_tier = found.tier;
+            }
+            Ok(None) => {
+                let servers = Inventory::from(entrant.description).servers() as f64;
+                self.load_factor_one_lost = (servers > 1.0).then(|| servers / (servers - 1.0));
+            }
+            Err(warnings) => self.diagnostics.extend(warnings),
         }
-        let question = LoadQuestion::at_once(1, None, seed);
-        let survey = match survey_within((scenario, entrant.files), &question, Reach::at(1.0), stop)
-        {
-            Ok(survey) => survey,
-            Err(error) => return self.diagnostics.extend(failover::not_examined(error)),
-        };
-        let busiest = |lost: usize| survey.rows.get(lost)?.known_utilisation();
-        (self.utilisation, self.utilisation_one_lost) = (busiest(0), busiest(1));
-        let name = busiest(1).and_then(|_| survey.rows[1].capacity.node.as_ref());
-        let node = scenario
-            .nodes
-            .iter()
-            .position(|node| Some(&node.name) == name);
-        self.busiest_tier = entrant.tier_of(node.as_slice());
     }
 
     /// Services share replicated systems, so their losses do not add up.

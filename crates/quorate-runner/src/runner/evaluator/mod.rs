@@ -173,7 +173,7 @@ impl Evaluator {
     ) -> Result<RunOutcome, RunError> {
         let Some(forecaster) = &self.forecaster else {
             observer.about("downtime");
-            return self.central(design, observer);
+            return self.central((design.0, design.1), observer);
         };
         if self.is_quick
             && let Some(run) = large::few_runs(design, &self.config, observer)?
@@ -182,7 +182,7 @@ impl Evaluator {
         }
         let stages = Shares::new(observer, 0, 2);
         let first = stages.begin("central values");
-        let mut record = self.central(design, &first)?;
+        let mut record = self.central((design.0, design.1), &first)?;
         first.end();
         forecaster.complete(&mut record, design, &stages.begin("forecast"))?;
         Ok(record)
@@ -233,7 +233,7 @@ impl Evaluator {
             events: 0,
             ..Budget::AMONG_MANY
         };
-        let run = short.central(design, observer)?;
+        let run = short.central((design.0, design.1), observer)?;
         let mut shares = run
             .services
             .iter()
@@ -242,7 +242,7 @@ impl Evaluator {
         if shares.any(|share| share.high == most && precision::is_narrow(&share)) {
             return Ok(run);
         }
-        self.central(design, observer)
+        self.central((design.0, design.1), observer)
     }
 
     /// Gives a run at the central values the forecasts of its services, if the design has ranges.
@@ -267,16 +267,16 @@ impl Evaluator {
         observer: &dyn ProgressObserver,
     ) -> Result<bool, RunError> {
         if record
-            .diagnostics
+            .services
             .iter()
-            .any(|warning| warning.is("forecast-beyond-quick"))
+            .all(|(_, service)| service.forecast.is_none())
         {
             return Ok(false);
         }
         self.sized(self.config.replications.saturating_mul(HALVING))
             .add_forecasts(record, design, observer)?;
         main_service::renew(record);
-        Ok(self.has_ranges())
+        Ok(true)
     }
 
     /// The forecast of a variant, which shares its sampling error with the record of its baseline.
@@ -315,7 +315,7 @@ impl Evaluator {
 
     fn central(
         &self,
-        (scenario, files): Design<'_>,
+        (scenario, files): (&Scenario, &dyn Files),
         observer: &dyn ProgressObserver,
     ) -> Result<RunOutcome, RunError> {
         let Evaluator {
@@ -330,7 +330,8 @@ impl Evaluator {
             && !needs_all_runs
             && select::starts_with_incidents(scenario, config, false)
         {
-            let is_coarse = !scenario.ranges().is_empty() && *purpose != Purpose::Baseline;
+            let is_coarse =
+                self.has_ranges() && !scenario.ranges().is_empty() && *purpose != Purpose::Baseline;
             let effort = Effort {
                 is_coarse,
                 ..Effort::new(budget)
@@ -380,6 +381,40 @@ impl Evaluator {
             return run;
         }
         select::with_design_diagnostics(run, scenario)
+    }
+}
+
+impl EngineChoice {
+    /// Runs a single design at its central values.
+    pub fn alone(
+        self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        config: &RunConfig,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        self.evaluator(config, Purpose::Alone)
+            .central((scenario, files), observer)
+    }
+
+    /// Runs one of several designs, which share common random numbers.
+    pub fn among_many(
+        self,
+        scenario: &Scenario,
+        files: &dyn Files,
+        config: &RunConfig,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        self.evaluator(config, Purpose::Point)
+            .central((scenario, files), observer)
+    }
+
+    fn evaluator(self, config: &RunConfig, purpose: Purpose) -> Evaluator {
+        Evaluator {
+            choice: self,
+            purpose,
+            ..Evaluator::of_config(config, &[])
+        }
     }
 }
 

@@ -8,6 +8,7 @@ pub use super::sequential::Evaluation;
 use crate::estimate::Estimate;
 use crate::runner::outcome::ServiceOutcome;
 use crate::runner::select::{self, Budget, Effort};
+use crate::runner::target::TargetStatus;
 use crate::runner::{
     InterimAnalysis, ProgressObserver, RunConfig, RunError, RunOutcome, paired, run_until,
 };
@@ -134,7 +135,7 @@ impl Variants<'_> {
     }
 
     fn decides(&self, share: &Estimate) -> bool {
-        share.high <= self.allowed || share.low > self.allowed
+        TargetStatus::at_most(share, self.allowed) != TargetStatus::Undecided
     }
 
     fn pilot(&self) -> Option<u64> {

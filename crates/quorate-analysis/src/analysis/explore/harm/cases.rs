@@ -3,6 +3,7 @@
 use super::outcome::FaultKind;
 use crate::automaton::Nanos;
 use crate::experiment::harm::{GRACE, START};
+use crate::experiment::node_loss::ROUND;
 use crate::scenario::error::Origin;
 use crate::scenario::faults::{Action, Fault, FaultScript, Names, Verb, When};
 use crate::scenario::gray::probes::{self, SLOW_DISK};
@@ -14,8 +15,6 @@ use std::collections::BTreeMap;
 const MINUTE: u64 = 60 * Nanos::SECOND.0;
 /// How long a script goes on after its last fault, and again after the repair.
 const HOLD: Nanos = Nanos(20 * MINUTE);
-/// A round of maintenance is followed for at most a week.
-const LONGEST_ROUND_S: f64 = 7.0 * 86_400.0;
 /// Nodes with the same role that get faults, and such nodes in all.
 const NODES_PER_ROLE: usize = 4;
 const MAX_NODES: usize = 32;
@@ -266,7 +265,7 @@ impl List<'_> {
                 bad: true,
             };
             let round = Step {
-                takes: Nanos::from_seconds((turns * turn_s).min(LONGEST_ROUND_S).ceil()),
+                takes: Nanos::from_seconds((turns * turn_s).min(ROUND.seconds()).ceil()),
                 ..step(FaultKind::BadRelease, action, None)
             };
             self.add_step(index, &[], round);

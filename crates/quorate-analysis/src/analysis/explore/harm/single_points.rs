@@ -54,8 +54,6 @@ pub struct SinglePoints<'a> {
     pub found: Vec<SinglePoint>,
     /// The losses that were beyond the budget, or whose replay did not finish.
     pub untried: usize,
-    /// Whether losses follow a round of each maintenance.
-    is_after_rounds: bool,
 }
 
 impl<'a> SinglePoints<'a> {
@@ -77,7 +75,6 @@ impl<'a> SinglePoints<'a> {
             meter,
             found: Vec::new(),
             untried: 0,
-            is_after_rounds: false,
         };
         search.lose(Loss::Nothing, &[]);
         Ok(search)
@@ -139,18 +136,14 @@ impl<'a> SinglePoints<'a> {
             &AtomicBool::new(false),
         );
         self.untried += usize::from(fatal.is_err());
-        self.is_after_rounds = true;
+        let rounds = node_loss::rounds(self.scenario);
         for (node, _) in fatal.into_iter().flatten() {
-            self.lose(Loss::Machine(node), &[]);
+            self.lose_after(&rounds, Loss::Machine(node), &[]);
         }
-        self.is_after_rounds = false;
     }
 
-    fn script(&self, loss: Loss) -> FaultScript {
-        let rounds = node_loss::rounds(self.scenario)
-            .into_iter()
-            .filter(|_| self.is_after_rounds);
-        let mut steps = Vec::from_iter(rounds.map(|name| {
+    fn script(&self, rounds: &[&str], loss: Loss) -> FaultScript {
+        let mut steps = Vec::from_iter(rounds.iter().map(|&name| {
             step(
                 FaultKind::BadRelease,
                 Action::Maintain {
@@ -228,13 +221,21 @@ impl<'a> SinglePoints<'a> {
 
     /// Records the services that a loss stops, unless the loss of one of `machines` does as well.
     fn lose(&mut self, loss: Loss, machines: &[usize]) {
-        if self.meter.is_exhausted() || self.replay(loss, machines).is_none() {
+        self.lose_after(&[], loss, machines);
+    }
+
+    /// The same after a round of each of these maintenances.
+    fn lose_after(&mut self, rounds: &[&str], loss: Loss, machines: &[usize]) {
+        if self.meter.is_exhausted()
+            || self
+                .replay(&self.script(rounds, loss), loss, machines)
+                .is_none()
+        {
             self.untried += 1;
         }
     }
 
-    fn replay(&mut self, loss: Loss, machines: &[usize]) -> Option<()> {
-        let script = self.script(loss);
+    fn replay(&mut self, script: &FaultScript, loss: Loss, machines: &[usize]) -> Option<()> {
         // Elections are random, so the lost machine is the leader in only some replications.
         let replications = match loss {
             Loss::Path(..) => 1,
@@ -243,14 +244,14 @@ impl<'a> SinglePoints<'a> {
         for replication in 0..replications {
             let seen = self
                 .replayer
-                .observe(&script, replication, &mut self.meter)?;
+                .observe(script, replication, &mut self.meter)?;
             let mut services = seen.late;
             services.order();
             self.remove_explained(&mut services, loss, machines);
             let Some(first) = services.first() else {
                 continue;
             };
-            let timeline = self.replayer.timeline(&script, replication)?;
+            let timeline = self.replayer.timeline(script, replication)?;
             let rule = timeline.rules(&services[..1]).find(|rule| rule.at_end);
             self.found.push(SinglePoint {
                 loss,

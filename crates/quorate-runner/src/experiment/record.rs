@@ -1,0 +1,73 @@
+//! The figures of a record that take an experiment. Each is computed when it is first read.
+
+use super::load::{self, Question, Reach};
+use super::node_loss;
+use crate::runner::RunOutcome;
+use crate::runner::failover::not_examined;
+use crate::runner::inventory::tier_of;
+use crate::runner::node_losses::{Examined, Tolerance, Utilisation};
+use crate::scenario::{Files, Scenario};
+use std::sync::OnceLock;
+use std::sync::atomic::AtomicBool;
+
+impl RunOutcome {
+    /// None without nodes or a failover time. `design` is the one of this record.
+    #[doc(hidden)]
+    pub fn tolerance(
+        &self,
+        service: &str,
+        design: (&Scenario, &dyn Files),
+        stop: &AtomicBool,
+    ) -> Examined<Tolerance> {
+        let services = &design.0.services;
+        let crashes = self
+            .service(service)
+            .and_then(|found| found.crashes.as_ref());
+        let index = services
+            .iter()
+            .position(|spec| spec.name == self.own_name(service));
+        let Some((index, crashes)) = index.zip(crashes).filter(|_| design.0.has_nodes) else {
+            return Ok(None);
+        };
+        let known = self
+            .node_losses
+            .tolerances
+            .get_or_init(|| vec![OnceLock::new(); services.len()]);
+        let examine = || {
+            node_loss::tolerance(design, (index, crashes), self.seed, stop)
+                .map(Some)
+                .map_err(not_examined)
+        };
+        known[index].get_or_init(examine).clone()
+    }
+
+    /// None without a demand.
+    #[doc(hidden)]
+    pub fn utilisation(
+        &self,
+        (scenario, files): (&Scenario, &dyn Files),
+        stop: &AtomicBool,
+    ) -> Examined<Utilisation> {
+        if scenario.services.iter().all(|spec| spec.demand.is_none()) {
+            return Ok(None);
+        }
+        let examine = || {
+            let question = Question::at_once(1, None, self.seed);
+            let rows = load::run(scenario, files, &question, Reach::at(1.0), stop)
+                .map_err(not_examined)?
+                .rows;
+            let [intact, one_lost] = [0, 1].map(|lost| rows.get(lost)?.known_utilisation());
+            let name = one_lost.and_then(|_| rows[1].capacity.node.as_ref());
+            let busiest = scenario
+                .nodes
+                .iter()
+                .position(|node| Some(&node.name) == name);
+            Ok(Some(Utilisation {
+                intact,
+                one_lost,
+                tier: tier_of(scenario, busiest.as_slice()),
+            }))
+        };
+        self.node_losses.utilisation.get_or_init(examine).clone()
+    }
+}
