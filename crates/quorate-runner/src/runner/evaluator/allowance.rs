@@ -6,8 +6,9 @@ use crate::runner::RunOutcome;
 use crate::runner::request::STEP;
 use std::cell::Cell;
 
-/// A search gets the work of this many default runs of its design.
-const DEFAULT_RUNS: f64 = 2.0;
+/// A search gets the work of this many default runs of its design. With its two records and the
+/// variant that crosses the limit, a command then stays within five.
+const DEFAULT_RUNS: f64 = 1.25;
 /// About two seconds, so that the search of a small design is complete.
 const LEAST_EVENTS: u64 = 2_000_000;
 /// Reading a variant, building its models and searching its cut sets cost about this many events.
