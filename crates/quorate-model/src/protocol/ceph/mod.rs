@@ -16,7 +16,8 @@
 //! marked down below `mon_osd_min_up_ratio`.
 //!
 //! **Out** (`osd_map`). An OSD that is down for `mon_osd_down_out_interval` is marked out, unless
-//! `noout` is set or fewer than `mon_osd_min_in_ratio` are in. It is marked in when it boots.
+//! `noout` is set, its whole zone is down, or fewer than `mon_osd_min_in_ratio` are in.
+//! It is marked in when it boots.
 //!
 //! **The pool** (`pool`) serves while every placement group has `min_size` copies up, one of them
 //! with the latest writes. Backfill spreads the data over the hosts that are in, also below

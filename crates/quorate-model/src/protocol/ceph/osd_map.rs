@@ -81,7 +81,15 @@ impl<const W: usize> Ceph<W> {
     /// Marks OSDs out that have been down for long enough.
     pub(super) fn follow_down_out(&self, step: &mut Step<'_, W>) {
         let own = &self.own;
-        let down = self.osds.members - step.get(self.signals.up) - step.get(self.signals.out);
+        // `mon_osd_down_out_subtree_limit` keeps a whole rack or zone in.
+        let lost_zones = self
+            .pool
+            .zones()
+            .filter(|zone| zone.is_subset(self.down(step)));
+        let down = lost_zones.fold(
+            self.down(step) - step.get(self.signals.out),
+            |down, zone| down - zone,
+        );
         step.retain(own.overdue, down);
         let is_held = match self.noout {
             Noout::Never => false,

@@ -25,6 +25,7 @@ pub(super) struct Pool<const W: usize> {
     pub min_size: usize,
     pub osds_per_host: usize,
     domains: Vec<NodeSet<W>>,
+    is_by_zone: bool,
     /// The most copies of a placement group in one domain, and on one host.
     per_domain: usize,
     per_host: usize,
@@ -41,7 +42,8 @@ impl<const W: usize> Pool<W> {
         let size = p.integer("size", 1, 10)? as usize;
         let osds_per_host = p.integer("osds_per_host", 1, 1000)? as usize;
         let hosts = || members.iter().map(NodeSet::single).collect();
-        let (domains, per_domain, per_host) = match p.word("failure_domain", &DOMAINS)? {
+        let domain = p.word("failure_domain", &DOMAINS)?;
+        let (domains, per_domain, per_host) = match domain {
             Domain::Osd => (hosts(), size, osds_per_host),
             Domain::Host => (hosts(), 1, 1),
             Domain::Zone => {
@@ -67,6 +69,7 @@ impl<const W: usize> Pool<W> {
             },
             osds_per_host,
             domains,
+            is_by_zone: matches!(domain, Domain::Zone),
             per_domain,
             per_host,
             data: p.bytes("data")?,
@@ -102,6 +105,16 @@ impl<const W: usize> Pool<W> {
                 .error("data", message)
                 .help("add hosts, or raise `capacity`"));
         }
+        if self.fullest(members) >= full_ratio * self.capacity {
+            let message = format!(
+                "each host of the smallest zone gets {:.2} TiB, but is full at {:.2} TiB",
+                self.fullest(members) / TIB,
+                full_ratio * self.capacity / TIB
+            );
+            return Err(p
+                .error("data", message)
+                .help("give all zones as many hosts, or raise `capacity`"));
+        }
         Ok(())
     }
 
@@ -125,9 +138,28 @@ impl<const W: usize> Pool<W> {
         self.data * self.copies(hosts) as f64 / hosts.len().max(1) as f64
     }
 
+    /// The bytes on the fullest of them. A large zone takes no more than its copies, so the small ones get the rest.
+    fn fullest(&self, hosts: NodeSet<W>) -> f64 {
+        let mut sizes = Vec::from_iter(self.zones().map(|zone| (zone & hosts).len()));
+        sizes.sort_unstable();
+        let (mut copies, mut left) = (self.copies(hosts), hosts.len());
+        for size in sizes.into_iter().rev() {
+            let most = size.min(self.per_domain);
+            if copies * size > most * left {
+                (copies, left) = (copies - most, left - size);
+            }
+        }
+        self.data * copies as f64 / left.max(1) as f64
+    }
+
+    /// The members by zone, if zones are the failure domains.
+    pub fn zones(&self) -> impl Iterator<Item = NodeSet<W>> {
+        self.domains.iter().copied().filter(|_| self.is_by_zone)
+    }
+
     /// Whether backfill onto these hosts would stop at `backfillfull_ratio`.
     pub fn overfills(&self, hosts: NodeSet<W>) -> bool {
-        self.share(hosts) > self.backfillfull_ratio * self.capacity
+        self.fullest(hosts) > self.backfillfull_ratio * self.capacity
     }
 
     /// The time to copy what changes its place between two layouts.
