@@ -120,7 +120,7 @@ fn every_output_of_a_comparison_has_the_same_failover_time() {
     }
     // The loss of a replica, which takes a second, is no failover.
     let text = succeeds(&[&command[..], &BRIEF, &["--details"]].concat());
-    for cell in ["no failover", "24 s / 31 s"] {
+    for cell in ["no failover", "29 s / 32 s"] {
         assert_eq!(text.matches(cell).count(), 2, "{cell}: {text}");
     }
     let rates = text

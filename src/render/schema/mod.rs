@@ -165,6 +165,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("failback", Distribution),
             ("storage", Text),
             ("storage_timeout", Time),
+            ("replicate_every", Time),
         ],
     ),
     (
@@ -331,6 +332,7 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("pause", Distribution),
             ("check", Text),
             ("drain", Text),
+            ("procedure", Word(&["runbook", "in-order"])),
             ("gives_up", Distribution),
             ("begins_if", Text),
             ("postponed_for", Distribution),

@@ -186,6 +186,8 @@ pub struct ManagedVms {
     pub starting: SetId,
     /// Hosts on which it stops all VMs.
     pub stopping: SetId,
+    /// Those of `released` that still work, so that VMs can migrate.
+    pub vacated: SetId,
 }
 
 impl ManagedVms {
@@ -195,8 +197,14 @@ impl ManagedVms {
     }
 
     /// The sets that it writes.
-    pub fn decisions(self) -> [SetId; 4] {
-        [self.released, self.eligible, self.starting, self.stopping]
+    pub fn decisions(self) -> [SetId; 5] {
+        [
+            self.vacated,
+            self.released,
+            self.eligible,
+            self.starting,
+            self.stopping,
+        ]
     }
 }
 

@@ -64,6 +64,12 @@ pub trait Replication<const W: usize>: Sync {
         Nanos::ZERO
     }
 
+    /// The interval at which a shard is copied, if it is not streamed. It replaces the lag.
+    #[doc(hidden)]
+    fn period(&self, _shard: usize) -> Option<Nanos> {
+        None
+    }
+
     /// The copies that still receive the last writes of a source whose flow has just ended, as
     /// after a graceful shutdown.
     fn flushed_to(&self, _from: Node, _state: &State<W>) -> NodeSet<W> {

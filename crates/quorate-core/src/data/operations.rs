@@ -26,6 +26,31 @@ pub struct Operations {
     pub vms: Option<ManagesVms>,
     pub storage: Option<String>,
     pub pool: Option<Pool>,
+    pub writers: Vec<String>,
+    pub stale: Option<String>,
+    pub discovery: Option<Discovery>,
+    pub switchover: Option<Switchover>,
+    pub disables: Option<[String; 2]>,
+}
+
+/// Daemons that tell clients where the primary is.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Discovery {
+    pub process: String,
+    pub signal: String,
+}
+
+/// How a role leaves a node before maintenance.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Switchover {
+    pub active: String,
+    pub standby: String,
+    pub action: String,
+    pub patience_s: f64,
+    #[serde(default)]
+    pub is_independent: bool,
 }
 
 /// The names of the parameters of a storage system that keeps copies.
@@ -39,6 +64,7 @@ pub struct Pool {
     pub rate: String,
     /// A parameter and its value.
     pub never_rebuilds: (String, String),
+    pub by_zone: (String, String),
 }
 
 /// How a cluster manager treats nodes that are virtual machines.
@@ -46,6 +72,10 @@ pub struct Pool {
 #[serde(deny_unknown_fields)]
 pub struct ManagesVms {
     pub migrates: Option<toml::Table>,
+    #[serde(default)]
+    pub preempts: bool,
+    #[serde(default)]
+    pub pauses: bool,
 }
 
 /// The signals of a system that can be the load balancer in a path.

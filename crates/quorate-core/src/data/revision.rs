@@ -2,10 +2,13 @@
 //! `models/common/metadata.toml` says when to raise one.
 
 /// The highest revision of any system, profile or estimator.
-pub const LATEST: u32 = 5;
+pub const LATEST: u32 = 6;
 
-/// The revision in which forecasts or incident sampling were last corrected.
-pub(crate) const OF_ESTIMATORS: u32 = 5;
+/// The revision in which forecasts, incident sampling or `[environment]` were last corrected.
+pub(crate) const OF_ESTIMATORS: u32 = 6;
+
+/// The same for virtual machines.
+pub(crate) const OF_VMS: u32 = 6;
 
 /// The last revision that fingerprints and saved results do not record, so that those of commit
 /// 13ca2ad4 stay valid.

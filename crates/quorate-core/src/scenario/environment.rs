@@ -24,6 +24,8 @@ pub struct Environment {
     pub upgrades: Option<String>,
     /// The partitions that cut only the link between their two groups, and no client.
     pub site_links: Vec<String>,
+    /// The maintenance tasks that follow the runbooks of their systems.
+    pub runbooks: Vec<String>,
     pub hangs: Option<Hangs>,
     pub failover: Option<Failover>,
     /// The revision of the models in which the failure profile, or its base, last changed.

@@ -4,7 +4,7 @@ use super::document::{Item, Value};
 use super::error::{Origin, Result, ScenarioError};
 use super::expression::{SetExpression, parse_set};
 use super::parameters::{LocatedSet, Parameters, located_set};
-use super::{CLIENTS, ProtocolSpec, reader};
+use super::{CLIENTS, ProtocolSpec, Scenario, reader};
 use crate::automaton::Nanos;
 use crate::data::operations::{self, Balancer};
 
@@ -23,6 +23,20 @@ pub fn instance_name(service: &str) -> String {
 pub fn request_timeout(parameters: &Parameters, client_timeout: Nanos) -> Result<Nanos> {
     let own = Some(parameters.duration("timeout")?);
     Ok((own.filter(|time| *time > Nanos::ZERO)).unwrap_or(client_timeout))
+}
+
+/// The same for a service, with or without a path.
+pub fn timeout_of(scenario: &Scenario, service: &str) -> Result<Nanos> {
+    let (spec, usual) = (
+        scenario.services.iter().find(|spec| spec.name == service),
+        scenario.gray.client_timeout,
+    );
+    match spec.and_then(|spec| scenario.clients_of(spec)) {
+        Some(clients) => request_timeout(&clients.parameters, usual),
+        None => Ok(spec
+            .and_then(|spec| spec.demand.as_ref()?.timeout)
+            .unwrap_or(usual)),
+    }
 }
 
 /// The first leg leads from the clients to a server, which calls each of the others.
@@ -114,6 +128,22 @@ impl Leg<'_> {
                     }
                 }
             })
+    }
+
+    /// The replicated systems whose writes its servers take.
+    pub fn written<'p>(&self, protocols: &'p [ProtocolSpec]) -> Vec<&'p ProtocolSpec> {
+        let mut names = Vec::new();
+        self.servers.expression.names(&mut names);
+        let systems = names.iter().filter_map(|name| {
+            let (head, signal) = name.text.split_once('.')?;
+            let spec = protocols.iter().find(|spec| spec.name == head)?;
+            operations::of(&spec.kind)
+                .writers
+                .iter()
+                .any(|writers| writers == signal)
+                .then_some(spec)
+        });
+        systems.collect()
     }
 
     /// The servers on which a request waits, instead of failing at once.

@@ -7,6 +7,7 @@ use super::parameters::LocatedSet;
 use super::peaks::{Peak, Returns, WEEK, YEAR};
 use super::service_time::ServiceTime;
 use crate::automaton::Nanos;
+use crate::diagnostic::Diagnostic;
 use std::collections::BTreeMap;
 
 /// The traffic of a scenario.
@@ -202,6 +203,26 @@ impl Scenario {
     pub fn behaviours(&self) -> impl Iterator<Item = (&str, &Behaviour)> {
         let services = self.services.iter().filter(|one| one.demand.is_some());
         services.filter_map(|one| Some((one.name.as_str(), self.traffic.demands.get(&one.name)?)))
+    }
+
+    /// The warning for a result with this highest utilisation, if it rests on servers that cancel work.
+    #[doc(hidden)]
+    pub fn overload_warning(&self, utilisation: f64) -> Option<Diagnostic> {
+        let with_timeout = self.services.iter().filter(|service| {
+            service
+                .demand
+                .as_ref()
+                .is_some_and(|demand| demand.timeout.is_some() && demand.places.is_none())
+        });
+        let cancels = |name: &&String| {
+            self.traffic
+                .demands
+                .get(*name)
+                .is_none_or(|demand| !demand.clients.wastes_work && demand.clients.shed.is_none())
+        };
+        let names = Vec::from_iter(with_timeout.map(|service| &service.name).filter(cancels));
+        (utilisation > 1.0 + 1e-9 && !names.is_empty())
+            .then(|| Diagnostic::warning("overload-assumes-cancelling").services(names))
     }
 
     /// The services with a tier that autoscales.

@@ -95,6 +95,7 @@ pub struct Injector<'m, const W: usize> {
     trace: CausalTrace<W>,
     seed: u64,
     work: u64,
+    roles: Vec<Vec<Command<W>>>,
 }
 
 impl<'m, const W: usize> Injector<'m, W> {
@@ -106,6 +107,7 @@ impl<'m, const W: usize> Injector<'m, W> {
             trace: CausalTrace::default(),
             seed,
             work: 0,
+            roles: Vec::new(),
         }
     }
 
@@ -114,6 +116,12 @@ impl<'m, const W: usize> Injector<'m, W> {
         let luck = luck_timers(self.event_loop.model());
         self.event_loop = self.event_loop.enabling(&luck);
         self
+    }
+
+    /// Lets trials take turns with the commands that place each of these roles.
+    #[doc(hidden)]
+    pub fn placing(self, roles: Vec<Vec<Command<W>>>) -> Self {
+        Injector { roles, ..self }
     }
 
     /// The work of all trials so far, in units of the [budget].
@@ -188,7 +196,16 @@ impl<'m, const W: usize> Injector<'m, W> {
     /// Returns a time by which the healthy cluster is quiescent.
     fn begin(&mut self, trial: u64) -> Result<Nanos, SimulationError> {
         self.event_loop.begin(self.seed, trial)?;
-        stabilise(&mut self.event_loop, Nanos::ZERO)
+        let (mut at, mut turn) = (
+            stabilise(&mut self.event_loop, Nanos::ZERO)?,
+            trial as usize,
+        );
+        for places in &self.roles {
+            self.event_loop.obey(at, &places[turn % places.len()])?;
+            at = stabilise(&mut self.event_loop, at)?;
+            turn += turn / places.len();
+        }
+        Ok(at)
     }
 
     fn inject(
@@ -199,7 +216,12 @@ impl<'m, const W: usize> Injector<'m, W> {
     ) -> Result<Vec<Option<Recovery>>, SimulationError> {
         let mut recoveries = vec![None; self.event_loop.model().services().len()];
         self.event_loop.obey(at, &Command::Nodes(fault, nodes))?;
-        self.follow(at + MAX_REACTION_TIME, &mut recoveries)?;
+        // A failover includes partial failure, but a loss is survived once the service is up.
+        self.follow(
+            at + MAX_REACTION_TIME,
+            fault == NodeCommand::Crash,
+            &mut recoveries,
+        )?;
         Ok(recoveries)
     }
 
@@ -214,6 +236,7 @@ impl<'m, const W: usize> Injector<'m, W> {
     fn follow(
         &mut self,
         end: Nanos,
+        with_partial_failure: bool,
         recoveries: &mut [Option<Recovery>],
     ) -> Result<(), SimulationError> {
         let (event_loop, trace) = (&mut self.event_loop, &mut self.trace);
@@ -221,13 +244,35 @@ impl<'m, const W: usize> Injector<'m, W> {
 
         trace.begin(event_loop);
         let mut completed = vec![None; recoveries.len()];
+        // The success share, while it has been below 1 ever since the failover.
+        let mut partial = vec![1.0; recoveries.len()];
         loop {
             let time = event_loop.now().since(trace.began());
             let is_settled =
                 |one: &Recovery| one.time > Nanos::ZERO && time.since(one.time) > SETTLED;
             let each = model.services().iter().zip(&mut *recoveries);
-            for ((service, recovery), completed) in each.zip(&mut completed) {
-                if service.read(event_loop.state()).is_down() {
+            for (((service, recovery), completed), partial) in
+                each.zip(&mut completed).zip(&mut partial)
+            {
+                let reading = service.read(event_loop.state());
+                if let Some(recovery) = recovery.as_mut().filter(|_| {
+                    with_partial_failure
+                        && reading.success > *partial
+                        && event_loop.restorations() == restorations
+                }) {
+                    *recovery = Recovery {
+                        time,
+                        waits: trace.waits(model),
+                    };
+                }
+                if *partial < 1.0
+                    || recovery
+                        .as_ref()
+                        .is_none_or(|recovery| time.since(recovery.time) <= SETTLED)
+                {
+                    *partial = reading.success;
+                }
+                if reading.is_down() {
                     *completed = recovery.take().filter(is_settled).or(completed.take());
                 } else if recovery.is_none() && event_loop.restorations() == restorations {
                     *recovery = completed.take().or_else(|| {

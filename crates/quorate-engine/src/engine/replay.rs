@@ -497,6 +497,9 @@ pub fn replay_with_losses<const W: usize>(
     Ok((recording.changes, recording.losses))
 }
 
+/// The load is sampled in this many replications, as many as a comparison with a drill takes.
+const SAMPLED_REPLICATIONS: u64 = 101;
+
 /// Like [`replay`], but also returns the incidents and the lost writes.
 pub fn record<const W: usize>(
     model: &Model<W>,
@@ -507,8 +510,11 @@ pub fn record<const W: usize>(
 ) -> Result<Recording<W>, SimulationError> {
     let mut event_loop = EventLoop::new(model, false, max_events);
     event_loop.begin(seed, replication)?;
-    // Later replications differ only in the timing of heartbeats.
-    if let Some(fluid) = event_loop.fluid_mut().filter(|_| replication == 0) {
+
+    if let Some(fluid) = event_loop
+        .fluid_mut()
+        .filter(|_| replication < SAMPLED_REPLICATIONS)
+    {
         fluid.start_sampling(plan.until);
     }
     let mut witnesses = (Writer::default(), Chronicle::new(model));

@@ -1,7 +1,8 @@
 //! Replication-lag tracking: measures the recovery point (RPO) as seconds of acknowledged writes
 //! that are lost.
 //!
-//! Writes arrive at a constant rate wherever a node that clients reach acknowledges them. They are
+//! Writes arrive at a constant rate wherever a node that clients reach, by their path if they have
+//! one, acknowledges them. They are
 //! *lost* when writing continues and none of the copies being written has them, even if another
 //! disk still does. So a cluster that waits for its last copy loses time but no data. A loss is
 //! withdrawn if a copy that still has the writes later becomes the only one being written: of two
@@ -111,6 +112,10 @@ pub struct LagTracker<'m, const W: usize> {
     /// Its bit among the measures of a step.
     pub bit: u64,
     clients: SetId,
+    /// See [`Model::receivers`].
+    receivers: &'m [SetId],
+    /// The writers that get writes.
+    pub(super) routed: NodeSet<W>,
     /// Start of the measured period.
     from: Nanos,
     flows: Vec<Flow<W>>,
@@ -141,7 +146,10 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     pub fn all(model: &'m Model<W>, from: Nanos) -> Vec<Self> {
         let of = |one: &Replicated| {
             let system = model.automata().nth(one.automaton)?.replication()?;
-            Some(LagTracker::new(system, one.bit, model.clients(), from))
+            Some(LagTracker {
+                receivers: model.receivers(one),
+                ..LagTracker::new(system, one.bit, model.clients(), from)
+            })
         };
         model.replicated().iter().filter_map(of).collect()
     }
@@ -173,6 +181,8 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             system,
             bit,
             clients,
+            receivers: &[],
+            routed: NodeSet::EMPTY,
             from,
             flows: Vec::new(),
             merging: None,
@@ -192,7 +202,10 @@ impl<'m, const W: usize> LagTracker<'m, W> {
 
     /// Starts a replication in this state.
     pub fn begin(&mut self, state: &State<W>) {
-        *self = LagTracker::new(self.system, self.bit, self.clients, self.from);
+        *self = LagTracker {
+            receivers: self.receivers,
+            ..LagTracker::new(self.system, self.bit, self.clients, self.from)
+        };
         self.follow(state, Nanos::ZERO);
     }
 
@@ -201,8 +214,19 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         read_flows(self.system, state, self.clients, &mut self.next);
         let merging = self.system.merging(state);
         let ended = (self.volatile).map_or(NodeSet::EMPTY, |copies| copies.ended(state));
-        if self.next != self.flows {
+        let writers = self
+            .next
+            .iter()
+            .fold(NodeSet::EMPTY, |all, flow| all | flow.writers);
+        let receivers = self
+            .receivers
+            .iter()
+            .map(|set| state.set(*set))
+            .reduce(|all, nodes| all | nodes);
+        let routed = writers & receivers.unwrap_or(writers);
+        if self.next != self.flows || routed != self.routed {
             self.record_writes(state, now);
+            self.routed = routed;
             std::mem::swap(&mut self.flows, &mut self.next);
             self.follow_primaries(now);
         } else if self.merging == Some(merging) && self.ended == ended {
@@ -311,15 +335,16 @@ impl<'m, const W: usize> LagTracker<'m, W> {
 
     /// Whether a replaced primary is acknowledging writes.
     pub(super) fn is_losing(&self) -> bool {
-        (self.flows.iter()).any(|flow| flow.is_stale && !flow.writers.is_empty())
+        (self.flows.iter()).any(|flow| flow.is_stale && flow.writers.intersects(self.routed))
     }
 
     /// The losses so far, including the writes that a replaced primary is acknowledging.
     pub(crate) fn running_loss(&self) -> RunningLoss {
         let shards = self.system.shards();
         let is_stale = |shard: &usize| {
-            (self.flows.iter())
-                .any(|flow| flow.shard == *shard && flow.is_stale && !flow.writers.is_empty())
+            (self.flows.iter()).any(|flow| {
+                flow.shard == *shard && flow.is_stale && flow.writers.intersects(self.routed)
+            })
         };
         let stale = (0..shards).filter(is_stale).count();
         let is_new = stale > 0 && self.losing_until.is_none_or(|last| last < self.since);
@@ -338,9 +363,10 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             return;
         }
         let flows = std::mem::take(&mut self.flows);
+        let routed = self.routed;
         let written = |shard| {
             let all = flows.iter();
-            all.filter(move |flow| flow.shard == shard && !flow.writers.is_empty())
+            all.filter(move |flow| flow.shard == shard && flow.writers.intersects(routed))
         };
         for shard in 0..self.system.shards() {
             if written(shard).any(|flow| flow.is_stale) {
@@ -382,10 +408,15 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         let all_late = flows
             .clone()
             .fold(NodeSet::EMPTY, |all, flow| all | late(flow));
+        // A copy that is due at this instant is not complete.
+        let since_copy = system
+            .period(shard)
+            .map(|period| Nanos((self.since.0 - 1) % period.0 + 1));
+        let lag = |copy| since_copy.unwrap_or_else(|| system.lag(copy));
         let mut age = length;
         while age > Nanos::ZERO {
-            let behind = all_late.filter(|copy| system.lag(copy) >= age);
-            let lags = (all_late - behind).iter().map(|copy| system.lag(copy));
+            let behind = all_late.filter(|copy| lag(copy) >= age);
+            let lags = (all_late - behind).iter().map(lag);
             let younger = lags.max().unwrap_or(Nanos::ZERO);
             let holders = flows.clone().map(|flow| match behind.is_empty() {
                 true => flow.to,

@@ -4,6 +4,7 @@ mod environment;
 mod gray;
 mod load;
 mod pace;
+mod runbook;
 mod upkeep;
 mod vms;
 mod width;
@@ -382,6 +383,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             protocol.read_units(&self.scenario.processes);
             protocol.link(&|located| self.compile_set(&located.expression, &located.origin))?;
             self.pools.pools.extend(protocol.pools());
+            self.pools.receivers.extend(protocol.receivers());
         }
         for (owner, mut protocol) in protocols {
             protocol.read_pools(&self.pools.pools);
@@ -484,7 +486,10 @@ impl<'a, const W: usize> Builder<'a, W> {
                             .map_err(|e| place(e, origin))
                     })
                     .transpose()?;
-                let success = success.or_else(|| self.pools.success(spec, &up, &self.blueprint));
+                let success = success.or_else(|| {
+                    self.pools
+                        .success(self.scenario, spec, &up, &self.blueprint)
+                });
                 Ok(Service {
                     name: spec.name.clone(),
                     blame: Blame::upstream_first(&up, &self.blueprint, self.signals.up, &depths),
@@ -576,6 +581,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             systems.filter_map(|(place, one)| Some((place, one.name(), one.replication()?)));
         for ((automaton, name, system), bit) in systems.zip((measures..MAX_MEASURES).cycle()) {
             watch([system.watched(), vec![self.signals.clients]].concat(), bit);
+            watch(self.pools.receivers_of(name), bit);
             replicated.push(Replicated {
                 name: name.to_owned(),
                 automaton,
@@ -626,6 +632,10 @@ impl<'a, const W: usize> Builder<'a, W> {
             tallies,
             load,
             followed,
+            receivers: replicated
+                .iter()
+                .map(|system| (system.automaton, self.pools.receivers_of(&system.name)))
+                .collect(),
             replicated,
             node_up: self.signals.up,
             clients: self.signals.clients,

@@ -104,6 +104,8 @@ pub struct Model<const W: usize> {
     load: Option<Load<W>>,
     followed: Option<Followed<W>>,
     replicated: Vec<Replicated>,
+    /// By automaton; see [`Model::receivers`].
+    receivers: Vec<(usize, Vec<SetId>)>,
     /// The signals that the scenario defines.
     derived: Vec<SetId>,
     node_up: SetId,
@@ -315,6 +317,16 @@ impl<const W: usize> Model<W> {
     /// The systems whose lost writes are counted. As measures they come last.
     pub fn replicated(&self) -> &[Replicated] {
         &self.replicated
+    }
+
+    /// The sets of the nodes to which paths lead the writes of a replicated system; empty without a path.
+    #[doc(hidden)]
+    pub fn receivers(&self, system: &Replicated) -> &[SetId] {
+        let found = self
+            .receivers
+            .iter()
+            .find(|(automaton, _)| *automaton == system.automaton);
+        found.map_or(&[], |(_, sets)| sets)
     }
 
     /// The automata in the order in which they react.

@@ -3,7 +3,7 @@
 
 use crate::automaton::evaluate::{Count, Set, Share, Test};
 use crate::automaton::{Blueprint, Nanos, NodeSet, SetId};
-use crate::protocol::pool::{Members, Pool, Route};
+use crate::protocol::pool::{Forwarding, Members, Pool, Route};
 use crate::scenario::{Scenario, ServiceSpec, path};
 use crate::sort::Sort;
 use crate::world::load::Load;
@@ -13,6 +13,8 @@ use crate::world::load::Load;
 pub(super) struct Pools<const W: usize> {
     pub pools: Vec<Pool<W>>,
     pub named: Vec<(SetId, Set<W>)>,
+    /// See [`crate::protocol::Protocol::receivers`].
+    pub receivers: Vec<(String, SetId)>,
     visits: Vec<Visit<W>>,
 }
 
@@ -36,9 +38,33 @@ impl<const W: usize> Pools<W> {
         }
     }
 
-    /// The share of requests that succeed, if the service has a path or a tier on a pool.
+    /// The servers of a tier, without those whose requests are redispatched.
+    pub fn loaded(&self, on: Set<W>) -> Set<W> {
+        self.pools.iter().fold(on, |on, pool| match &pool.members {
+            Members::Servers {
+                forwarding:
+                    Forwarding {
+                        bypassed: Some(bypassed),
+                        ..
+                    },
+                ..
+            } if self.drawn(&on, &[pool.signal]).is_some() => without(on, Set::Signal(*bypassed)),
+            _ => on,
+        })
+    }
+
+    pub fn receivers_of(&self, system: &str) -> Vec<SetId> {
+        self.receivers
+            .iter()
+            .filter(|(name, _)| name == system)
+            .map(|(_, set)| *set)
+            .collect()
+    }
+
+    /// The share of requests that succeed, if the service has a path or is served by a pool.
     pub fn success(
         &self,
+        scenario: &Scenario,
         service: &ServiceSpec,
         up: &Test<W>,
         blueprint: &Blueprint<W>,
@@ -48,16 +74,45 @@ impl<const W: usize> Pools<W> {
             let whole = blueprint.level_limit(level);
             Share::Ratio(Count::Level(level, whole), Count::Number(whole))
         });
-        // A path and a demand may count the same failed server.
-        let shares = of_path.into_iter().chain(self.of_demand(service, up));
+        let followed = followed_balancer(scenario, service);
+        let pools = Vec::from_iter(self.pools.iter().filter(|pool| match &pool.members {
+            Members::Servers { forwarding, .. } => Some(forwarding.name.as_str()) != followed,
+            Members::Instances { .. } => true,
+        }));
+        let of_pools = match &service.demand {
+            Some(demand) => self.of_demand(service, up, &pools, demand.timeout),
+            None => self.of_condition(up, of_path.is_some(), scenario.gray.client_timeout),
+        };
+        // Both may count the same failed server.
+        of_path.into_iter().chain(of_pools).reduce(least)
+    }
+
+    /// Without a demand, the requests go to the pools that the service needs. A path follows servers itself.
+    fn of_condition(&self, up: &Test<W>, has_path: bool, timeout: Nanos) -> Option<Share<W>> {
+        let shares = self.pools.iter().filter_map(|pool| {
+            let on = match (&pool.members, self.entrance(up, &[pool.signal])) {
+                (Members::Servers { .. }, _) if has_path => return None,
+                (Members::Servers { entrances, .. }, None) => self
+                    .entrance(up, entrances.get(..1)?)
+                    .map(|_| Set::Signal(pool.signal))?,
+                (_, on) => on?.clone(),
+            };
+            self.of_pool(pool, up, &on, Some(timeout))
+        });
         shares.reduce(least)
     }
 
-    fn of_demand(&self, service: &ServiceSpec, up: &Test<W>) -> Option<Share<W>> {
-        let timeout = service.demand.as_ref()?.timeout;
+    fn of_demand(
+        &self,
+        service: &ServiceSpec,
+        up: &Test<W>,
+        pools: &[&Pool<W>],
+        timeout: Option<Nanos>,
+    ) -> Option<Share<W>> {
         let of_visit = |visit: &Visit<W>| {
-            let pools = self.pools.iter();
-            let shares = pools.filter_map(|pool| self.of_pool(pool, up, &visit.on, timeout));
+            let shares = pools
+                .iter()
+                .filter_map(|pool| self.of_pool(pool, up, &visit.on, timeout));
             // Several pools of one tier may hold the same failed server.
             let share = shares.reduce(least)?;
             Some(match visit.share < 1.0 {
@@ -131,6 +186,14 @@ impl<const W: usize> Pools<W> {
             _ => None,
         }
     }
+}
+
+/// The load balancer through which the path of a service follows every request.
+fn followed_balancer<'a>(scenario: &'a Scenario, service: &ServiceSpec) -> Option<&'a str> {
+    let clients = &scenario.clients_of(service)?.parameters;
+    let path = path::Path::read(clients.item(path::KEY), &scenario.protocols).ok()?;
+    let (balancer, _) = path.first.balancer?;
+    (clients.text_if_any("connections") == Some("new")).then_some(&balancer.name)
 }
 
 /// Where the members of a set come from.

@@ -25,7 +25,9 @@ impl EnoughReplicas {
         let p = site.parameters;
         let lag = p.duration("min_replicas_max_lag")?;
         Ok(EnoughReplicas {
-            wanted: p.integer("min_replicas_to_write", 0, 1024)? as usize,
+            // A lag of zero turns the check off.
+            wanted: p.integer("min_replicas_to_write", 0, 1024)? as usize
+                * usize::from(lag > Nanos::ZERO),
             // Replicas answer every second, and whole seconds are compared.
             lag: Delay::Uniform {
                 low: lag,

@@ -7,7 +7,7 @@
 use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::evaluate::{Groups, Set};
 use crate::automaton::gray::{Channel, Detector};
-use crate::automaton::{Automaton, Blueprint, Delay, Node, NodeSet, TimerClass};
+use crate::automaton::{Automaton, Blueprint, Delay, Node, NodeSet, SetId, TimerClass};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::parameters::{LocatedSet, Parameters, in_expression};
 use crate::scenario::{Files, Group, ProcessSpec, ProtocolSpec};
@@ -194,6 +194,12 @@ pub trait Protocol<const W: usize>: Automaton<W> + upcast::Upcast<W> {
     /// Shows it the pools of all protocols, once they are linked.
     #[doc(hidden)]
     fn read_pools(&mut self, _pools: &[pool::Pool<W>]) {}
+
+    /// For each replicated system that it writes to, the set of the nodes that get the writes.
+    #[doc(hidden)]
+    fn receivers(&self) -> Vec<(String, SetId)> {
+        Vec::new()
+    }
 
     /// The protocol as a plain automaton.
     fn into_automaton(self: Box<Self>) -> Box<dyn Automaton<W>>

@@ -16,7 +16,8 @@ pub(crate) enum Members<const W: usize> {
     /// Servers, of which each load balancer has its own view.
     Servers {
         routes: Vec<Route<W>>,
-        /// The signals by which a service says through which load balancers its requests come.
+        /// The signals by which a service says through which load balancers its requests come. The first
+        /// implies that they have a server.
         entrances: Vec<SetId>,
         forwarding: Forwarding,
     },
@@ -35,6 +36,12 @@ pub(crate) struct Forwarding {
     pub detour: Option<Detour>,
     /// The pause before they try a server again that has refused a connection.
     pub retry_pause: Option<Nanos>,
+    pub retries: u64,
+    /// Whether a retry can leave a server that has been marked down, if need be for one of the `backups`.
+    pub redispatches: bool,
+    pub backups: Vec<Node>,
+    /// The servers of the pool whose requests all go to another one.
+    pub bypassed: Option<SetId>,
     /// How long they wait for one server to accept a connection, retries included, and to answer on it.
     pub connect_timeout: Option<Nanos>,
     pub server_timeout: Option<Nanos>,

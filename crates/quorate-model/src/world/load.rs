@@ -171,6 +171,18 @@ impl<const W: usize> Load<W> {
         &self.sets[stage.on]
     }
 
+    /// Replaces the servers of each tier.
+    pub(crate) fn reroute(&mut self, servers: &dyn Fn(Set<W>) -> Set<W>) {
+        for stage in self
+            .workload
+            .streams
+            .iter()
+            .flat_map(|stream| &stream.stages)
+        {
+            self.sets[stage.on] = servers(self.sets[stage.on].clone());
+        }
+    }
+
     /// The members of each of these [`Load::places`].
     #[doc(hidden)]
     pub fn members(places: &[NodeSet<W>]) -> Vec<Vec<usize>> {

@@ -1,4 +1,5 @@
-//! Planned work on nodes: a round goes from node to node in the order of the plan.
+//! Planned work on nodes: a round goes from node to node in the order of the plan, or in that of its
+//! runbook.
 //!
 //! A round: the node (or a batch of them, or all) is stopped and after a while
 //! started again; then there may be a pause, and then, if the plan has a check, the
@@ -19,6 +20,7 @@
 //! scripts, in which no round begins by itself.
 
 use super::planned::{FaultSigns, MaintenanceSignals};
+use super::runbook::{Runbook, ask};
 use super::vms::Guests;
 use crate::automaton::evaluate::{Set, Test};
 use crate::automaton::narration::Narrator;
@@ -66,6 +68,7 @@ const STOPPED: u64 = 1;
 const PAUSE: u64 = 2;
 const CHECK: u64 = 3;
 const DRAIN: u64 = 4;
+const HANDOVER: u64 = 5;
 
 /// The version of the round does not work.
 const BAD: u64 = 1;
@@ -91,18 +94,6 @@ struct Drain<const W: usize> {
     cordoned: SetId,
 }
 
-impl<const W: usize> Drain<W> {
-    fn ask(&self, action: &str, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        if !nodes.is_empty() {
-            step.order(Command::Operator {
-                protocol: self.protocol.clone(),
-                action: action.to_owned(),
-                nodes,
-            });
-        }
-    }
-}
-
 /// One maintenance.
 pub struct Maintenance<const W: usize> {
     name: String,
@@ -116,6 +107,7 @@ pub struct Maintenance<const W: usize> {
     begins_if: Option<Test<W>>,
     bad: Option<Bad>,
     drain: Option<Drain<W>>,
+    runbook: Option<Runbook<W>>,
     /// The nodes on which there is something to restart, if not all.
     occupied: Option<Set<W>>,
     /// The nodes where an affected process is gone, and does not return by itself.
@@ -199,6 +191,7 @@ impl<const W: usize> Maintenance<W> {
             check,
             begins_if,
             drain: None,
+            runbook: None,
             occupied: None,
             dead: None,
             guests: None,
@@ -245,6 +238,10 @@ impl<const W: usize> Maintenance<W> {
         }
     }
 
+    pub(crate) fn follow_runbook(&mut self, runbook: Option<Runbook<W>>) {
+        self.runbook = runbook;
+    }
+
     /// Other nodes get the new version without a stop, since they run none of the software.
     pub(crate) fn skip_all_but(&mut self, occupied: Option<Set<W>>) {
         self.occupied = occupied;
@@ -267,7 +264,7 @@ impl<const W: usize> Maintenance<W> {
         step.put_private(drain.next, next);
         let done = step.get(drain.cordoned) - next - step.get(self.own.at_work);
         step.remove_all(drain.cordoned, done);
-        drain.ask("uncordon", done, step);
+        ask(&drain.protocol, "uncordon", done, step);
         let is_empty =
             |(nodes, drained): &(_, SetId)| (next & *nodes).is_subset(step.get(*drained));
         if !next.is_empty() && drain.drained.iter().all(is_empty) {
@@ -314,6 +311,10 @@ impl<const W: usize> Maintenance<W> {
         step.cancel(self.job);
         self.add_one(how, step);
         self.follow_drain(step);
+        if let Some(runbook) = &self.runbook {
+            runbook.end_round(step);
+        }
+        self.follow_handover(step);
     }
 
     /// The next nodes that are up have their turn.
@@ -323,11 +324,11 @@ impl<const W: usize> Maintenance<W> {
         let mut nodes = NodeSet::EMPTY;
         while nodes.is_empty() && place < self.order.len() {
             let end = (place + self.batch).min(self.order.len());
-            nodes = self.order[place..end]
-                .iter()
-                .copied()
-                .collect::<NodeSet<W>>()
-                & up;
+            nodes = up
+                & match &self.runbook {
+                    Some(runbook) => runbook.next(&self.order, end - place, step),
+                    None => self.order[place..end].iter().copied().collect(),
+                };
             place = end;
             let idle =
                 (self.occupied.as_ref()).map_or(NodeSet::EMPTY, |set| nodes - step.value(set));
@@ -341,6 +342,31 @@ impl<const W: usize> Maintenance<W> {
             self.end_round(self.rounds.completed, step);
             return;
         }
+        let Some(runbook) = &self.runbook else {
+            return self.begin_drain(nodes, step);
+        };
+        step.set_count(self.phase, HANDOVER);
+        runbook.begin_handover(nodes, step);
+        self.follow_handover(step);
+    }
+
+    fn follow_handover(&self, step: &mut Step<'_, W>) {
+        let Some(runbook) = &self.runbook else { return };
+        if step.count(self.phase) != DRAIN {
+            runbook.enable_all_but(step.get(self.own.at_work), step);
+        }
+        if step.count(self.phase) == HANDOVER {
+            self.act(step);
+            if let Some(nodes) = runbook.hand_over(step) {
+                match nodes & step.get(self.trouble.up) {
+                    up if up.is_empty() => self.rest(step),
+                    up => self.begin_drain(up, step),
+                }
+            }
+        }
+    }
+
+    fn begin_drain(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let Some(drain) = &self.drain else {
             return self.work_on(nodes, step);
         };
@@ -349,7 +375,7 @@ impl<const W: usize> Maintenance<W> {
         step.put_private(drain.next, nodes);
         step.insert_all(drain.cordoned, nodes);
         step.arm(self.limit, self.gives_up);
-        drain.ask("drain", nodes, step);
+        ask(&drain.protocol, "drain", nodes, step);
         self.follow_drain(step);
     }
 
@@ -560,6 +586,7 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
         let mut reads = self.trouble.reads();
         reads.extend(self.affected.iter().map(|(_, _, active)| *active));
         reads.extend(self.dead);
+        reads.extend(self.runbook.iter().flat_map(Runbook::reads));
         reads.extend(self.guests.iter().flat_map(Guests::sets));
         let drained = self.drain.iter().flat_map(|drain| &drain.drained);
         reads.extend(drained.map(|(_, signal)| *signal));
@@ -577,7 +604,11 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
 
     fn commands(&self) -> Vec<&str> {
         let drains = self.drain.iter().map(|drain| drain.protocol.as_str());
-        ["node", "proc"].into_iter().chain(drains).collect()
+        ["node", "proc"]
+            .into_iter()
+            .chain(drains)
+            .chain(self.runbook.iter().flat_map(Runbook::protocols))
+            .collect()
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
@@ -586,6 +617,7 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
 
     fn react(&self, step: &mut Step<'_, W>) {
         self.follow(step);
+        self.follow_handover(step);
         self.follow_drain(step);
         self.look(step);
     }
@@ -600,6 +632,8 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
             self.due(step);
         } else if timer == self.limit {
             self.end_round(self.rounds.abandoned, step);
+        } else if self.runbook.iter().any(|runbook| runbook.owns(timer)) {
+            self.follow_handover(step);
         } else {
             self.roll_back(step);
         }

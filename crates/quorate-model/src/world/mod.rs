@@ -19,6 +19,7 @@ pub mod overload;
 pub mod pace;
 pub mod planned;
 pub mod process;
+pub(crate) mod runbook;
 pub mod shock;
 mod start_limit;
 pub(crate) mod timer;

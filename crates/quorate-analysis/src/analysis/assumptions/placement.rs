@@ -28,9 +28,15 @@ fn of_vms(group: &VmGroup) -> Vec<Diagnostic> {
         let entry = named("assumed-vms-failback", name).value("after_s", mean(&group.failback));
         all.push(entry.value("shares_hosts", group.anti_affinity != AntiAffinity::Hard));
     }
-    all.extend(group.storage.as_ref().map(|_| {
-        named("assumed-vms-storage", name).value("timeout_s", group.storage_timeout.seconds())
+    all.extend(group.storage.as_ref().map(|_| match group.storage_timeout {
+        Some(timeout) => named("assumed-vms-storage", name).value("timeout_s", timeout.seconds()),
+        None => named("assumed-vms-wait-for-storage", name),
     }));
+    all.extend(
+        group
+            .replicate_every
+            .map(|every| named("assumed-vms-replicated", name).value("every_s", every.seconds())),
+    );
     all
 }
 
@@ -80,7 +86,7 @@ pub(super) fn omitted(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     let groups = &scenario.vms.groups;
     let mut perfect = groups
         .iter()
-        .filter(|one| !one.is_pinned() && one.storage.is_none());
+        .filter(|one| !one.is_pinned() && one.storage.is_none() && one.replicate_every.is_none());
     let storage = perfect
         .next()
         .filter(|_| basis != Basis::Script)

@@ -26,6 +26,13 @@ pub(in crate::scenario) fn settings(scenario: &Item, service: &Item) -> Option<I
             .at("demand.timeout")
             .map(|item| entry("timeout", item)),
     );
+    let time = service
+        .at("demand.time")
+        .map(|time| time.child("mean").unwrap_or(time));
+    let time = time.filter(|time| matches!(time.value, Value::Text(_)));
+    table
+        .entries
+        .extend(time.map(|time| entry("request_time", time)));
     for layer in [scenario, service].map(|one| one.child(CLIENTS)) {
         if let Some(Value::Table(layer)) = layer.map(|item| &item.value) {
             table.overlay(layer);

@@ -46,11 +46,14 @@ impl Scenario {
     #[doc(hidden)]
     pub fn revision(&self) -> u32 {
         let is_estimated = !self.ranges().is_empty() || !self.environment.applied.is_empty();
+        let of_vms = revision::OF_VMS * u32::from(!self.vms.is_empty());
         let systems = self
             .protocols
             .iter()
             .map(|protocol| parameters::of(&protocol.kind).revision);
-        systems.fold(revision::OF_ESTIMATORS * u32::from(is_estimated), u32::max)
+        systems
+            .chain([of_vms])
+            .fold(revision::OF_ESTIMATORS * u32::from(is_estimated), u32::max)
     }
 }
 

@@ -17,6 +17,22 @@ const WORKS: [(&str, Work); 2] = [("restart", Work::Restart), ("reboot", Work::R
 const MODES: [(&str, bool); 2] = [("rolling", false), ("parallel", true)];
 const SHOWS: [(&str, Shows); 2] = [("useless", Shows::Useless), ("crash", Shows::Crash)];
 
+/// Whether the key `procedure` asks for the runbook.
+pub(super) fn follows_runbook(t: &Reader<'_>) -> Result<Option<bool>> {
+    t.word_if_any("procedure", &[("runbook", true), ("in-order", false)])
+}
+
+/// The names of the tasks that do.
+pub(super) fn runbooks(r: &Reader<'_>) -> Result<Vec<String>> {
+    let mut names = Vec::new();
+    for (name, _, item) in named_tables(r, "maintenance")? {
+        if follows_runbook(&Reader::new(item, "a maintenance")?)? == Some(true) {
+            names.push(name.to_owned());
+        }
+    }
+    Ok(names)
+}
+
 /// Reads all `[maintenance.NAME]` tables.
 pub fn maintenances(
     r: &Reader<'_>,
@@ -87,6 +103,7 @@ fn maintenance(
         wrong_node: t.share_if_any("wrong_node")?.unwrap_or(0.0),
         processes: names,
     };
+    follows_runbook(&t)?;
     t.flag_if_any(REPLACES)?;
     t.finish()?;
     Ok(spec)

@@ -243,9 +243,15 @@ fn read_at(
     )?);
     let human_errors = human_error::human_errors(&r, &places, around)?;
     let mut maintenances = maintenance::maintenances(&r, &places, &processes, around)?;
+    let mut runbooks = maintenance::runbooks(&r)?;
     if let Some(p) = profile.reader()? {
         let mut inherited = maintenance::maintenances(&p, &places, &processes, around)?;
         inherited.retain(|task| maintenances.iter().all(|own| own.name != task.name));
+        runbooks.extend(
+            maintenance::runbooks(&p)?
+                .into_iter()
+                .filter(|name| inherited.iter().any(|task| task.name == *name)),
+        );
         maintenances.extend(inherited);
     }
     let coverages = coverage::coverages(&r, &profile, &mut names, around)?;
@@ -299,6 +305,7 @@ fn read_at(
         marked_service: services::marked(&r)?,
         uncertainty: None,
         environment: Environment {
+            runbooks,
             profile_revision: library::revision(&profile.texts.concat()),
             ..Default::default()
         },

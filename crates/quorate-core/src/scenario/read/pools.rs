@@ -30,13 +30,25 @@ pub(super) fn of(scenario: &Scenario) -> impl Iterator<Item = Pool<'_>> {
         let bytes = copies as f64 * p.bytes(&names.data).ok()?;
         let rate = units::bytes(p.text(&names.rate).ok()?.strip_suffix("/s")?).ok();
         let (parameter, never) = &names.never_rebuilds;
+        let sizes = scenario.zones().into_iter().map(|zone| {
+            zone.members
+                .iter()
+                .filter(|node| system.nodes.contains(node))
+                .count()
+        });
+        let sizes = Vec::from_iter(sizes.filter(|size| *size > 0));
+        // Without a spare zone, the others of a host's zone must take its data.
+        let is_confined =
+            p.text(&names.by_zone.0).ok()? == names.by_zone.1 && sizes.len() == wanted;
+        let smallest = sizes.iter().filter(|size| is_confined && **size > 1).min();
+        let sharing = smallest.map_or(hosts - 1.0, |size| ((size - 1) * wanted) as f64);
         Some(Pool {
             system,
             names,
             wanted,
             copies,
             rebuild_s: bytes / hosts / rate.filter(|rate| *rate > 0.0)?,
-            filled: bytes / ((hosts - 1.0) * p.bytes(&names.capacity).ok()?),
+            filled: bytes / (sharing * p.bytes(&names.capacity).ok()?),
             limit: p.share(&names.rebuilds_below).ok()?,
             is_paused: p.text(parameter).ok()? == never,
         })

@@ -8,7 +8,8 @@ use crate::sort::Sort;
 
 pub(super) const HOSTS: &str = "hosts";
 /// The keys that only a VM has.
-const OF_VMS: [&str; 8] = [
+const OF_VMS: [&str; 9] = [
+    "replicate_every",
     "priority",
     "anti_affinity",
     "restart_after",

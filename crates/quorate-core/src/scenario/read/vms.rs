@@ -192,7 +192,19 @@ fn vm_group(
     let anti_affinity = t.word_if_any("anti_affinity", &ANTI_AFFINITIES)?;
     let failback = t.item("failback");
     let storage = t.item("storage");
+    let system = |key| {
+        let name = reader::text(t.item(key)?).ok()?.split('.').next()?;
+        Some(operations::of(
+            &scenario.systems().find(|system| system.name == name)?.kind,
+        ))
+    };
+    let rules = system("manager").and_then(|manager| manager.vms.as_ref());
+    // The client of a storage system waits without limit.
+    let waits = rules.is_some_and(|rules| rules.pauses)
+        || system("storage").is_some_and(|known| known.storage.is_some());
     Ok(VmGroup {
+        preempts: rules.is_some_and(|rules| rules.preempts),
+        replicate_every: replication_interval(t)?,
         name: group.name.clone(),
         nodes: group.members.clone(),
         hosts,
@@ -203,8 +215,22 @@ fn vm_group(
         migrates: t.flag_if_any("migrate")?.unwrap_or(migrates),
         failback: failback.map_or(Ok(FAILBACK), |item| delay::distribution(item, files))?,
         storage: storage.map(|item| storage_of(item, scenario)).transpose()?,
-        storage_timeout: (t.duration_if_any("storage_timeout")?).unwrap_or(STORAGE_TIMEOUT),
+        storage_timeout: t
+            .duration_if_any("storage_timeout")?
+            .or((!waits).then_some(STORAGE_TIMEOUT)),
     })
+}
+
+fn replication_interval(t: &Reader<'_>) -> Result<Option<Nanos>> {
+    let interval = t.duration_if_any("replicate_every")?;
+    match t.item("replicate_every") {
+        Some(item) if interval == Some(Nanos::ZERO) || t.item("storage").is_some() => {
+            let message = "`replicate_every` needs local disks and an interval above zero";
+            Err(ScenarioError::at(&item.origin, message, "here")
+                .help("write e.g. replicate_every = \"15min\", without `storage`"))
+        }
+        _ => Ok(interval),
+    }
 }
 
 /// The manager that an item names, and whether it migrates VMs off a host that shuts down.
@@ -285,7 +311,10 @@ fn unused_keys(tables: &[Item], groups: &[Group], vms: &Vms) -> Vec<Diagnostic> 
         );
         let Some(own) = own else { continue };
         if own.is_pinned() && !own.migrates {
-            warn("design-vm-never-moves", vec!["priority", "failback"]);
+            warn(
+                "design-vm-never-moves",
+                vec!["priority", "failback", "replicate_every"],
+            );
         }
         if own.storage.is_none() {
             warn("design-vm-without-storage", vec!["storage_timeout"]);

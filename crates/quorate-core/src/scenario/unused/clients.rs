@@ -20,6 +20,18 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
             warnings.push(Diagnostic::warning("design-clients-unused"));
         } else if table.child("dns").is_some() && !entrances.iter().any(is_dns) {
             warnings.push(Diagnostic::warning("design-clients-dns-unused"));
+        } else if !entrances
+            .iter()
+            .any(|entrance| matches!(entrance, Entrance::Hosts))
+        {
+            let keys = ["unreachable_after", "discovery_timeout"]
+                .into_iter()
+                .filter(|key| table.child(key).is_some());
+            warnings.extend(
+                keys.map(|key| {
+                    Diagnostic::warning("design-clients-hosts-unused").value("key", key)
+                }),
+            );
         }
     }
     warnings.dedup();

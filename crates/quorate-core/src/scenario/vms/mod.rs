@@ -67,8 +67,12 @@ pub struct VmGroup {
     pub failback: Distribution,
     /// The hosts on which its shared storage works.
     pub storage: Option<LocatedSet>,
-    /// How long it hangs without storage before it fails.
-    pub storage_timeout: Nanos,
+    /// How long it hangs without storage before it fails; none if it waits for ever.
+    pub storage_timeout: Option<Nanos>,
+    /// Whether its manager stops VMs of a lower priority to make room.
+    pub preempts: bool,
+    /// The interval at which its local disks are copied to the other hosts.
+    pub replicate_every: Option<Nanos>,
 }
 
 impl VmGroup {

@@ -68,7 +68,7 @@ impl<'m, const W: usize> WriteHistory<'m, W> {
             let reached = self.flows.iter().filter(is_reached);
             for flow in reached.filter(|flow| flow.shard == shard) {
                 match flow.is_stale {
-                    true => stale |= flow.writers,
+                    true => stale |= flow.writers.when(flow.from.intersects(self.tracker.routed)),
                     false => writers |= flow.writers,
                 }
             }

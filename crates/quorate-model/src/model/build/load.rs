@@ -56,8 +56,9 @@ impl<const W: usize> Builder<'_, W> {
         let ids: Vec<SetId> = self.load_signals.iter().map(|(_, id)| *id).collect();
         let (scenario, running) = (self.scenario, self.signals.running);
         self.load = demand::load(scenario, &self.blueprint, &self.groups, running, &ids)?;
-        if let Some(load) = &self.load {
+        if let Some(load) = &mut self.load {
             self.pools.place(scenario, load);
+            load.reroute(&|on| self.pools.loaded(on));
         }
         let has_levels = !scenario.load.levels.is_empty() && !scenario.follows_queues();
         if let Some(load) = self.load.clone().filter(|_| has_levels) {

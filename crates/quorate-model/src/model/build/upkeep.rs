@@ -129,6 +129,7 @@ impl<const W: usize> Builder<'_, W> {
             };
             let tests = (check, begins_if);
             let mut maintenance = Maintenance::new(&mut self.blueprint, spec, tests, around);
+            maintenance.follow_runbook(self.runbook(spec));
             maintenance.skip_all_but(self.occupied(spec));
             maintenance.wait_for(self.guests.filter(|_| spec.work == Work::Reboot));
             let is_affected = self.is_affected(spec);

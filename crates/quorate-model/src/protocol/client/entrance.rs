@@ -2,18 +2,28 @@
 
 use super::Client;
 use super::leg::{Door, frozen};
-use crate::automaton::{NodeSet, Step};
+use super::settings::ARP_FAILURE;
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 
 impl<const W: usize> Client<W> {
     /// The nodes at which a new connection arrives in time.
     pub(super) fn entries(&self, step: &Step<'_, W>) -> NodeSet<W> {
         match self.first.door {
-            Door::Dns => step.get(self.own.named) & self.first.reached(None, step),
+            Door::Dns => {
+                self.dns
+                    .as_ref()
+                    .map_or(NodeSet::EMPTY, |dns| step.get(dns.resolved))
+                    & self.first.reached(None, step)
+            }
             Door::Hosts => {
-                let found = self.first.entries(None, step).at_most(1);
-                let ahead = (self.silent_hosts(step)).filter(|host| Some(host) < found.first());
-                let wait = self.settings.connect_timeout.times(ahead.len() as u64);
-                found.when(wait < self.settings.timeout)
+                let waits = self
+                    .hosts_ahead(step)
+                    .iter()
+                    .map(|host| self.wait_on_host(host, step));
+                let wait = waits.fold(Nanos::ZERO, |sum, wait| sum + wait);
+                (self.first.entries(None, step) & self.announced(step))
+                    .at_most(1)
+                    .when(wait < self.settings.timeout)
             }
             Door::Any | Door::Address => self.first.entries(None, step),
         }
@@ -22,31 +32,109 @@ impl<const W: usize> Client<W> {
     /// The hosts of a list on which an attempt lasts until its timeout.
     pub(super) fn silent_hosts(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let leg = &self.first;
-        let listed = leg.balancers.as_ref().map_or(leg.domain, |all| all.members);
-        listed - (leg.reached(None, step) - frozen(leg.front(), step))
+        let process = leg
+            .listed_daemons()
+            .map(|daemons| daemons.process)
+            .or(leg.front());
+        self.listed_hosts() - (leg.reached(None, step) - frozen(process, step))
+    }
+
+    fn listed_hosts(&self) -> NodeSet<W> {
+        let leg = &self.first;
+        let balancers = leg.balancers.as_ref().map(|all| all.members);
+        balancers
+            .or(leg.listed_daemons().map(|daemons| daemons.hosts))
+            .unwrap_or(leg.domain)
+    }
+
+    /// The host at which a search of the list ends.
+    fn answering_host(&self, step: &Step<'_, W>) -> Option<Node> {
+        match self.first.listed_daemons() {
+            Some(daemons) => {
+                (daemons.hosts & step.get(daemons.process.works) & self.first.reached(None, step))
+                    .first()
+            }
+            None => self.first.entries(None, step).first(),
+        }
+    }
+
+    /// The silent hosts before that one.
+    pub(super) fn hosts_ahead(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let answering = self.answering_host(step);
+        self.silent_hosts(step)
+            .filter(|host| Some(host) < answering)
+    }
+
+    /// The nodes that the listed daemons name; without daemons, the listed hosts themselves.
+    pub(super) fn announced(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        match self.first.listed_daemons() {
+            Some(daemons) => step
+                .get(daemons.announced)
+                .when(self.answering_host(step).is_some()),
+            None => self.listed_hosts(),
+        }
+    }
+
+    /// How long a new connection waits for a silent host.
+    pub(super) fn wait_on_host(&self, host: Node, step: &Step<'_, W>) -> Nanos {
+        let timeout = match self.first.listed_daemons() {
+            Some(_) => self.settings.discovery_connect,
+            None => self.settings.connect_timeout,
+        };
+        if step.has(self.own.unreachable, host) {
+            timeout.min(ARP_FAILURE)
+        } else {
+            timeout
+        }
+    }
+
+    /// The ARP entry of a dead host expires.
+    pub(super) fn watch_hosts(&self, step: &mut Step<'_, W>) {
+        if let Some((expiry, delay)) = self.arp {
+            let dead = self.listed_hosts() - self.first.reached(None, step);
+            step.retain(self.own.unreachable, dead);
+            expiry.keep(dead - step.get(self.own.unreachable), delay, step);
+        }
     }
 
     /// The silent hosts that use up a request's time before it gets to one that works.
     pub(super) fn hosts_in_the_way(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let is_list = self.first.door == Door::Hosts && !self.settings.is_pooled;
-        let works = self.first.entries(None, step).first();
-        let ahead = (self.silent_hosts(step)).filter(|host| Some(host) < works);
-        ahead.when(is_list && self.entries(step).is_empty())
+        self.hosts_ahead(step).when(
+            is_list && self.entries(step).is_empty() && !self.first.entries(None, step).is_empty(),
+        )
     }
 
-    /// Points the DNS name at a healthy node, if there is one.
+    /// Points the DNS name at a healthy node, if there is one, and if possible at the one that an operator chose.
     pub(super) fn rename(&self, step: &mut Step<'_, W>) {
+        let Some(dns) = &self.dns else { return };
         let healthy = self.first.entries(None, step);
-        if self.first.door == Door::Dns && !healthy.is_empty() {
-            step.put_private(self.own.named, healthy.at_most(1));
+        if let Some(node) = (healthy & step.get(self.own.next_record))
+            .first()
+            .or(healthy.first())
+        {
+            step.put(dns.resolved, NodeSet::single(node));
         }
+        step.put_private(self.own.next_record, NodeSet::EMPTY);
+    }
+
+    /// An operator points the name at one of these nodes, or at any other.
+    pub(super) fn change_record(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        let Some(dns) = &self.dns else { return };
+        let others = step.get(dns.resolvable) - step.get(dns.resolved);
+        step.put_private(
+            self.own.next_record,
+            if nodes.is_empty() { others } else { nodes },
+        );
+        step.arm(self.own.dns, Delay::Fixed(self.settings.ttl));
     }
 
     pub(super) fn watch_name(&self, step: &mut Step<'_, W>) {
-        if self.first.door == Door::Dns {
-            let healthy = self.first.entries(None, step);
-            let is_wrong = !healthy.is_empty() && !healthy.intersects(step.get(self.own.named));
-            super::keep(self.own.dns, is_wrong.then_some(self.settings.dns), step);
-        }
+        let Some(dns) = &self.dns else { return };
+        let healthy = self.first.entries(None, step);
+        step.put(dns.resolvable, healthy);
+        let is_wrong = !healthy.is_empty() && !healthy.intersects(step.get(dns.resolved));
+        let is_changing = is_wrong || !step.get(self.own.next_record).is_empty();
+        super::keep(self.own.dns, is_changing.then_some(self.settings.dns), step);
     }
 }

@@ -1,8 +1,10 @@
 //! One leg of a path: where a new connection arrives, and how many requests succeed there.
 
+use super::writes::Written;
 use crate::automaton::evaluate::Set;
 use crate::automaton::gray::Gray;
 use crate::automaton::{Blueprint, Nanos, Node, NodeSet, SetId, Step};
+use crate::data::operations;
 use crate::protocol::pool::{Forwarding, Members, Pool, Route};
 use crate::protocol::{Resolver, Site};
 use crate::scenario::error::Result;
@@ -49,7 +51,17 @@ impl<const W: usize> Balancers<W> {
     }
 }
 
+/// Daemons that tell a caller where the primary is.
+#[derive(Clone, Copy)]
+pub struct Discovery<const W: usize> {
+    pub process: ProcessSignals,
+    pub hosts: NodeSet<W>,
+    pub announced: SetId,
+}
+
 pub struct Leg<const W: usize> {
+    pub written: Vec<Written>,
+    pub discovery: Option<Discovery<W>>,
     pub door: Door,
     holders: Linked<W>,
     receiver: Linked<W>,
@@ -68,7 +80,7 @@ pub struct Leg<const W: usize> {
 }
 
 impl<const W: usize> Leg<W> {
-    pub fn new(leg: &path::Leg<'_>, site: &Site<'_>, blueprint: &Blueprint<W>) -> Self {
+    pub fn new(leg: &path::Leg<'_>, site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Self {
         let (door, holders, receiver) = match &leg.entrance {
             Entrance::Any => (Door::Any, None, None),
             Entrance::Dns => (Door::Dns, None, None),
@@ -84,7 +96,24 @@ impl<const W: usize> Leg<W> {
         let listener = process(leg.listener(site.protocols));
         let spec = leg.balancer.map(|(spec, _)| spec);
         let balancing = process(spec.and_then(|spec| spec.parameters.text_if_any("process")));
+        let systems = leg.written(site.protocols);
+        let is_direct = spec.is_none() && matches!(door, Door::Any | Door::Hosts);
+        let discovery = systems.iter().filter(|_| is_direct).find_map(|system| {
+            let known = operations::of(&system.kind).discovery.as_ref()?;
+            let process = process(system.parameters.text_if_any(&known.process))?;
+            Some(Discovery {
+                process,
+                hosts: blueprint.set_info(process.works).domain
+                    & NodeSet::of_indices(&system.nodes),
+                announced: blueprint.signal_named(&format!("{}.{}", system.name, known.signal))?,
+            })
+        });
         Leg {
+            written: systems
+                .iter()
+                .map(|system| Written::new(system, site, blueprint))
+                .collect(),
+            discovery,
             door,
             holders: Linked::new(holders),
             receiver: Linked::new(receiver),
@@ -139,7 +168,10 @@ impl<const W: usize> Leg<W> {
         reads.extend([self.world.running, self.world.clients]);
         reads.extend(self.refusing.iter().flatten());
         reads.extend(self.gray.iter().flat_map(Gray::network_reads));
-        for process in self.listener.iter().chain(&self.front()) {
+        reads.extend(self.written.iter().filter_map(|written| written.stale));
+        reads.extend(self.discovery.map(|daemons| daemons.announced));
+        let asked = self.listed_daemons().map(|daemons| daemons.process);
+        for process in self.listener.iter().chain(&self.front()).chain(&asked) {
             reads.extend([
                 process.works,
                 process.active,
@@ -153,6 +185,11 @@ impl<const W: usize> Leg<W> {
         }
         let senders = callers.iter().chain(routes().map(|route| route.balancer));
         reads.extend(senders.map(|node| self.world.reach.at(node)));
+    }
+
+    /// The discovery daemons, if they are the hosts of the clients' list.
+    pub fn listed_daemons(&self) -> Option<Discovery<W>> {
+        self.discovery.filter(|_| self.door == Door::Hosts)
     }
 
     /// The process that a caller connects to.

@@ -35,21 +35,25 @@ mod leg;
 mod loss;
 mod pooled;
 mod requests;
+mod retries;
 mod settings;
+mod writes;
 
 use super::connection::Retransmissions;
 use super::pool::Pool;
 use super::{About, Protocol, Resolver, Site, names};
+use crate::automaton::variables::Variable;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Level, Mark, NodeSet, Reason, SetId, Step, Timer,
+    Automaton, Blueprint, Command, Delay, Level, Mark, NodeSet, Reason, SetId, Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
 use crate::scenario::path::{self, Path};
-use leg::Leg;
+use leg::{Door, Leg};
 use loss::Loss;
 use pooled::{Phase, Pooled};
 use quorate_core::{signals, variables};
 use requests::Outcome;
+use retries::Retries;
 use settings::Settings;
 
 /// The level `success` when every request succeeds.
@@ -67,6 +71,21 @@ pub struct Client<const W: usize> {
     pooled: Pooled,
     retransmissions: Retransmissions,
     loss: Option<Loss<W>>,
+    dns: Option<DnsSignals>,
+    /// The expiry of the ARP entries of a host list.
+    arp: Option<(Waits, Delay)>,
+    /// For new connections through a load balancer.
+    retries: Option<Retries>,
+}
+
+signals! {
+    /// Those of a path that begins with "dns".
+    struct DnsSignals {
+        /// With `"dns"`: the node to which the clients resolve the name.
+        resolved,
+        /// With `"dns"`: the nodes that pass its health check.
+        resolvable,
+    }
 }
 
 signals! {
@@ -85,8 +104,10 @@ signals! {
 
 variables! {
     struct Own {
-        /// The node that the clients resolve the DNS name to.
-        named: SetId,
+        /// The nodes at which an operator has pointed the DNS name, until its TTL is over.
+        next_record: SetId,
+        /// Dead hosts whose ARP entry has expired.
+        unreachable: SetId,
         dns: Timer,
     }
 }
@@ -102,6 +123,7 @@ pub const ABOUT: About = About {
     faults: "Any fault on the path.",
     signals: &[
         ("NAME", Signals::MEANINGS),
+        ("NAME", DnsSignals::MEANINGS),
         (
             "NAME",
             &[(
@@ -110,13 +132,19 @@ pub const ABOUT: About = About {
             )],
         ),
     ],
-    actions: &[(
-        "reconnect",
-        "Restarts the application, which opens new connections.",
-    )],
+    actions: &[
+        (
+            "reconnect",
+            "Restarts the application, which opens new connections.",
+        ),
+        (
+            "change_record",
+            "Points the DNS name at the named node, or at another healthy one.",
+        ),
+    ],
 };
 
-const ACTIONS: [&str; 1] = names(ABOUT.actions);
+const ACTIONS: [&str; 2] = names(ABOUT.actions);
 
 /// Runs a timer while it has a delay.
 fn keep<const W: usize>(timer: Timer, delay: Option<Delay>, step: &mut Step<'_, W>) {
@@ -142,7 +170,18 @@ impl<const W: usize> Client<W> {
         }
         let settings = Settings::read(site, blueprint)?;
         let loss = (settings.is_pooled).then(|| Loss::new(name, settings.timeout, blueprint));
+        let fronts = first
+            .balancers
+            .as_ref()
+            .map_or(first.domain, |all| all.members);
+        let expiry = settings
+            .unreachable_after
+            .filter(|_| first.door == Door::Hosts);
         Ok(Client {
+            dns: (first.door == Door::Dns).then(|| DnsSignals::register(name, fronts, blueprint)),
+            arp: expiry.map(|delay| (Waits::register(name, "arp", blueprint), delay)),
+            retries: (first.balancers.is_some() && !settings.is_pooled)
+                .then(|| Retries::new(name, blueprint)),
             name: name.to_owned(),
             first,
             calls,
@@ -159,7 +198,9 @@ impl<const W: usize> Client<W> {
 
     fn settle(&self, step: &mut Step<'_, W>) {
         self.watch_name(step);
+        self.watch_hosts(step);
         if self.settings.is_pooled {
+            self.keep_stale_connections(step);
             self.tend(step);
         }
         let (phase, (entry, server)) = (self.phase(step), self.ends(step));
@@ -167,6 +208,7 @@ impl<const W: usize> Client<W> {
         let (entries, outcome) = match (phase, entry.zip(server)) {
             (Phase::Closed, _) => {
                 let entries = self.entries(step);
+                self.follow_retries(entries, step);
                 (entries, self.of_new(entries, step))
             }
             (Phase::Open, Some((_, server))) => (own, self.of_open(server, step)),
@@ -184,6 +226,7 @@ impl<const W: usize> Client<W> {
             _ => (own & self.first.reached(None, step), Outcome::NONE),
         };
         let hangs = matches!(phase, Phase::Unacknowledged | Phase::Unanswered);
+        self.publish_receivers(outcome.target, step);
         step.put(self.signals.entry, entries);
         step.put(self.signals.target, outcome.target);
         step.put(self.signals.served, outcome.served);
@@ -204,6 +247,13 @@ impl<const W: usize> Client<W> {
 impl<const W: usize> Protocol<W> for Client<W> {
     fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
         self.legs_mut().try_for_each(|leg| leg.link(resolve))
+    }
+
+    fn receivers(&self) -> Vec<(String, SetId)> {
+        let legs = std::iter::once(&self.first).chain(&self.calls);
+        legs.flat_map(|leg| &leg.written)
+            .map(|written| (written.system.clone(), written.receivers))
+            .collect()
     }
 
     fn read_pools(&mut self, pools: &[Pool<W>]) {
@@ -244,7 +294,11 @@ impl<const W: usize> Automaton<W> for Client<W> {
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         if timer == self.own.dns {
             self.rename(step);
-        } else if !self.lose(timer, step) {
+        } else if let Some(host) = self.arp.and_then(|(expiry, _)| expiry.over(timer, step)) {
+            step.insert_private(self.own.unreachable, host);
+        } else if !self.retries.iter().any(|retries| retries.fire(timer, step))
+            && !self.lose(timer, step)
+        {
             self.time_out(timer, step);
         }
         self.settle(step);
@@ -254,8 +308,10 @@ impl<const W: usize> Automaton<W> for Client<W> {
         (command.action_for(&self.name)).is_some_and(|(action, _)| ACTIONS.contains(&action))
     }
 
-    fn obey(&self, _: &Command<W>, step: &mut Step<'_, W>) {
-        if !step.get(self.signals.hanging).is_empty() {
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        if let Some(("change_record", nodes)) = command.action_for(&self.name) {
+            self.change_record(nodes, step);
+        } else if !step.get(self.signals.hanging).is_empty() {
             step.mark(Mark::Return);
             self.reconnect(step);
             self.settle(step);

@@ -59,7 +59,10 @@ impl<const W: usize> Client<W> {
         let timeout = self.settings.timeout;
         let (ok, mut outcome) = (leg.ok(step), Outcome::NONE);
         for entry in entries {
-            let spread = leg.spread(caller, entry, step);
+            let mut spread = leg.spread(caller, entry, step);
+            if caller.is_none() {
+                spread = self.after_retries(entry, spread, step);
+            }
             let answering = spread.open - leg.unusable(entry, step);
             outcome.target |= answering;
             let mut sum = 0.0;

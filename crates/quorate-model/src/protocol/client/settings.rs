@@ -5,6 +5,11 @@ use crate::protocol::Site;
 use crate::scenario::error::Result;
 use crate::scenario::path;
 
+/// Linux delays an acknowledgement for this long, in the hope that the answer can carry it.
+const DELAYED_ACK: Nanos = Nanos(40_000_000);
+/// Three ARP requests, a second apart, as measured.
+pub const ARP_FAILURE: Nanos = Nanos(3_100_000_000);
+
 pub struct Settings {
     pub is_pooled: bool,
     /// A request that takes longer has failed.
@@ -20,6 +25,14 @@ pub struct Settings {
     pub lifetime: Option<Delay>,
     /// From the failure of a node until the clients resolve its name to another.
     pub dns: Delay,
+    pub ttl: Nanos,
+    /// Whether a request in progress has been acknowledged.
+    pub is_slow: bool,
+    /// Until attempts on a dead host fail after [`ARP_FAILURE`]; none if that ends no wait.
+    pub unreachable_after: Option<Delay>,
+    /// The wait for a discovery daemon, on a new connection and on one that the client has kept.
+    pub discovery_connect: Nanos,
+    pub discovery_read: Nanos,
 }
 
 impl Settings {
@@ -28,10 +41,26 @@ impl Settings {
         let unless_off = |key| Ok(Some(p.duration(key)?).filter(|time| *time > Nanos::ZERO));
         let limit: Result<Option<Nanos>> = unless_off("tcp_user_timeout");
         let default_tcp_timeout = site.delay("tcp_retransmission_timeout", blueprint)?;
+        let connect_timeout = p.positive_duration("connect_timeout")?;
+        let discovery = unless_off("discovery_timeout")?;
+        let kernel = Nanos::from_seconds(
+            p.distribution("tcp_retransmission_timeout", site.files)?
+                .mean(),
+        );
         Ok(Settings {
+            ttl: p.duration("dns.ttl")?,
+            is_slow: p.duration("request_time")? > DELAYED_ACK,
+            unreachable_after: unless_off("unreachable_after")?
+                .filter(|_| connect_timeout > ARP_FAILURE)
+                .map(Delay::Fixed),
+            discovery_connect: discovery.unwrap_or(connect_timeout),
+            discovery_read: discovery
+                .or(unless_off("read_timeout")?)
+                .or(unless_off("tcp_user_timeout")?)
+                .unwrap_or(kernel),
             is_pooled: p.word("connections", &[("new", false), ("pooled", true)])?,
             timeout: path::request_timeout(p, blueprint.gray.client_timeout)?,
-            connect_timeout: p.positive_duration("connect_timeout")?,
+            connect_timeout,
             read_timeout: unless_off("read_timeout")?.map(Delay::Fixed),
             tcp_timeout: limit?.map_or(default_tcp_timeout, Delay::Fixed),
             default_tcp_timeout,

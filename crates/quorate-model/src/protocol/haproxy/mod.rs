@@ -32,9 +32,9 @@
 //! **Requests** go in turn to the servers believed UP; to `backup` servers only where no
 //! other is, and then to the first of them (`allbackups`: to all). Without
 //! `option redispatch` every retry stays on its server, so whatever does not answer
-//! well fails; with it (and `retries` > 0) a retry goes elsewhere: the first where
-//! requests go round robin, the last with other balances up to 3.3 (HS stream.h). What
-//! is refused then costs nothing or a few seconds, a black hole costs `timeout.connect`.
+//! well fails; with it (and `retries` > 0) the first retry goes elsewhere, except with a hash
+//! up to 3.3, which picks the same server until it is marked down (M). A refusal then costs
+//! nothing, and a black hole costs `timeout.connect`.
 //! Only failed connections are tried again (HD `retry-on`): who takes a request and hangs
 //! (504), or answers with an error, fails it (M a, b, f). If no server answers well, all fail.
 //! On a busy site (`requests.busy`) who hangs keeps the connections that he has, and gets no more
@@ -68,8 +68,8 @@ mod pool;
 mod servers;
 mod sessions;
 
-use super::pool::{Detour, Pool};
-use super::{About, Protocol, Resolver, Site};
+use super::pool::Pool;
+use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
     Timer, TimerClass, Timers,
@@ -97,9 +97,12 @@ pub struct Haproxy<const W: usize> {
     checks: Checks,
     sessions: Sessions,
     redispatch: bool,
-    /// Does the first retry go elsewhere, or the last?
-    quick_retry: bool,
-    detour: Detour,
+    /// Whether a hash sends every retry to the same server until that is marked down.
+    rehashes: bool,
+    /// See [`Forwarding::bypassed`](super::pool::Forwarding).
+    bypassed: SetId,
+    /// The servers under maintenance.
+    disabled: SetId,
     retries: u64,
     connect_timeout: Nanos,
     /// Does who answers at once, and badly, get every request? Does who hangs get none?
@@ -154,17 +157,28 @@ pub const ABOUT: About = About {
     faults: "`kill`, `stop` and `freeze` of `process`, and any fault that changes `check.ok`; \
              `cut` and `partition` between load balancers and servers.",
     signals: &[("NAME", Signals::MEANINGS)],
-    actions: &[],
+    actions: &[
+        (
+            "disable",
+            "Sends no new connections to the named servers, unless no other is UP.",
+        ),
+        (
+            "enable",
+            "Ends that for the named servers, or by default for all.",
+        ),
+    ],
 };
+
+const ACTIONS: [&str; 2] = names(ABOUT.actions);
 
 /// Balances that send the first retry elsewhere, and others.
 const BALANCES: [(&str, bool); 6] = [
     ("roundrobin", true),
     ("static-rr", true),
     ("random", true),
-    ("leastconn", false),
+    ("leastconn", true),
     ("source", false),
-    ("first", false),
+    ("first", true),
 ];
 
 /// A row of timers, by balancer and server; the first of them. The stream of
@@ -236,8 +250,7 @@ impl<const W: usize> Haproxy<W> {
         let sessions = Sessions::read(site)?;
         let retries = p.integer("retries", 0, 1000)?;
         let redispatch = p.flag("redispatch")? && retries > 0;
-        let quick_retry = by_turns || always;
-        let attempts = if quick_retry { 1 } else { retries as u64 };
+        let rehashes = redispatch && !by_turns && !always;
         let connect_timeout = p.positive_duration("timeout.connect")?;
         let process = site.process("process")?;
         let signals = Signals::register(name, members, blueprint);
@@ -285,9 +298,10 @@ impl<const W: usize> Haproxy<W> {
             behind: Servers::read(site, all_servers, blueprint)?,
             checks,
             sessions,
-            redispatch,
-            quick_retry,
-            detour: pool::detour(attempts, connect_timeout),
+            redispatch: redispatch && !rehashes,
+            rehashes,
+            bypassed: blueprint.private_set(&format!("{name}.bypassed")),
+            disabled: blueprint.private_set(&format!("{name}.disabled")),
             retries: retries as u64,
             connect_timeout,
             draws,
@@ -501,13 +515,23 @@ impl<const W: usize> Haproxy<W> {
     fn publish(&self, step: &mut Step<'_, W>) {
         let (mut pool, mut failing, mut slow) = (NodeSet::EMPTY, NodeSet::EMPTY, NodeSet::EMPTY);
         let (mut balancers, mut serving) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        let mut receiving = NodeSet::EMPTY;
         let (mut sessions, mut stuck) = (NodeSet::EMPTY, NodeSet::EMPTY);
         for (view, v) in self.views.iter().enumerate() {
             if !self.works(view, step) {
                 continue;
             }
             let truth = self.seen(view, step);
-            let used = self.drawn(self.used(step.get(v.believed)), truth);
+            let believed = step.get(v.believed);
+            // An operator disables no server without another one to take its requests.
+            let enabled =
+                Some(believed - step.get(self.disabled)).filter(|servers| !servers.is_empty());
+            let used = self.drawn(self.used(enabled.unwrap_or(believed)), truth);
+            receiving |= if self.redispatch && used.intersects(truth.open) {
+                used & truth.open
+            } else {
+                used
+            };
             step.put(v.used, used);
             step.put(v.kept, self.kept(step.get(v.believed), used));
             balancers.insert(v.node);
@@ -521,12 +545,7 @@ impl<const W: usize> Haproxy<W> {
                 slow |= used;
             } else if self.redispatch && answered {
                 failing |= (used & truth.open) - truth.good;
-                let late = if self.quick_retry {
-                    truth.vanished
-                } else {
-                    self.all_servers
-                };
-                slow |= (used & late) - truth.open;
+                slow |= (used & truth.vanished) - truth.open;
             } else {
                 failing |= used - truth.good;
             }
@@ -537,6 +556,7 @@ impl<const W: usize> Haproxy<W> {
         }
         for (id, value) in [
             (self.signals.pool, pool),
+            (self.bypassed, pool - receiving),
             (self.signals.failing, failing),
             (self.signals.slow, slow - failing),
             (self.signals.balancers, balancers),
@@ -639,7 +659,23 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
         }
     }
 
-    fn hears(&self, _: &Command<W>) -> bool {
-        false
+    fn hears(&self, command: &Command<W>) -> bool {
+        command.action_for(&self.name).is_some()
+    }
+
+    fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
+        let disabled = step.get(self.disabled);
+        match command.action_for(&self.name) {
+            Some(("disable", nodes)) => step.put_private(self.disabled, disabled | nodes),
+            Some(("enable", nodes)) => {
+                step.put_private(self.disabled, (disabled - nodes).when(!nodes.is_empty()))
+            }
+            _ => return,
+        }
+        self.publish(step);
+    }
+
+    fn actions(&self) -> &[&'static str] {
+        &ACTIONS
     }
 }

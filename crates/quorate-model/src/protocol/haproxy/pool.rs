@@ -12,14 +12,6 @@ fn retry_pause(connect: Nanos) -> Nanos {
     connect.min(TURN_AROUND)
 }
 
-/// `attempts`: connections to the failed server before another one is tried.
-pub fn detour(attempts: u64, connect: Nanos) -> Detour {
-    Detour {
-        black_hole: connect.times(attempts),
-        refusal: retry_pause(connect).times(attempts.saturating_sub(1)),
-    }
-}
-
 impl<const W: usize> Haproxy<W> {
     pub(super) fn pool(&self) -> Pool<W> {
         let signals = &self.signals;
@@ -32,10 +24,7 @@ impl<const W: usize> Haproxy<W> {
                 works: Signal(view.works),
                 used: Signal(view.used),
                 failing: bad(signals.failing),
-                late: vec![
-                    (vanished, self.detour.black_hole),
-                    (bad(signals.slow), self.detour.refusal),
-                ],
+                late: vec![(vanished, self.connect_timeout)],
                 unusable: match self.behind.states_requests() {
                     true => bad(view.open),
                     false => Fixed(NodeSet::EMPTY),
@@ -51,10 +40,17 @@ impl<const W: usize> Haproxy<W> {
                 forwarding: Forwarding {
                     name: self.name.clone(),
                     process: Some(self.process),
-                    detour: self.redispatch.then_some(self.detour),
+                    detour: self.redispatch.then_some(Detour {
+                        black_hole: self.connect_timeout,
+                        refusal: Nanos::ZERO,
+                    }),
+                    retries: self.retries,
+                    redispatches: self.redispatch || self.rehashes,
+                    backups: self.backups.iter().collect(),
+                    bypassed: self.redispatch.then_some(self.bypassed),
                     retry_pause: (self.retries > 0).then(|| retry_pause(self.connect_timeout)),
                     connect_timeout: Some(match self.redispatch {
-                        true => self.detour.black_hole,
+                        true => self.connect_timeout,
                         false => self.connect_timeout.times(self.retries + 1),
                     }),
                     server_timeout: Some(self.sessions.patience),

@@ -160,6 +160,8 @@ pub const ABOUT: About = About {
 variables! {
     /// What the nodes know.
     struct Own {
+        /// The hosts of the partitions that each run all VMs.
+        vms_twice: SetId,
         /// The ring of each node as it has been taken note of.
         ring: Sets,
         quorate: SetId,
@@ -349,6 +351,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
         );
         self.fencing.signals(&mut reads);
         reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
+        reads.extend(self.vms.map(|_| self.world.clients));
         for resource in &self.resources {
             reads.extend(resource.software.iter().flat_map(|one| one.reads()));
             resource.needs.signals(&mut reads);

@@ -43,6 +43,11 @@ impl<const W: usize> Narrator<W> for Pacemaker<W> {
             };
             Some(remark?.about(&resource.name))
         });
-        remarks.collect()
+        remarks
+            .chain(Remark::if_several(
+                "vms-active-twice",
+                state.set(self.own.vms_twice),
+            ))
+            .collect()
     }
 }

@@ -1,5 +1,5 @@
 //! The nodes that are VMs and name this cluster as their manager. Each is like a resource without
-//! constraints, monitors or failures.
+//! constraints.
 
 use super::Pacemaker;
 use super::settings::NoQuorum;
@@ -9,7 +9,8 @@ impl<const W: usize> Pacemaker<W> {
     pub(super) fn tend_vms(&self, step: &mut Step<'_, W>) {
         let Some(vms) = self.vms else { return };
         let [mut eligible, mut known, mut stopping] = [NodeSet::EMPTY; 3];
-        let mut has_decided = false;
+        // The partitions that place VMs, and those of them that clients reach.
+        let (mut sides, mut reached) = (0, NodeSet::EMPTY);
         for controller in self.controllers(step) {
             let partition = self.partition(controller, step);
             let is_acting =
@@ -19,21 +20,29 @@ impl<const W: usize> Pacemaker<W> {
                     known |= partition;
                     let is_fencing = !step.get(self.own.unclean.at(controller)).is_empty()
                         || step.get(self.own.shot).intersects(partition);
-                    has_decided |= is_acting && !is_fencing;
-                    eligible |= partition.when(is_acting && !is_fencing);
+                    if is_acting && !is_fencing {
+                        sides += usize::from(!eligible.intersects(partition));
+                        eligible |= partition;
+                        reached |=
+                            partition.when(partition.intersects(step.get(self.world.clients)));
+                    }
                 }
                 Some(NoQuorum::Freeze) => {}
                 Some(_) => stopping |= partition.when(is_acting),
             }
         }
+        step.put(self.own.vms_twice, eligible.when(sides > 1));
+        // Each side starts all VMs. A VM's node stands for a copy that clients reach.
+        if !reached.is_empty() {
+            (known, eligible) = (known - (eligible - reached), reached);
+        }
         let unmanaged = step.get(self.own.maintenance);
         let vacated = (step.get(self.own.standby) | step.get(self.own.leaving)) - unmanaged;
         eligible -= vacated | unmanaged;
         let gone = (self.members - known - unmanaged) | vacated;
-        step.put(
-            vms.released,
-            (gone & step.get(vms.occupied)).when(has_decided),
-        );
+        let released = (gone & step.get(vms.occupied)).when(sides > 0);
+        step.put(vms.released, released);
+        step.put(vms.vacated, released & known & step.get(self.world.running));
         step.put(vms.stopping, stopping - unmanaged);
         step.put(vms.eligible, eligible);
         step.put(vms.starting, eligible);

@@ -192,6 +192,8 @@ variables! {
         starting: SetId,
         /// Patronis that were found stopped at the last look.
         left: SetId,
+        /// A leader that is shutting down, until it has a successor. Its host still refuses connections.
+        parting: SetId,
         /// Patronis whose loop runs and reaches the store.
         connected: SetId,
         /// Those that last read in the store that the cluster is paused.
@@ -461,6 +463,7 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
         } else if let Some(node) = w.start_timeout.over(timer, step) {
             self.give_up(node, step);
         } else if let Some(node) = w.race.over(timer, step) {
+            step.remove_all(self.own.parting, self.peers(node));
             step.insert(self.signals.key, node);
         } else if let Some(node) = w.promote.over(timer, step) {
             self.promote(node, step);

@@ -24,7 +24,7 @@ impl<const W: usize> Patroni<W> {
             .recovery
             .keep(recovering, self.settings.recovery, step);
         let announced = leaving & step.get(own.connected);
-        self.release(announced, step);
+        step.insert_all(own.parting, announced & step.get(self.signals.key));
         step.remove_all(own.guarded, leaving);
         step.remove_all(own.believing, self.agents.ended(step));
         step.remove_all(own.starting, self.agents.ended(step) | idle);

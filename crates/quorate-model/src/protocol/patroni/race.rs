@@ -129,7 +129,7 @@ impl<const W: usize> Patroni<W> {
             }
             let known = step.get(self.own.topology) & self.voters(step) & self.peers(node);
             let silent = self.agents.silent(node, step) | step.get(self.db.servers.process.frozen);
-            let waits = (known - s.nofailover).intersects(silent);
+            let waits = (known - s.nofailover - step.get(self.own.parting)).intersects(silent);
             let pause = match (detached.contains(node), step.has(self.own.beaten, node)) {
                 (true, _) => s.cycle.plus(s.loop_wait),
                 (false, true) => s.next_loop(),
@@ -140,14 +140,21 @@ impl<const W: usize> Patroni<W> {
         w.race.keep_each(self.contenders(step), &asking, step);
         let leaving = (key & step.get(self.own.connected) & self.around(asked)) - asked;
         // A graceful shutdown writes a checkpoint.
-        w.shutdown
-            .keep(leaving - self.db.stalled(step), s.shutdown, step);
+        let parting = step.get(self.own.parting);
+        w.shutdown.keep(
+            (leaving - self.db.stalled(step)) | (parting & key),
+            s.shutdown,
+            step,
+        );
         let leads = step.get(self.db.signals.primary)
             & step.get(self.own.promoted)
             & step.get(self.signals.replaced).with(self.db.newest(step));
         let rising = key & self.readable(step) & (self.acting(step) | asked);
-        w.promote
-            .keep(rising - leads - leaving - standby, s.promote, step);
+        w.promote.keep(
+            rising - leads - leaving - parting - standby,
+            s.promote,
+            step,
+        );
     }
 
     pub(super) fn promote(&self, node: Node, step: &mut Step<'_, W>) {

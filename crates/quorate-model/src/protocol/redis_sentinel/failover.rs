@@ -6,7 +6,8 @@ use crate::automaton::{Node, NodeSet, Step};
 impl<const W: usize> RedisSentinel<W> {
     pub(super) fn hears_master(&self, sentinel: Node, step: &Step<'_, W>) -> bool {
         let master = claimed(self.config(sentinel, step));
-        self.answering(sentinel, step).contains(master)
+        let loading = step.get(self.known.loading) & step.get(self.pings.at(sentinel));
+        (self.answering(sentinel, step) | loading).contains(master)
     }
 
     /// The data nodes that give a valid reply to a sentinel's pings.

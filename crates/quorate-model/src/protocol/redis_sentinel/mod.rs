@@ -33,7 +33,8 @@
 //! `min_replicas_to_write`, until its replicas have been silent for
 //! `min_replicas_max_lag`. With that setting, a master that has restarted, or resumes after a
 //! longer hang, takes none until a replica is in sync with it (M: no write lost in five trials). A
-//! process that is back before SDOWN stays master.
+//! process that is back before SDOWN stays master, also while it loads its data: `-LOADING` is a valid
+//! reply (M).
 //!
 //! **Persistence** (`redis_persistence`). Such a master serves what it has saved, and its replicas
 //! copy that (M): the writes since its last save are lost although they were replicated.
@@ -110,6 +111,8 @@ signals! {
         stale,
         /// `writable` and `stale`: the masters on which a client sees its writes succeed.
         acknowledging,
+        /// The nodes that a running Sentinel names as the master.
+        announced,
         /// Replicas that are running and in sync.
         replicas,
         /// Nodes whose Sentinel considers the master down.
@@ -123,21 +126,31 @@ pub const ABOUT: About = About {
     version: "7.0.15",
     models: "subjective and objective failure (SDOWN, ODOWN), elections, failover, lost writes, \
              persistence (RDB, AOF), packet loss, stalled and full disks",
-    leaves_out: "scripts, multiple masters, the time to load the data",
+    leaves_out: "scripts, multiple masters",
     evidence: "lab",
     faults: "`kill`, `stop` and `freeze` of `process` and `sentinel_process`; `cut`, `partition` \
              and node failure.",
     signals: &[("NAME", Signals::MEANINGS)],
-    actions: &[("failover", "Runs SENTINEL FAILOVER, which needs no votes.")],
+    actions: &[
+        ("failover", "Runs SENTINEL FAILOVER, which needs no votes."),
+        (
+            "switchover",
+            "Pauses writes, runs SENTINEL FAILOVER, and demotes the old master. It loses no write.",
+        ),
+    ],
 };
 
-const ACTIONS: [&str; 1] = names(ABOUT.actions);
+const ACTIONS: [&str; 2] = names(ABOUT.actions);
 
 variables! {
     struct Known {
         /// Processes that run, as seen at the last reaction.
         redis: SetId = "seen_redis",
         sentinel: SetId = "seen_sentinel",
+        /// Servers that are loading their data.
+        loading: SetId,
+        /// The master, while a switchover keeps it from taking writes.
+        paused: SetId,
         /// The last reach of each node.
         reach: Sets = "seen_reach",
         /// Sentinels with SDOWN for their master.
@@ -274,6 +287,12 @@ impl<const W: usize> RedisSentinel<W> {
         let mut changed = redis != was_redis || sentinel != was_sentinel;
         // A frozen master may end, and lose its connections.
         changed |= self.good_replicas.matter();
+        let starting = step.get(self.redis.present)
+            - step.get(self.redis.active)
+            - step.get(self.redis.frozen);
+        let loading = (starting & step.get(k.masters)) - redis;
+        changed |= loading != step.get(k.loading);
+        step.put_private(k.loading, loading);
         step.put(k.redis, redis);
         step.put(k.sentinel, sentinel);
         let stopped = (was_redis - redis) & step.get(self.redis.stopped);
@@ -299,6 +318,7 @@ impl<const W: usize> RedisSentinel<W> {
     fn follow_up(&self, step: &mut Step<'_, W>) {
         let live = self.live_sentinels(step);
         self.share_configuration(live, step);
+        self.end_switchover(step);
         for sentinel in live {
             self.watch_master(sentinel, step);
         }
@@ -385,7 +405,13 @@ impl<const W: usize> RedisSentinel<W> {
         let masters = running & step.get(k.masters);
         let newest = NodeSet::single(claimed(self.newest(step)));
         step.put(s.master, masters);
-        let takes_writes = masters - step.get(k.refusing) - self.full_disks.nodes(step);
+        let named = self
+            .live_sentinels(step)
+            .iter()
+            .map(|sentinel| claimed(self.config(sentinel, step)));
+        step.put(s.announced, named.collect());
+        let takes_writes =
+            masters - step.get(k.paused) - step.get(k.refusing) - self.full_disks.nodes(step);
         step.put(s.writable, takes_writes & newest);
         step.put(s.stale, takes_writes - newest);
         step.put(s.acknowledging, takes_writes);
@@ -412,7 +438,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
         for process in [self.redis, self.sentinel] {
             reads.extend([process.works, process.present]);
         }
-        reads.push(self.redis.stopped);
+        reads.extend([self.redis.stopped, self.redis.active, self.redis.frozen]);
         reads.extend(
             (self.data | self.sentinels)
                 .iter()
@@ -481,7 +507,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
 
     /// SENTINEL FAILOVER, at the first running sentinel that can do it.
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
-        let Some(("failover", _)) = command.action_for(&self.name) else {
+        let Some((action @ ("failover" | "switchover"), _)) = command.action_for(&self.name) else {
             return;
         };
         let newest = self.newest(step);
@@ -492,6 +518,10 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
             .find(|s| !self.best_replicas(*s, step).is_empty());
         if let Some(sentinel) = able {
             self.promote_one(sentinel, step);
+            if action == "switchover" {
+                step.put_private(self.known.paused, step.get(self.signals.writable));
+                self.publish(step);
+            }
         }
     }
 

@@ -52,6 +52,26 @@ impl<const W: usize> RedisSentinel<W> {
         step.insert(k.following, node);
     }
 
+    /// The operator demotes the paused master once it has been replaced, and resumes it if that failed.
+    pub(super) fn end_switchover(&self, step: &mut Step<'_, W>) {
+        let k = &self.known;
+        let Some(old) = step.get(k.paused).first() else {
+            return;
+        };
+        if self
+            .sentinels
+            .iter()
+            .any(|sentinel| step.is_armed(self.timers.promote.at(sentinel)))
+        {
+            return;
+        }
+        step.put_private(k.paused, NodeSet::EMPTY);
+        if old != claimed(self.newest(step)) && step.has(k.redis, old) {
+            step.remove(k.masters, old);
+            step.insert(k.following, old);
+        }
+    }
+
     /// For how long a replica has been without its master, and whether the master has enough of
     /// them to take writes.
     pub(super) fn follow_links(&self, step: &mut Step<'_, W>) {

@@ -6,18 +6,22 @@
 //! so that a VM has the paths of its host.
 
 mod moves;
+mod replication;
 
 use super::WorldSignals;
 use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::evaluate::Set;
 use crate::automaton::variables::Variable;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Mark, Nanos, NodeCommand, NodeSet, Reason, SetId, Sets,
-    Step, Timer, TimerClass, Waits,
+    Automaton, Blueprint, Command, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason,
+    Replication, SetId, Sets, Step, Timer, TimerClass, Waits,
 };
 use crate::scenario::Scenario;
 use crate::scenario::vms::{Restart, VMS, VmGroup, Vms};
 use quorate_core::variables;
+
+/// Assumed: a manager checks its VMs as often as Proxmox VE does.
+const MONITOR_INTERVAL: Nanos = Nanos(10 * Nanos::SECOND.0);
 
 /// Which VMs are on which host. One without a place counts to its last host.
 #[derive(Clone, Copy)]
@@ -76,7 +80,7 @@ struct Storage<const W: usize> {
     seen: SetId,
     /// The hosts whose VMs hang without it.
     lacking: Waits,
-    timeout: Nanos,
+    timeout: Option<Nanos>,
 }
 
 /// The restarts that do not work, from `[environment.failover]`.
@@ -105,6 +109,9 @@ variables! {
         evacuated: SetId,
         /// Hosts that were shut down gracefully.
         shut_down: SetId,
+        /// VMs that have died by themselves, until their manager notices.
+        dead: SetId,
+        monitor: Timer,
     }
 }
 
@@ -122,6 +129,8 @@ pub(crate) struct VirtualMachines<const W: usize> {
     /// The nodes of each gray failure of the network, and the same with their VMs.
     impaired: Vec<(SetId, SetId)>,
     failures: Option<FailedRestarts>,
+    /// The VMs whose disks are copied, each with its group.
+    replicated: Vec<(Node, usize)>,
     inputs: Vec<Input<W>>,
     own: Own,
 }
@@ -185,6 +194,7 @@ fn manager<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> ManagedV
         eligible: set("eligible"),
         starting: set("starting"),
         stopping: set("stopping"),
+        vacated: set("vacated"),
     };
     blueprint.vm_managers.push((name.to_owned(), sets));
     sets
@@ -223,6 +233,7 @@ impl<const W: usize> VirtualMachines<W> {
                 luck: blueprint.timer(VMS, "luck", TimerClass::Chance),
             }),
             inputs: Vec::new(),
+            replicated: replication::replicated(&scenario.vms),
             own: Own::register(VMS, blueprint),
         };
         let of_hosts = [world.up, world.running, world.clients].into_iter();
@@ -290,6 +301,7 @@ impl<const W: usize> VirtualMachines<W> {
         let mut ended = self.guests.on(self.guests.hosts - up, step);
         for (manager, vms) in &self.managers {
             ended |= *vms & self.guests.on(step.get(manager.stopping), step);
+            self.migrate(*vms, step.get(manager.vacated), step);
             self.release(*vms, step.get(manager.released), step);
         }
         step.remove_all(self.own.started, ended);
@@ -322,13 +334,30 @@ impl<const W: usize> VirtualMachines<W> {
         }
     }
 
+    /// The dead VMs on hosts where their manager can act.
+    fn restartable(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let dead = step.get(self.own.dead);
+        let managers = self.managers.iter().filter(|(_, vms)| vms.intersects(dead));
+        managers.fold(NodeSet::EMPTY, |all, (manager, vms)| {
+            all | (dead & *vms & self.guests.on(step.get(manager.eligible), step))
+        })
+    }
+
     fn keep_timers(&self, step: &mut Step<'_, W>) {
+        super::timer::keep(
+            self.own.monitor,
+            !self.restartable(step).is_empty(),
+            Delay::phase(MONITOR_INTERVAL),
+            step,
+        );
         let started = step.get(self.own.started);
         for group in &self.groups {
             let with = |vms, hosts, step: &Step<'_, W>| self.guests.hosts_of(vms, hosts, step);
-            if let Some(storage) = &group.storage {
+            if let Some(storage) = &group.storage
+                && let Some(timeout) = storage.timeout
+            {
                 let hanging = with(group.nodes & started, group.without_storage(step), step);
-                (storage.lacking).keep(hanging, Delay::Fixed(storage.timeout), step);
+                (storage.lacking).keep(hanging, Delay::Fixed(timeout), step);
             }
             if let Some((waits, delay)) = group.restart {
                 // Without a working host, nothing could notice or act.
@@ -482,6 +511,12 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
                 step.insert_all(self.own.evacuated, group.nodes & vms);
             }
         }
+        if timer == self.own.monitor {
+            let vms = self.restartable(step);
+            step.remove_all(self.own.dead, vms);
+            step.act_by_itself();
+            step.order(Command::Nodes(NodeCommand::Start, vms));
+        }
         if (self.failures.as_ref()).is_some_and(|one| one.intervention == timer) {
             step.mark(Mark::Return);
             step.put_private(self.own.abandoned, NodeSet::EMPTY);
@@ -490,15 +525,32 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
     }
 
     fn hears(&self, command: &Command<W>) -> bool {
-        matches!(command, Command::Nodes(NodeCommand::Stop | NodeCommand::Hold, nodes)
-            if nodes.intersects(self.guests.hosts))
+        match command {
+            Command::Nodes(NodeCommand::Stop | NodeCommand::Hold, nodes) => {
+                nodes.intersects(self.guests.hosts)
+            }
+            Command::Nodes(NodeCommand::PowerOff | NodeCommand::Crash, nodes) => {
+                self.managers.iter().any(|(_, vms)| nodes.intersects(*vms))
+            }
+            _ => false,
+        }
     }
 
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
-        if let Command::Nodes(_, nodes) = command {
-            self.evacuate(*nodes & self.guests.hosts, step);
-            self.update(step);
+        match command {
+            Command::Nodes(NodeCommand::Stop | NodeCommand::Hold, nodes) => {
+                self.evacuate(*nodes & self.guests.hosts, step)
+            }
+            Command::Nodes(NodeCommand::PowerOff | NodeCommand::Crash, nodes) => {
+                step.insert_all(self.own.dead, *nodes & self.guests.vms)
+            }
+            _ => return,
         }
+        self.update(step);
+    }
+
+    fn replication(&self) -> Option<&dyn Replication<W>> {
+        (!self.replicated.is_empty()).then_some(self)
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {

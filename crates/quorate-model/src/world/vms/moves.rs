@@ -1,5 +1,4 @@
 //! VMs change hosts: they are restarted after a failure, migrated before a shutdown, and moved back.
-//! No running VM is stopped to make room for another.
 
 use super::{Group, VirtualMachines};
 use crate::automaton::{Command, Node, NodeCommand, NodeSet, Step};
@@ -104,14 +103,73 @@ impl<const W: usize> VirtualMachines<W> {
             let targets = self.targets(group, step);
             // Room is kept for VMs of a higher priority whose restart has yet to begin.
             let lost = self.guests.on(group.hosts - step.get(self.world.up), step);
+            let ready = step.get(self.own.unplaced) - step.get(self.own.abandoned);
             let wanted = ready | (lost - step.get(self.own.unplaced)).when(!group.is_pinned);
             for vm in (wanted & group.nodes).when(!targets.is_empty()) {
-                let host = self.reserve((index, vm), targets, &mut allocation);
+                let mut host = self.reserve((index, vm), targets, &mut allocation);
+                if host.is_none() && ready.contains(vm) && self.spec.groups[index].preempts {
+                    host = self.preempt(index, targets, &mut allocation, step);
+                }
                 if let Some(host) = host.filter(|_| ready.contains(vm)) {
                     self.assign(vm, group.hosts, host, step);
                 }
             }
         }
+    }
+
+    /// Reserves room for a VM of a group by stopping as few of a lower priority as it takes.
+    fn preempt(
+        &self,
+        group: usize,
+        targets: NodeSet<W>,
+        allocation: &mut Allocation<'_>,
+        step: &mut Step<'_, W>,
+    ) -> Option<Node> {
+        let choices = targets
+            .iter()
+            .filter_map(|host| Some((host, self.victims(group, host, allocation, step)?)));
+        let (host, victims) = choices.min_by_key(|(_, victims)| victims.len())?;
+        victims
+            .iter()
+            .for_each(|(other, _)| allocation.remove(*other, host.index()));
+        allocation.add(group, host.index());
+        let vms = victims.iter().map(|(_, vm)| *vm).collect();
+        step.insert_all(self.own.unplaced, vms);
+        step.remove_all(self.own.started, vms);
+        self.power_off(vms & step.get(self.world.up), NodeCommand::Hold, step);
+        Some(host)
+    }
+
+    /// The VMs, each with its group, without which a host would admit one of `group`.
+    fn victims(
+        &self,
+        group: usize,
+        host: Node,
+        allocation: &mut Allocation<'_>,
+        step: &Step<'_, W>,
+    ) -> Option<Vec<(usize, Node)>> {
+        let specs = &self.spec.groups;
+        let guests = step.get(self.guests.of_host.at(host)) - step.get(self.own.unplaced);
+        let lower = (0..specs.len()).rev().filter(|other| {
+            specs[*other].priority < specs[group].priority
+                && specs[*other].manager() == specs[group].manager()
+        });
+        let mut victims = Vec::new();
+        let fits = lower
+            .flat_map(|other| {
+                (guests & self.groups[other].nodes)
+                    .iter()
+                    .map(move |vm| (other, vm))
+            })
+            .any(|victim| {
+                allocation.remove(victim.0, host.index());
+                victims.push(victim);
+                allocation.admits(group, host.index())
+            });
+        victims
+            .iter()
+            .for_each(|(other, _)| allocation.add(*other, host.index()));
+        fits.then_some(victims)
     }
 
     /// A failed restart ends with an operator, or when the host is back.
@@ -132,23 +190,32 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// Hosts shut down gracefully: their VMs are migrated, and the others are shut down too.
     pub(super) fn evacuate(&self, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
-        let mut staying = self.guests.on(hosts, step) & step.get(self.own.started);
+        let running = self.guests.on(hosts, step) & step.get(self.own.started);
         step.insert_all(
             self.own.shut_down,
-            self.guests.hosts_of(staying, hosts, step),
+            self.guests.hosts_of(running, hosts, step),
         );
+        self.migrate(running, hosts, step);
+        let staying = running & self.guests.on(hosts, step);
+        self.power_off(staying & step.get(self.world.up), NodeCommand::Hold, step);
+    }
+
+    /// Moves those of `vms` off these hosts that can migrate.
+    pub(super) fn migrate(&self, vms: NodeSet<W>, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
+        let leaving = vms & self.guests.on(hosts, step) & step.get(self.own.started);
+        if leaving.is_empty() {
+            return;
+        }
         let mut allocation = self.allocation(step);
         for (index, group) in self.groups.iter().enumerate() {
             let targets = (self.targets(group, step) - hosts).when(group.migrates);
-            for vm in (staying & group.nodes).when(!targets.is_empty()) {
+            for vm in (leaving & group.nodes).when(!targets.is_empty()) {
                 if let Some(host) = self.reserve((index, vm), targets, &mut allocation) {
                     self.assign(vm, hosts, host, step);
                     step.assign(self.own.evacuated, vm, host != self.home(vm));
-                    staying.remove(vm);
                 }
             }
         }
-        self.power_off(staying & step.get(self.world.up), NodeCommand::Hold, step);
     }
 
     /// Those of `vms` that can migrate to their usual host now, each with its present host.

@@ -6,12 +6,18 @@ pub(super) const PILOT: usize = 4;
 /// For each offset, the interruption in seconds; None if the service stays down.
 pub(super) type Pilot = [Option<f64>; PILOT];
 
-/// The group of each node after whose loss the service stays down.
+/// The groups that in every trial have a node after whose loss the service stays down.
 pub(super) fn fatal_groups(pilots: &[Pilot], groups: &[usize]) -> Vec<usize> {
-    let nodes = pilots.iter().zip(groups);
-    nodes
-        .filter(|(pilot, _)| pilot.iter().all(Option::is_none))
-        .map(|(_, group)| *group)
+    let is_fatal = |group: &usize, trial: usize| {
+        pilots
+            .iter()
+            .zip(groups)
+            .any(|(pilot, own)| own == group && pilot[trial].is_none())
+    };
+    groups
+        .iter()
+        .copied()
+        .filter(|group| (0..PILOT).all(|trial| is_fatal(group, trial)))
         .collect()
 }
 

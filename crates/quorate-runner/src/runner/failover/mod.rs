@@ -11,7 +11,8 @@ use super::failover_time::{Crashes, FailoverTime};
 use super::inventory::Inventory;
 use super::outcome::ServiceOutcome;
 use super::{RunError, RunOutcome};
-use crate::automaton::Node;
+use crate::automaton::{Command, Node, NodeSet};
+use crate::data::operations;
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::engine::SimulationError;
 use crate::engine::loss::{Injector, Recovery};
@@ -101,6 +102,26 @@ fn clustered_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Ve
         .collect()
 }
 
+/// For each role whose failover depends on another system, the commands that put it on each of its nodes.
+fn independent_roles<const W: usize>(scenario: &Scenario) -> Vec<Vec<Command<W>>> {
+    let systems = scenario
+        .systems()
+        .filter(|_| scenario.systems().count() > 1);
+    let roles = systems.filter_map(|system| {
+        let switchover = operations::of(&system.kind)
+            .switchover
+            .as_ref()
+            .filter(|role| role.is_independent)?;
+        let place = |node| Command::Operator {
+            protocol: system.name.clone(),
+            action: switchover.action.clone(),
+            nodes: NodeSet::of_indices([node]),
+        };
+        Some(system.nodes.iter().map(place).collect())
+    });
+    roles.collect()
+}
+
 fn measure<const W: usize>(
     scenario: &Scenario,
     model: &Model<W>,
@@ -109,7 +130,7 @@ fn measure<const W: usize>(
 ) -> Result<BTreeMap<String, Crashes>, SimulationError> {
     let machines = &scenario.nodes[..scenario.machines()];
     let groups = Vec::from_iter(machines.iter().map(|node| node.group));
-    let mut reliable = Injector::new(model, seed, stop);
+    let mut reliable = Injector::new(model, seed, stop).placing(independent_roles(scenario));
     let Some(pilots) = pilots(&mut reliable, groups.len(), model.services().len())? else {
         return Ok(BTreeMap::new());
     };
@@ -134,7 +155,9 @@ fn measure<const W: usize>(
             ..Sample::default()
         }
     }));
-    let mut fallible = Injector::new(model, seed, stop).with_failed_failovers();
+    let mut fallible = Injector::new(model, seed, stop)
+        .placing(independent_roles(scenario))
+        .with_failed_failovers();
     for trial in 0..MAX_CRASHES {
         if fallible.work() > MAX_WORK {
             break;

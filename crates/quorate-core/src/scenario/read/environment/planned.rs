@@ -9,6 +9,7 @@ use crate::scenario::environment::Role;
 use crate::scenario::error::Result;
 use crate::scenario::expression::Condition;
 use crate::scenario::maintenance::{BadVersion, LocatedCondition, MaintenanceSpec, Shows, Work};
+use crate::scenario::read::maintenance::follows_runbook;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{ProtocolSpec, delay};
 
@@ -186,7 +187,7 @@ impl Expansion<'_> {
 
     /// A rolling reboot of `nodes`, if there are any, with the keys that all these sections have.
     fn rolling(
-        &self,
+        &mut self,
         wanted: &str,
         t: &Reader<'_>,
         every: Distribution,
@@ -195,11 +196,16 @@ impl Expansion<'_> {
         let pause =
             (t.item("pause")).map_or(Ok(NOW), |item| delay::distribution(item, self.files))?;
         let batch = t.integer_if_any("batch", 1, MAX_NODES as i64)?.unwrap_or(1);
+        let has_runbook = follows_runbook(t)?.unwrap_or(true);
         if nodes.is_empty() {
             return Ok(None);
         }
         let tasks = &self.scenario.maintenances;
         let name = free_name(wanted, |name| tasks.iter().any(|one| one.name == name));
+        self.scenario
+            .environment
+            .runbooks
+            .extend(has_runbook.then(|| name.clone()));
         let watched = self.scenario.vms.with_guests(&nodes);
         let check = LocatedCondition {
             expression: healthy(self.scenario, &self.usage, &watched, &name)?,

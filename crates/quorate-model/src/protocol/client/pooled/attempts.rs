@@ -19,6 +19,8 @@ impl<const W: usize> Client<W> {
         let answering = leg.spread(None, entry, step).open - leg.unusable(entry, step);
         let ok = (answering & leg.ok(step)).filter(|one| self.calls_succeed(one, step) > 0.0);
         match ok.is_empty() {
+            // Without a login, a connection to a hung server succeeds, and its request waits.
+            true if leg.listed_daemons().is_some() => self.unresponsive(entry, step),
             true => answering & leg.stalling(step),
             false => ok,
         }
@@ -37,7 +39,7 @@ impl<const W: usize> Client<W> {
             return attempt;
         };
         let waits = |server| self.wait((Some(entry), Some(server)), step).is_some();
-        let bad = self.unresponsive(entry, step).filter(waits);
+        let bad = (self.unresponsive(entry, step) - self.useful(entry, step)).filter(waits);
         let all = bad | self.useful(entry, step);
         match step.chance(bad.len() as f64 / all.len() as f64) {
             true => Attempt::Waits((Some(entry), bad.first())),
@@ -48,6 +50,17 @@ impl<const W: usize> Client<W> {
     pub(super) fn attempt(&self, step: &Step<'_, W>) -> Attempt {
         let leg = &self.first;
         let entries = match leg.door {
+            Door::Hosts if leg.listed_daemons().is_some() => {
+                if let Some(host) = self.unasked_daemons(step).first() {
+                    return Attempt::Waits((Some(host), None));
+                }
+                let announced = self.announced(step);
+                NodeSet::from_iter(
+                    (announced & leg.entries(None, step))
+                        .first()
+                        .or(announced.first()),
+                )
+            }
             Door::Hosts => {
                 let (silent, found) = (self.silent_hosts(step), leg.entries(None, step));
                 let skipped = step.get(self.pooled.skipped).when(!found.is_empty());
@@ -68,14 +81,32 @@ impl<const W: usize> Client<W> {
         }
     }
 
+    /// The silent daemons on which this search has yet to time out.
+    fn unasked_daemons(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        self.hosts_ahead(step) - step.get(self.pooled.skipped)
+    }
+
     /// How long an attempt at these ends waits in vain; none if it does not.
     pub(super) fn wait(&self, (entry, server): Ends, step: &Step<'_, W>) -> Option<Nanos> {
         let (leg, timeout) = (&self.first, self.settings.connect_timeout);
         let Some(entry) = entry else {
             return self.entries(step).is_empty().then_some(timeout);
         };
+        if let Some(daemons) = leg.listed_daemons() {
+            if !self.unasked_daemons(step).contains(entry) {
+                return (!leg.reached(None, step).contains(entry)).then_some(timeout);
+            }
+            // The client keeps its connection to the first daemon.
+            let is_kept =
+                daemons.hosts.first() == Some(entry) && !step.has(daemons.process.stopped, entry);
+            return Some(if is_kept {
+                self.settings.discovery_read
+            } else {
+                self.wait_on_host(entry, step)
+            });
+        }
         if !(leg.reached(None, step) - frozen(leg.front(), step)).contains(entry) {
-            return Some(timeout);
+            return Some(self.wait_on_host(entry, step));
         }
         let (server, all) = server.zip(leg.balancers.as_ref())?;
         let forwarding = &all.forwarding;
@@ -89,7 +120,12 @@ impl<const W: usize> Client<W> {
             .then(|| own.map_or(timeout, |own| own.min(timeout)))
     }
 
-    pub(super) fn is_kept(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
+    pub(in crate::protocol::client) fn is_kept(
+        &self,
+        entry: Node,
+        server: Node,
+        step: &Step<'_, W>,
+    ) -> bool {
         let route = (self.first.balancers.as_ref()).and_then(|all| all.route(entry));
         route.is_none_or(|route| step.value(&route.kept).contains(server))
     }

@@ -107,7 +107,9 @@ impl<const W: usize> Client<W> {
         self.loss.iter().for_each(|loss| loss.forget(step));
         step.put_private(own.dropped, NodeSet::EMPTY);
         step.put_private(own.unacknowledged, NodeSet::EMPTY);
-        if phase != Phase::Connecting {
+        // A client asks first the daemon that answered last.
+        let is_searching = phase == Phase::Closed && self.first.listed_daemons().is_some();
+        if phase != Phase::Connecting && !is_searching {
             step.put_private(own.skipped, NodeSet::EMPTY);
         }
         self.keep_timers(step);
@@ -245,6 +247,11 @@ impl<const W: usize> Client<W> {
         let is_answered =
             !waits && self.can_reply(entry, step) && !step.has(self.pooled.dropped, entry);
         if phase == Phase::Unacknowledged || phase == Phase::Unanswered && !is_answered {
+            return false;
+        }
+        // The client retransmits nothing, so no other node can reset the connection.
+        if self.settings.is_slow && !self.can_reply(entry, step) {
+            self.enter(Phase::Unanswered, step);
             return false;
         }
         if self.is_reset(entry, step) {

@@ -1,0 +1,94 @@
+//! The runbook of a maintenance task, from the `operations.toml` of the systems that it interrupts.
+
+use super::Builder;
+use crate::automaton::{Delay, Nanos};
+use crate::data::operations;
+use crate::scenario::ProtocolSpec;
+use crate::scenario::expression::words;
+use crate::scenario::maintenance::{MaintenanceSpec, Work};
+use crate::world::runbook::{Balancer, Role, Runbook};
+
+impl<const W: usize> Builder<'_, W> {
+    pub(super) fn runbook(&mut self, task: &MaintenanceSpec) -> Option<Runbook<W>> {
+        if !self.scenario.environment.runbooks.contains(&task.name) {
+            return None;
+        }
+        let name = format!("maintenance.{}", task.name);
+        let (mut roles, mut balancers, mut patience_s) = (Vec::new(), Vec::new(), 0.0);
+        for system in &self.scenario.protocols {
+            let known = operations::of(&system.kind);
+            let signal = |name: &str| {
+                self.blueprint
+                    .signal_named(&format!("{}.{name}", system.name))
+            };
+            let stops_backends = self.stops_backends(task, system);
+            if let Some((actions, pool)) = known.disables.as_ref().zip(
+                known
+                    .balancer
+                    .as_ref()
+                    .and_then(|pool| signal(&pool.servers)),
+            ) && stops_backends
+            {
+                balancers.push(Balancer {
+                    protocol: system.name.clone(),
+                    servers: self.blueprint.set_info(pool).domain,
+                    actions,
+                });
+            }
+            if let Some(switchover) = &known.switchover
+                && let Some((active, standby)) =
+                    signal(&switchover.active).zip(signal(&switchover.standby))
+                && (stops_backends || stops(task, system))
+            {
+                patience_s = switchover.patience_s.max(patience_s);
+                roles.push(Role {
+                    protocol: system.name.clone(),
+                    action: &switchover.action,
+                    members: self.blueprint.set_info(active).domain,
+                    active,
+                    standby,
+                    asked: self.blueprint.private_set(&format!("{name}.asked")),
+                });
+            }
+        }
+        let patience = Delay::Fixed(Nanos::from_seconds(patience_s));
+        (roles.len() + balancers.len() > 0)
+            .then(|| Runbook::new(&name, roles, balancers, patience, &mut self.blueprint))
+    }
+
+    /// Whether a task stops the software to which a system sends requests.
+    fn stops_backends(&self, task: &MaintenanceSpec, system: &ProtocolSpec) -> bool {
+        let is_stopped = |signal: &str| {
+            let mut parts = signal.split('.');
+            match parts.next() {
+                Some("proc") => parts
+                    .next()
+                    .is_some_and(|name| task.processes.iter().any(|process| process == name)),
+                head => self
+                    .scenario
+                    .systems()
+                    .any(|other| Some(other.name.as_str()) == head && stops(task, other)),
+            }
+        };
+        let keys = operations::of(&system.kind).backends.iter();
+        let mut texts = keys.filter_map(|key| {
+            system
+                .parameters
+                .get(key)
+                .map(|_| system.parameters.item(key).toml())
+        });
+        task.work == Work::Reboot
+            || texts.any(|text| words(&text).any(|span| is_stopped(&text[span])))
+    }
+}
+
+/// Whether a task stops the daemon of a system.
+fn stops(task: &MaintenanceSpec, system: &ProtocolSpec) -> bool {
+    let listener = operations::of(&system.kind).listener.as_deref();
+    let keys = listener
+        .into_iter()
+        .chain(["process"])
+        .filter(|key| system.parameters.get(key).is_some());
+    let mut daemons = keys.filter_map(|key| system.parameters.text_if_any(key));
+    daemons.any(|daemon| task.processes.iter().any(|process| process == daemon))
+}

@@ -1,0 +1,94 @@
+//! A load balancer's retries on a server that refuses new connections. A request fails with its last
+//! retry, so the failures begin and end that much later, and none fails if the server is back by then.
+
+use super::Client;
+use super::leg::Spread;
+use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer, Waits};
+use quorate_core::variables;
+
+variables! {
+pub struct Retries {
+    /// Servers in the pool that refuse, where no retry goes elsewhere at once.
+    refusing: SetId,
+    /// Those on which no request has used up its retries yet, and the others.
+    first_retries: Waits,
+    exhausted: SetId,
+    /// Those that have left the pool, while retries still go to them.
+    last_retries: Waits,
+}
+}
+
+impl Retries {
+    pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Self {
+        Retries::register(name, blueprint)
+    }
+
+    /// Returns whether this is one of its timers.
+    pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
+        let exhausted = self.first_retries.over(timer, step);
+        if let Some(server) = exhausted {
+            step.insert_private(self.exhausted, server);
+        }
+        exhausted
+            .or_else(|| self.last_retries.over(timer, step))
+            .is_some()
+    }
+}
+
+impl<const W: usize> Client<W> {
+    pub(super) fn follow_retries(&self, entries: NodeSet<W>, step: &mut Step<'_, W>) {
+        let Some((own, balancers)) = self.retries.as_ref().zip(self.first.balancers.as_ref())
+        else {
+            return;
+        };
+        let forwarding = &balancers.forwarding;
+        let Some(pause) = forwarding.retry_pause else {
+            return;
+        };
+        let in_time = forwarding
+            .retries
+            .min(self.settings.timeout.0.saturating_sub(1) / pause.0);
+        // Only the last retry may go to another server.
+        if in_time == 0 || forwarding.redispatches && in_time < forwarding.retries {
+            return;
+        }
+        let (mut refusing, mut open) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        for entry in entries {
+            let spread = self.first.spread(None, entry, step);
+            refusing |= (spread.used - spread.open - spread.vanished)
+                .when(forwarding.detour.is_none() || spread.open.is_empty());
+            open |= self.first.open(Some(entry), step);
+        }
+        let left = ((step.get(own.refusing) | own.last_retries.nodes(step)) - refusing - open)
+            .when(!forwarding.redispatches);
+        let delay = Delay::Fixed(Nanos(pause.0 * in_time));
+        step.put_private(own.refusing, refusing);
+        step.retain(own.exhausted, refusing | left);
+        own.last_retries.keep(left, delay, step);
+        own.first_retries
+            .keep((refusing | left) - step.get(own.exhausted), delay, step);
+    }
+
+    /// The servers on which the requests that complete now have had their last attempt.
+    pub(super) fn after_retries(
+        &self,
+        entry: Node,
+        mut spread: Spread<W>,
+        step: &Step<'_, W>,
+    ) -> Spread<W> {
+        let Some(own) = self.retries.as_ref().filter(|_| !spread.used.is_empty()) else {
+            return spread;
+        };
+        let failing = own.last_retries.nodes(step) & step.get(own.exhausted);
+        spread.used = ((spread.used - own.first_retries.nodes(step)) | spread.open) | failing;
+        let leg = &self.first;
+        if spread.used.is_empty() && leg.balancers.iter().any(|all| all.forwarding.redispatches) {
+            let backups = leg.balancers.as_ref().map_or(NodeSet::EMPTY, |all| {
+                NodeSet::from_iter(all.forwarding.backups.iter().copied())
+            });
+            spread.open = (backups & leg.open(Some(entry), step) & leg.ok(step)).at_most(1);
+            spread.used = spread.open;
+        }
+        spread
+    }
+}

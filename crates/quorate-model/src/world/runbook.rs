@@ -1,0 +1,188 @@
+//! What an operator does around the maintenance of a node: standbys come first, an active node hands its
+//! roles over, and load balancers stop using it.
+
+use crate::automaton::{Blueprint, Command, Delay, Node, NodeSet, SetId, Step, Timer};
+use quorate_core::variables;
+
+/// A role that an action moves.
+pub(crate) struct Role<const W: usize> {
+    pub protocol: String,
+    pub action: &'static str,
+    pub members: NodeSet<W>,
+    pub active: SetId,
+    pub standby: SetId,
+    /// The nodes that it has been asked to leave.
+    pub asked: SetId,
+}
+
+pub(crate) struct Balancer<const W: usize> {
+    pub protocol: String,
+    pub servers: NodeSet<W>,
+    /// Those that disable and enable a server.
+    pub actions: &'static [String; 2],
+}
+
+variables! {
+    struct Progress {
+        /// The nodes that have had their turn in this round.
+        done: SetId,
+        /// Those that are handing over their roles.
+        leaving: SetId,
+        disabled: SetId,
+        switchover: Timer,
+    }
+}
+
+pub(crate) struct Runbook<const W: usize> {
+    roles: Vec<Role<W>>,
+    balancers: Vec<Balancer<W>>,
+    patience: Delay,
+    progress: Progress,
+}
+
+pub(super) fn ask<const W: usize>(
+    protocol: &str,
+    action: &str,
+    nodes: NodeSet<W>,
+    step: &mut Step<'_, W>,
+) {
+    if !nodes.is_empty() {
+        step.order(Command::Operator {
+            protocol: protocol.to_owned(),
+            action: action.to_owned(),
+            nodes,
+        });
+    }
+}
+
+impl<const W: usize> Runbook<W> {
+    pub fn new(
+        name: &str,
+        roles: Vec<Role<W>>,
+        balancers: Vec<Balancer<W>>,
+        patience: Delay,
+        blueprint: &mut Blueprint<W>,
+    ) -> Self {
+        Runbook {
+            roles,
+            balancers,
+            patience,
+            progress: Progress::register(name, blueprint),
+        }
+    }
+
+    pub fn reads(&self) -> impl Iterator<Item = SetId> {
+        self.roles
+            .iter()
+            .flat_map(|role| [role.active, role.standby])
+    }
+
+    pub fn protocols(&self) -> impl Iterator<Item = &str> {
+        let roles = self.roles.iter().map(|role| role.protocol.as_str());
+        roles.chain(
+            self.balancers
+                .iter()
+                .map(|balancer| balancer.protocol.as_str()),
+        )
+    }
+
+    pub fn owns(&self, timer: Timer) -> bool {
+        timer == self.progress.switchover
+    }
+
+    /// Takes the next nodes of a round.
+    pub fn next(&self, order: &[Node], count: usize, step: &mut Step<'_, W>) -> NodeSet<W> {
+        let done = step.get(self.progress.done);
+        let active = self
+            .roles
+            .iter()
+            .fold(NodeSet::EMPTY, |all, role| all | step.get(role.active))
+            - done;
+        let standbys = order
+            .iter()
+            .filter(|node| !(done | active).contains(**node));
+        let last = order.iter().filter(|node| active.contains(**node));
+        let next = standbys.chain(last).take(count).copied().collect();
+        step.put_private(self.progress.done, done | next);
+        next
+    }
+
+    pub fn begin_handover(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        step.put_private(self.progress.leaving, nodes);
+        step.arm(self.progress.switchover, self.patience);
+    }
+
+    /// Asks for the switchovers that are possible now. Returns the nodes once they may be stopped.
+    pub fn hand_over(&self, step: &mut Step<'_, W>) -> Option<NodeSet<W>> {
+        let leaving = step.get(self.progress.leaving);
+        if step.is_armed(self.progress.switchover) {
+            let mut is_waiting = false;
+            for role in &self.roles {
+                is_waiting |= self.moves(role, leaving, step);
+            }
+            if is_waiting {
+                return None;
+            }
+        }
+        self.end_handover(step);
+        for balancer in &self.balancers {
+            step.insert_all(self.progress.disabled, leaving & balancer.servers);
+            ask(
+                &balancer.protocol,
+                &balancer.actions[0],
+                leaving & balancer.servers,
+                step,
+            );
+        }
+        Some(leaving)
+    }
+
+    /// Whether a role has yet to arrive on another node.
+    fn moves(&self, role: &Role<W>, leaving: NodeSet<W>, step: &mut Step<'_, W>) -> bool {
+        let (active, is_asked) = (step.get(role.active), !step.get(role.asked).is_empty());
+        if !active.is_subset(leaving) || role.members.is_subset(leaving) {
+            return false;
+        }
+        if is_asked || active.is_empty() {
+            return is_asked;
+        }
+        let ready = step.get(role.standby) - leaving;
+        // A node that has had its turn spares a second switchover.
+        let done = ready & step.get(self.progress.done);
+        ask(
+            &role.protocol,
+            role.action,
+            if done.is_empty() { ready } else { done },
+            step,
+        );
+        step.put_private(role.asked, leaving.when(!ready.is_empty()));
+        true
+    }
+
+    fn end_handover(&self, step: &mut Step<'_, W>) {
+        step.cancel(self.progress.switchover);
+        step.put_private(self.progress.leaving, NodeSet::EMPTY);
+        for role in &self.roles {
+            step.put_private(role.asked, NodeSet::EMPTY);
+        }
+    }
+
+    /// Enables the servers that are not among these.
+    pub fn enable_all_but(&self, away: NodeSet<W>, step: &mut Step<'_, W>) {
+        let back = step.get(self.progress.disabled) - away;
+        step.remove_all(self.progress.disabled, back);
+        for balancer in &self.balancers {
+            ask(
+                &balancer.protocol,
+                &balancer.actions[1],
+                back & balancer.servers,
+                step,
+            );
+        }
+    }
+
+    pub fn end_round(&self, step: &mut Step<'_, W>) {
+        self.end_handover(step);
+        step.put_private(self.progress.done, NodeSet::EMPTY);
+    }
+}
