@@ -114,6 +114,14 @@ pub fn load(
         progress.stop(),
     )?;
     capacity.over_ranges = over_ranges(design, &question, &capacity, progress)?;
+    let highest = capacity
+        .rows
+        .iter()
+        .filter_map(|row| row.known_utilisation())
+        .fold(0.0, f64::max);
+    capacity
+        .diagnostics
+        .extend(scenario.overload_warning(highest));
     capacity.loss_scope = LossScope::of(scenario, design.files());
     let late =
         node_loss::late_recoveries((scenario, design.files()), question.seed, progress.stop());

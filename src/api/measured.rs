@@ -6,6 +6,7 @@ use super::{
     ReplayOptions, Source, quantity, replay, settings,
 };
 use quorate_analysis::analysis::measured::{self as analysis, Anchor};
+use quorate_core::scenario::path;
 use quorate_history::history::{ProbeLog, ReadOptions, SampleOptions, files};
 use serde::{Deserialize, Serialize};
 
@@ -75,9 +76,13 @@ impl MeasuredOptions {
     }
 
     /// The probes of a log, their threshold in seconds, and the time that aligns them.
-    fn read(&self, log: &OutageRecord) -> Result<(ProbeLog, f64, Option<Anchor>), Diagnostic> {
+    fn read(
+        &self,
+        log: &OutageRecord,
+        timeout_s: f64,
+    ) -> Result<(ProbeLog, f64, Option<Anchor>), Diagnostic> {
         let ((name, bytes), reading) = (log.content(), self.reading()?);
-        let log = files::probes(name, bytes, &reading)?;
+        let log = files::probes(name, bytes, &reading, timeout_s)?;
         let threshold_s = analysis::threshold_s(&log, self.min_outage.map(Nanos::seconds))?;
         let time = |option, text| log.time(option, text, &reading.read);
         let anchor = match (&self.script_start, &self.first_fault) {
@@ -103,7 +108,8 @@ pub fn replay_measured(
     options.validate()?;
     let main = design.scenario().main_service().map(|main| &main.name);
     let service = (options.service.as_ref().or(main)).ok_or_else(|| needs_one_service(design))?;
-    let (probes, threshold_s, anchor) = options.read(log).map_err(Error::invalid)?;
+    let timeout_s = path::timeout_of(design.scenario(), service)?.seconds();
+    let (probes, threshold_s, anchor) = options.read(log, timeout_s).map_err(Error::invalid)?;
     let replaying = ReplayOptions {
         replications: options.replications.unwrap_or(REPLICATIONS),
         seed: options.seed,
@@ -111,8 +117,8 @@ pub fn replay_measured(
         all: false,
     };
     let replay = replay(design, script, &replaying, progress)?;
-    let mut result =
-        analysis::run(replay, service, &probes, threshold_s, anchor).map_err(Error::invalid)?;
+    let mut result = analysis::run(replay, service, &probes, threshold_s, timeout_s, anchor)
+        .map_err(Error::invalid)?;
     let sources = [design.source().name(), script.name()];
     result.settings = settings::of_sources(&sources, design.options(), options);
     result

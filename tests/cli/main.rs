@@ -14,6 +14,7 @@ mod course;
 mod decisions;
 mod demand_keys;
 mod drawing_board;
+mod drills;
 mod engines;
 mod exercise_facts;
 mod exercise_grading;

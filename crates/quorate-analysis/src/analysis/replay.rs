@@ -73,6 +73,11 @@ pub fn run(
             .value("replications", done)
             .value("requested", requested)
     });
+    let samples = timelines
+        .iter()
+        .flat_map(Timeline::load)
+        .flat_map(|(_, samples)| samples);
+    let highest = samples.map(|sample| sample.utilisation).fold(0.0, f64::max);
     Ok(Replay {
         timelines,
         scenario: scenario.name.clone(),
@@ -83,6 +88,7 @@ pub fn run(
         diagnostics: warning
             .into_iter()
             .chain(scenario.script_warnings())
+            .chain(scenario.overload_warning(highest))
             .collect(),
         settings: Map::new(),
         assumed: Assumed::default(),

@@ -71,14 +71,19 @@ pub fn samples(name: &str, bytes: &[u8], options: &SampleOptions) -> Result<Meas
 }
 
 /// The probes in a table or a saved query. The `value_column` is that of the success.
-pub fn probes(name: &str, bytes: &[u8], options: &SampleOptions) -> Result<ProbeLog, Diagnostic> {
+pub fn probes(
+    name: &str,
+    bytes: &[u8],
+    options: &SampleOptions,
+    timeout_s: f64,
+) -> Result<ProbeLog, Diagnostic> {
     if bytes.len() as u64 > MAX_BYTES {
         return Err(too_large(name));
     }
     let text =
         text(bytes).ok_or_else(|| Diagnostic::error("probes-no-table").value("file", name))?;
     let query = logs::read_probes(name, &text, options);
-    let mut log = query.unwrap_or_else(|| table::text_probes(name, &text, options))?;
+    let mut log = query.unwrap_or_else(|| table::text_probes(name, &text, options, timeout_s))?;
     log.probes.order_by(|a, b| a.0.total_cmp(&b.0));
     match log.probes[..] {
         [(first_s, _), .., (last_s, _)] if first_s < last_s => Ok(log),

@@ -3,6 +3,10 @@
 use super::time::{DAY_S, Zone, duration, number, time_of_day_s};
 use super::{ReadOptions, read};
 use crate::diagnostic::Diagnostic;
+use crate::sort::sort_numbers;
+
+/// A drill is taken to have no more long outages than this.
+const MOST_OUTAGES: usize = 10;
 
 /// What the times of a log count from.
 #[derive(Clone, Debug)]
@@ -30,18 +34,17 @@ impl ProbeLog {
         (self.probes[0].0, self.probes[self.probes.len() - 1].0)
     }
 
-    /// The median time between probes. Failures count only if they must: timeouts and fast retries
+    /// The usual time between probes, or between the bursts of several threads.
+    /// Failures count only if they must: timeouts and fast retries
     /// have a pace of their own.
     pub fn interval_s(&self) -> f64 {
-        let median = |only_successes: bool| {
+        let usual = |only_successes: bool| {
             let pairs = self.probes.windows(2);
             let pairs = pairs.filter(|pair| !only_successes || (pair[0].1 && pair[1].1));
             let gaps = pairs.map(|pair| pair[1].0 - pair[0].0);
-            let mut gaps = Vec::from_iter(gaps.filter(|gap_s| *gap_s > 0.0));
-            let middle = gaps.len().checked_sub(1)? / 2;
-            Some(*gaps.select_nth_unstable_by(middle, f64::total_cmp).1)
+            usual_gap(gaps.filter(|gap_s| *gap_s > 0.0).collect())
         };
-        median(true).or_else(|| median(false)).unwrap_or_default()
+        usual(true).or_else(|| usual(false)).unwrap_or_default()
     }
 
     /// The time on its clock that the value of an option names.
@@ -85,4 +88,18 @@ impl ProbeLog {
 /// A time of day, on the day that brings it nearest to another time.
 pub(super) fn nearest_day(time_s: f64, other_s: f64) -> f64 {
     time_s + DAY_S * ((other_s - time_s) / DAY_S).round()
+}
+
+/// The median, unless gaps of that length cover hardly any of the time.
+fn usual_gap(mut gaps: Vec<f64>) -> Option<f64> {
+    sort_numbers(&mut gaps);
+    let median = gaps[gaps.len().checked_sub(1)? / 2];
+    // The longest may be outages.
+    gaps.truncate(gaps.len() - (gaps.len() / 4).min(MOST_OUTAGES));
+    let mut left_s = 0.25 * gaps.iter().sum::<f64>();
+    let by_time = gaps.into_iter().find(|gap_s| {
+        left_s -= gap_s;
+        left_s <= 0.0
+    });
+    by_time.map(|gap_s| gap_s.max(median))
 }

@@ -201,6 +201,12 @@ impl DesignFigures {
             Ok(Some(found)) => {
                 (self.utilisation, self.utilisation_one_lost) = (found.intact, found.one_lost);
                 self.busiest_tier = found.tier;
+                self.diagnostics.extend(
+                    found
+                        .one_lost
+                        .or(found.intact)
+                        .and_then(|highest| entrant.scenario.overload_warning(highest)),
+                );
             }
             Ok(None) => {
                 let servers = Inventory::from(entrant.description).servers() as f64;

@@ -10,7 +10,7 @@ use serde::Serialize;
 pub(crate) const TOLERANCE: f64 = 0.25;
 pub(crate) const TOLERANCE_S: f64 = 1.5;
 /// The error in the alignment of a log that does not move an outage to another fault.
-const CLOCK_ERROR_S: f64 = 1.0;
+pub(super) const CLOCK_ERROR_S: f64 = 1.0;
 /// A log must go on for this long after the last fault and recovery, or for half of what remains.
 const AFTERMATH_S: f64 = 30.0;
 /// The share of runs below the predicted range, and above it.
@@ -88,7 +88,7 @@ pub struct PredictedDowntime {
 }
 
 impl PredictedDowntime {
-    fn of(runs: impl Iterator<Item = f64> + Clone) -> PredictedDowntime {
+    pub(super) fn of(runs: impl Iterator<Item = f64> + Clone) -> PredictedDowntime {
         let at = |share| to_milliseconds(quantile(runs.clone(), share).unwrap_or_default());
         PredictedDowntime {
             low_s: at(TAIL),

@@ -3,6 +3,7 @@
 
 mod compare;
 mod numbers;
+mod partial;
 mod steps;
 
 pub(crate) use compare::TOLERANCE;
@@ -18,15 +19,16 @@ use crate::diagnostic::{Diagnostic, Language};
 use crate::experiment::replay::{Event, Timeline};
 use crate::history::{Clock, ProbeLog};
 use crate::runner::outcome::SCHEMA;
-use compare::{TAIL, TOLERANCE_S};
+use compare::{CLOCK_ERROR_S, TAIL, TOLERANCE_S};
 use numbers::{quantile, to_milliseconds};
+use partial::PartialFailure;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
 /// If so many probes precede the first fault and all fail, the log is misread.
 const EARLY_PROBES: usize = 3;
-/// So many failed probes outside the outages are a partial failure.
-const SCATTERED_FAILURES: usize = 10;
+/// A log sees no success where this share of the requests fails.
+const NEARLY_ALL: f64 = 0.99;
 /// The default threshold is the larger of so many seconds and so many probe intervals.
 const THRESHOLD_S: f64 = 0.75;
 const THRESHOLD_INTERVALS: f64 = 3.0;
@@ -64,6 +66,8 @@ pub struct MeasuredReplay {
     /// The verdict and its rows. In JSON its keys are at the top level.
     #[serde(flatten)]
     pub comparison: OutageComparison,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) partial_failure: Option<PartialFailure>,
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
@@ -104,6 +108,7 @@ pub fn run(
     service: &str,
     log: &ProbeLog,
     threshold_s: f64,
+    timeout_s: f64,
     anchor: Option<Anchor>,
 ) -> Result<MeasuredReplay, Diagnostic> {
     let runs = Vec::from_iter(replay.timelines.iter().map(|one| predicted(one, service)));
@@ -115,8 +120,17 @@ pub fn run(
         end_s: in_script(gap.end_s),
         recovered: gap.recovered,
     };
+    let probes = Vec::from_iter(
+        log.probes
+            .iter()
+            .map(|(time_s, is_success)| (in_script(*time_s), *is_success)),
+    );
+    let (slow, outages): (Vec<_>, Vec<_>) = gaps
+        .iter()
+        .map(shifted)
+        .partition(|gap| is_slow_success(gap, &probes, &runs, timeout_s));
     let measured = MeasuredOutages {
-        outages: gaps.iter().map(shifted).collect(),
+        outages,
         from_s: in_script(log.span().0),
         to_s: in_script(log.span().1),
         probe_interval_s: to_milliseconds(log.interval_s()),
@@ -139,11 +153,20 @@ pub fn run(
     }
     diagnostics.extend(log.diagnostics.iter().cloned());
     diagnostics.extend(cautions(&comparison, &measured, &runs));
-    let failures = log.probes.iter().filter(|probe| !probe.1);
-    diagnostics.extend(partial_failure(
+    diagnostics.extend((!slow.is_empty()).then(|| {
+        Diagnostic::warning("measured-slow-successes")
+            .value("count", slow.len())
+            .value("timeout", timeout_s)
+    }));
+    let partial_failure = PartialFailure::of(
         &comparison,
-        failures.map(|probe| in_script(probe.0)),
-    ));
+        &probes,
+        &Vec::from_iter(replay.timelines.iter().zip(&runs)),
+        service,
+    );
+    if let Some(partial) = &partial_failure {
+        comparison.verdict = comparison.verdict.max(partial.agreement);
+    }
     diagnostics.append(&mut replay.diagnostics);
     Ok(MeasuredReplay {
         schema: SCHEMA,
@@ -157,6 +180,7 @@ pub fn run(
         script_start: log.written(start_s),
         script_start_guessed: anchor.is_none() && !matches!(log.clock, Clock::Elapsed(_)),
         comparison,
+        partial_failure,
         diagnostics,
         assumed: replay.assumed,
         settings: Map::new(),
@@ -169,14 +193,29 @@ fn predicted(timeline: &Timeline, service: &str) -> PredictedRun {
         Event::Fault(text) => Some((t_s, text.clone())),
         _ => None,
     });
-    let mut changes = timeline.changes_of(service);
-    changes.dedup_by_key(|change| change.is_outage());
+    // Overload makes a service count as down while half of its requests still succeed.
+    let mut changes: Vec<(f64, bool)> = if timeline.has_overload() {
+        timeline
+            .failed_shares(service)
+            .iter()
+            .map(|(span, share)| (span.start, *share > NEARLY_ALL))
+            .collect()
+    } else {
+        timeline
+            .changes_of(service)
+            .iter()
+            .map(|change| (change.t_s, change.is_outage()))
+            .collect()
+    };
+    changes.dedup_by_key(|(_, is_outage)| *is_outage);
     let outage = |at: usize| OutageSpan {
-        start_s: changes[at].t_s,
-        end_s: (changes.get(at + 1)).map_or(timeline.until_s(), |next| next.t_s),
+        start_s: changes[at].0,
+        end_s: changes
+            .get(at + 1)
+            .map_or(timeline.until_s(), |(t_s, _)| *t_s),
         recovered: at + 1 < changes.len(),
     };
-    let starts = (0..changes.len()).filter(|at| changes[*at].is_outage());
+    let starts = (0..changes.len()).filter(|at| changes[*at].1);
     PredictedRun {
         faults: faults.collect(),
         outages: starts.map(outage).collect(),
@@ -239,19 +278,27 @@ fn script_start(
     })
 }
 
-/// Warns if many probes fail, at these times of the script, without making an outage.
-fn partial_failure(
-    result: &OutageComparison,
-    failures: impl Iterator<Item = f64>,
-) -> Option<Diagnostic> {
-    let outages = &result.measured_outages;
-    let is_scattered = |at_s: &f64| {
-        let next = outages.get(outages.partition_point(|one| one.end_s < *at_s));
-        (result.from_s..=result.to_s).contains(at_s) && next.is_none_or(|one| one.start_s > *at_s)
+/// Whether a gap shows only slow successes: no probe failed or timed out, and few runs have an outage then.
+fn is_slow_success(
+    gap: &OutageSpan,
+    probes: &[(f64, bool)],
+    runs: &[PredictedRun],
+    timeout_s: f64,
+) -> bool {
+    let later = &probes[probes.partition_point(|(at_s, _)| *at_s < gap.start_s)..];
+    let overlaps = |outage: &OutageSpan| {
+        outage.start_s < gap.end_s + CLOCK_ERROR_S && gap.start_s < outage.end_s
     };
-    let count = failures.filter(is_scattered).count();
-    (count >= SCATTERED_FAILURES)
-        .then(|| Diagnostic::warning("measured-partial-failure").value("count", count))
+    gap.length_s() < timeout_s
+        && later
+            .iter()
+            .take_while(|(at_s, _)| *at_s <= gap.end_s)
+            .all(|(_, is_success)| *is_success)
+        && 2 * runs
+            .iter()
+            .filter(|run| run.outages.iter().any(overlaps))
+            .count()
+            < runs.len()
 }
 
 fn cautions(

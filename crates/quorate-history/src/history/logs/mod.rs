@@ -9,6 +9,7 @@ mod json;
 mod last;
 mod nagios;
 mod objects;
+mod probe_tools;
 mod probes;
 mod prometheus;
 mod samples;

@@ -10,16 +10,31 @@ use crate::history::samples::SampleOptions;
 use crate::history::table::is_success;
 use std::collections::BTreeSet;
 
-/// The probes in a text; none if it is not JSON.
+/// The probes in a text; none if it is neither JSON nor the output of a known tool.
 pub(in crate::history) fn read_probes(
     file: &str,
     text: &str,
     options: &SampleOptions,
 ) -> Option<Result<ProbeLog, Diagnostic>> {
-    is_json(text).then(|| query(Json { file, text }, options))
+    let log = if is_json(text) {
+        query(Json { file, text })
+    } else {
+        super::probe_tools::read(file, text)?
+    };
+    let of_tables = [
+        ("time_column", options.time_column.is_some()),
+        ("success_column", options.value_column.is_some()),
+        ("time_unit", options.read.time_unit_s.is_some()),
+    ];
+    let given = of_tables.iter().filter(|(_, is_given)| *is_given);
+    Some(log.map(|mut log| {
+        log.diagnostics
+            .extend(given.map(|(option, _)| unused(file, option)));
+        log
+    }))
 }
 
-fn query(json: Json<'_>, options: &SampleOptions) -> Result<ProbeLog, Diagnostic> {
+fn query(json: Json<'_>) -> Result<ProbeLog, Diagnostic> {
     let file = json.file;
     let refusal = |why: Diagnostic| {
         let error = Diagnostic::error("probes-query-refused").value("file", file);
@@ -51,17 +66,10 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<ProbeLog, Diagnostic
         let why = Diagnostic::note("probes-query-series");
         return Err(refusal(why.value("count", series.len())));
     }
-    let of_tables = [
-        ("time_column", options.time_column.is_some()),
-        ("success_column", options.value_column.is_some()),
-        ("time_unit", options.read.time_unit_s.is_some()),
-    ];
-    let given = of_tables.iter().filter(|(_, is_given)| *is_given);
-    let unused = given.map(|(option, _)| unused(file, option));
     Ok(ProbeLog {
         file: file.to_owned(),
         probes,
         clock: Clock::Instant(None),
-        diagnostics: warning.into_iter().chain(unused).collect(),
+        diagnostics: warning.into_iter().collect(),
     })
 }

@@ -13,6 +13,7 @@ use crate::history::samples::{Measured, SampleOptions, has_word, is_other_quanti
 use crate::history::time::number::{self, DecimalMark};
 use crate::history::time::{Stamp, time_of_day_s};
 use csv::StringRecord;
+use std::collections::BTreeSet;
 
 const TIME: &str = "time timestamp ts t epoch unix elapsed second seconds sec s 시각 시간 초 경과";
 /// Names of the column of successes, the most telling first.
@@ -23,13 +24,17 @@ const SUCCESS: [&str; 2] = [
 /// In these columns 1 is no success.
 const FAILURE: &str = "error errors err errno fail failed failure failures down timeout exit rc \
     retries 오류 실패";
-const TARGET: &str = "target service client instance url system 대상 서비스";
+const TARGET: &str = "target service client instance url system label 대상 서비스";
+/// In these columns any number above 0 is a success.
+const RATE: &str = "tps qps rps throughput 처리량";
+const DURATION: &str = "elapsed duration latency rtt 응답시간";
 
-/// The probes in a text.
+/// The probes in a text. One that took longer than `timeout_s` has failed.
 pub(in crate::history) fn text_probes(
     file: &str,
     text: &str,
     options: &SampleOptions,
+    timeout_s: f64,
 ) -> Result<ProbeLog, Diagnostic> {
     let is_time = |cell: &str| {
         number::any(cell).is_some() || Stamp::parse(cell).is_some() || time_of_day_s(cell).is_some()
@@ -44,6 +49,7 @@ pub(in crate::history) fn text_probes(
                 return read(
                     &Table::whole(file, names, &first, &mut rows, &options.read)?,
                     options,
+                    timeout_s,
                 );
             }
         }
@@ -51,7 +57,7 @@ pub(in crate::history) fn text_probes(
     Err(Diagnostic::error("probes-no-table").value("file", file))
 }
 
-fn read(table: &Table, options: &SampleOptions) -> Result<ProbeLog, Diagnostic> {
+fn read(table: &Table, options: &SampleOptions, timeout_s: f64) -> Result<ProbeLog, Diagnostic> {
     let (time, time_of_day) = match &options.time_column {
         Some(name) => named(table, name, "time_column").map(|all| (all[0], all.get(1).copied()))?,
         None => find_time(table)?,
@@ -68,20 +74,63 @@ fn read(table: &Table, options: &SampleOptions) -> Result<ProbeLog, Diagnostic> 
         Kind::Clock => (times_of_day(table, time)?, Clock::TimeOfDay),
         _ => times(table, (time, time_of_day), options, &mut diagnostics)?,
     };
-    let mut probes = Vec::with_capacity(times.len());
+    let (mut rows, outcome) = (Vec::with_capacity(times.len()), outcome_reader(success));
+    // JMeter logs the start of a request, and milliseconds.
+    let is_jmeter = time.header.name == "timeStamp";
+    let is_start = is_jmeter || has_word(&time.header.name, "start started sent 시작");
+    let durations = table.columns.iter().find(|column| {
+        column.index != time.index
+            && column.kind == Kind::Number
+            && has_word(&column.header.name, DURATION)
+    });
+    let duration_s = |row| {
+        Some(
+            number::any(durations?.cell(row))?
+                * durations?.header.unit_s.or(is_jmeter.then_some(1e-3))?,
+        )
+    };
     for (row, cell) in data(table, success) {
         let error = || table.at(Diagnostic::error("probes-not-an-outcome"), success, row);
         if let Some(time_s) = times[row] {
-            probes.push((time_s, words::is_success(cell).ok_or_else(error)?));
+            let took_s: f64 = duration_s(row).unwrap_or_default();
+            let is_success = outcome(cell).ok_or_else(error)? && took_s <= timeout_s;
+            rows.push((
+                row,
+                (
+                    if is_start && is_success {
+                        time_s + took_s
+                    } else {
+                        time_s
+                    },
+                    is_success,
+                ),
+            ));
         }
     }
-    diagnostics.extend(several_targets(table, success));
+    if let Some((targets, row)) = several_targets(table, success) {
+        let failing = BTreeSet::from_iter(
+            rows.iter()
+                .filter(|(_, probe)| !probe.1)
+                .map(|(row, _)| targets.cell(*row)),
+        );
+        rows.retain(|(row, _)| failing.is_empty() || failing.contains(targets.cell(*row)));
+        diagnostics.push(table.at(Diagnostic::warning("probes-several-targets"), targets, row));
+    }
+    let probes = rows.into_iter().map(|(_, probe)| probe).collect();
     Ok(ProbeLog {
         file: table.file.to_owned(),
         probes,
         clock,
         diagnostics,
     })
+}
+
+fn outcome_reader(column: &Column) -> fn(&str) -> Option<bool> {
+    if has_word(&column.header.name, RATE) {
+        |cell| number::any(cell).map(|rate| rate > 0.0)
+    } else {
+        words::is_success
+    }
 }
 
 /// The cells of a column with their rows, without remarks and totals.
@@ -109,8 +158,8 @@ fn find_success<'a>(table: &'a Table, time: &Column) -> Result<&'a Column, Diagn
     let may_be = |one: &&Column| {
         let name = &one.header.name;
         let cells = data(table, one).take(SAMPLE);
-        let outcomes =
-            cells.filter(|(_, cell)| !cell.is_empty() && words::is_success(cell).is_some());
+        let outcome = outcome_reader(one);
+        let outcomes = cells.filter(|(_, cell)| !cell.is_empty() && outcome(cell).is_some());
         let is_other = has_word(name, FAILURE) || is_other_quantity(name);
         let is_named = SUCCESS.iter().any(|names| has_word(name, names));
         let least = if is_named {
@@ -186,8 +235,8 @@ fn times_of_day(table: &Table, column: &Column) -> Result<Vec<Option<f64>>, Diag
     Ok(times)
 }
 
-/// A warning if the rows are of several clients or services.
-fn several_targets(table: &Table, success: &Column) -> Option<Diagnostic> {
+/// The column that tells several clients or services apart, and the first row of the second.
+fn several_targets<'a>(table: &'a Table, success: &Column) -> Option<(&'a Column, usize)> {
     let is_target = |one: &&Column| {
         one.kind == Kind::Text && one.index != success.index && has_word(&one.header.name, TARGET)
     };
@@ -195,6 +244,6 @@ fn several_targets(table: &Table, success: &Column) -> Option<Diagnostic> {
         let mut cells = data(table, column).filter(|(_, cell)| !cell.is_empty());
         let (_, first) = cells.next()?;
         let (row, _) = cells.find(|(_, cell)| *cell != first)?;
-        Some(table.at(Diagnostic::warning("probes-several-targets"), column, row))
+        Some((column, row))
     })
 }

@@ -62,6 +62,8 @@ struct JsonTimeline<'a> {
     data_loss: Vec<(String, JsonLoss)>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     load: BTreeMap<&'a str, &'a [super::Sample]>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    requests: BTreeMap<&'a str, super::requests::Requests>,
 }
 
 /// Serialises only the incidents of a timeline.
@@ -177,8 +179,14 @@ impl<'a> JsonTimeline<'a> {
             load: (timeline
                 .load()
                 .iter()
+                .filter(|_| timeline.replication() == 0)
                 .map(|(name, all)| (name.as_str(), &all[..])))
             .collect(),
+            requests: timeline
+                .load()
+                .iter()
+                .filter_map(|(name, _)| Some((name.as_str(), timeline.requests(name)?)))
+                .collect(),
             schema: SCHEMA,
             replication: timeline.replication(),
             until_s: timeline.until_s(),

@@ -4,6 +4,7 @@
 
 mod course;
 mod json;
+mod requests;
 pub mod text;
 mod timeline;
 

@@ -296,7 +296,7 @@ impl Timeline {
         &self.incidents
     }
 
-    /// The load over time of each service that has a demand; only in the first replication.
+    /// The load over time of each service that has a demand; only in the first 101 replications.
     #[doc(hidden)]
     pub fn load(&self) -> &[(String, Vec<Sample>)] {
         &self.load

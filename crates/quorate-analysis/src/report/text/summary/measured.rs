@@ -56,6 +56,17 @@ fn add_answer(summary: &mut Summary, result: &MeasuredReplay, service: &str) {
             (Tone::Good, message("measured-agrees-without-outage"))
         }
         Agreement::Agrees => (Tone::Good, message("measured-agrees")),
+        verdict @ (Agreement::InRange | Agreement::Disagrees) if count(verdict) == 0 => {
+            let is_in_range = verdict == Agreement::InRange;
+            (
+                if is_in_range {
+                    Tone::Neutral
+                } else {
+                    Tone::Bad
+                },
+                message("measured-partial-differs").value("is_in_range", is_in_range),
+            )
+        }
         Agreement::InRange => (Tone::Neutral, message("measured-in-range")),
         Agreement::Disagrees => (Tone::Bad, message("measured-disagrees")),
         Agreement::Undecided => (Tone::Undecided, message("measured-undecided")),
@@ -75,6 +86,16 @@ fn add_answer(summary: &mut Summary, result: &MeasuredReplay, service: &str) {
         .value("median", found.predicted.median_s)
         .value("low", found.predicted.low_s);
     summary.finding(&total.value("high", found.predicted.high_s));
+    if let Some(partial) = &result.partial_failure {
+        summary.finding(
+            &message("measured-partial-failure")
+                .value("count", partial.failed_probes)
+                .value("measured", partial.measured_s)
+                .value("median", partial.predicted.median_s)
+                .value("low", partial.predicted.low_s)
+                .value("high", partial.predicted.high_s),
+        );
+    }
     let method = (message("measured-method").value("runs", result.replications))
         .value("from", found.from_s)
         .value("to", found.to_s)

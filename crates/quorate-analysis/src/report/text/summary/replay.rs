@@ -51,9 +51,10 @@ impl View<'_> {
     fn one_run(&self, timeline: &Timeline, wording: Wording) -> Summary {
         let mut summary = timeline::without_limit(wording);
         self.add_outages(&mut summary, timeline);
+        self.add_failed_requests(&mut summary);
         timeline::add_damage(&mut summary, timeline.incidents());
         timeline::add_fencing(&mut summary, timeline.incidents(), self.language);
-        self.add_interruption(&mut summary);
+        self.add_cautions(&mut summary);
         self.add_final_reasons(&mut summary, self.final_reasons(timeline).collect());
         if (self.services.iter()).any(|name| timeline.course(name).ends_in_outage) {
             self.add_idle_operators(&mut summary);
@@ -134,7 +135,7 @@ impl View<'_> {
             || !split_brains(timeline.incidents()).is_empty();
         let tone = match (is_damaged || !left.is_empty(), hit.len() + degraded.len()) {
             (true, _) => Tone::Bad,
-            (false, 0) => Tone::Good,
+            (false, 0) if self.failed_requests().is_empty() => Tone::Good,
             (false, _) => Tone::Neutral,
         };
         let counted =
@@ -163,6 +164,39 @@ impl View<'_> {
         }
     }
 
+    /// An item for each service with a demand that fails a request, in the mean over the runs.
+    fn failed_requests(&self) -> Vec<String> {
+        let item = |service: &String| {
+            let runs = Vec::from_iter(
+                self.replay
+                    .timelines
+                    .iter()
+                    .filter_map(|run| run.requests(service)),
+            );
+            let total = runs.first()?.total;
+            let failed = runs.iter().map(|run| run.failed).sum::<f64>() / runs.len() as f64;
+            let item = message("replay-requests-of-service")
+                .value("service", (self.labels)(service))
+                .value("failed", failed.round() as u64)
+                .value("total", total.round() as u64)
+                .value("share", failed / total);
+            (failed >= 1.0).then(|| said(&item, self.language))
+        };
+        self.services.iter().filter_map(item).collect()
+    }
+
+    fn add_failed_requests(&self, summary: &mut Summary) {
+        let items = self.failed_requests();
+        if !items.is_empty() {
+            let sentence =
+                message("replay-failed-requests").value("runs", self.replay.timelines.len());
+            summary.verdict(
+                Tone::Bad,
+                &sentence.value("list", at_most(items, self.language)),
+            );
+        }
+    }
+
     /// Services with the length of their outages, or else of their degradation.
     fn list(&self, fates: &[&Fate]) -> Vec<String> {
         let item = |(label, course): &&Fate| {
@@ -179,9 +213,11 @@ impl View<'_> {
         at_most(fates.iter().map(item).collect(), self.language)
     }
 
-    fn add_interruption(&self, summary: &mut Summary) {
+    fn add_cautions(&self, summary: &mut Summary) {
         let all = self.replay.diagnostics.iter();
-        for warning in all.filter(|one| one.is("replay-interrupted")) {
+        for warning in
+            all.filter(|one| one.is("replay-interrupted") || one.is("overload-assumes-cancelling"))
+        {
             summary.verdict(
                 Tone::Undecided,
                 &message("summary-caution").value("text", warning),
@@ -235,6 +271,9 @@ impl View<'_> {
         );
         let damage = damage(timelines);
         let (tone, sentence) = match (hit, left) {
+            (0, _) if !self.failed_requests().is_empty() => {
+                (Tone::Neutral, message("replay-runs-without-outage"))
+            }
             (0, _) => (Tone::Good, message("replay-runs-without-outage")),
             (_, 0) => (Tone::Neutral, message("replay-runs-recovered")),
             _ => (Tone::Bad, message("replay-runs-not-recovered")),
@@ -242,6 +281,7 @@ impl View<'_> {
         let tone = if damage.is_empty() { tone } else { Tone::Bad };
         let sentence = sentence.value("runs", timelines.len()).value("count", hit);
         summary.verdict(tone, &sentence.value("left", left));
+        self.add_failed_requests(&mut summary);
         damage.iter().for_each(|one| summary.verdict(tone, one));
         let fencings = |one: &Timeline| timeline::fenced(one.incidents()).count();
         let repeated = Vec::from_iter(timelines.iter().map(fencings).filter(|count| *count > 1));
@@ -249,7 +289,7 @@ impl View<'_> {
             let sentence = message("replay-runs-fencing").value("count", repeated.len());
             summary.verdict(tone, &sentence.value("most", *most));
         }
-        self.add_interruption(&mut summary);
+        self.add_cautions(&mut summary);
         summary.table(self.figures(&summary, &courses));
         let mut rules: Vec<&RuleLine> = Vec::new();
         for rule in timelines.iter().flat_map(|one| self.final_reasons(one)) {

@@ -1,0 +1,54 @@
+//! Maintenance by the runbook, and templates without data at risk.
+
+use super::*;
+
+#[test]
+fn a_round_costs_one_switchover_and_no_write() {
+    for (name, most_s) in [("patroni", 2.0), ("redis-sentinel", 2.0), ("dns+app", 0.0)] {
+        let design = template("round", name);
+        let runs = replay(&design, "patch", "");
+        assert!(
+            runs.down_s() <= most_s && runs.lost_s() == 0.0,
+            "{name}: {}",
+            runs.down_s()
+        );
+        assert!(
+            replay(&design, "patch", "environment.patching.procedure=in-order").down_s() > most_s,
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn a_backend_is_disabled_before_its_reboot() {
+    let failed = |procedure| {
+        replay("lb", "patch", &format!("haproxy.redispatch=false maintenance.patching={{every='30d',do='reboot',nodes='web',takes='1min',pause='5min',procedure='{procedure}'}}")).failed()
+    };
+    assert_eq!(failed("runbook"), 0.0);
+    // Three servers each fail a third of 20 requests a second for 11 s.
+    assert_agrees(failed("in-order"), 220.0);
+}
+
+#[test]
+fn no_template_or_part_has_data_at_risk() {
+    let parts = quorate::api::templates().parts;
+    let stacks = parts
+        .iter()
+        .filter(|part| !["app", "nginx"].contains(&part.name))
+        .map(|part| format!("app+{}", part.name));
+    let templates = quorate::api::templates()
+        .templates
+        .into_iter()
+        .map(|template| template.name.to_string());
+    for name in templates.chain(stacks) {
+        let said = run(&format!(
+            "audit {}.toml --no-cost --format json",
+            template("audit", &name)
+        ))
+        .stdout;
+        let audit: Value = serde_json::from_str(&said).unwrap();
+        for finding in audit["findings"].as_array().unwrap() {
+            assert_ne!(finding["about_data"], true, "{name}: {finding}");
+        }
+    }
+}
