@@ -152,6 +152,10 @@ fn a_pair_of_servers_waits_for_corosync_and_fencing() {
 #[test]
 fn sentinels_replace_a_master_after_down_after_milliseconds() {
     let file = imported("sessions");
+    // A pooled client would wait for its read timeout.
+    let text = std::fs::read_to_string(&file).expect("text");
+    let file = file.with_extension("new.toml");
+    std::fs::write(&file, text.replace("= \"pooled\"", "= \"new\"")).expect("written");
     let found = outages(&file, "redis", "do = \"power_off\"\nnodes = [\"cache1\"]");
     // 4 s of silence, up to a second until the next ping, votes and the promotion.
     assert_within(&found, 4.0, 8.5);

@@ -194,6 +194,8 @@ pub struct Backend {
     pub needs: Option<String>,
     /// Where it takes writes, if that is not everywhere.
     pub writers: Vec<usize>,
+    /// Whether the clients of its template have a list of its hosts.
+    pub has_host_list: bool,
 }
 
 impl Backend {
@@ -216,6 +218,7 @@ impl Backend {
             acknowledges: None,
             needs: None,
             writers: Vec::new(),
+            has_host_list: false,
         }
     }
 }

@@ -220,6 +220,7 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: &Cluster<'_>, arbitrators: &[us
         .first()
         .map_or(3306, |host| port(draft.host(*host), 3306));
     draft.backends.push(Backend {
+        has_host_list: true,
         writes: format!("{name}.writable"),
         reads: Some(format!("{name}.primary")),
         ..Backend::new(

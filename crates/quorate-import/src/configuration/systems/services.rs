@@ -9,6 +9,9 @@ use std::collections::BTreeSet;
 /// Services at most: a table with more is hard to read.
 const MOST: usize = 16;
 
+/// The first step of a path whose clients try a list of hosts.
+const HOSTS: &str = "hosts";
+
 /// A service, and other names under which it is offered.
 struct Service {
     name: String,
@@ -21,7 +24,7 @@ struct Service {
 
 struct Path {
     steps: Vec<String>,
-    /// The servers that replace the last step for reads.
+    /// The servers that replace the last step for reads, or a condition.
     reads: Option<String>,
     needs: Option<String>,
 }
@@ -177,6 +180,17 @@ pub fn write(draft: &mut Draft<'_>) {
             reads: backend.reads.clone(),
             needs: backend.needs.clone(),
         });
+        let is_listed = backend.has_host_list && address.is_none() && backend.machines.len() > 1;
+        let path = path.or_else(|| {
+            is_listed.then(|| {
+                draft.assume_about("clients-list-hosts", &backend.name);
+                Path {
+                    steps: vec![HOSTS.to_owned(), backend.writes.clone()],
+                    reads: backend.reads.as_deref().map(up),
+                    needs: backend.needs.clone(),
+                }
+            })
+        });
         if serves {
             let reads = backend.reads.as_deref().map(up);
             found.push(Service {
@@ -253,13 +267,7 @@ pub fn write(draft: &mut Draft<'_>) {
         found.truncate(MOST);
     }
     let mut names = BTreeSet::new();
-    if found.iter().any(|one| one.path.is_some()) {
-        let mut clients = Table::new("clients");
-        clients.put(
-            "connections",
-            quoted("new"),
-            "assumed; \"pooled\" if applications keep them open",
-        );
+    if let Some(clients) = clients(&found) {
         draft.add(Part::Services, clients);
     }
     for service in found {
@@ -273,6 +281,31 @@ pub fn write(draft: &mut Draft<'_>) {
         draft.add(Part::Services, table);
     }
     processes::write(draft);
+}
+
+/// The clients of the paths, if there are any. Those of host lists alone are as in the templates.
+fn clients(services: &[Service]) -> Option<Table> {
+    let paths = Vec::from_iter(services.iter().filter_map(|service| service.path.as_ref()));
+    let listed = paths.iter().filter(|path| path.steps[0] == HOSTS).count();
+    let mut table = Table::new("clients");
+    if listed == paths.len() {
+        table.put(
+            "connections",
+            quoted("pooled"),
+            "assumed; \"new\" for one connection per request",
+        );
+        table.put("read_timeout", quoted("30s"), "assumed");
+    } else {
+        table.put(
+            "connections",
+            quoted("new"),
+            "assumed; \"pooled\" if applications keep them open",
+        );
+    }
+    if listed > 0 {
+        table.put("connect_timeout", quoted("2s"), "assumed");
+    }
+    (!paths.is_empty()).then_some(table)
 }
 
 /// How users find a balancer: by an address that moves, or by one that is always right.

@@ -317,6 +317,7 @@ fn write_cluster(
         .iter()
         .find_map(|key| port_of(&host.setting("patroni", &["postgresql", key])?.value));
     draft.backends.push(Backend {
+        has_host_list: true,
         reads: Some(format!("{name}.readable")),
         healthy: format!("{name}.leader"),
         ..Backend::new(

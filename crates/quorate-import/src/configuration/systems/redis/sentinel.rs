@@ -204,6 +204,7 @@ fn monitored(
     }
     draft.add(Part::Protocols, protocol.table);
     draft.backends.push(Backend {
+        has_host_list: true,
         // A replaced master also answers `role:master`, until Sentinel demotes it.
         healthy: format!("{name}.master"),
         writes: format!("{name}.writable"),
