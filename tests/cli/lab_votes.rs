@@ -162,7 +162,11 @@ fn special_rules_decide_and_are_named() {
 
 #[test]
 fn a_replaced_master_loses_writes_until_it_is_demoted() {
-    let board = Board::open(json!({ "template": "redis-sentinel" }));
+    // Without a path, a client may write to any master.
+    let text = "schema = 1\nname = 't'\nnode = [{ name = 'r', count = 3 }]\n\
+                process = { redis_server = {}, redis_sentinel = {} }\n\
+                protocol.sentinel.kind = 'redis_sentinel'\nservice.s.up = 'any(sentinel.writable)'";
+    let board = Board::open(json!({ "name": "t", "text": text }));
     let mut was_split = false;
     let end = board.play(&[(10, "freeze", 0), (100, "thaw", 0)], &mut |moment| {
         let is_stale = !list(&moment["signals"]["sentinel.stale"]).is_empty();

@@ -336,7 +336,7 @@ fn every_presentation_has_the_same_verdict_and_figures() {
 #[test]
 fn a_failover_that_needs_the_power_of_the_failed_node_is_named() {
     let path = template("fence", "pacemaker-drbd", &[]);
-    let shared = "--set=protocol.pacemaker.stonith.ipmi.shared_power=true,false";
+    let shared = "--set=protocol.pacemaker.stonith.pdu.shared_power=true,false";
     let arguments = [&[shared], &BRIEF[..]].concat();
     let found = decision(&path, &arguments);
     assert_eq!(column(&found, "/failures_tolerated"), json!([0, 1]));
