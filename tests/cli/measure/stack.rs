@@ -72,6 +72,8 @@ fn compare(
             // A gap that is open at the end is not closed by a success.
             let _ = writeln!(log, "{time_s:.2},{}", u8::from(time_s < until_s - 0.01));
         }
+        // The samples count every gap as an outage, so each gets a failed probe.
+        let _ = writeln!(log, "{:.2},0", start_s.midpoint(end_s));
         from_s = end_s;
     }
     let mut options = MeasuredOptions::default();
@@ -198,6 +200,9 @@ fn soak(seed: &str, file: &str, runs: u64) -> BTreeMap<LogKey, OutageComparison>
 struct Totals {
     measured_s: f64,
     predicted_s: f64,
+    mean_s: f64,
+    /// Outages between the 5th and the 95th percentile, plus two probe intervals.
+    inside: usize,
     outages: usize,
     agreeing: usize,
     /// Outages that agree, or lie in the predicted range.
@@ -229,17 +234,28 @@ fn the_soak_test_agrees_as_well_as_the_validation_page_says() {
             let total = totals.entry(group).or_default();
             total.measured_s += found.measured_s;
             total.predicted_s += found.predicted.median_s;
+            total.mean_s += found.predicted.mean_s;
+            let is_inside = |row: &&ComparedOutage| {
+                (row.predicted.low_s..=row.predicted.high_s + 2.0 * PERIOD_S)
+                    .contains(&row.measured_s)
+            };
+            total.inside += outages.clone().filter(is_inside).count();
             total.outages += outages.clone().count();
             total.agreeing += outages.clone().filter(agrees).count();
             total.in_range += outages.clone().filter(is_in_range).count();
         }
     }
     save("soak.csv", &table);
-    let mut table = "group,measured_s,predicted_s,agreeing,in_range,outages\n".to_owned();
+    let mut table =
+        "group,measured_s,predicted_s,agreeing,in_range,outages,mean_s,inside\n".to_owned();
     for (group, one) in &totals {
         let (measured_s, predicted_s) = (one.measured_s, one.predicted_s);
         let counts = format!("{},{},{}", one.agreeing, one.in_range, one.outages);
-        let _ = writeln!(table, "{group},{measured_s:.0},{predicted_s:.0},{counts}");
+        let _ = writeln!(
+            table,
+            "{group},{measured_s:.0},{predicted_s:.0},{counts},{:.0},{}",
+            one.mean_s, one.inside
+        );
     }
     save("soak-totals.csv", &table);
     for (name, least) in [
@@ -258,6 +274,10 @@ fn the_soak_test_agrees_as_well_as_the_validation_page_says() {
         "{table}"
     );
     assert!(100 * all.agreeing >= 73 * all.outages, "{table}");
+    assert!(
+        all.mean_s > 0.84 * all.measured_s && 100 * all.inside >= 69 * all.outages,
+        "{table}"
+    );
     assert!(100 * all.in_range >= 85 * all.outages, "{table}");
 }
 

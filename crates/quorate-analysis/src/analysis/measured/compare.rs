@@ -85,6 +85,8 @@ pub struct PredictedDowntime {
     pub median_s: f64,
     /// The 95th percentile.
     pub high_s: f64,
+    /// The mean.
+    pub mean_s: f64,
 }
 
 impl PredictedDowntime {
@@ -94,6 +96,9 @@ impl PredictedDowntime {
             low_s: at(TAIL),
             median_s: at(0.5),
             high_s: at(1.0 - TAIL),
+            mean_s: to_milliseconds(
+                runs.clone().fold(0.0, |sum, run| sum + run) / runs.clone().count().max(1) as f64,
+            ),
         }
     }
 }

@@ -26,22 +26,22 @@ impl PartialFailure {
         runs: &[(&Timeline, &PredictedRun)],
         service: &str,
     ) -> Option<PartialFailure> {
-        let (mut failed_probes, mut measured_s, mut since_s) = (0, 0.0, compared.from_s);
+        let up_s = |span| time_up(&span, compared, &compared.measured_outages);
+        // The failures before each success.
+        let (mut bursts, mut since_s) = (Vec::new(), compared.from_s);
         for to_success in probes.split_inclusive(|(_, is_success)| *is_success) {
-            let (failed, end_s) = (
-                to_success.iter().filter(|probe| !probe.1).count(),
-                to_success.last()?.0,
-            );
-            let up_s = time_up(
-                &(std::mem::replace(&mut since_s, end_s)..end_s),
-                compared,
-                &compared.measured_outages,
-            );
-            if up_s > 0.0 {
-                failed_probes += failed;
-                measured_s += up_s * failed as f64 / to_success.len() as f64;
+            let end_s = to_success.last()?.0;
+            // Probes can share a time stamp.
+            let start_s = std::mem::replace(&mut since_s, end_s).min(end_s - 1e-3);
+            if up_s(start_s..end_s) > 0.0 {
+                bursts.push(to_success.iter().filter(|probe| !probe.1).count());
             }
         }
+        let failed_probes: usize = bursts.iter().sum();
+        let each_s = up_s(compared.from_s..compared.to_s) / (failed_probes + bursts.len()) as f64;
+        let measured_s = bursts.iter().fold(0.0, |sum, failed| {
+            sum + (*failed as f64 * each_s).min(compared.threshold_s)
+        });
         // Runs whose load was not sampled know nothing of overload.
         let alike = runs
             .iter()
