@@ -107,3 +107,44 @@ fn the_primary_leads_etcd_in_a_third_of_the_failovers() {
         "{time}"
     );
 }
+
+#[test]
+fn an_imported_cluster_without_a_proxy_has_the_measured_failover() {
+    let design = folder("drills-import").join("design").display().to_string();
+    let ran = run(&format!("import redis-hosts -o {design}.toml"));
+    assert!((ran.stdout + &ran.stderr).contains("list of its hosts"));
+    assert_agrees(replay(&design, "redis-power", "").down_s(), 60.3);
+}
+
+#[test]
+fn an_isolated_sentinel_keeps_sending_clients_to_a_master_that_refuses_writes() {
+    let runs = replay(
+        &template("refusing", "redis-sentinel"),
+        "redis-isolate",
+        "sentinel.min_replicas_to_write=1",
+    );
+    // The partition lasts 60 s, and the master notices it after 10.
+    assert_agrees(runs.lost_s(), 10.0);
+    assert_agrees(runs.down_s(), 50.0);
+}
+
+#[test]
+fn without_redispatch_the_survivors_get_no_more_load_before_the_detection() {
+    let runs = replay(
+        "lb",
+        "web1",
+        "haproxy.redispatch=false service.site.demand.per_server=20/s",
+    );
+    let samples = runs.0[0]["load"]["site"].as_array().unwrap();
+    let percent = |t_s: f64| {
+        (100.0
+            * number(
+                &samples
+                    .iter()
+                    .find(|sample| number(&sample["t_s"]) > t_s)
+                    .unwrap()["utilisation"],
+            ))
+        .round()
+    };
+    assert_eq!([percent(62.0), percent(80.0)], [33.0, 50.0]);
+}

@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn a_round_costs_one_switchover_and_no_write() {
-    for (name, most_s) in [("patroni", 2.0), ("redis-sentinel", 2.0), ("dns+app", 0.0)] {
+    for (name, most_s) in [("patroni", 2.0), ("redis-sentinel", 2.2), ("dns+app", 0.0)] {
         let design = template("round", name);
         let runs = replay(&design, "patch", "");
         assert!(
@@ -51,4 +51,27 @@ fn no_template_or_part_has_data_at_risk() {
             assert_ne!(finding["about_data"], true, "{name}: {finding}");
         }
     }
+}
+
+#[test]
+fn the_recorded_predictions_miss_one_of_ten_situations() {
+    let [predictions, trials] = ["predictions", "samples"]
+        .map(|name| samples::rows(&format!("tests/measure/runbook/{name}.csv")));
+    let misses = predictions.iter().filter(|predicted| {
+        [("down_s", 1.0), ("lost_s", 1.0), ("failed", 26.0)]
+            .into_iter()
+            .any(|(key, per_s)| {
+                let own = trials
+                    .iter()
+                    .filter(|trial| trial["situation"] == predicted["situation"]);
+                let measured = median(own.map(|trial| trial[key].parse().unwrap()));
+                predicted[key]
+                    .parse::<f64>()
+                    .is_ok_and(|value| !agrees(value / per_s, measured / per_s))
+            })
+    });
+    assert_eq!(
+        Vec::from_iter(misses.map(|row| &row["situation"])),
+        ["redis-upgrade"]
+    );
 }

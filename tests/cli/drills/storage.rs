@@ -83,6 +83,16 @@ fn a_replicated_vm_loses_the_writes_since_its_last_copy() {
         .lost_s(),
         0.0
     );
+    let many = replay(
+        "replicated",
+        "host1",
+        "nodes=3 node.vm.count=6 node.vm.replicate_every=45s",
+    );
+    assert_eq!(
+        [many.lost_s(), many.total("data_loss", "data_loss_events")],
+        [15.0, 1.0]
+    );
+    assert!(!many.0[0]["events"].to_string().contains("split_brain"));
     // One failover a year loses half an interval.
     let found = json("run replicated.toml");
     assert_agrees(

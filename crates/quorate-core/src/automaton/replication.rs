@@ -64,9 +64,9 @@ pub trait Replication<const W: usize>: Sync {
         Nanos::ZERO
     }
 
-    /// The interval at which a shard is copied, if it is not streamed. It replaces the lag.
+    /// The interval at which the data are copied, if they are not streamed. It replaces the lag.
     #[doc(hidden)]
-    fn period(&self, _shard: usize) -> Option<Nanos> {
+    fn period(&self) -> Option<Nanos> {
         None
     }
 

@@ -39,6 +39,9 @@ pub struct Operations {
 pub struct Discovery {
     pub process: String,
     pub signal: String,
+    pub outdated: String,
+    pub replaced: String,
+    pub accepts: String,
 }
 
 /// How a role leaves a node before maintenance.
@@ -46,7 +49,7 @@ pub struct Discovery {
 #[serde(deny_unknown_fields)]
 pub struct Switchover {
     pub active: String,
-    pub standby: String,
+    pub ready: String,
     pub action: String,
     pub patience_s: f64,
     #[serde(default)]

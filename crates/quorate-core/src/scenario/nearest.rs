@@ -6,7 +6,7 @@ use crate::sort::Sort;
 /// Longer words than this were no slip of the finger, and comparing them costs time.
 const MAX_LENGTH: usize = 100;
 /// At most this many names are listed where none is near.
-const MAX_LISTED: usize = 30;
+const MAX_LISTED: usize = 32;
 
 /// Of the known names the one nearest to what was written, as a question; where
 /// none is near, the list of all that there are, if it is short.

@@ -98,7 +98,7 @@ impl<'a> Path<'a> {
             });
         }
         Ok(Path {
-            first: legs.remove(0),
+            first: legs.remove(0).with_discovery(protocols),
             calls: legs,
         })
     }
@@ -109,6 +109,18 @@ impl<'a> Path<'a> {
 }
 
 impl Leg<'_> {
+    /// Clients that ask a list of daemons use the primary that these name, even a replaced one.
+    fn with_discovery(mut self, protocols: &[ProtocolSpec]) -> Self {
+        if let (Entrance::Hosts, None, [system]) =
+            (&self.entrance, self.balancer, &self.written(protocols)[..])
+            && let Some(discovery) = &operations::of(&system.kind).discovery
+            && let SetExpression::Name(name) = &mut self.servers.expression
+        {
+            name.text = format!("{}.{}", system.name, discovery.accepts);
+        }
+        self
+    }
+
     /// The process that accepts the connections on its servers, if they name one.
     pub fn listener<'p>(&'p self, protocols: &'p [ProtocolSpec]) -> Option<&'p str> {
         let mut names = Vec::new();

@@ -410,7 +410,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             .fold(NodeSet::EMPTY, |all, flow| all | late(flow));
         // A copy that is due at this instant is not complete.
         let since_copy = system
-            .period(shard)
+            .period()
             .map(|period| Nanos((self.since.0 - 1) % period.0 + 1));
         let lag = |copy| since_copy.unwrap_or_else(|| system.lag(copy));
         let mut age = length;

@@ -10,7 +10,7 @@ pub(crate) struct Role<const W: usize> {
     pub action: &'static str,
     pub members: NodeSet<W>,
     pub active: SetId,
-    pub standby: SetId,
+    pub ready: SetId,
     /// The nodes that it has been asked to leave.
     pub asked: SetId,
 }
@@ -72,9 +72,7 @@ impl<const W: usize> Runbook<W> {
     }
 
     pub fn reads(&self) -> impl Iterator<Item = SetId> {
-        self.roles
-            .iter()
-            .flat_map(|role| [role.active, role.standby])
+        self.roles.iter().flat_map(|role| [role.active, role.ready])
     }
 
     pub fn protocols(&self) -> impl Iterator<Item = &str> {
@@ -98,11 +96,11 @@ impl<const W: usize> Runbook<W> {
             .iter()
             .fold(NodeSet::EMPTY, |all, role| all | step.get(role.active))
             - done;
-        let standbys = order
+        let others = order
             .iter()
             .filter(|node| !(done | active).contains(**node));
         let last = order.iter().filter(|node| active.contains(**node));
-        let next = standbys.chain(last).take(count).copied().collect();
+        let next = others.chain(last).take(count).copied().collect();
         step.put_private(self.progress.done, done | next);
         next
     }
@@ -146,7 +144,7 @@ impl<const W: usize> Runbook<W> {
         if is_asked || active.is_empty() {
             return is_asked;
         }
-        let ready = step.get(role.standby) - leaving;
+        let ready = step.get(role.ready) - leaving;
         // A node that has had its turn spares a second switchover.
         let done = ready & step.get(self.progress.done);
         ask(

@@ -439,7 +439,10 @@ mod tests {
     #[test]
     fn a_repair_contract_covers_only_the_nodes_that_need_it() {
         let found = proposals(
-            r#"node = [{ name = "a", count = 2, mttr = "1d" }, { name = "b", count = 3, mttr = "1h" }]"#,
+            r#"node = [
+                { name = "a", count = 2, repair = { dist = "exponential", mean = "1d" } },
+                { name = "b", count = 3, repair = { dist = "exponential", mean = "1h" } },
+            ]"#,
         );
         let contract = found
             .iter()

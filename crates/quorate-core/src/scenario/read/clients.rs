@@ -118,7 +118,13 @@ impl<'a> Conditions<'a> {
     pub fn servers(&self) -> LocatedSet {
         let leg = &self.path.first;
         let from = match (routed(leg), &leg.entrance) {
-            (Some(pool), _) => pool,
+            // A failed server gets its share until it leaves the pool.
+            (Some(expression), _) => {
+                return LocatedSet {
+                    expression,
+                    origin: leg.servers.origin.clone(),
+                };
+            }
             (None, Entrance::Address { receiver, .. }) => reached(&receiver.expression),
             (None, Entrance::Dns | Entrance::Hosts) => self.own("target"),
             (None, Entrance::Any) => signal("net.clients"),

@@ -36,8 +36,8 @@ impl<const W: usize> Builder<'_, W> {
                 });
             }
             if let Some(switchover) = &known.switchover
-                && let Some((active, standby)) =
-                    signal(&switchover.active).zip(signal(&switchover.standby))
+                && let Some((active, ready)) =
+                    signal(&switchover.active).zip(signal(&switchover.ready))
                 && (stops_backends || stops(task, system))
             {
                 patience_s = switchover.patience_s.max(patience_s);
@@ -46,7 +46,7 @@ impl<const W: usize> Builder<'_, W> {
                     action: &switchover.action,
                     members: self.blueprint.set_info(active).domain,
                     active,
-                    standby,
+                    ready,
                     asked: self.blueprint.private_set(&format!("{name}.asked")),
                 });
             }

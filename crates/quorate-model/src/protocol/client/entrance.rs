@@ -65,12 +65,15 @@ impl<const W: usize> Client<W> {
             .filter(|host| Some(host) < answering)
     }
 
-    /// The nodes that the listed daemons name; without daemons, the listed hosts themselves.
+    /// The nodes that the first answering daemon names; without daemons, the listed hosts themselves.
     pub(super) fn announced(&self, step: &Step<'_, W>) -> NodeSet<W> {
         match self.first.listed_daemons() {
-            Some(daemons) => step
-                .get(daemons.announced)
-                .when(self.answering_host(step).is_some()),
+            Some(daemons) => match self.answering_host(step) {
+                Some(host) if step.has(daemons.outdated, host) => step.get(daemons.replaced),
+                host => {
+                    (step.get(daemons.announced) - step.get(daemons.replaced)).when(host.is_some())
+                }
+            },
             None => self.listed_hosts(),
         }
     }

@@ -1,12 +1,12 @@
 //! One leg of a path: where a new connection arrives, and how many requests succeed there.
 
-use super::writes::Written;
 use crate::automaton::evaluate::Set;
 use crate::automaton::gray::Gray;
 use crate::automaton::{Blueprint, Nanos, Node, NodeSet, SetId, Step};
 use crate::data::operations;
 use crate::protocol::pool::{Forwarding, Members, Pool, Route};
 use crate::protocol::{Resolver, Site};
+use crate::scenario::ProtocolSpec;
 use crate::scenario::error::Result;
 use crate::scenario::parameters::LocatedSet;
 use crate::scenario::path::{self, Entrance};
@@ -51,12 +51,43 @@ impl<const W: usize> Balancers<W> {
     }
 }
 
+/// A replicated system at the end of a leg.
+pub struct Written {
+    pub system: String,
+    /// The servers that get writes.
+    pub receivers: SetId,
+    /// Its replaced primaries that still acknowledge writes.
+    pub stale: Option<SetId>,
+    /// Those of them to which pooled connections are still open.
+    pub kept: SetId,
+}
+
+impl Written {
+    fn new<const W: usize>(
+        system: &ProtocolSpec,
+        site: &Site<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Written {
+        let stale = operations::of(&system.kind).stale.as_ref();
+        Written {
+            system: system.name.clone(),
+            receivers: blueprint.private_set(&format!("{}.receivers", site.name)),
+            stale: stale
+                .and_then(|signal| blueprint.signal_named(&format!("{}.{signal}", system.name))),
+            kept: blueprint.private_set(&format!("{}.kept", site.name)),
+        }
+    }
+}
+
 /// Daemons that tell a caller where the primary is.
 #[derive(Clone, Copy)]
 pub struct Discovery<const W: usize> {
     pub process: ProcessSignals,
     pub hosts: NodeSet<W>,
     pub announced: SetId,
+    /// The daemons that name a replaced primary, and those primaries.
+    pub outdated: SetId,
+    pub replaced: SetId,
 }
 
 pub struct Leg<const W: usize> {
@@ -101,11 +132,14 @@ impl<const W: usize> Leg<W> {
         let discovery = systems.iter().filter(|_| is_direct).find_map(|system| {
             let known = operations::of(&system.kind).discovery.as_ref()?;
             let process = process(system.parameters.text_if_any(&known.process))?;
+            let signal = |name| blueprint.signal_named(&format!("{}.{name}", system.name));
             Some(Discovery {
                 process,
                 hosts: blueprint.set_info(process.works).domain
                     & NodeSet::of_indices(&system.nodes),
-                announced: blueprint.signal_named(&format!("{}.{}", system.name, known.signal))?,
+                announced: signal(&known.signal)?,
+                outdated: signal(&known.outdated)?,
+                replaced: signal(&known.replaced)?,
             })
         });
         Leg {
@@ -169,7 +203,11 @@ impl<const W: usize> Leg<W> {
         reads.extend(self.refusing.iter().flatten());
         reads.extend(self.gray.iter().flat_map(Gray::network_reads));
         reads.extend(self.written.iter().filter_map(|written| written.stale));
-        reads.extend(self.discovery.map(|daemons| daemons.announced));
+        reads.extend(
+            self.discovery
+                .iter()
+                .flat_map(|daemons| [daemons.announced, daemons.outdated, daemons.replaced]),
+        );
         let asked = self.listed_daemons().map(|daemons| daemons.process);
         for process in self.listener.iter().chain(&self.front()).chain(&asked) {
             reads.extend([

@@ -25,6 +25,9 @@
 //! An attempt to connect to an unresponsive node takes `connect_timeout`, or the load balancer's own
 //! with its retries if that is shorter. If a server refuses it, the load balancer pauses before it retries.
 //!
+//! A request that takes longer than a delayed acknowledgement counts as acknowledged. `retries` has a load
+//! balancer's retries, `entrance` host lists and discovery, and `writes` the servers that get writes.
+//!
 //! # Not modelled
 //!
 //! Idle connections; pooled connections in the calls of a server (a `router` has those); the backoff

@@ -2,38 +2,7 @@
 
 use super::Client;
 use super::leg::{Caller, Door, Leg};
-use crate::automaton::{Blueprint, NodeSet, SetId, Step};
-use crate::data::operations;
-use crate::protocol::Site;
-use crate::scenario::ProtocolSpec;
-
-/// A replicated system at the end of a leg.
-pub struct Written {
-    pub system: String,
-    /// The servers that get writes.
-    pub receivers: SetId,
-    /// Its replaced primaries that still acknowledge writes.
-    pub stale: Option<SetId>,
-    /// Those of them to which pooled connections are still open.
-    kept: SetId,
-}
-
-impl Written {
-    pub fn new<const W: usize>(
-        system: &ProtocolSpec,
-        site: &Site<'_>,
-        blueprint: &mut Blueprint<W>,
-    ) -> Written {
-        let stale = operations::of(&system.kind).stale.as_ref();
-        Written {
-            system: system.name.clone(),
-            receivers: blueprint.private_set(&format!("{}.receivers", site.name)),
-            stale: stale
-                .and_then(|signal| blueprint.signal_named(&format!("{}.{signal}", system.name))),
-            kept: blueprint.private_set(&format!("{}.kept", site.name)),
-        }
-    }
-}
+use crate::automaton::{NodeSet, Step};
 
 impl<const W: usize> Client<W> {
     /// Nothing tells a pooled connection that its primary has been replaced. Call it before the
@@ -88,6 +57,7 @@ impl<const W: usize> Client<W> {
     fn receivers(&self, leg: &Leg<W>, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
         let open = leg.open(caller, step);
         let entries = match (&leg.balancers, leg.door, leg.discovery) {
+            (_, Door::Hosts, Some(_)) => return open & self.announced(step),
             (_, _, Some(discovery)) => return open & step.get(discovery.announced),
             (None, Door::Any, _) => return open,
             (None, Door::Hosts, _) => {

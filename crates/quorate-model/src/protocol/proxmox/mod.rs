@@ -175,7 +175,7 @@ pub(crate) const ABOUT: About = About {
     models: "master and LRM locks, watchdog self-fencing, fence delay, recovery of guests, \
              max_restart and max_relocate, shutdown policies, node affinity and failback",
     leaves_out: "resource affinity, load-based scheduling, manual maintenance mode, data lost by \
-                 storage replication",
+                 the storage replication of a `guest` (groups of VMs have `replicate_every`)",
     evidence: "source",
     faults: "`kill`, `stop` and `freeze` of `process`, `crm_process` or a guest; the faults of the \
              Corosync instance `cluster`; node failure.",

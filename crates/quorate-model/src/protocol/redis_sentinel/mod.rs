@@ -113,6 +113,10 @@ signals! {
         acknowledging,
         /// The nodes that a running Sentinel names as the master.
         announced,
+        /// Sentinels that have missed a failover, and still vouch for their old master.
+        outdated,
+        /// The old masters that they name.
+        replaced,
         /// Replicas that are running and in sync.
         replicas,
         /// Nodes whose Sentinel considers the master down.
@@ -230,6 +234,7 @@ impl<const W: usize> RedisSentinel<W> {
         persistence.declare_disk_rule(redis.works, blueprint);
         let signals = Signals::register(name, data, blueprint);
         blueprint.set_domain(signals.suspecting, sentinels);
+        blueprint.set_domain(signals.outdated, sentinels);
         Ok(RedisSentinel {
             name: name.to_owned(),
             redis,
@@ -405,11 +410,15 @@ impl<const W: usize> RedisSentinel<W> {
         let masters = running & step.get(k.masters);
         let newest = NodeSet::single(claimed(self.newest(step)));
         step.put(s.master, masters);
-        let named = self
-            .live_sentinels(step)
-            .iter()
-            .map(|sentinel| claimed(self.config(sentinel, step)));
-        step.put(s.announced, named.collect());
+        let (live, named) = (self.live_sentinels(step), |sentinel| {
+            claimed(self.config(sentinel, step))
+        });
+        let announced: NodeSet<W> = live.iter().map(named).collect();
+        let outdated =
+            (live - step.get(k.sdown)).filter(|sentinel| !newest.contains(named(sentinel)));
+        step.put(s.announced, announced);
+        step.put(s.outdated, outdated);
+        step.put(s.replaced, announced - newest);
         let takes_writes =
             masters - step.get(k.paused) - step.get(k.refusing) - self.full_disks.nodes(step);
         step.put(s.writable, takes_writes & newest);
@@ -519,6 +528,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
         if let Some(sentinel) = able {
             self.promote_one(sentinel, step);
             if action == "switchover" {
+                step.arm(self.timers.promote.at(sentinel), self.settings.switchover);
                 step.put_private(self.known.paused, step.get(self.signals.writable));
                 self.publish(step);
             }

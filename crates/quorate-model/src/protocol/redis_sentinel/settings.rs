@@ -27,6 +27,7 @@ pub struct Settings {
     pub retry: Delay,
     pub retry_phase: Delay,
     pub promote: Delay,
+    pub switchover: Delay,
     pub convert: Delay,
     /// Until a replica that missed a failover is pointed at the new master.
     pub repoint: Delay,
@@ -89,6 +90,7 @@ impl Settings {
             },
             retry_phase: Delay::phase(retry),
             promote: delay("promote.time")?,
+            switchover: delay("switchover.time")?,
             convert: delay("convert.time")?,
             repoint: Delay::Uniform {
                 low: failover_timeout,

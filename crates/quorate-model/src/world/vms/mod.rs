@@ -13,8 +13,8 @@ use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::evaluate::Set;
 use crate::automaton::variables::Variable;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason,
-    Replication, SetId, Sets, Step, Timer, TimerClass, Waits,
+    Automaton, Blueprint, Command, Delay, Mark, Nanos, NodeCommand, NodeSet, Reason, Replication,
+    SetId, Sets, Step, Timer, TimerClass, Waits,
 };
 use crate::scenario::Scenario;
 use crate::scenario::vms::{Restart, VMS, VmGroup, Vms};
@@ -129,8 +129,8 @@ pub(crate) struct VirtualMachines<const W: usize> {
     /// The nodes of each gray failure of the network, and the same with their VMs.
     impaired: Vec<(SetId, SetId)>,
     failures: Option<FailedRestarts>,
-    /// The VMs whose disks are copied, each with its group.
-    replicated: Vec<(Node, usize)>,
+    /// The VMs whose disks are copied.
+    replicated: NodeSet<W>,
     inputs: Vec<Input<W>>,
     own: Own,
 }
@@ -233,7 +233,12 @@ impl<const W: usize> VirtualMachines<W> {
                 luck: blueprint.timer(VMS, "luck", TimerClass::Chance),
             }),
             inputs: Vec::new(),
-            replicated: replication::replicated(&scenario.vms),
+            replicated: NodeSet::of_indices(
+                specs
+                    .iter()
+                    .filter(|group| group.replicate_every.is_some())
+                    .flat_map(|group| &group.nodes),
+            ),
             own: Own::register(VMS, blueprint),
         };
         let of_hosts = [world.up, world.running, world.clients].into_iter();

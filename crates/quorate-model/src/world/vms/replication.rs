@@ -1,22 +1,18 @@
 //! Local disks that are copied to the other hosts at an interval, as with ZFS under Proxmox VE. A VM
-//! that is restarted elsewhere loses its writes since the last copy. Each VM is a shard.
+//! that is restarted elsewhere loses its writes since the last copy. A failure counts once, with the
+//! longest interval.
 
 use super::VirtualMachines;
 use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State};
-use crate::scenario::vms::Vms;
-
-pub(super) fn replicated(spec: &Vms) -> Vec<(Node, usize)> {
-    let groups = spec
-        .groups
-        .iter()
-        .enumerate()
-        .filter(|(_, group)| group.replicate_every.is_some());
-    groups
-        .flat_map(|(index, group)| group.nodes.iter().map(move |vm| (Node(*vm as u16), index)))
-        .collect()
-}
 
 impl<const W: usize> VirtualMachines<W> {
+    /// The hosts to which some of these VMs count.
+    fn hosting(&self, vms: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
+        self.guests
+            .hosts
+            .filter(|host| state.set(self.guests.of_host.at(host)).intersects(vms))
+    }
+
     fn connected(&self, state: &State<W>) -> NodeSet<W> {
         state.set(self.world.running) & state.set(self.world.clients)
     }
@@ -28,35 +24,28 @@ impl<const W: usize> Replication<W> for VirtualMachines<W> {
     }
 
     fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
-        for (shard, &(vm, group)) in self.replicated.iter().enumerate() {
-            let hosts = self.groups[group].hosts & self.connected(state);
-            let host = hosts
-                .iter()
-                .find(|host| state.has(self.guests.of_host.at(*host), vm));
-            let writers = hosts.when(state.has(self.world.running, vm));
-            found.extend(host.map(|host| Flow {
-                shard,
-                ..Flow::of(host, hosts, writers)
-            }));
-        }
+        let hosts = self.guests.hosts & self.connected(state);
+        let writers = self.hosting(self.replicated & state.set(self.world.running), state);
+        let sources = hosts & self.hosting(self.replicated, state);
+        found.extend(sources.iter().map(|host| Flow::of(host, hosts, writers)));
     }
 
-    fn shards(&self) -> usize {
-        self.replicated.len()
+    fn period(&self) -> Option<Nanos> {
+        self.spec
+            .groups
+            .iter()
+            .filter_map(|group| group.replicate_every)
+            .max()
     }
 
-    fn period(&self, shard: usize) -> Option<Nanos> {
-        self.spec.groups[self.replicated[shard].1].replicate_every
+    /// A host that returns before its VMs are given up still has their writes.
+    fn merging(&self, state: &State<W>) -> NodeSet<W> {
+        self.hosting(self.replicated - state.set(self.own.unplaced), state)
     }
 
     /// A migration copies the rest first.
     fn flushed_to(&self, from: Node, state: &State<W>) -> NodeSet<W> {
-        let has_left = self
-            .replicated
-            .iter()
-            .all(|(vm, _)| !state.has(self.guests.of_host.at(from), *vm));
-        self.guests
-            .hosts
-            .when(has_left || self.connected(state).contains(from))
+        let stranded = self.hosting(self.replicated, state) - self.connected(state);
+        self.guests.hosts.when(!stranded.contains(from))
     }
 }

@@ -185,11 +185,7 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
         summary.caution(&message("load-depends-on-range").value("input", &range.input));
     }
     targets::caution_if_demand_unplaced(&mut summary, &analysis.diagnostics);
-    analysis
-        .diagnostics
-        .iter()
-        .filter(|warning| warning.is("overload-assumes-cancelling"))
-        .for_each(|warning| summary.grave_caution(warning));
+
     if let Some(scope) = &analysis.loss_scope {
         summary.caution(&scope.caution());
     }

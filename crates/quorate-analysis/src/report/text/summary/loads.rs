@@ -19,11 +19,7 @@ pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {
     for analysis in analyses {
         let design = &analysis.design.clone().unwrap_or_default();
         targets::caution_if_demand_unplaced(&mut summary, &analysis.diagnostics);
-        analysis
-            .diagnostics
-            .iter()
-            .filter(|warning| warning.is("overload-assumes-cancelling"))
-            .for_each(|warning| summary.grave_caution(warning));
+
         if let Some(scope) = &analysis.loss_scope {
             summary.caution(&scope.caution());
         }

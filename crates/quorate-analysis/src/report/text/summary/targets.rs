@@ -131,6 +131,7 @@ pub(super) fn add_cautions<'a>(
         labels.dedup();
         match short_form(&warning).filter(|_| !labels.is_empty()) {
             Some(short) => summary.caution(&short.value("subject", listed(&labels))),
+            None if warning.is("overload-assumes-cancelling") => summary.grave_caution(&warning),
             None => summary.caution(&warning),
         }
     }
