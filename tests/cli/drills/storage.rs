@@ -93,6 +93,11 @@ fn a_replicated_vm_loses_the_writes_since_its_last_copy() {
         [15.0, 1.0]
     );
     assert!(!many.0[0]["events"].to_string().contains("split_brain"));
+    let found = json("run replicated.toml --set nodes=3 --set node.vm.count=6");
+    assert_agrees(
+        number(&found["data_loss"]["vm.placement"]["rto_s"]["p50"]),
+        150.0,
+    );
     // One failover a year loses half an interval.
     let found = json("run replicated.toml");
     assert_agrees(

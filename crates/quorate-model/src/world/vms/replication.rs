@@ -25,7 +25,11 @@ impl<const W: usize> Replication<W> for VirtualMachines<W> {
 
     fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
         let hosts = self.guests.hosts & self.connected(state);
-        let writers = self.hosting(self.replicated & state.set(self.world.running), state);
+        // Writes count as interrupted until the last VM that has a host is back.
+        let placed = self.replicated - state.set(self.own.unplaced);
+        let writers = self
+            .hosting(placed, state)
+            .when(placed.is_subset(state.set(self.world.running)));
         let sources = hosts & self.hosting(self.replicated, state);
         found.extend(sources.iter().map(|host| Flow::of(host, hosts, writers)));
     }
