@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     /// Files whose meaning was changed on purpose. Stored sweeps that use them are computed again.
-    const CORRECTED: [&str; 26] = [
+    const CORRECTED: [&str; 27] = [
         "models/corosync.toml",
         "models/galera.toml",
         "models/profiles/data-centre.toml",
@@ -129,6 +129,7 @@ mod tests {
         "scenarios/pacemaker-drbd/without-avoids.toml",
         "scenarios/patroni/with-haproxy.toml",
         "scenarios/patroni/with-keepalived.toml",
+        "scenarios/stores/mongodb.toml",
         "scenarios/three-servers/drbd.toml",
     ];
 
