@@ -194,8 +194,6 @@ pub struct Backend {
     pub needs: Option<String>,
     /// Where it takes writes, if that is not everywhere.
     pub writers: Vec<usize>,
-    /// Whether the clients of its template have a list of its hosts.
-    pub has_host_list: bool,
 }
 
 impl Backend {
@@ -218,7 +216,6 @@ impl Backend {
             acknowledges: None,
             needs: None,
             writers: Vec::new(),
-            has_host_list: false,
         }
     }
 }
@@ -264,6 +261,8 @@ pub struct Draft<'a> {
     /// Files of systems that no model knows.
     pub unknown: Vec<String>,
     pub backends: Vec<Backend>,
+    /// The `writes` of the backends whose template gives its clients a list of hosts.
+    pub(crate) host_lists: BTreeSet<String>,
     pub addresses: Vec<Address>,
     /// The conditions of finished services, by their virtual IP.
     pub(crate) offered: BTreeMap<String, String>,
@@ -343,6 +342,7 @@ impl<'a> Draft<'a> {
             self_balanced: Vec::new(),
             unknown: Vec::new(),
             backends: Vec::new(),
+            host_lists: BTreeSet::new(),
             addresses: Vec::new(),
             offered: BTreeMap::new(),
             volumes: BTreeMap::new(),

@@ -219,8 +219,7 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: &Cluster<'_>, arbitrators: &[us
     let port = hosts
         .first()
         .map_or(3306, |host| port(draft.host(*host), 3306));
-    draft.backends.push(Backend {
-        has_host_list: true,
+    draft.add_backend_with_host_list(Backend {
         writes: format!("{name}.writable"),
         reads: Some(format!("{name}.primary")),
         ..Backend::new(

@@ -2,6 +2,7 @@
 
 use super::descriptor::Role;
 use super::{has_role, processes, programs, storage};
+use crate::configuration::draft::Backend;
 use crate::configuration::draft::{Draft, Part, Proxy, Table, list, quoted};
 use crate::configuration::machines::{bare, free_name, is_address, is_self};
 use std::collections::BTreeSet;
@@ -11,6 +12,14 @@ const MOST: usize = 16;
 
 /// The first step of a path whose clients try a list of hosts.
 const HOSTS: &str = "hosts";
+
+impl Draft<'_> {
+    /// Adds a backend whose clients try a list of its hosts, unless they find a proxy.
+    pub(super) fn add_backend_with_host_list(&mut self, backend: Backend) {
+        self.host_lists.insert(backend.writes.clone());
+        self.backends.push(backend);
+    }
+}
 
 /// A service, and other names under which it is offered.
 struct Service {
@@ -180,7 +189,9 @@ pub fn write(draft: &mut Draft<'_>) {
             reads: backend.reads.clone(),
             needs: backend.needs.clone(),
         });
-        let is_listed = backend.has_host_list && address.is_none() && backend.machines.len() > 1;
+        let is_listed = draft.host_lists.contains(&backend.writes)
+            && address.is_none()
+            && backend.machines.len() > 1;
         let path = path.or_else(|| {
             is_listed.then(|| {
                 draft.assume_about("clients-list-hosts", &backend.name);

@@ -316,8 +316,7 @@ fn write_cluster(
     let port = ["connect_address", "listen"]
         .iter()
         .find_map(|key| port_of(&host.setting("patroni", &["postgresql", key])?.value));
-    draft.backends.push(Backend {
-        has_host_list: true,
+    draft.add_backend_with_host_list(Backend {
         reads: Some(format!("{name}.readable")),
         healthy: format!("{name}.leader"),
         ..Backend::new(

@@ -203,8 +203,7 @@ fn monitored(
         );
     }
     draft.add(Part::Protocols, protocol.table);
-    draft.backends.push(Backend {
-        has_host_list: true,
+    draft.add_backend_with_host_list(Backend {
         // A replaced master also answers `role:master`, until Sentinel demotes it.
         healthy: format!("{name}.master"),
         writes: format!("{name}.writable"),
