@@ -18,6 +18,8 @@ pub struct Links {
     up: Sets,
     /// A change of one link, by pair of places.
     change: Timers,
+    /// The transpose of `up`.
+    up_at_peer: Sets,
 }
 
 impl Links {
@@ -31,18 +33,32 @@ impl Links {
         Links {
             members: members.to_vec(),
             up: blueprint.private_sets(&format!("{name}.links")),
+            up_at_peer: blueprint.private_sets(&format!("{name}.links_at_peer")),
             change: blueprint.timer_row(name, "link", pairs, TimerClass::Reaction),
         }
     }
 
     /// All links between these are up.
     pub fn begin<const W: usize>(&self, node: Node, peers: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.put_private(self.up.at(node), peers.without(node));
+        self.set(node, peers.without(node), true, step);
+    }
+
+    fn set<const W: usize>(
+        &self,
+        node: Node,
+        peers: NodeSet<W>,
+        is_up: bool,
+        step: &mut Step<'_, W>,
+    ) {
+        for peer in peers {
+            step.assign(self.up.at(node), peer, is_up);
+            step.assign(self.up_at_peer.at(peer), node, is_up);
+        }
     }
 
     /// The process of a member is gone.
     pub fn forget<const W: usize>(&self, node: Node, step: &mut Step<'_, W>) {
-        step.put_private(self.up.at(node), NodeSet::EMPTY);
+        self.set(node, step.get(self.up.at(node)), false, step);
         for (place, member) in self.members.iter().enumerate() {
             if *member == node {
                 for peer in 0..self.members.len() {
@@ -90,24 +106,28 @@ impl Links {
         }
     }
 
-    /// One link changes, if the timer is of one.
-    pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
-        let Some(pair) = self.change.position(timer) else {
-            return false;
-        };
+    /// One link changes, if the timer is of one. Returns whether that changes where packets pass.
+    pub fn fire<const W: usize>(
+        &self,
+        timer: Timer,
+        answering: NodeSet<W>,
+        reach: Sets,
+        step: &mut Step<'_, W>,
+    ) -> Option<bool> {
+        let pair = self.change.position(timer)?;
         let (node, peer) = (
             self.members[pair / self.members.len()],
             self.members[pair % self.members.len()],
         );
-        let up = self.up.at(node);
-        let now = step.get(up);
-        let changed = if now.contains(peer) {
-            now.without(peer)
-        } else {
-            now.with(peer)
-        };
-        step.put_private(up, changed);
-        true
+        let is_up = !step.has(self.up.at(node), peer);
+        self.set(node, NodeSet::single(peer), is_up, step);
+        let has_path = step.has(reach.at(node), peer) || step.has(reach.at(peer), node);
+        Some(
+            has_path
+                && answering.contains(node)
+                && answering.contains(peer)
+                && step.has(self.up.at(peer), node),
+        )
     }
 
     /// The peers with which packets pass both ways.
@@ -118,12 +138,9 @@ impl Links {
         reach: Sets,
         step: &Step<'_, W>,
     ) -> NodeSet<W> {
-        let mut peers = step.get(self.up.at(node)) & step.get(reach.at(node)) & answering;
-        for peer in peers {
-            if !step.has(self.up.at(peer), node) {
-                peers.remove(peer);
-            }
-        }
-        peers
+        step.get(self.up.at(node))
+            & step.get(self.up_at_peer.at(node))
+            & step.get(reach.at(node))
+            & answering
     }
 }

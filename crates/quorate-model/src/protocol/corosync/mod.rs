@@ -490,8 +490,14 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
             self.comes_up(node, step);
         } else if let Some(node) = self.votes.window_of(timer) {
             self.votes.window_is_over(node, step);
-        } else if self.links.fire(timer, step) {
-            self.watch_links(NodeSet::EMPTY, step);
+        } else if let Some(matters) =
+            self.links
+                .fire(timer, step.get(self.totem.answering), self.seen.reach, step)
+        {
+            // These events grow with the square of the members.
+            if !matters {
+                return;
+            }
         } else if self
             .device
             .as_ref()

@@ -222,6 +222,9 @@ impl Totem {
     /// Everything that follows from a change of groups or rings.
     pub fn tend<const W: usize>(&self, around: &Around<'_, W>, step: &mut Step<'_, W>) {
         let (mut rest, mut disturbed) = (step.get(self.answering), NodeSet::EMPTY);
+        let has_broken_path = rest
+            .iter()
+            .any(|node| !rest.is_subset(step.get(around.reach.at(node)).with(node)));
         while let Some(first) = rest.first() {
             let group = self.group_of(first, step);
             rest -= group;
@@ -240,7 +243,7 @@ impl Totem {
                 self.gather(group, GatherCause::Leave, around, step);
             } else if lost.is_empty() {
                 self.resume(group, step);
-                if self.cycle(group, around, step).is_some() {
+                if has_broken_path && group.len() > 1 && self.cycle(group, around, step).is_some() {
                     disturbed.insert(first);
                 }
             } else {

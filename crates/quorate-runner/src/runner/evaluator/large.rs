@@ -11,6 +11,10 @@ const FEW_MACHINES: usize = 16;
 const PROBE_DIVISOR: u64 = 20;
 /// An event takes longer with each machine, so work is their product. This much takes about ten seconds.
 const WORK: u64 = 50_000_000;
+/// This many VMs slow an event down as much as one machine.
+const VMS_PER_MACHINE: usize = 8;
+/// An interval needs two runs, if need be shorter ones.
+const FEWEST_RUNS: u64 = 2;
 /// A design gets a forecast if that work pays for this many runs, a third of what one takes.
 const ENOUGH_RUNS: u64 = 32;
 
@@ -28,18 +32,24 @@ pub(super) fn few_runs(
         horizon: Nanos(config.horizon.0.div_ceil(PROBE_DIVISOR)),
         ..*config
     };
-    let events = PROBE_DIVISOR * runner::run(scenario, files, &probe, observer)?.events;
-    // An interval needs two.
-    let replications = (WORK / (events * scenario.machines() as u64).max(1)).max(2);
+    let events = runner::run(scenario, files, &probe, observer)?.events;
+    let size = scenario.machines() + (scenario.nodes.len() - scenario.machines()) / VMS_PER_MACHINE;
+    let probes = (WORK / (events * size as u64).max(1)).max(FEWEST_RUNS);
+    let replications = (probes / PROBE_DIVISOR).max(FEWEST_RUNS);
     if replications >= ENOUGH_RUNS {
         return Ok(None);
     }
+    let horizon = probe
+        .horizon
+        .times(probes / replications)
+        .min(config.horizon);
     observer.about("central values");
     let mut run = runner::run(
         scenario,
         files,
         &RunConfig {
             replications,
+            horizon,
             ..*config
         },
         observer,
@@ -48,7 +58,9 @@ pub(super) fn few_runs(
         .iter_mut()
         .for_each(|(_, service)| service.has_ranges = true);
     run.diagnose_first(
-        Diagnostic::warning("forecast-beyond-quick").value("replications", replications),
+        Diagnostic::warning("forecast-beyond-quick")
+            .value("replications", replications)
+            .value("horizon", horizon.seconds()),
     );
     Ok(Some(run))
 }
