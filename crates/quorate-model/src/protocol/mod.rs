@@ -45,6 +45,7 @@ pub mod mongodb;
 pub mod optional_set;
 pub mod pacemaker;
 pub mod patroni;
+mod placement;
 pub(crate) mod pool;
 pub mod prometheus;
 pub(crate) mod proxmox;

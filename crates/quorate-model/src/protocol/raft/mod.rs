@@ -51,6 +51,7 @@ mod timing;
 
 use super::generations::Generations;
 use super::optional_set::OptionalSet;
+use super::placement::RandomPlacement;
 use super::{About, Protocol, Resolver, Site, names};
 use crate::automaton::gray::Detector;
 use crate::automaton::voting::Voting;
@@ -58,6 +59,7 @@ use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Flow, Node, NodeSet, Reason, Replication, SetId, Sets,
     State, Step, Timer, Timers,
 };
+use crate::data::operations;
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
@@ -81,6 +83,8 @@ pub struct Raft<const W: usize> {
     impairments: Option<Impairments<W>>,
     leases: Option<Leases<W>>,
     alive: OptionalSet<W>,
+    /// For etcd beside a database whose failover takes longer if the leader fails too.
+    placement: Option<RandomPlacement>,
     world: WorldSignals,
     process: ProcessSignals,
     signals: Signals,
@@ -186,6 +190,8 @@ variables! {
         silent_copies: SetId,
         /// The last leader that had a quorum, with its followers. They have the same log.
         level: SetId,
+        /// The leader before a random placement. The node that has just returned gets its log from there.
+        former_source: SetId,
         /// Only the order of terms and of logs matters.
         terms: Generations,
         logs: Generations,
@@ -238,6 +244,7 @@ impl<const W: usize> Raft<W> {
             settings,
             impairments: None,
             leases: None,
+            placement: None,
             alive: OptionalSet::read(site, "alive", servers)?,
             world: site.signals,
             process: site.process("process")?,
@@ -265,6 +272,18 @@ impl<const W: usize> Raft<W> {
         );
         if system == System::Etcd {
             raft.leases = Leases::new(site, blueprint);
+            let mut beside = site
+                .protocols
+                .iter()
+                .filter(|other| servers.intersects(NodeSet::of_indices(&other.nodes)));
+            raft.placement = beside
+                .any(|other| {
+                    operations::of(&other.kind)
+                        .switchover
+                        .as_ref()
+                        .is_some_and(|role| role.is_independent)
+                })
+                .then(|| RandomPlacement::new(site, blueprint));
         }
         Ok(raft)
     }
@@ -326,7 +345,14 @@ impl<const W: usize> Raft<W> {
         step.put(self.signals.learner, self.settings.learners);
         step.put_private(self.own.non_voting, self.settings.learners);
         let able = |node: &Node| self.has_quorum(*node, self.peers(*node, step), step);
-        let leader = (live & self.settings.voters).iter().find(able);
+        self.appoint((live & self.settings.voters).iter().find(able), step);
+        if let Some(leases) = &self.leases {
+            step.put(leases.signals.leases, self.settings.voters);
+        }
+    }
+
+    /// Sets the leader without an election.
+    fn appoint(&self, leader: Option<Node>, step: &mut Step<'_, W>) {
         step.put(
             self.signals.leader,
             leader.map_or(NodeSet::EMPTY, NodeSet::single),
@@ -339,8 +365,27 @@ impl<const W: usize> Raft<W> {
             step.set_count(self.own.heard.at(node), follows.map_or(0, election::code));
         }
         self.publish(step);
-        if let Some(leases) = &self.leases {
-            step.put(leases.signals.leases, self.settings.voters);
+    }
+
+    fn place_leader(&self, step: &mut Step<'_, W>) {
+        let Some(placement) = &self.placement else {
+            return;
+        };
+        let is_whole = step.get(self.signals.writable) == self.servers
+            && step.get(self.signals.leader).len() == 1
+            && self
+                .servers
+                .iter()
+                .all(|node| self.peers(node, step) == self.servers.without(node));
+        step.retain(self.own.former_source, self.servers.when(is_whole));
+        let present = (step.get(self.process.works)
+            | step.get(self.process.frozen)
+            | step.get(self.world.frozen))
+            & self.servers;
+        if let Some(node) = placement.draw(present, is_whole && self.stalled(step).is_empty(), step)
+        {
+            step.put(self.own.former_source, step.get(self.signals.leader));
+            self.appoint(Some(node), step);
         }
     }
 
@@ -374,6 +419,7 @@ impl<const W: usize> Raft<W> {
             self.steer(autopilot, step);
         }
         self.follow_silence(has_started, step);
+        self.place_leader(step);
         if let Some(leases) = &self.leases {
             self.follow_leases(leases, step);
         }
@@ -494,6 +540,7 @@ impl<const W: usize> Replication<W> for Raft<W> {
             signals.writable,
             own.silent_copies,
             own.level,
+            own.former_source,
             own.abandoned,
         ]
     }
@@ -506,7 +553,7 @@ impl<const W: usize> Replication<W> for Raft<W> {
         for leader in state.set(self.signals.committing) {
             let copies = state.set(self.own.followers.at(leader)).with(leader);
             found.push(Flow {
-                from: NodeSet::single(leader),
+                from: NodeSet::single(state.set(self.own.former_source).first().unwrap_or(leader)),
                 is_stale: state.has(self.own.abandoned, leader),
                 ..Flow::among(copies, copies & state.set(self.signals.writable))
             });

@@ -2,6 +2,7 @@
 //! kubelets run, and where kube-proxy sends requests.
 
 mod ledger;
+mod operator;
 mod pods;
 mod reasons;
 mod scheduler;
@@ -12,6 +13,7 @@ use super::zones::Zones;
 use crate::automaton::evaluate::Count;
 use crate::automaton::{Blueprint, Delay, Level, Node, NodeSet, SetId, Step, Timer, Waits};
 use crate::protocol::optional_set::OptionalSet;
+use crate::protocol::placement::RandomPlacement;
 use crate::protocol::pool::{Members, Pool};
 use crate::protocol::software::Software;
 use crate::protocol::{Meanings, Resolver, Site};
@@ -31,6 +33,7 @@ pub struct Workload<const W: usize> {
     passing: OptionalSet<W>,
     software: Option<Software<W>>,
     ledger: Ledger,
+    operator: Option<RandomPlacement>,
     signals: Signals,
     available: Level,
     endpoints: Level,
@@ -127,6 +130,8 @@ impl<const W: usize> Workload<W> {
                 endpoints.changed,
             ],
             own: Own::register(&full, blueprint),
+            operator: (replicas == 1 && identities == 0 && operator::is_operator(site, &full))
+                .then(|| RandomPlacement::new(site, blueprint)),
         })
     }
 
@@ -383,6 +388,7 @@ impl<const W: usize> Workload<W> {
         }
         self.keep_timers(cluster, step);
         self.route(off, cluster, step);
+        self.place_operator(cluster, step);
         step.put(self.signals.stuck, self.stuck(step));
     }
 

@@ -1,0 +1,39 @@
+//! A role whose node is independent of a database's primary, such as etcd's leader.
+//!
+//! Failures alone would drive both to the same survivors, but restarts and load also move a real one. So it is
+//! placed at random, without an interruption, whenever a node has joined. Under a fault script it stays.
+
+use super::Site;
+use super::hosted::any_of;
+use crate::automaton::{Blueprint, Node, NodeSet, SetId, Step, Timer, TimerClass};
+
+pub(super) struct RandomPlacement {
+    /// The nodes among which it was last placed, and that have been available since.
+    candidates: SetId,
+    /// Never expires: it tells whether random events are enabled.
+    luck: Timer,
+}
+
+impl RandomPlacement {
+    pub fn new<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Self {
+        RandomPlacement {
+            candidates: blueprint.private_set(&format!("{}.candidates", site.name)),
+            luck: blueprint.timer(site.name, "luck", TimerClass::Chance),
+        }
+    }
+
+    /// Its new node, if one is due.
+    pub fn draw<const W: usize>(
+        &self,
+        available: NodeSet<W>,
+        can_move: bool,
+        step: &mut Step<'_, W>,
+    ) -> Option<Node> {
+        step.retain(self.candidates, available);
+        if !can_move || step.get(self.candidates) == available {
+            return None;
+        }
+        step.put_private(self.candidates, available);
+        any_of(available.when(step.chance_has_a_say(self.luck)), step)
+    }
+}
