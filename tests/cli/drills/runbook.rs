@@ -75,3 +75,27 @@ fn the_recorded_predictions_miss_one_of_ten_situations() {
         ["redis-upgrade"]
     );
 }
+
+#[test]
+fn redis_cluster_moves_each_master_away_and_back() {
+    let runs = replay("shards", "patch", "");
+    assert_eq!([runs.down_s(), runs.lost_s()], [0.0; 2]);
+    let owners = &json("replay shards.toml faults/patch.toml")["signals"]["redis.owners"];
+    assert_eq!(owners[6]["nodes"], owners[0]["nodes"]);
+    assert!(replay("shards", "patch", "maintenance.patching.procedure=in-order").down_s() > 45.0);
+}
+
+#[test]
+fn simulated_failovers_place_independent_roles_as_the_failover_time_does() {
+    let patroni = template("roles", "patroni") + ".toml --set clients.read_timeout=5s";
+    // Beside the primary, etcd's leader adds 30% and the operator's pod 800%.
+    for (design, tolerance) in [(&*patroni, 0.03), ("@databases/cloudnativepg", 0.2)] {
+        let found = json(&format!(
+            "run {design} --set environment=false --replications 100"
+        ));
+        let service = members(&found["services"]).next().unwrap();
+        let ratio =
+            number(&service["failover_s"]["mean"]) / number(&service["failover_time"]["mean"]);
+        assert!((ratio - 1.0).abs() < tolerance, "{design}: {ratio}");
+    }
+}

@@ -54,6 +54,8 @@ pub struct Switchover {
     pub patience_s: f64,
     #[serde(default)]
     pub is_independent: bool,
+    #[serde(default)]
+    pub is_sharded: bool,
 }
 
 /// The names of the parameters of a storage system that keeps copies.

@@ -8,6 +8,8 @@ use quorate_core::variables;
 pub(crate) struct Role<const W: usize> {
     pub protocol: String,
     pub action: &'static str,
+    /// Whether several nodes have it, so that the action names those that leave.
+    pub is_sharded: bool,
     pub members: NodeSet<W>,
     pub active: SetId,
     pub ready: SetId,
@@ -94,6 +96,7 @@ impl<const W: usize> Runbook<W> {
         let active = self
             .roles
             .iter()
+            .filter(|role| !role.is_sharded)
             .fold(NodeSet::EMPTY, |all, role| all | step.get(role.active))
             - done;
         let others = order
@@ -138,7 +141,12 @@ impl<const W: usize> Runbook<W> {
     /// Whether a role has yet to arrive on another node.
     fn moves(&self, role: &Role<W>, leaving: NodeSet<W>, step: &mut Step<'_, W>) -> bool {
         let (active, is_asked) = (step.get(role.active), !step.get(role.asked).is_empty());
-        if !active.is_subset(leaving) || role.members.is_subset(leaving) {
+        let is_leaving = if role.is_sharded {
+            active.intersects(leaving)
+        } else {
+            active.is_subset(leaving)
+        };
+        if !is_leaving || role.members.is_subset(leaving) {
             return false;
         }
         if is_asked || active.is_empty() {
@@ -147,12 +155,14 @@ impl<const W: usize> Runbook<W> {
         let ready = step.get(role.ready) - leaving;
         // A node that has had its turn spares a second switchover.
         let done = ready & step.get(self.progress.done);
-        ask(
-            &role.protocol,
-            role.action,
-            if done.is_empty() { ready } else { done },
-            step,
-        );
+        let named = if role.is_sharded {
+            leaving.when(!ready.is_empty())
+        } else if done.is_empty() {
+            ready
+        } else {
+            done
+        };
+        ask(&role.protocol, role.action, named, step);
         step.put_private(role.asked, leaving.when(!ready.is_empty()));
         true
     }

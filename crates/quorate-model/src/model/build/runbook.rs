@@ -14,6 +14,16 @@ impl<const W: usize> Builder<'_, W> {
             return None;
         }
         let name = format!("maintenance.{}", task.name);
+        let processes = self
+            .scenario
+            .processes
+            .iter()
+            .zip(self.scenario.stopped_by(task));
+        let stopped = Vec::from_iter(
+            processes
+                .filter(|(_, is_stopped)| *is_stopped)
+                .map(|(process, _)| process.name.as_str()),
+        );
         let (mut roles, mut balancers, mut patience_s) = (Vec::new(), Vec::new(), 0.0);
         for system in &self.scenario.protocols {
             let known = operations::of(&system.kind);
@@ -21,7 +31,7 @@ impl<const W: usize> Builder<'_, W> {
                 self.blueprint
                     .signal_named(&format!("{}.{name}", system.name))
             };
-            let stops_backends = self.stops_backends(task, system);
+            let stops_backends = task.work == Work::Reboot || self.stops_backends(&stopped, system);
             if let Some((actions, pool)) = known.disables.as_ref().zip(
                 known
                     .balancer
@@ -38,12 +48,13 @@ impl<const W: usize> Builder<'_, W> {
             if let Some(switchover) = &known.switchover
                 && let Some((active, ready)) =
                     signal(&switchover.active).zip(signal(&switchover.ready))
-                && (stops_backends || stops(task, system))
+                && (stops_backends || stops(&stopped, system))
             {
                 patience_s = switchover.patience_s.max(patience_s);
                 roles.push(Role {
                     protocol: system.name.clone(),
                     action: &switchover.action,
+                    is_sharded: switchover.is_sharded,
                     members: self.blueprint.set_info(active).domain,
                     active,
                     ready,
@@ -56,18 +67,16 @@ impl<const W: usize> Builder<'_, W> {
             .then(|| Runbook::new(&name, roles, balancers, patience, &mut self.blueprint))
     }
 
-    /// Whether a task stops the software to which a system sends requests.
-    fn stops_backends(&self, task: &MaintenanceSpec, system: &ProtocolSpec) -> bool {
+    /// Whether the `stopped` processes include the software to which a system sends requests.
+    fn stops_backends(&self, stopped: &[&str], system: &ProtocolSpec) -> bool {
         let is_stopped = |signal: &str| {
             let mut parts = signal.split('.');
             match parts.next() {
-                Some("proc") => parts
-                    .next()
-                    .is_some_and(|name| task.processes.iter().any(|process| process == name)),
+                Some("proc") => parts.next().is_some_and(|name| stopped.contains(&name)),
                 head => self
                     .scenario
                     .systems()
-                    .any(|other| Some(other.name.as_str()) == head && stops(task, other)),
+                    .any(|other| Some(other.name.as_str()) == head && stops(stopped, other)),
             }
         };
         let keys = operations::of(&system.kind).backends.iter();
@@ -77,18 +86,17 @@ impl<const W: usize> Builder<'_, W> {
                 .get(key)
                 .map(|_| system.parameters.item(key).toml())
         });
-        task.work == Work::Reboot
-            || texts.any(|text| words(&text).any(|span| is_stopped(&text[span])))
+        texts.any(|text| words(&text).any(|span| is_stopped(&text[span])))
     }
 }
 
-/// Whether a task stops the daemon of a system.
-fn stops(task: &MaintenanceSpec, system: &ProtocolSpec) -> bool {
+/// Whether they include a daemon of a system.
+fn stops(stopped: &[&str], system: &ProtocolSpec) -> bool {
     let listener = operations::of(&system.kind).listener.as_deref();
     let keys = listener
         .into_iter()
         .chain(["process"])
         .filter(|key| system.parameters.get(key).is_some());
-    let mut daemons = keys.filter_map(|key| system.parameters.text_if_any(key));
-    daemons.any(|daemon| task.processes.iter().any(|process| process == daemon))
+    let mut daemons = keys.map(|key| system.parameters.item(key).toml());
+    daemons.any(|names| names.split('"').any(|name| stopped.contains(&name)))
 }

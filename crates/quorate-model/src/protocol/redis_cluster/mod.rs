@@ -195,6 +195,11 @@ pub const ABOUT: About = About {
              node with another master.",
         ),
         (
+            "drain",
+            "Runs CLUSTER FAILOVER on a replica of each master of the named nodes, as before maintenance. \
+             An original master takes its shard back once it has restarted and is in sync.",
+        ),
+        (
             "failover_force",
             "Like `failover`, but if the master has failed, there is no limit on the age of the \
              replica's data. A majority must still vote.",
@@ -212,7 +217,7 @@ pub const ABOUT: About = About {
     ],
 };
 
-const ACTIONS: [&str; 5] = names(ABOUT.actions);
+const ACTIONS: [&str; 6] = names(ABOUT.actions);
 
 variables! {
     /// What instances are.
@@ -240,6 +245,9 @@ variables! {
         takeover: SetId,
         /// Where the operator repairs the slots.
         fixing: SetId,
+        /// Masters that are drained for maintenance, and those that have been stopped since.
+        drained: SetId,
+        returning: SetId,
         /// Instances that have an exchange with a later peer on its way.
         gossiping: SetId = "exchanging",
     }
@@ -426,6 +434,7 @@ impl<const W: usize> RedisCluster<W> {
             self.tend_replica(i, step);
             self.tend_migration(i, step);
         }
+        self.fail_back(step);
         self.tend_gossip(step);
         self.forget_epochs(step);
         self.publish(step);

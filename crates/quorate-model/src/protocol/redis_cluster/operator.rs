@@ -21,6 +21,7 @@ impl<const W: usize> RedisCluster<W> {
         let forced = matches!(action, "failover_force" | "takeover");
         let named = self.on(nodes);
         let chosen = match action {
+            "drain" => self.drain(named, step),
             "spread" => self.spreading(if nodes.is_empty() { self.all } else { named }, step),
             "failover" | "failover_force" | "takeover" if !nodes.is_empty() => named,
             "failover_force" | "takeover" => self.all,
@@ -40,6 +41,44 @@ impl<const W: usize> RedisCluster<W> {
                 step.assign(k.takeover, i, action == "takeover");
                 step.arm(self.timers.manual.at(i), self.manual_delay());
             }
+        }
+    }
+
+    /// Marks the masters among these instances as drained, and returns a replica of each.
+    fn drain(&self, leaving: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
+        let alive = step.get(self.known.alive);
+        let masters = (leaving & alive).filter(|i| self.is_owner(i, step));
+        step.insert_all(self.known.drained, masters);
+        let ready = (alive - leaving).filter(|i| self.may_take_over(i, false, step));
+        masters
+            .iter()
+            .filter_map(|master| ready.iter().find(|i| self.master(*i, step) == master))
+            .collect()
+    }
+
+    /// Gives drained masters their shards back after their restart. Otherwise a round of maintenance
+    /// could leave most masters on one node.
+    pub(super) fn fail_back(&self, step: &mut Step<'_, W>) {
+        let known = &self.known;
+        if (step.get(known.drained) | step.get(known.returning)).is_empty() {
+            return;
+        }
+        let alive = step.get(known.alive);
+        let stopped = step.get(known.drained) - alive;
+        step.remove_all(known.drained, stopped);
+        step.insert_all(
+            known.returning,
+            stopped.filter(|i| i.index() < self.layout.shards),
+        );
+        step.remove_all(
+            known.returning,
+            (alive & step.get(known.ok)).filter(|i| self.is_owner(i, step)),
+        );
+        let back =
+            (alive & step.get(known.returning)).filter(|i| self.may_take_over(i, false, step));
+        step.remove_all(known.returning, back);
+        for replica in back {
+            step.arm(self.timers.manual.at(replica), self.manual_delay());
         }
     }
 
