@@ -178,6 +178,8 @@ pub struct ManagedVms {
     pub occupied: SetId,
     /// From the VMs: hosts on which some wait to be started.
     pub waiting: SetId,
+    /// From the VMs: hosts that run some which can migrate.
+    pub migratable: SetId,
     /// Hosts that it has given up: their VMs are assigned anew.
     pub released: SetId,
     /// Hosts to which it can assign VMs.
@@ -186,14 +188,14 @@ pub struct ManagedVms {
     pub starting: SetId,
     /// Hosts on which it stops all VMs.
     pub stopping: SetId,
-    /// Those of `released` that still work, so that VMs can migrate.
+    /// Working hosts off which it migrates VMs.
     pub vacated: SetId,
 }
 
 impl ManagedVms {
     /// The sets that the manager reads.
-    pub fn requests(self) -> [SetId; 2] {
-        [self.occupied, self.waiting]
+    pub fn requests(self) -> [SetId; 3] {
+        [self.occupied, self.waiting, self.migratable]
     }
 
     /// The sets that it writes.

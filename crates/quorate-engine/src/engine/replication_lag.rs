@@ -413,7 +413,10 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             .period()
             .map(|period| Nanos((self.since.0 - 1) % period.0 + 1));
         let lag = |copy| since_copy.unwrap_or_else(|| system.lag(copy));
-        let mut age = length;
+        // A change of the flows makes no periodic copy, so the gap may be older than they are.
+        let mut age = since_copy
+            .filter(|_| !all_late.is_empty())
+            .map_or(length, |gap| gap.max(length));
         while age > Nanos::ZERO {
             let behind = all_late.filter(|copy| lag(copy) >= age);
             let lags = (all_late - behind).iter().map(lag);

@@ -154,3 +154,45 @@ fn no_cluster_manager_with_a_quorum_restarts_vms_without_it() {
         assert_eq!(running(run, "vm", 5000.0), 0, "{design}");
     }
 }
+
+#[test]
+fn proxmox_holds_up_a_shutdown_until_the_vms_have_migrated() {
+    let stop = "{ at = '600s', do = 'stop', nodes = ['h1'] }";
+    let force = "{ at = '3000s', do = 'operator', protocol = 'ha', action = 'force_shutdown' }";
+    for (memory, hosts_up) in [("24GiB", 2), ("16GiB", 3)] {
+        let lab = Lab::with(
+            &managed()[0].0,
+            &[("ha.shutdown_policy", "migrate"), ("node.h.memory", memory)],
+        );
+        let run = &lab.replay(&script(&[stop, force]), 1)[0];
+        assert_eq!(
+            ["h", "vm"].map(|group| running(run, group, 601.0)),
+            [hosts_up, 6]
+        );
+        assert_eq!(running(run, "h", 3001.0), 2);
+    }
+}
+
+#[test]
+fn a_guest_or_role_is_down_as_long_as_a_vm_of_a_group() {
+    let [(proxmox, _), _, (windows, _), _] = managed();
+    for (design, key) in [(proxmox, "ha.guest.single"), (windows, "ha.role.single")] {
+        let own = if key.contains("role") {
+            "{ start = '30s', virtual_machine = true }"
+        } else {
+            "{ start = '30s' }"
+        };
+        let design = format!("{design}service.single.up = 'any(ha.single & net.clients)'");
+        let lab = Lab::with(&design, &[(key, own)]);
+        for fault in ["power_off", "freeze", "cut"] {
+            for run in lab.replay(&script(&[&OFF.replace("power_off", fault)]), 5) {
+                let [single, group] = ["single", "every"].map(|service| run.first_outage(service));
+                // The hosts that start them have their rounds at different times.
+                assert!(
+                    single > 30.0 && (single - group).abs() < 10.0,
+                    "{key}, {fault}: {single} against {group}"
+                );
+            }
+        }
+    }
+}

@@ -167,14 +167,15 @@ impl<const W: usize> Proxmox<W> {
         guest.best(online - leaving - unavailable) & guest.hosted.needs.in_state(state)
     }
 
-    /// Those of these nodes whose shutdown would hang, because a guest cannot migrate.
+    /// Those of these nodes whose shutdown must wait: for a guest that cannot migrate, or until its VMs have.
     pub(super) fn held_up(&self, nodes: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
         let waiting = (nodes & state.set(self.own.reporting)) - state.set(self.own.forced);
         waiting.when(self.policy == Policy::Migrate).filter(|node| {
-            self.guests.iter().any(|guest| {
-                guest.managed_in(state).contains(node)
-                    && self.targets(guest, node, nodes, state).is_empty()
-            })
+            self.vms.is_some_and(|vms| state.has(vms.migratable, node))
+                || self.guests.iter().any(|guest| {
+                    guest.managed_in(state).contains(node)
+                        && self.targets(guest, node, nodes, state).is_empty()
+                })
         })
     }
 
@@ -221,6 +222,7 @@ impl<const W: usize> Proxmox<W> {
         // No node has gone down, so nothing else leads to a reaction.
         if hanging == nodes && !nodes.is_empty() {
             self.tend_guests(step);
+            self.tend_vms(step);
         }
     }
 

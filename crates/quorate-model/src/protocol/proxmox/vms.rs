@@ -46,7 +46,9 @@ impl<const W: usize> Proxmox<W> {
         change(self.own.frozen_vms, NodeSet::EMPTY, empty, step);
         let masters = step.get(self.signals.master) & self.writing(self.crm, step);
         let online = (masters.iter()).fold(NodeSet::EMPTY, |all, one| all | self.ring(one, step));
-        let unavailable = step.get(self.signals.fence) | step.get(vms.released);
+        let leaving = step.get(self.signals.shutting_down);
+        step.put(vms.vacated, leaving & step.get(self.own.reporting));
+        let unavailable = step.get(self.signals.fence) | step.get(vms.released) | leaving;
         let eligible = (online & step.get(self.lrm.works)) - unavailable;
         step.put(vms.eligible, eligible);
     }

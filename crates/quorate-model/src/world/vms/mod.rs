@@ -14,7 +14,7 @@ use crate::automaton::evaluate::Set;
 use crate::automaton::variables::Variable;
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Mark, Nanos, NodeCommand, NodeSet, Reason, Replication,
-    SetId, Sets, Step, Timer, TimerClass, Waits,
+    SetId, Sets, State, Step, Timer, TimerClass, Waits,
 };
 use crate::scenario::Scenario;
 use crate::scenario::vms::{Restart, VMS, VmGroup, Vms};
@@ -50,8 +50,9 @@ impl<const W: usize> Guests<W> {
     }
 
     /// The hosts `among` these that have one of these VMs.
-    fn hosts_of(&self, vms: NodeSet<W>, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        (among.when(!vms.is_empty())).filter(|host| step.get(self.of_host.at(host)).intersects(vms))
+    fn hosts_of(&self, vms: NodeSet<W>, among: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
+        (among.when(!vms.is_empty()))
+            .filter(|host| state.set(self.of_host.at(host)).intersects(vms))
     }
 
     pub fn sets(&self) -> impl Iterator<Item = SetId> + use<W> {
@@ -190,6 +191,7 @@ fn manager<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> ManagedV
     let sets = ManagedVms {
         occupied: set("occupied"),
         waiting: set("waiting"),
+        migratable: set("migratable"),
         released: set("released"),
         eligible: set("eligible"),
         starting: set("starting"),
@@ -357,7 +359,8 @@ impl<const W: usize> VirtualMachines<W> {
         );
         let started = step.get(self.own.started);
         for group in &self.groups {
-            let with = |vms, hosts, step: &Step<'_, W>| self.guests.hosts_of(vms, hosts, step);
+            let with =
+                |vms, hosts, step: &Step<'_, W>| self.guests.hosts_of(vms, hosts, step.state());
             if let Some(storage) = &group.storage
                 && let Some(timeout) = storage.timeout
             {
@@ -380,20 +383,30 @@ impl<const W: usize> VirtualMachines<W> {
         let started = step.get(self.own.started);
         let powered = step.get(self.supplied) - (self.guests.vms - started);
         step.put(self.world.powered, powered);
-        let mut hanging = NodeSet::EMPTY;
+        let [mut hanging, mut migrating] = [NodeSet::EMPTY; 2];
         for group in &self.groups {
+            migrating |= group.nodes.when(group.migrates);
             hanging |= group.nodes & self.guests.on(group.hosts - self.able(group, step), step);
         }
         step.put_private(self.own.hanging, hanging & started);
         self.stall(step);
         let (placed, stopped) = (self.all - step.get(self.own.unplaced), self.stopped(step));
         for (manager, vms) in &self.managers {
-            let occupied = self.guests.hosts_of(*vms & placed, self.guests.hosts, step);
+            let occupied = self
+                .guests
+                .hosts_of(*vms & placed, self.guests.hosts, step.state());
             step.put(manager.occupied, occupied);
+            step.put(
+                manager.migratable,
+                self.guests
+                    .hosts_of(*vms & started & migrating, occupied, step.state()),
+            );
             let mut waiting = NodeSet::EMPTY;
             for group in (self.groups.iter()).filter(|one| one.nodes.intersects(*vms & stopped)) {
                 let able = self.able(group, step);
-                waiting |= self.guests.hosts_of(group.nodes & stopped, able, step);
+                waiting |= self
+                    .guests
+                    .hosts_of(group.nodes & stopped, able, step.state());
             }
             step.put(manager.waiting, waiting);
         }
@@ -439,7 +452,8 @@ impl<const W: usize> VirtualMachines<W> {
             ),
             (
                 "common.vm_no_host",
-                (homeless | on(group.hosts - running)).when(!has_target),
+                homeless.when(!has_target)
+                    | on(group.hosts - running).when(self.able(group, step).is_empty()),
             ),
         ];
         let reason = |(key, vms): (&'static str, NodeSet<W>)| {
@@ -483,7 +497,7 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
         for (manager, vms) in &self.managers {
             step.put(
                 manager.occupied,
-                self.guests.hosts_of(*vms, self.guests.hosts, step),
+                self.guests.hosts_of(*vms, self.guests.hosts, step.state()),
             );
         }
     }

@@ -193,7 +193,7 @@ impl<const W: usize> VirtualMachines<W> {
         let running = self.guests.on(hosts, step) & step.get(self.own.started);
         step.insert_all(
             self.own.shut_down,
-            self.guests.hosts_of(running, hosts, step),
+            self.guests.hosts_of(running, hosts, step.state()),
         );
         self.migrate(running, hosts, step);
         let staying = running & self.guests.on(hosts, step);

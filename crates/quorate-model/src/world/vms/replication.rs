@@ -8,9 +8,7 @@ use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State};
 impl<const W: usize> VirtualMachines<W> {
     /// The hosts to which some of these VMs count.
     fn hosting(&self, vms: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
-        self.guests
-            .hosts
-            .filter(|host| state.set(self.guests.of_host.at(host)).intersects(vms))
+        self.guests.hosts_of(vms, self.guests.hosts, state)
     }
 
     fn connected(&self, state: &State<W>) -> NodeSet<W> {

@@ -2,6 +2,7 @@
 //! policies, partitions, and what never comes back by itself.
 
 mod simulate;
+mod vms;
 
 use crate::support::{Lab, Timeline, agree, measured, within};
 
