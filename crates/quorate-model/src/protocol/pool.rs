@@ -32,8 +32,8 @@ pub(crate) struct Forwarding {
     pub name: String,
     /// None for a library inside the application.
     pub process: Option<ProcessSignals>,
-    /// None if a failed connection is not retried on another server.
-    pub detour: Option<Detour>,
+    /// The wait for a silent server before a retry on another, if there is one. A refusal is retried at once.
+    pub detour: Option<Nanos>,
     /// The pause before they try a server again that has refused a connection.
     pub retry_pause: Option<Nanos>,
     pub retries: u64,
@@ -47,13 +47,6 @@ pub(crate) struct Forwarding {
     pub server_timeout: Option<Nanos>,
 }
 
-/// How long a request takes to be redispatched.
-#[derive(Clone, Copy)]
-pub(crate) struct Detour {
-    pub black_hole: Nanos,
-    pub refusal: Nanos,
-}
-
 /// Where one load balancer sends requests.
 #[derive(Clone)]
 pub(crate) struct Route<const W: usize> {
@@ -64,7 +57,7 @@ pub(crate) struct Route<const W: usize> {
     /// Requests to these servers fail.
     pub failing: Set<W>,
     /// Requests to these servers succeed on another one, after this delay.
-    pub late: Vec<(Set<W>, Nanos)>,
+    pub late: Option<(Set<W>, Nanos)>,
     /// Servers that it cannot use, although they may work and be reachable.
     pub unusable: Set<W>,
     /// Servers whose open connections it does not close.

@@ -351,8 +351,8 @@ impl<const W: usize> Leg<W> {
             .as_ref()
             .and_then(|all| all.forwarding.detour)
         {
-            placed |= spread.vanished.when(detour.black_hole < timeout);
-            placed |= (spread.used - spread.vanished).when(detour.refusal < timeout);
+            placed |= spread.vanished.when(detour < timeout);
+            placed |= spread.used - spread.vanished;
         }
         placed.len() as f64 / spread.used.len().max(1) as f64
     }

@@ -3,7 +3,7 @@
 use super::{Haproxy, View};
 use crate::automaton::evaluate::Set::{self, Fixed, Meet, Signal, Without};
 use crate::automaton::{Nanos, NodeSet};
-use crate::protocol::pool::{Detour, Forwarding, Members, Pool, Route};
+use crate::protocol::pool::{Forwarding, Members, Pool, Route};
 
 /// The longest pause before a retry on the same server (HD `retries`).
 const TURN_AROUND: Nanos = Nanos(1_000_000_000);
@@ -24,7 +24,7 @@ impl<const W: usize> Haproxy<W> {
                 works: Signal(view.works),
                 used: Signal(view.used),
                 failing: bad(signals.failing),
-                late: vec![(vanished, self.connect_timeout)],
+                late: Some((vanished, self.connect_timeout)),
                 unusable: match self.behind.states_requests() {
                     true => bad(view.open),
                     false => Fixed(NodeSet::EMPTY),
@@ -40,10 +40,7 @@ impl<const W: usize> Haproxy<W> {
                 forwarding: Forwarding {
                     name: self.name.clone(),
                     process: Some(self.process),
-                    detour: self.redispatch.then_some(Detour {
-                        black_hole: self.connect_timeout,
-                        refusal: Nanos::ZERO,
-                    }),
+                    detour: self.redispatch.then_some(self.connect_timeout),
                     retries: self.retries,
                     redispatches: self.redispatch || self.rehashes,
                     backups: self.backups.iter().collect(),

@@ -38,7 +38,8 @@ impl<const W: usize> Patroni<W> {
             return Some(Reason::keyed("patroni.no_watchdog", live));
         }
         let key = step.get(self.signals.key) & cluster;
-        if !(key - live).is_empty() {
+        // A graceful shutdown releases the key.
+        if !(key - live - self.waits.shutdown.nodes(step)).is_empty() {
             let is_renewed = self.settings.store == Store::Zookeeper
                 && key.is_subset(self.agents.live(step))
                 && !key.intersects(self.waits.ttl.nodes(step) | step.get(self.own.extended));

@@ -348,7 +348,7 @@ impl<const W: usize> Protocol<W> for Router<W> {
                 works: Set::Signal(self.servers.world.clients),
                 used: kept.clone(),
                 failing: Set::Without(Box::new(kept.clone()), Box::new(target)),
-                late: Vec::new(),
+                late: None,
                 unusable: Set::Signal(self.own.unacknowledged.at(router)),
                 kept,
             }
