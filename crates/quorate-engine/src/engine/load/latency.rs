@@ -69,8 +69,6 @@ pub struct Route {
 impl Route {
     pub fn of(steady: &Steady<'_>, demand: usize) -> Route {
         let demand = &steady.demands[demand];
-        let stream = demand.stream;
-        let deadline_s = stream.timeout_s.filter(|_| stream.clients.wastes_work);
         let (mut bounded, mut service_s) = (1.0, 0.0);
         let pool = |tier: &SteadyTier<'_>| {
             let calls = tier.stage.serving.calls;
@@ -89,7 +87,7 @@ impl Route {
                 .map(|one| one.share * one.queue.service_s);
             service_s += calls * times.sum::<f64>();
             let queues: Vec<_> = groups().map(|one| (served(one), one.queue)).collect();
-            Pool::new(calls, deadline_s, &queues)
+            Pool::new(calls, demand.stream.timeout_s, &queues)
         };
         let pools = demand.tiers.iter().map(pool).collect();
         let retried = retried(demand);
@@ -176,10 +174,12 @@ fn timed_out(demand: &SteadyDemand<'_>) -> f64 {
         return 0.0;
     };
     let in_time = |tier: &SteadyTier<'_>| {
-        let late = |group: &Group<'_>| match group.queue.patience_s {
-            _ if group.server.full_s(tier.stage) > timeout_s => group.waiting.lost,
-            Some(_) => 0.0,
-            None => (group.waiting.lost - group.queue.waiting(0.0).lost).max(0.0),
+        let late = |group: &Group<'_>| {
+            if group.server.full_s(tier.stage) > timeout_s {
+                group.waiting.lost
+            } else {
+                (group.waiting.lost - group.queue.waiting(0.0).lost).max(0.0)
+            }
         };
         let late: f64 = tier.groups.iter().map(|one| one.share * late(one)).sum();
         1.0 - in_any_call(late, tier.stage.serving.calls)

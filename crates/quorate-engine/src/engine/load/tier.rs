@@ -239,10 +239,15 @@ impl<'a> Offer<'a, '_> {
     fn waiting(&self, queue: &Queue<'_>) -> Waiting {
         let slow_s = self.settings.slow.seconds();
         let all = queue.waiting(slow_s);
-        let Some(timeout_s) = self.stream.timeout_s.filter(|_| queue.patience_s.is_none()) else {
+        let Some(timeout_s) = self.stream.timeout_s else {
             return all;
         };
-        let abandoned = (1.0 - all.lost) * queue.slower_than(timeout_s);
+        let too_slow = if queue.patience_s.is_some() {
+            queue.overrun(timeout_s)
+        } else {
+            queue.slower_than(timeout_s)
+        };
+        let abandoned = (1.0 - all.lost) * too_slow;
         Waiting {
             lost: all.lost + abandoned,
             late: (all.late - abandoned).max(0.0),

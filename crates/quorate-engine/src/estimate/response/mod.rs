@@ -4,11 +4,13 @@
 //! | --- | --- |
 //! | `wait` | the distribution of the waiting time |
 //! | `call` | waiting plus service, also under processor sharing |
+//! | `deadline` | calls that time out while they are served |
 //! | `request` | calls to several servers and tiers, and retries |
 //!
 //! See docs/reference/latency.md for what is exact, and for the accuracy of the rest.
 
 mod call;
+mod deadline;
 mod request;
 mod wait;
 
@@ -153,6 +155,21 @@ impl<'a> Queue<'a> {
     /// The share of the served calls whose response time exceeds `seconds`.
     pub fn slower_than(&self, seconds: f64) -> f64 {
         Call::at(self, 1.0).map_or(1.0, |call| call.above(seconds))
+    }
+
+    /// The share of the served calls that a server aborts at the end of their patience. It is exact for
+    /// exponential service times. Others stand for the exponential one that exceeds the patience as often.
+    pub(crate) fn overrun(&self, patience_s: f64) -> f64 {
+        if self.service_s <= 0.0 {
+            return 0.0;
+        }
+        let (workers, relative) = (self.pooled().workers, patience_s / self.service_s);
+        let deadline = self
+            .time
+            .shape
+            .as_ref()
+            .map_or(relative, |shape| -libm::log(shape.survival.above(relative)));
+        deadline::overrun(workers, self.utilisation * f64::from(workers), deadline)
     }
 
     /// The variance of the work that arrives in a second, in seconds squared of queueing delay.

@@ -96,6 +96,9 @@ struct Request {
     /// The tier after the current one, and the calls that remain to the current one.
     next_tier: usize,
     calls: u32,
+    /// The bits of the time at which the current call times out, and whether its service lasts until then.
+    deadline: u64,
+    is_aborted: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -187,7 +190,11 @@ impl Simulation<'_> {
                 let (_, request) = running.swap_remove(first.expect("a call"));
                 let next = self.servers[tier][index].waiting.pop_front();
                 self.start(tier, index, next.map(|(_, request)| request));
-                self.call(request);
+                if request.is_aborted {
+                    self.fail(request);
+                } else {
+                    self.call(request);
+                }
             }
             Event::Done(..) => {}
             Event::Timeout(tier, index) => {
@@ -227,6 +234,8 @@ impl Simulation<'_> {
             request.next_tier += 1;
         }
         request.calls -= 1;
+        let timeout_s = self.system.timeout_s.unwrap_or(f64::INFINITY);
+        request.deadline = (self.now + timeout_s).to_bits();
         let number = request.next_tier - 1;
         let (tier, servers) = (self.tiers[number], &self.servers[number]);
         let any = (self.random.uniform() * tier.servers as f64) as usize;
@@ -246,7 +255,6 @@ impl Simulation<'_> {
         } else if tier.queue == Some(server.waiting.len()) {
             self.fail(request);
         } else {
-            let timeout_s = self.system.timeout_s.unwrap_or(f64::INFINITY);
             server.waiting.push_back((self.now + timeout_s, request));
             if timeout_s.is_finite() {
                 self.after(timeout_s, Event::Timeout(number, index));
@@ -268,7 +276,17 @@ impl Simulation<'_> {
 
     /// Starts a call, if any, and schedules the next completion.
     fn start(&mut self, tier: usize, index: usize, request: Option<Request>) {
-        let call = request.map(|one| (self.tiers[tier].times.draw(&mut self.random), one));
+        let call = request.map(|request| {
+            let work_s = self.tiers[tier].times.draw(&mut self.random);
+            let left_s = f64::from_bits(request.deadline) - self.now;
+            (
+                work_s.min(left_s),
+                Request {
+                    is_aborted: work_s > left_s,
+                    ..request
+                },
+            )
+        });
         let server = &mut self.servers[tier][index];
         server.running.extend(call);
         server.version += 1;
