@@ -121,7 +121,7 @@ pub fn load(
         .fold(0.0, f64::max);
     capacity
         .diagnostics
-        .extend(scenario.overload_warning(highest));
+        .extend(scenario.overload_warnings(highest));
     capacity.loss_scope = LossScope::of(scenario, design.files());
     let late =
         node_loss::late_recoveries((scenario, design.files()), question.seed, progress.stop());

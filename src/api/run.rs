@@ -68,13 +68,6 @@ pub fn run(design: &Design, options: &RunOptions, progress: &dyn Progress) -> Re
     let diagnostics = design.diagnostics_checked(&options.simulation, progress);
     let mut outcome = evaluator.record((scenario, files), progress)?;
     complete(&mut outcome, diagnostics, request.rel_err);
-    if outcome
-        .load
-        .as_ref()
-        .is_some_and(|load| load.overload.estimate > 0.0)
-    {
-        outcome.diagnose(scenario.overload_warning(f64::INFINITY));
-    }
     Ok(Run {
         outcome,
         design: Description::of(scenario),

@@ -246,11 +246,9 @@ fn the_sandbox_drops_what_the_last_server_cannot_handle() {
         [rate(first, "requests_per_s"), rate(first, "goodput_per_s")],
         [2000.0, 2000.0]
     );
-    // One server handles 1,500 a second, and clients wait for 2 s.
-    assert_eq!(
-        [rate(last, "goodput_per_s"), rate(last, "queue")],
-        [1500.0, 3000.0]
-    );
+    // One server handles 1,500 a second, so its queue outgrows the 2 s that clients wait.
+    assert_eq!(rate(last, "goodput_per_s"), 0.0);
+    assert!(rate(last, "queue") > 3000.0);
     // Users reach only the balancers, which pass requests to the web servers.
     assert_eq!(played["frames"][0]["serving"]["app"], json!([9, 10]));
     assert!(list(&played["frames"][0]["calls"]["app"]).contains(&json!([9, 0])));

@@ -1,6 +1,7 @@
 //! Replays against what real daemons and clients did.
 
 mod logs;
+mod overload;
 mod paths;
 mod runbook;
 mod samples;

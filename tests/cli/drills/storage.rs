@@ -105,3 +105,26 @@ fn a_replicated_vm_loses_the_writes_since_its_last_copy() {
         450.0,
     );
 }
+
+#[test]
+fn the_return_of_another_host_is_no_copy() {
+    assert_eq!(
+        replay(
+            "replicated",
+            "return",
+            "nodes=3 node.vm.count=6 node.vm.replicate_every=1h"
+        )
+        .lost_s(),
+        44.0 * 60.0
+    );
+}
+
+#[test]
+fn a_replay_says_that_a_shutdown_hangs() {
+    let design = template("hang", "hyperconverged");
+    let hangs = |settings| {
+        text(&format!("replay {design}.toml faults/stop.toml {settings}"))
+            .contains("shutdown of pve1 hangs")
+    };
+    assert!(!hangs("") && hangs("--set node.vm.count=3 --set node.vm.anti_affinity=hard"));
+}

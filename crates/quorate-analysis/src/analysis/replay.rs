@@ -88,7 +88,7 @@ pub fn run(
         diagnostics: warning
             .into_iter()
             .chain(scenario.script_warnings())
-            .chain(scenario.overload_warning(highest))
+            .chain(scenario.overload_warnings(highest))
             .collect(),
         settings: Map::new(),
         assumed: Assumed::default(),

@@ -2,6 +2,7 @@
 //! overload, growth and one-off peaks. See docs/reference/load.md and docs/reference/overload.md.
 
 use super::Scenario;
+use super::ServiceSpec;
 use super::load::Work;
 use super::parameters::LocatedSet;
 use super::peaks::{Peak, Returns, WEEK, YEAR};
@@ -205,24 +206,57 @@ impl Scenario {
         services.filter_map(|one| Some((one.name.as_str(), self.traffic.demands.get(&one.name)?)))
     }
 
-    /// The warning for a result with this highest utilisation, if it rests on servers that cancel work.
+    /// The mean service time of a request in all tiers, in seconds, if it can plausibly reach the timeout.
+    pub(super) fn service_time_near_timeout(&self, service: &ServiceSpec) -> Option<f64> {
+        /// A timeout of this many mean service times fails one request in 500 million at an idle server.
+        const AMPLE: f64 = 20.0;
+        let (demand, behaviour) = (
+            service.demand.as_ref()?,
+            self.traffic.demands.get(&service.name)?,
+        );
+        let per_request = std::iter::once(demand.work.cpu / demand.rate_per_s)
+            .chain(behaviour.further.iter().map(|tier| tier.work.cpu));
+        let time_s: f64 = behaviour
+            .tiers()
+            .zip(per_request)
+            .map(|(tier, cpu)| cpu * tier.workers.unwrap_or(f64::from(self.load.cores)))
+            .sum();
+        (AMPLE * time_s > demand.timeout?.seconds()).then_some(time_s)
+    }
+
+    /// For a result with this highest utilisation: what it assumes of the work whose client has left.
     #[doc(hidden)]
-    pub fn overload_warning(&self, utilisation: f64) -> Option<Diagnostic> {
-        let with_timeout = self.services.iter().filter(|service| {
+    pub fn overload_warnings(&self, utilisation: f64) -> Vec<Diagnostic> {
+        let queues_until_timeout = |service: &&ServiceSpec| {
             service
                 .demand
                 .as_ref()
                 .is_some_and(|demand| demand.timeout.is_some() && demand.places.is_none())
-        });
-        let cancels = |name: &&String| {
-            self.traffic
-                .demands
-                .get(*name)
-                .is_none_or(|demand| !demand.clients.wastes_work && demand.clients.shed.is_none())
         };
-        let names = Vec::from_iter(with_timeout.map(|service| &service.name).filter(cancels));
-        (utilisation > 1.0 + 1e-9 && !names.is_empty())
-            .then(|| Diagnostic::warning("overload-assumes-cancelling").services(names))
+        let (mut cancelling, mut ordinary) = (Vec::new(), Vec::new());
+        for service in self.services.iter().filter(queues_until_timeout) {
+            match self
+                .traffic
+                .demands
+                .get(&service.name)
+                .map(|demand| &demand.clients)
+            {
+                Some(clients) if clients.shed.is_some() => {}
+                Some(clients) if clients.wastes_work => ordinary.push(&service.name),
+                _ => cancelling.push(&service.name),
+            }
+        }
+        [
+            (
+                Diagnostic::warning("overload-assumes-cancelling"),
+                cancelling,
+            ),
+            (Diagnostic::warning("overload-assumes-ordinary"), ordinary),
+        ]
+        .into_iter()
+        .filter(|(_, names)| utilisation > 1.0 + 1e-9 && !names.is_empty())
+        .map(|(warning, names)| warning.services(names))
+        .collect()
     }
 
     /// The services with a tier that autoscales.

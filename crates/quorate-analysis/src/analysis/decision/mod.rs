@@ -9,6 +9,7 @@ mod saved;
 mod targets;
 
 use crate::analysis::load::year::YearLoad;
+use crate::diagnostic::Diagnostic;
 use crate::runner::description::Description;
 use crate::runner::inventory::{Cost, Inventory};
 use crate::runner::main_service::{MAIN, least_available};
@@ -201,12 +202,10 @@ impl DesignFigures {
             Ok(Some(found)) => {
                 (self.utilisation, self.utilisation_one_lost) = (found.intact, found.one_lost);
                 self.busiest_tier = found.tier;
-                self.diagnostics.extend(
-                    found
-                        .one_lost
-                        .or(found.intact)
-                        .and_then(|highest| entrant.scenario.overload_warning(highest)),
-                );
+                if found.one_lost > Some(1.0) && entrant.scenario.follows_queues() {
+                    self.diagnostics
+                        .push(Diagnostic::warning("decision-tolerance-ignores-load"));
+                }
             }
             Ok(None) => {
                 let servers = Inventory::from(entrant.description).servers() as f64;

@@ -46,13 +46,17 @@ impl Scenario {
     #[doc(hidden)]
     pub fn revision(&self) -> u32 {
         let is_estimated = !self.ranges().is_empty() || !self.environment.applied.is_empty();
+        let is_tight = self
+            .services
+            .iter()
+            .any(|service| self.service_time_near_timeout(service).is_some());
         let of_vms = revision::OF_VMS * u32::from(!self.vms.is_empty());
         let systems = self
             .protocols
             .iter()
             .map(|protocol| parameters::of(&protocol.kind).revision);
         systems
-            .chain([of_vms])
+            .chain([of_vms, revision::OF_TIMEOUTS * u32::from(is_tight)])
             .fold(revision::OF_ESTIMATORS * u32::from(is_estimated), u32::max)
     }
 }

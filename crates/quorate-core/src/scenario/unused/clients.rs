@@ -1,5 +1,6 @@
 //! Settings of clients that have no effect, or that defeat their path.
 
+use crate::data::operations;
 use crate::diagnostic::Diagnostic;
 use crate::scenario::document::Item;
 use crate::scenario::path::{self, Entrance};
@@ -32,6 +33,12 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
                     Diagnostic::warning("design-clients-hosts-unused").value("key", key)
                 }),
             );
+        } else if table.child("discovery_timeout").is_some()
+            && scenario
+                .systems()
+                .all(|system| operations::of(&system.kind).discovery.is_none())
+        {
+            warnings.push(Diagnostic::warning("design-clients-discovery-unused"));
         }
     }
     warnings.dedup();

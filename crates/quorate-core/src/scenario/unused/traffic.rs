@@ -4,7 +4,7 @@ use crate::diagnostic::Diagnostic;
 use crate::scenario::document::{Entry, Item, Value};
 use crate::scenario::expression::words;
 use crate::scenario::traffic::Behaviour;
-use crate::scenario::{Scenario, reader};
+use crate::scenario::{Scenario, ServiceSpec, reader};
 use std::collections::BTreeSet;
 
 /// A tier with one of these keys does some work.
@@ -31,6 +31,12 @@ pub(super) fn warnings(
     warnings
         .extend(past.map(|at| Diagnostic::warning("design-peak-past").value("at", at.seconds())));
     warnings.extend(unresponsive(scenario, read));
+    warnings.extend(
+        scenario
+            .services
+            .iter()
+            .filter_map(|service| tight_timeout(scenario, service)),
+    );
     for (name, behaviour) in scenario.behaviours() {
         let service = document.child("service").and_then(|all| all.child(name));
         if let Some(demand) = service.and_then(|service| service.child("demand")) {
@@ -61,6 +67,17 @@ fn unresponsive(scenario: &Scenario, read: &BTreeSet<&str>) -> Option<Diagnostic
     }
     let warning = Diagnostic::warning("design-unresponsive-unreachable").value("delay", delay_s);
     (longest_s < delay_s).then(|| warning.value("timeout", longest_s))
+}
+
+/// Each call of a request gets the whole timeout, which matters if their sum comes near it.
+fn tight_timeout(scenario: &Scenario, service: &ServiceSpec) -> Option<Diagnostic> {
+    let time_s = scenario.service_time_near_timeout(service)?;
+    let tiers = scenario.traffic.demands.get(&service.name)?.tiers();
+    (tiers.map(|tier| tier.calls).sum::<f64>() > 1.0).then(|| {
+        Diagnostic::warning("design-timeout-per-call")
+            .service(&service.name)
+            .value("time", time_s)
+    })
 }
 
 fn entries(item: Option<&Item>) -> &[Entry] {

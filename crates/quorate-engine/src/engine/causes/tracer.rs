@@ -138,7 +138,7 @@ impl<'m, const W: usize> Tracer<'m, W> {
 
     /// Switches to another trajectory of the replication, whose last external event was `origin`.
     pub fn resume(&mut self, origin: Origin) {
-        (self.origin, self.load) = (origin, None);
+        (self.origin, self.load, self.overload) = (origin, None, None);
     }
 
     pub fn sources(&self) -> &Sources<W> {

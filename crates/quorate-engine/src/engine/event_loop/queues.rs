@@ -52,8 +52,7 @@ impl<'m, const W: usize> EventLoop<'m, W> {
 
     fn trace_queues(&mut self) {
         if let Some((tracer, dynamics)) = self.tracer.as_mut().zip(self.dynamics.as_ref()) {
-            let (are_long, now) = (dynamics.fluid.is_overloaded(), self.clock.queue.now());
-            tracer.follow_queues(are_long, dynamics.demand_timer(), now, &self.state);
+            dynamics.trace(tracer, self.clock.queue.now(), &self.state);
         }
     }
 
@@ -82,16 +81,9 @@ impl<'m, const W: usize> EventLoop<'m, W> {
             let Some(dynamics) = &mut self.dynamics else {
                 return touched;
             };
-            let (queue, timer) = (&mut self.clock.queue, dynamics.timer());
-            if dynamics.observe(&self.state, queue.now()) {
-                // From here on an outage waits for the queues, not for the cluster.
-                queue.arm(timer, Nanos::SECOND);
-                queue.cancel(timer);
-                dynamics.arming = queue.armings();
-            }
-            if !dynamics.post(&mut self.state) {
+            let Some(timer) = dynamics.exchange(&mut self.state, &mut self.clock.queue) else {
                 return touched;
-            }
+            };
             let step = (self.model).step(&mut self.state, Cause::Fire(timer), &mut self.clock);
             self.sync_caches();
             let more = self.apply_disturbance(step);

@@ -238,11 +238,17 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         if let Some(tracer) = &mut tracer {
             let before = &self.trajectory.current;
             tracer.before(timer, time, &before.timers.queue, &before.state);
+            if let Some(queues) = before.queues.as_ref().filter(|queues| queues.owns(timer)) {
+                tracer.was_armed_by(queues.arming);
+            }
         }
-        let step = self.trajectory.step(time, timer)?;
+        let step = self.trajectory.fire(time, timer)?;
         let Trajectory { model, current, .. } = &self.trajectory;
         if let Some(tracer) = tracer {
             tracer.after(timer, &step, &current.timers.queue, &current.state);
+        }
+        if let Some((tracer, queues)) = self.tracer.as_mut().zip(current.queues.as_ref()) {
+            queues.trace(tracer, time, &current.state);
         }
         let observation = &mut self.observation;
         let mut touched =
@@ -257,6 +263,8 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
                 tracer.follow(observation.down, time, 1.0);
             }
         }
+        // Only now, because the tracer takes a timer that re-arms itself for an unsuccessful poll.
+        self.trajectory.schedule_queues();
         Ok(())
     }
 

@@ -1,6 +1,7 @@
 //! Counts the bad requests of a trajectory, period by period.
 
 use crate::automaton::{Nanos, State};
+use crate::engine::load::dynamics::Fluid;
 use crate::engine::load::recorder::{Checkpoint, LoadRecorder};
 use crate::engine::load::work::Work;
 use crate::engine::readings::ReadingCache;
@@ -50,12 +51,15 @@ impl<'m, const W: usize> RequestCounter<'m, W> {
         self.recorder.save(checkpoint);
     }
 
-    /// Starts again with nothing counted.
-    pub fn restore(&mut self, checkpoint: &Checkpoint, state: &State<W>, served: Option<u128>) {
+    /// Starts again with nothing counted. It must then follow the state at that time.
+    pub fn restore(&mut self, checkpoint: &Checkpoint) {
         self.counted.fill([0.0; 2]);
         self.recorder.resume(checkpoint);
         self.readings.begin();
-        self.follow(state, served, checkpoint.since);
+    }
+
+    pub fn follow_queues(&mut self, fluid: &Fluid<'_>, now: Nanos) {
+        self.recorder.update_to_queues(self.load, fluid, now);
     }
 
     /// Follows an event that may have moved work. `served` is the key of [`ReadingCache`].

@@ -1,5 +1,7 @@
 //! An event loop whose state can be saved and restored.
 
+mod queues;
+
 use super::background::Background;
 use super::driver::{IncidentDriver, Mode, Sampling};
 use super::requests::RequestCounter;
@@ -8,6 +10,7 @@ use crate::automaton::{Disturbance, Nanos, State, Timer};
 use crate::engine::SimulationError;
 use crate::engine::causes::Sources;
 use crate::engine::event_queue::FEW_TIMERS;
+use crate::engine::load::dynamics::Dynamics;
 use crate::engine::load::recorder::Checkpoint;
 use crate::engine::memo::CallCache;
 use crate::engine::replication_lag::LagTracker;
@@ -21,6 +24,7 @@ pub(super) struct Snapshot<'m, const W: usize> {
     pub state: State<W>,
     pub timers: Timers,
     pub ledgers: Vec<LagTracker<'m, W>>,
+    pub queues: Option<Box<Dynamics<'m, W>>>,
     /// In a saved snapshot: the fingerprints of the call cache, and the backlogs of requests.
     views: Vec<u128>,
     backlogs: Checkpoint,
@@ -31,6 +35,7 @@ impl<const W: usize> Snapshot<'_, W> {
         self.state.copy_from(&other.state);
         self.timers.copy_from(&other.timers);
         self.ledgers.clone_from(&other.ledgers);
+        self.queues.clone_from(&other.queues);
     }
 }
 
@@ -57,6 +62,7 @@ impl<'m, const W: usize> Trajectory<'m, W> {
                 state: blueprint.blank_state(),
                 timers: Timers::new(&background),
                 ledgers: LagTracker::all(model, warm_up),
+                queues: Dynamics::of(model, true),
                 views: Vec::new(),
                 backlogs: Checkpoint::default(),
             },
@@ -91,6 +97,11 @@ impl<'m, const W: usize> Trajectory<'m, W> {
         if let Some(calls) = &mut self.calls {
             calls.synchronise(self.model, state, &driver);
         }
+        if let Some(queues) = &mut self.current.queues {
+            queues.begin(&self.current.state, seed, replication);
+            self.follow_queues()?;
+            self.schedule_queues();
+        }
         for ledger in &mut self.current.ledgers {
             ledger.begin(&self.current.state);
         }
@@ -119,9 +130,18 @@ impl<'m, const W: usize> Trajectory<'m, W> {
     }
 
     fn restore_requests(&mut self, backlogs: &Checkpoint) {
-        let served = self.served();
         if let Some(requests) = &mut self.requests {
-            requests.restore(backlogs, &self.current.state, served);
+            requests.restore(backlogs);
+        }
+        self.follow_requests(backlogs.since);
+    }
+
+    fn follow_requests(&mut self, now: Nanos) {
+        let served = self.served();
+        match (&mut self.requests, &self.current.queues) {
+            (Some(requests), Some(queues)) => requests.follow_queues(&queues.fluid, now),
+            (Some(requests), None) => requests.follow(&self.current.state, served, now),
+            (None, _) => {}
         }
     }
 
@@ -162,10 +182,14 @@ impl<'m, const W: usize> Trajectory<'m, W> {
             state,
             timers,
             ledgers,
+            queues,
             ..
         } = &self.current;
         let mut services = self.model.services().iter().enumerate();
         timers.are_at_rest()
+            && queues
+                .as_ref()
+                .is_none_or(|queues| queues.fluid.is_at_rest())
             && services.all(|(index, service)| {
                 self.measured >> index & 1 == 0 || service.read(state).condition == Condition::Up
             })
@@ -179,7 +203,14 @@ impl<'m, const W: usize> Trajectory<'m, W> {
     }
 
     /// Simulates the event that [`Self::next_event`] has returned.
-    pub fn step(&mut self, time: Nanos, timer: Timer) -> Result<Disturbance, SimulationError> {
+    pub fn step(&mut self, time: Nanos, timer: Timer) -> Result<(), SimulationError> {
+        self.fire(time, timer)?;
+        self.schedule_queues();
+        Ok(())
+    }
+
+    /// The first part of [`Self::step`].
+    pub fn fire(&mut self, time: Nanos, timer: Timer) -> Result<Disturbance, SimulationError> {
         self.events += 1;
         if self.events > self.watchdog.due()
             && let Err(halt) = self.watchdog.check(self.events, time, timer)
@@ -199,22 +230,25 @@ impl<'m, const W: usize> Trajectory<'m, W> {
             background: &self.background,
         };
         let calls = self.calls.as_deref_mut();
-        let step = CallCache::fire(calls, self.model, state, &mut driver, timer);
+        let mut step = CallCache::fire(calls, self.model, state, &mut driver, timer);
         timers.queue.end_event();
         self.sampling.end_event();
+        if let Some(queues) = &mut self.current.queues {
+            if queues.owns(timer) {
+                queues.fluid.wake();
+                step.measures |= self.model.load_bit();
+            }
+            if step.measures & self.model.load_bit() != 0 {
+                step.join(self.follow_queues()?);
+            }
+        }
         for ledger in &mut self.current.ledgers {
             if step.measures & ledger.bit != 0 {
                 ledger.follow(&self.current.state, time);
             }
         }
-        if let Some(requests) = &mut self.requests
-            && step.measures & self.model.load_bit() != 0
-        {
-            requests.follow(
-                &self.current.state,
-                self.calls.as_ref().map(|calls| calls.served()),
-                time,
-            );
+        if step.measures & self.model.load_bit() != 0 {
+            self.follow_requests(time);
         }
         self.checked(step)
     }

@@ -9,6 +9,7 @@
 //! Reference: Newell, *Applications of Queueing Theory*, 2nd ed. (1982).
 
 use super::chart::{self, Chart, DEMAND_COLUMNS, HOUR, NODE_COLUMNS};
+use super::dynamics::Fluid;
 use super::monthly::MonthlyFailures;
 use super::record::{DemandRecord, Disruption, LoadRecord, NodeRecord};
 use super::served::{ServedLog, Waiting};
@@ -187,9 +188,7 @@ impl<const W: usize> LoadRecorder<W> {
     /// Updates the record after a relevant event. `services` must be up to date.
     pub fn update(&mut self, load: &Load<W>, event_loop: &EventLoop<'_, W>, services: &Recorder) {
         if let Some(fluid) = event_loop.fluid() {
-            let (placement, regime) = (fluid.placement(), fluid.regime());
-            let chart = || Chart::in_regime(load, &placement.members, &placement.readings, regime);
-            return self.enter(load, fluid.fingerprint(), event_loop.now(), chart);
+            return self.update_to_queues(load, fluid, event_loop.now());
         }
         let mut work = std::mem::take(&mut self.work);
         work.read(load, event_loop.state(), |service| {
@@ -204,6 +203,13 @@ impl<const W: usize> LoadRecorder<W> {
     pub(crate) fn update_to(&mut self, load: &Load<W>, work: &Work<W>, now: Nanos) {
         let chart = || Chart::new(load, &work.places, &work.readings);
         self.enter(load, work.fingerprint, now, chart);
+    }
+
+    /// Like [`Self::update`], for queues that are followed through time.
+    pub(crate) fn update_to_queues(&mut self, load: &Load<W>, fluid: &Fluid<'_>, now: Nanos) {
+        let (placement, regime) = (fluid.placement(), fluid.regime());
+        let chart = || Chart::in_regime(load, &placement.members, &placement.readings, regime);
+        self.enter(load, fluid.fingerprint(), now, chart);
     }
 
     /// Changes to the profile with this fingerprint, which `chart` computes if it is new.

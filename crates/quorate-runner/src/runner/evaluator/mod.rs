@@ -23,7 +23,7 @@ use super::{
     ProgressObserver, RunConfig, RunError, RunOutcome, disaster, failover, main_service, paired,
     precision,
 };
-use crate::diagnostic::Diagnostic;
+use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::scenario::{Files, Scenario};
 
 /// Four times the work halves the sampling error.
@@ -167,6 +167,25 @@ impl Evaluator {
 
     /// The record with what random failures cause: downtime, failed requests and lost writes.
     pub fn availability(
+        &self,
+        design: Design<'_>,
+        observer: &dyn ProgressObserver,
+    ) -> Result<RunOutcome, RunError> {
+        let mut record = self.estimates(design, observer)?;
+        // The analyses of a baseline are about downtime, which overload affects only through queues.
+        let is_affected = self.purpose != Purpose::Baseline || design.0.follows_queues();
+        if is_affected
+            && record
+                .load
+                .as_ref()
+                .is_some_and(|load| load.overload.estimate > 0.0)
+        {
+            record.diagnose(design.0.overload_warnings(f64::INFINITY));
+        }
+        Ok(record)
+    }
+
+    fn estimates(
         &self,
         design: Design<'_>,
         observer: &dyn ProgressObserver,

@@ -162,10 +162,9 @@ impl Forecaster {
     ) -> Result<Forecasts, RunError> {
         let (scenario, cases) = (design.0, self.cases(design.0));
         let takes_incidents = |name: &String| {
-            !scenario.follows_queues()
-                && central
-                    .service(name)
-                    .is_none_or(|service| service.unavailability.estimate < precision::MOSTLY_UP)
+            central
+                .service(name)
+                .is_none_or(|service| service.unavailability.estimate < precision::MOSTLY_UP)
         };
         let names = scenario.services.iter().map(|spec| spec.name.clone());
         let (rare, frequent): (Vec<_>, _) = names
@@ -215,12 +214,11 @@ impl Forecaster {
                 .filter(|name| *name != service && exists(name));
             let services = [service.to_owned()].into_iter().chain(others.cloned());
             let evaluator = self.evaluator(design, services.collect(), observer);
-            let sampler =
-                &match Sampler::new(evaluator, &cases.dimensions, !design.0.follows_queues()) {
-                    // A variant that cannot be simulated has no forecast, and does not end the analysis.
-                    Err(RunError::Play { .. }) => return Ok(all),
-                    other => other?,
-                };
+            let sampler = &match Sampler::new(evaluator, &cases.dimensions, true) {
+                // A variant that cannot be simulated has no forecast, and does not end the analysis.
+                Err(RunError::Play { .. }) => return Ok(all),
+                other => other?,
+            };
             let summary = Summary {
                 sampler,
                 sample: sampler.follow(mean, measure)?,

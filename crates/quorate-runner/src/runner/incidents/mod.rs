@@ -50,9 +50,9 @@ pub fn suits(scenario: &Scenario, config: &RunConfig) -> bool {
     !scenario.environment.applied.is_empty() && applies(scenario, config)
 }
 
-/// Queues that cause downtime, and a warm-up, carry over from one incident to the next.
+/// A warm-up carries over from one incident to the next.
 pub(crate) fn applies(scenario: &Scenario, config: &RunConfig) -> bool {
-    !scenario.services.is_empty() && !scenario.follows_queues() && config.warm_up == Nanos::ZERO
+    !scenario.services.is_empty() && config.warm_up == Nanos::ZERO
 }
 
 /// The mask of these services.

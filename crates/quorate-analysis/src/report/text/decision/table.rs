@@ -87,7 +87,7 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
     let unpriced = (!parts.is_empty()).then(|| message("decision-unpriced").value("parts", parts));
     let failures = decision.designs.iter().flat_map(|design| {
         design.diagnostics.iter().map(|warning| {
-            message("compare-caution")
+            message("decision-about-design")
                 .value("designs", name(design))
                 .value("text", warning)
         })

@@ -12,9 +12,13 @@ use crate::report::text::replay_load::{self, Moment};
 use crate::report::text::{assumptions, numbers};
 use crate::sort::{Sort, sort_numbers};
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 /// Reasons for services that are still down, before the others are counted.
 const FINAL_REASONS: usize = 2;
+
+/// The shares of failed requests that users notice, but that are no outage.
+const PARTIAL_FAILURE: RangeInclusive<f64> = 0.05..=0.505;
 
 /// The timeline of a single simulation run, or the figures of several.
 pub fn of(replay: &Replay, labels: Labels<'_>, has_operators: bool, wording: Wording) -> Summary {
@@ -31,6 +35,20 @@ pub fn of(replay: &Replay, labels: Labels<'_>, has_operators: bool, wording: Wor
     match &replay.timelines[..] {
         [timeline] => view.one_run(timeline, wording),
         timelines => view.several_runs(timelines, wording),
+    }
+}
+
+/// A shutdown that a cluster manager holds up interrupts nothing, and would look like a success.
+fn add_hanging_shutdowns(summary: &mut Summary, timeline: &Timeline) {
+    let last_values = BTreeMap::from_iter(timeline.events().filter_map(|(_, event)| match event {
+        Event::Signal(name, nodes) if name.ends_with(".shutting_down") => Some((name, nodes)),
+        _ => None,
+    }));
+    for nodes in last_values.values().filter(|nodes| !nodes.is_empty()) {
+        summary.verdict(
+            Tone::Bad,
+            &message("replay-shutdown-hangs").value("nodes", nodes.join(", ")),
+        );
     }
 }
 
@@ -52,6 +70,8 @@ impl View<'_> {
         let mut summary = timeline::without_limit(wording);
         self.add_outages(&mut summary, timeline);
         self.add_failed_requests(&mut summary);
+        self.add_partial_overloads(&mut summary, timeline);
+        add_hanging_shutdowns(&mut summary, timeline);
         timeline::add_damage(&mut summary, timeline.incidents());
         timeline::add_fencing(&mut summary, timeline.incidents(), self.language);
         self.add_cautions(&mut summary);
@@ -197,6 +217,35 @@ impl View<'_> {
         }
     }
 
+    /// A service counts as up while overload fails up to half of its requests.
+    fn add_partial_overloads(&self, summary: &mut Summary, timeline: &Timeline) {
+        let overloaded = timeline.load().iter().filter(|(service, samples)| {
+            self.services.contains(service) && samples.iter().any(|sample| sample.utilisation > 1.0)
+        });
+        for (service, _) in overloaded {
+            let mut spans = timeline.failed_shares(service);
+            spans.retain(|(_, share)| PARTIAL_FAILURE.contains(share));
+            let Some((last, _)) = spans.last() else {
+                continue;
+            };
+            let sentence = message("replay-partial-overload")
+                .value("service", (self.labels)(service))
+                .value(
+                    "share",
+                    spans.iter().fold(0.0, |most, (_, share)| share.max(most)),
+                )
+                .value(
+                    "time",
+                    spans
+                        .iter()
+                        .map(|(span, _)| span.end - span.start)
+                        .sum::<f64>(),
+                )
+                .value("lasts", last.end >= timeline.until_s());
+            summary.verdict(Tone::Bad, &sentence);
+        }
+    }
+
     /// Services with the length of their outages, or else of their degradation.
     fn list(&self, fates: &[&Fate]) -> Vec<String> {
         let item = |(label, course): &&Fate| {
@@ -215,8 +264,8 @@ impl View<'_> {
 
     fn add_cautions(&self, summary: &mut Summary) {
         let all = self.replay.diagnostics.iter();
-        for warning in
-            all.filter(|one| one.is("replay-interrupted") || one.is("overload-assumes-cancelling"))
+        for warning in all
+            .filter(|one| one.is("replay-interrupted") || one.code.starts_with("overload-assumes-"))
         {
             summary.verdict(
                 Tone::Undecided,

@@ -7,6 +7,7 @@ use crate::world::workload::{COLD_STEPS, Stage, StageRegime};
 const SLIVER: f64 = 1e-9;
 
 /// The caches and the autoscaler of one tier.
+#[derive(Clone)]
 pub(super) struct Controls<'m> {
     stage: &'m Stage,
     /// The share of each node's cache that is missing; empty without a cache.

@@ -7,16 +7,16 @@ mod samples;
 
 pub use samples::Sample;
 
+use super::Placement;
+use super::cache::SharedCache;
 use super::controls::Controls;
 use super::outlook::{Outlook, Verdict};
 use super::retries::Retries;
-use super::{MAX_CACHED, Placement};
 use crate::automaton::Nanos;
 use crate::engine::load::chart::HOUR;
 use crate::engine::memo::{Fingerprint, digest};
 use crate::engine::streams::split_mix;
 use crate::world::workload::{Regime, Stream, Workload};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A threshold is overshot by this share, so that rounding cannot stop just short of it.
@@ -27,6 +27,7 @@ const RESPONSIVE: f64 = 0.5;
 const MAX_ROUNDS: usize = 2048;
 
 /// The state of one demand.
+#[derive(Clone)]
 struct Demand<'m> {
     stream: &'m Stream,
     retries: Retries,
@@ -42,6 +43,7 @@ struct Demand<'m> {
     down_since: Option<Nanos>,
 }
 
+#[derive(Clone)]
 pub(crate) struct Fluid<'m> {
     workload: &'m Workload,
     now: Nanos,
@@ -51,7 +53,7 @@ pub(crate) struct Fluid<'m> {
     /// Identifies the placement and the regime.
     fingerprint: Fingerprint,
     outlook: Arc<Outlook>,
-    outlooks: BTreeMap<Fingerprint, Arc<Outlook>>,
+    outlooks: SharedCache<Arc<Outlook>>,
     /// The queueing delay of each node, in seconds.
     backlogs_s: Vec<f64>,
     /// Their growth per second.
@@ -115,7 +117,7 @@ impl<'m> Fluid<'m> {
             },
             fingerprint: 0,
             outlook: Arc::default(),
-            outlooks: BTreeMap::new(),
+            outlooks: SharedCache::default(),
             backlogs_s: vec![0.0; nodes],
             drifts: vec![0.0; nodes],
             unresponsive: Vec::new(),
@@ -205,7 +207,9 @@ impl<'m> Fluid<'m> {
         let has_tipped = self.tip();
         let is_new_signal = self.update();
         let has_risen = self.outlook.at(self.now).factor > old_factor;
-        self.follows_demand |= was_empty && (has_tipped || has_risen);
+        // A peak that meets a lost server is blamed on that loss.
+        let is_intact = self.placement.stopped.is_empty();
+        self.follows_demand |= was_empty && is_intact && (has_tipped || has_risen);
         is_new_verdict || is_new_signal || self.fingerprint != fingerprint
     }
 
@@ -228,6 +232,11 @@ impl<'m> Fluid<'m> {
     pub fn is_overloaded(&self) -> bool {
         let mut nodes = self.drifts.iter().zip(&self.outlook.nodes);
         !self.is_empty() || nodes.any(|(drift, node)| *drift > 0.0 && node.limit_s > 0.0)
+    }
+
+    /// Whether the queues are empty, and stay so until the cluster changes.
+    pub fn is_at_rest(&self) -> bool {
+        self.due == Nanos::NEVER && !self.is_overloaded()
     }
 
     fn is_empty(&self) -> bool {
@@ -323,11 +332,8 @@ impl<'m> Fluid<'m> {
     /// Finds the outlook of the placement and the regime.
     fn look_up(&mut self) {
         self.fingerprint = digest(&(self.placement.fingerprint, &self.regime));
-        if self.outlooks.len() == MAX_CACHED {
-            self.outlooks.clear();
-        }
         let new = || Arc::new(Outlook::new(self.workload, &self.placement, &self.regime));
-        self.outlook = Arc::clone(self.outlooks.entry(self.fingerprint).or_insert_with(new));
+        self.outlook = self.outlooks.get_or_insert_with(self.fingerprint, new);
     }
 
     /// Brings the regime up to date and plans the next step. Returns whether the unresponsive nodes

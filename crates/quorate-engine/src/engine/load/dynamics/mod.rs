@@ -14,6 +14,7 @@
 //! References: Newell, *Applications of Queueing Theory* (1982); Bronson et al., "Metastable
 //! Failures in Distributed Systems", HotOS 2021. See also `docs/explanation/methods.md`.
 
+mod cache;
 mod controls;
 mod fluid;
 mod outlook;
@@ -24,16 +25,15 @@ pub use fluid::Sample;
 
 use super::work::Work;
 use crate::automaton::{Nanos, Node, NodeSet, State, Timer};
+use crate::engine::causes::Tracer;
+use crate::engine::event_queue::EventQueue;
 use crate::engine::memo::{Fingerprint, digest};
 use crate::model::measure::{Reading, Service};
 use crate::model::{Followed, Model};
 use crate::world::feedback::Meaning;
 use crate::world::load::Load;
-use std::collections::BTreeMap;
+use cache::SharedCache;
 use std::sync::Arc;
-
-/// The most placements or outlooks that are cached. A full cache is cleared.
-const MAX_CACHED: usize = 1024;
 
 /// What the load reads of a state.
 #[derive(Debug, Default)]
@@ -47,11 +47,12 @@ pub(crate) struct Placement {
 }
 
 /// Connects the fluid to a model.
+#[derive(Clone)]
 pub(crate) struct Dynamics<'m, const W: usize> {
     load: &'m Load<W>,
     followed: &'m Followed<W>,
     work: Work<W>,
-    placements: BTreeMap<Fingerprint, Arc<Placement>>,
+    placements: SharedCache<Arc<Placement>>,
     pub fluid: Fluid<'m>,
     /// The arming that stands for the current overload on a critical path.
     pub arming: u64,
@@ -67,7 +68,7 @@ impl<'m, const W: usize> Dynamics<'m, W> {
             load,
             followed,
             work: Work::default(),
-            placements: BTreeMap::new(),
+            placements: SharedCache::default(),
             fluid: Fluid::new(load.workload(), by_chance),
             arming: 0,
             is_failing: false,
@@ -81,10 +82,17 @@ impl<'m, const W: usize> Dynamics<'m, W> {
             .begin(placement, digest(&(seed, replication)) as u64);
     }
 
-    /// Takes note of a new state. Returns whether a service has come back up, overload aside.
-    pub fn observe(&mut self, state: &State<W>, now: Nanos) -> bool {
-        let placement = self.placement(state);
-        self.fluid.observe(placement, now)
+    /// Takes note of a new state, and leaves the values of the signals in it. If any is new, returns the
+    /// timer that must fire to pass them on.
+    pub fn exchange(&mut self, state: &mut State<W>, queue: &mut EventQueue) -> Option<Timer> {
+        let (timer, placement) = (self.timer(), self.placement(state));
+        if self.fluid.observe(placement, queue.now()) {
+            // From here on an outage waits for the queues, not for the cluster.
+            queue.arm(timer, Nanos::SECOND);
+            queue.cancel(timer);
+            self.arming = queue.armings();
+        }
+        self.post(state).then_some(timer)
     }
 
     fn placement(&mut self, state: &State<W>) -> Arc<Placement> {
@@ -92,17 +100,23 @@ impl<'m, const W: usize> Dynamics<'m, W> {
         (self.work).read(self.load, state, |service| services[service].read(state));
         let stopped = self.load.bearers() - state.set(self.followed.running);
         let fingerprint = digest(&(self.work.fingerprint, stopped));
-        if self.placements.len() == MAX_CACHED {
-            self.placements.clear();
-        }
         let new = || Placement {
             members: Load::members(&self.work.places),
             readings: self.work.readings.clone(),
             stopped: stopped.iter().map(Node::index).collect(),
             fingerprint,
         };
-        let known = self.placements.entry(fingerprint);
-        Arc::clone(known.or_insert_with(|| Arc::new(new())))
+        self.placements
+            .get_or_insert_with(fingerprint, || Arc::new(new()))
+    }
+
+    /// The timer of the changes that the demand has not caused.
+    pub fn queue_timer(&self) -> Timer {
+        self.followed.feedback.queues
+    }
+
+    pub fn trace(&self, tracer: &mut Tracer<'m, W>, now: Nanos, state: &State<W>) {
+        tracer.follow_queues(self.fluid.is_overloaded(), self.demand_timer(), now, state);
     }
 
     /// The timer that stands for the fluid's last change.
@@ -112,7 +126,7 @@ impl<'m, const W: usize> Dynamics<'m, W> {
     }
 
     /// The timer that stands for the demand, if the current backlog began with a change of it.
-    pub fn demand_timer(&self) -> Option<Timer> {
+    fn demand_timer(&self) -> Option<Timer> {
         (self.fluid.follows_demand()).then_some(self.followed.feedback.demand)
     }
 
@@ -122,7 +136,7 @@ impl<'m, const W: usize> Dynamics<'m, W> {
     }
 
     /// Leaves the current values of the signals in the state; returns whether any is new.
-    pub fn post(&mut self, state: &mut State<W>) -> bool {
+    fn post(&mut self, state: &mut State<W>) -> bool {
         self.is_failing = self.fluid.verdict().fails.contains(&true);
         let mut is_new = false;
         for output in &self.followed.feedback.outputs {

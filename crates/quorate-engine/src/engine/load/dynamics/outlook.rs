@@ -9,8 +9,9 @@ use crate::model::measure::Reading;
 use crate::world::load::Resource;
 use crate::world::workload::{Regime, Workload};
 
-/// Overload takes a service down when it fails more than this share of its requests.
-const MOST: f64 = 0.5;
+/// Overload takes a service down when it fails more than half of its requests, to the nearest percent. So one
+/// stalled server of two is no outage, although the other has its usual few timeouts.
+const MOST: f64 = 0.505;
 /// An operator stops shedding load once the first attempts alone stay below this utilisation.
 const FITS: f64 = 0.95;
 
@@ -157,7 +158,7 @@ fn verdict(network: &Network<'_>, steady: &Steady<'_>) -> Verdict {
         let is_served = demand.tiers.iter().all(|tier| !tier.groups.is_empty());
         let has_requests = demand.flow.arrivals_per_s > 0.0;
         let is_open = !network.readings[index].is_down();
-        is_open && is_served && has_requests && demand.overload_failure > MOST + 1e-9
+        is_open && is_served && has_requests && demand.overload_failure > MOST
     };
     let first_attempts = |node: usize| {
         let work: f64 = network.loads.iter().map(|load| load[node].cpu).sum();

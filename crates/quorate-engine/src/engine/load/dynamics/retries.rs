@@ -12,6 +12,7 @@ const NEGLIGIBLE: f64 = 0.01;
 /// After a change, the attempts are updated this many times until the last retry is made.
 const STEPS: f64 = 16.0;
 
+#[derive(Clone)]
 pub(super) struct Retries {
     /// The shortest and longest time from each attempt to the next, in seconds.
     intervals: Vec<[f64; 2]>,

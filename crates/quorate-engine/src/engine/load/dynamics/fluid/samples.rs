@@ -35,6 +35,7 @@ pub struct Sample {
     pub latency_s: Option<Percentiles>,
 }
 
+#[derive(Clone)]
 pub(super) struct Sampler {
     interval: Nanos,
     /// By demand.
@@ -150,8 +151,7 @@ impl Fluid<'_> {
         if sample.utilisation <= 1.0 {
             sample.queue = backlog.max(sample.goodput_per_s * solved.flow.wait_s);
         }
-        let stream = demand.stream;
-        let deadline_s = stream.patience_s().filter(|_| stream.clients.wastes_work);
+        let deadline_s = demand.stream.patience_s();
         let delayed = |steady_s: f64| match steady_s.is_finite() {
             true => {
                 let delayed_s = steady_s + (delay_s - solved.flow.wait_s).max(0.0);

@@ -1,0 +1,69 @@
+//! Timeouts, and servers that work for clients who have left.
+
+use super::*;
+
+const YEAR_H: f64 = 8766.0;
+
+#[test]
+fn incident_sampling_follows_a_collapse_and_its_backlog() {
+    let found = json("run collapse.toml");
+    for code in ["refined-by-incidents", "overload-assumes-ordinary"] {
+        assert!(found["diagnostics"].to_string().contains(code), "{code}");
+    }
+    let share = |key: &str| number(&found["services"]["site"][key]["estimate"]);
+    // Two repairs of 4 h. Each leaves 2 h of work, which drains in 8 h while half of the requests fail.
+    assert!((share("unavailability") * YEAR_H - 8.0).abs() < 0.1);
+    assert!(((1.0 - share("request_availability")) * YEAR_H - 16.0).abs() < 0.2);
+}
+
+#[test]
+fn incident_sampling_agrees_with_plain_simulation_of_a_daily_wave() {
+    let [sampled, plain] = ["", "--engine simulate --replications 3000"].map(|engine| {
+let wave = "--set load.day={shape='wave',peak=1.6,at='14h'} --set service.site.demand.rate=900/s";
+number(&json(&format!("run collapse.toml {wave} {engine}"))["services"]["site"]["unavailability"]["estimate"])
+});
+    assert!(
+        (sampled / plain - 1.0).abs() < 0.03,
+        "{sampled} against {plain}"
+    );
+}
+
+#[test]
+fn the_overloaded_survivor_of_a_template_serves_nothing() {
+    let said = text(&format!(
+        "replay {}.toml faults/load-power.toml --set node.web.count=2 --set service.app.demand.peak=2400/s --set load.day={{shape='wave',peak=1.6,at='0h'}}",
+        template("collapse", "three-tier")
+    ));
+    assert!(
+        said.contains("goodput 0 of") && said.contains("clients that have left"),
+        "{said}"
+    );
+}
+
+#[test]
+fn a_timeout_covers_waiting_and_service() {
+    assert!(text("load load.toml --set nodes=2").contains("150% 2.0 s"));
+    // Without a queue, exp(-2) of 5,700 requests take longer than two mean service times.
+    let slow = "service.site.demand.time=1s service.site.demand.per_server=200/s";
+    assert_agrees(replay("load", "load-power", slow).failed(), 771.0);
+}
+
+#[test]
+fn a_timeout_that_several_calls_share_gets_a_warning() {
+    let check = |time| {
+        run(&format!("check collapse.toml --set service.site.demand.tiers.db={{on='node.up',per_server='8000/s',time='{time}'}}")).stderr
+    };
+    assert!(check("500ms").contains("510 ms together"));
+    assert!(!check("5ms").contains("together"));
+}
+
+#[test]
+fn a_replay_states_the_failures_that_follow_an_outage() {
+    let said = text(
+        "replay load.toml faults/load-power.toml --set nodes=2 --set service.site.demand.cancels=false",
+    );
+    assert!(
+        said.contains("failed up to 50%") && said.contains("still does at the end"),
+        "{said}"
+    );
+}
