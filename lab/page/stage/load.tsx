@@ -34,6 +34,14 @@ export function sampleAt(samples: readonly Sample[], now: number): Sample | unde
   return { ...last, t_s: now, queue: last.queue + share * (next.queue - last.queue) };
 }
 
+/** The requests that fail between the first sample and the last. */
+function failedInAll(samples: readonly Sample[]): number {
+  return samples.reduce((sum, sample, index) => {
+    const seconds = (samples[index + 1] ?? sample).t_s - sample.t_s;
+    return sum + seconds * dropped(sample) * sample.requests_per_s;
+  }, 0);
+}
+
 interface Props {
   samples: readonly Sample[];
   sample: Sample;
@@ -60,7 +68,8 @@ export function Load({ samples, sample, end }: Props) {
           {texts.demand(count(sample.requests_per_s))}{" "}
           <b class={lost > NOTICEABLE ? "bad" : "soft"}>
             {texts.dropped(count(lost * sample.requests_per_s))}
-          </b>
+          </b>{" "}
+          {texts.failedInAll(count(failedInAll(past)))}
         </p>
         <div class="served" aria-hidden="true">
           <i style={{ width: `${100 * lost}%` }} />

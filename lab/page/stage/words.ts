@@ -17,6 +17,7 @@ const en = {
     title: "Load",
     demand: (rate: string): string => `Busiest hour: ${rate} requests/s,`,
     dropped: (rate: string): string => `${rate}/s fail`,
+    failedInAll: (count: string): string => `(${count} so far)`,
     queue: "Requests waiting:",
   },
   histories: {
@@ -51,6 +52,7 @@ const ko: typeof en = {
     title: "부하",
     demand: (rate) => `최번시: 초당 요청 ${rate}건,`,
     dropped: (rate) => `초당 ${rate}건 실패`,
+    failedInAll: (count) => `(누적 ${count}건)`,
     queue: "대기 중인 요청:",
   },
   histories: {
