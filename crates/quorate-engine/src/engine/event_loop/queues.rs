@@ -1,7 +1,7 @@
 //! The event loop of a model whose queues are followed through time: changes of the queues become
 //! events, and events change the queues.
 
-use super::{CallCache, Cause, EventLoop, Touched};
+use super::{CallCache, EventLoop, Touched};
 use crate::automaton::Nanos;
 use crate::engine::load::dynamics::Fluid;
 use crate::model::MAX_REACTIONS;
@@ -81,11 +81,20 @@ impl<'m, const W: usize> EventLoop<'m, W> {
             let Some(dynamics) = &mut self.dynamics else {
                 return touched;
             };
-            let Some(timer) = dynamics.exchange(&mut self.state, &mut self.clock.queue) else {
+            let Some(timer) = dynamics.exchange(
+                &mut self.state,
+                &mut self.clock.queue,
+                self.calls.as_deref_mut(),
+            ) else {
                 return touched;
             };
-            let step = (self.model).step(&mut self.state, Cause::Fire(timer), &mut self.clock);
-            self.sync_caches();
+            let step = CallCache::fire(
+                self.calls.as_deref_mut(),
+                self.model,
+                &mut self.state,
+                &mut self.clock,
+                timer,
+            );
             let more = self.apply_disturbance(step);
             touched.measures |= more.measures;
             touched.blames |= more.blames;

@@ -1,10 +1,10 @@
 //! Queues that are followed through time. A fault may be forced at any time before the next event, so the
 //! queues never run ahead of the clock: each of their steps is an event.
 
-use super::{IncidentDriver, Snapshot, Trajectory};
+use super::{CallCache, IncidentDriver, Snapshot, Trajectory};
 use crate::automaton::{Disturbance, Nanos};
 use crate::engine::SimulationError;
-use crate::model::{Cause, MAX_REACTIONS};
+use crate::model::MAX_REACTIONS;
 
 impl<const W: usize> Trajectory<'_, W> {
     /// Makes the next step of the queues an event.
@@ -36,7 +36,7 @@ impl<const W: usize> Trajectory<'_, W> {
         } = &mut self.current;
         while let Some(timer) = queues
             .as_mut()
-            .and_then(|queues| queues.exchange(state, &mut timers.queue))
+            .and_then(|queues| queues.exchange(state, &mut timers.queue, self.calls.as_deref_mut()))
         {
             reactions += 1;
             if reactions > MAX_REACTIONS {
@@ -50,10 +50,13 @@ impl<const W: usize> Trajectory<'_, W> {
                 sampling: &mut self.sampling,
                 background: &self.background,
             };
-            effects.join(self.model.step(state, Cause::Fire(timer), &mut driver));
-            if let Some(calls) = &mut self.calls {
-                calls.synchronise(self.model, state, &driver);
-            }
+            effects.join(CallCache::fire(
+                self.calls.as_deref_mut(),
+                self.model,
+                state,
+                &mut driver,
+                timer,
+            ));
         }
         self.checked(effects)
     }

@@ -27,7 +27,7 @@ use super::work::Work;
 use crate::automaton::{Nanos, Node, NodeSet, State, Timer};
 use crate::engine::causes::Tracer;
 use crate::engine::event_queue::EventQueue;
-use crate::engine::memo::{Fingerprint, digest};
+use crate::engine::memo::{CallCache, Fingerprint, digest};
 use crate::model::measure::{Reading, Service};
 use crate::model::{Followed, Model};
 use crate::world::feedback::Meaning;
@@ -84,7 +84,12 @@ impl<'m, const W: usize> Dynamics<'m, W> {
 
     /// Takes note of a new state, and leaves the values of the signals in it. If any is new, returns the
     /// timer that must fire to pass them on.
-    pub fn exchange(&mut self, state: &mut State<W>, queue: &mut EventQueue) -> Option<Timer> {
+    pub fn exchange(
+        &mut self,
+        state: &mut State<W>,
+        queue: &mut EventQueue,
+        calls: Option<&mut CallCache<W>>,
+    ) -> Option<Timer> {
         let (timer, placement) = (self.timer(), self.placement(state));
         if self.fluid.observe(placement, queue.now()) {
             // From here on an outage waits for the queues, not for the cluster.
@@ -92,7 +97,7 @@ impl<'m, const W: usize> Dynamics<'m, W> {
             queue.cancel(timer);
             self.arming = queue.armings();
         }
-        self.post(state).then_some(timer)
+        self.post(state, calls).then_some(timer)
     }
 
     fn placement(&mut self, state: &State<W>) -> Arc<Placement> {
@@ -136,12 +141,15 @@ impl<'m, const W: usize> Dynamics<'m, W> {
     }
 
     /// Leaves the current values of the signals in the state; returns whether any is new.
-    fn post(&mut self, state: &mut State<W>) -> bool {
+    fn post(&mut self, state: &mut State<W>, mut calls: Option<&mut CallCache<W>>) -> bool {
         self.is_failing = self.fluid.verdict().fails.contains(&true);
         let mut is_new = false;
         for output in &self.followed.feedback.outputs {
             let value = self.value(output.meaning);
             is_new |= state.set(output.pending) != value;
+            if let Some(calls) = &mut calls {
+                calls.toggle(output.pending, state.set(output.pending) ^ value);
+            }
             state.replace_set(output.pending, value);
         }
         is_new

@@ -14,7 +14,7 @@ mod recorder;
 mod views;
 
 use super::FingerprintTable;
-use crate::automaton::{Delay, Disturbance, Driver, State, StreamId, Timer};
+use crate::automaton::{Delay, Disturbance, Driver, NodeSet, SetId, State, StreamId, Timer};
 use crate::engine::replication_lag::LagTracker;
 use crate::model::{Call, Cause, MAX_REACTIONS, Model};
 use action::{Actions, CallEffects, EMPTY_ACTION, SharedCommand};
@@ -120,6 +120,11 @@ impl<const W: usize> CallCache<W> {
     pub fn synchronise(&mut self, model: &Model<W>, state: &State<W>, clock: &impl Driver) {
         self.views.synchronise(model, state, clock);
         self.last_no_op[..self.automata].fill(None);
+    }
+
+    /// Takes note that these members of a set were toggled outside a step.
+    pub fn toggle(&mut self, set: SetId, members: NodeSet<W>) {
+        self.views.flip(Word::Set(set.0), members.words()[0]);
     }
 
     /// Saves the fingerprints for a clone in which the `switched` timers were armed or cancelled.
