@@ -67,3 +67,12 @@ fn a_replay_states_the_failures_that_follow_an_outage() {
         "{said}"
     );
 }
+
+#[test]
+fn a_daily_overload_is_not_planned_after_maintenance() {
+    let found = json(
+        "run collapse.toml --replications 2 --horizon 1y --set load.day={shape='wave',peak=1.6,at='14h'} --set maintenance.patching={every='30d',do='reboot',takes='1min'}",
+    );
+    let seconds = |key: &str| number(&found["services"]["site"][key]["estimate"]);
+    assert!(seconds("planned_downtime_s_per_year") < 0.01 * seconds("downtime_s_per_year"));
+}

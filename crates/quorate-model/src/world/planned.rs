@@ -12,7 +12,7 @@
 //! power or out of the users' reach, while a process that should run does not work
 //! on a node that runs and is not under maintenance, while a version that does not work
 //! is installed, while an operator works on the wrong node, while a dependency is down, and
-//! while a gray failure lasts.
+//! while a gray failure lasts. An overload is unplanned outside a round of maintenance.
 
 use crate::automaton::Blueprint;
 use crate::automaton::{Automaton, Command, NodeSet, SetId, Step, Timer};
@@ -120,12 +120,29 @@ impl<const W: usize> FaultSigns<W> {
 pub struct Watch<const W: usize> {
     trouble: FaultSigns<W>,
     planned: SetId,
+    /// The signals of services that overload keeps down.
+    overloads: Vec<SetId>,
 }
 
 impl<const W: usize> Watch<W> {
     /// A watch over the set `planned`, which acts of maintenance fill.
     pub fn new(trouble: FaultSigns<W>, planned: SetId) -> Self {
-        Watch { trouble, planned }
+        Watch {
+            trouble,
+            planned,
+            overloads: Vec::new(),
+        }
+    }
+
+    pub(crate) fn with_overloads(self, overloads: Vec<SetId>) -> Self {
+        Watch { overloads, ..self }
+    }
+
+    fn has_unplanned_overload(&self, step: &Step<'_, W>) -> bool {
+        self.overloads
+            .iter()
+            .any(|signal| !step.get(*signal).is_empty())
+            && !self.trouble.round_under_way(step)
     }
 }
 
@@ -135,7 +152,7 @@ impl<const W: usize> Automaton<W> for Watch<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        self.trouble.reads()
+        [self.trouble.reads(), self.overloads.clone()].concat()
     }
 
     fn writes(&self) -> Vec<SetId> {
@@ -145,7 +162,9 @@ impl<const W: usize> Automaton<W> for Watch<W> {
     fn begin(&self, _step: &mut Step<'_, W>) {}
 
     fn react(&self, step: &mut Step<'_, W>) {
-        if !step.get(self.planned).is_empty() && self.trouble.at_work(step) {
+        if !step.get(self.planned).is_empty()
+            && (self.trouble.at_work(step) || self.has_unplanned_overload(step))
+        {
             step.put(self.planned, NodeSet::EMPTY);
         }
     }

@@ -51,6 +51,14 @@ impl<const W: usize> Builder<'_, W> {
         }
     }
 
+    pub(super) fn overload_signals(&self) -> Vec<SetId> {
+        let failing = self
+            .load_signals
+            .iter()
+            .filter(|(meaning, _)| matches!(meaning, Meaning::Failing(_)));
+        failing.map(|(_, signal)| *signal).collect()
+    }
+
     /// Looks up where work lands. Unless queues are followed, an automaton keeps the levels.
     pub(super) fn link_load(&mut self) -> Result<()> {
         let ids: Vec<SetId> = self.load_signals.iter().map(|(_, id)| *id).collect();

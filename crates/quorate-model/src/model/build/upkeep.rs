@@ -113,7 +113,7 @@ impl<const W: usize> Builder<'_, W> {
             return Ok(());
         };
         self.claim_owner();
-        self.add(Watch::new(trouble.clone(), planned));
+        self.add(Watch::new(trouble.clone(), planned).with_overloads(self.overload_signals()));
         for (index, spec) in self.scenario.maintenances.iter().enumerate() {
             let check = self.compile_test(spec.check.as_ref())?;
             let begins_if = self.compile_test(spec.begins_if.as_ref())?;

@@ -11,7 +11,7 @@ use crate::experiment::replay::{Course, Event, RuleLine, Timeline, is_selected};
 use crate::report::text::replay_load::{self, Moment};
 use crate::report::text::{assumptions, numbers};
 use crate::sort::{Sort, sort_numbers};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 /// Reasons for services that are still down, before the others are counted.
@@ -40,14 +40,14 @@ pub fn of(replay: &Replay, labels: Labels<'_>, has_operators: bool, wording: Wor
 
 /// A shutdown that a cluster manager holds up interrupts nothing, and would look like a success.
 fn add_hanging_shutdowns(summary: &mut Summary, timeline: &Timeline) {
-    let last_values = BTreeMap::from_iter(timeline.events().filter_map(|(_, event)| match event {
-        Event::Signal(name, nodes) if name.ends_with(".shutting_down") => Some((name, nodes)),
+    let held_up = timeline.events().filter_map(|(_, event)| match event {
+        Event::Signal(name, nodes) if name.ends_with(".shutting_down") => Some(nodes),
         _ => None,
-    }));
-    for nodes in last_values.values().filter(|nodes| !nodes.is_empty()) {
+    });
+    for node in BTreeSet::from_iter(held_up.flatten()) {
         summary.verdict(
             Tone::Bad,
-            &message("replay-shutdown-hangs").value("nodes", nodes.join(", ")),
+            &message("replay-shutdown-hangs").value("nodes", node),
         );
     }
 }
