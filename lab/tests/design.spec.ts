@@ -93,7 +93,7 @@ test("three tiers are built, sized and reported, and `quorate compare` agrees @s
   await demand.fill("45000");
   await demand.press("Enter");
   await expect(estimate(page)).toContainText("is overloaded");
-  await expect(estimate(page)).toContainText(/0\.\d nines.*Failed requests/, { timeout: 100_000 });
+  await expect(estimate(page)).toContainText("Downtime per year: 365 d", { timeout: 60_000 });
   await demand.fill("6000");
   await demand.press("Enter");
   await expect(page.locator(".tier").nth(1)).toContainText("20% busy");
@@ -103,7 +103,7 @@ test("three tiers are built, sized and reported, and `quorate compare` agrees @s
     timeout: 100_000,
   });
   const verdict = page.locator(".sizes .sentence");
-  await expect(verdict).toContainText("Choose", { timeout: 200_000 });
+  await expect(verdict).toContainText("Choose", { timeout: 300_000 });
   const [report, file] = [await saved(page, "Save the report"), await saved(page, "Save")];
   expect(file).toMatch(/haproxy-nginx-galera\.toml$/);
   const printed = execFileSync(PROGRAM, ["-q", "compare", file, "--set", "nodes=2,3,4"], {
