@@ -118,7 +118,7 @@ pub(super) fn lost_writes(
     });
     let sentence = match safer {
         _ if subject.rpo_status() == Some(TargetStatus::Met) => {
-            message("decision-loses-within-rpo")
+            message("decision-loses-within-rpo").value("long", mean_exceeds_rpo(subject))
         }
         Some(safer) => with_savings(message("decision-trade"), decision, subject, safer)
             .value("other", name(safer)),
@@ -141,6 +141,18 @@ pub(super) fn lost_writes(
         }));
     }
     sentences
+}
+
+/// Whether a few long losses, too rare to count against the RPO, lift the mean above it.
+fn mean_exceeds_rpo(design: &DesignFigures) -> bool {
+    let mut targets_s = design
+        .disaster_recovery
+        .iter()
+        .filter_map(|data| data.rpo_target_s);
+    design.lost_writes().is_some_and(|lost| {
+        targets_s
+            .any(|target_s| lost.lost_seconds.estimate > target_s * lost.data_loss_events.estimate)
+    })
 }
 
 /// None if losses are too rare to estimate.

@@ -396,6 +396,19 @@ impl Table<'_> {
     }
 
     fn add_outcomes(&mut self) {
+        self.add(
+            Safety,
+            [
+                message("decision-data-risk-rules"),
+                message("decision-data-risks"),
+            ],
+            |design| {
+                let codes =
+                    BTreeSet::from_iter(design.data_risks.iter().map(|risk| risk.code.as_str()));
+                (!codes.is_empty()).then(|| Vec::from_iter(codes).join(" "))
+            },
+        );
+
         let (wording, title) = (self.wording, message("decision-lost-writes"));
         let losses = || self.decision.designs.iter().map(DesignFigures::lost_writes);
         let decides = losses().any(|own| losses().any(|other| loses_materially_more(own, other)));
@@ -412,14 +425,13 @@ impl Table<'_> {
             if events.estimate == 0.0 {
                 return Some(message("decision-unseen").text(wording));
             }
+            let is_bound = digits::is_bound(&events) || events.estimate < 0.001;
             let times = match digits::shown_value(&events) {
-                rare @ ..0.01 => format!("{:.3}", (rare * 1e3).ceil() / 1e3),
+                rare @ ..0.01 if is_bound => format!("{:.3}", (rare * 1e3).ceil() / 1e3),
+                rare @ ..0.01 => format!("{rare:.3}"),
                 times => forecast::number(times),
             };
-            let text = message("frequency-narrow").value(
-                "bound",
-                digits::is_bound(&events) || events.estimate < 0.001,
-            );
+            let text = message("frequency-narrow").value("bound", is_bound);
             Some(text.value("times", times).text(wording))
         });
         self.add(weight, both(message("decision-mean-loss")), |design| {
@@ -428,18 +440,6 @@ impl Table<'_> {
                 .filter(|lost| lost.data_loss_events.estimate > 0.0)
                 .map(digits::mean_loss)
         });
-        self.add(
-            Safety,
-            [
-                message("decision-data-risk-rules"),
-                message("decision-data-risks"),
-            ],
-            |design| {
-                let codes =
-                    BTreeSet::from_iter(design.data_risks.iter().map(|risk| risk.code.as_str()));
-                (!codes.is_empty()).then(|| Vec::from_iter(codes).join(" "))
-            },
-        );
         let title = message("decision-targets");
         self.add(Decisive, both(title), |one| {
             let status = match one.targets? {
