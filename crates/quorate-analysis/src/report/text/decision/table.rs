@@ -227,7 +227,10 @@ impl Table<'_> {
             design.failover_s.p50
         });
         mark(message("decision-load-brief"), |design| {
-            design.utilisation_one_lost.or(design.load_factor_one_lost)
+            design.utilisation_one_lost
+        });
+        mark(message("decision-load-factor-brief"), |design| {
+            design.load_factor_one_lost
         });
         mark(cost, |design| design.cost_per_year);
     }
@@ -332,7 +335,7 @@ impl Table<'_> {
     fn add_load(&mut self) {
         let (wording, brief) = (self.wording, message("decision-load-brief"));
         self.add_by_tier(
-            [message("decision-utilisation"), brief.clone()],
+            [message("decision-utilisation"), brief],
             |design| &design.busiest_tier,
             |one| {
                 one.utilisation?;
@@ -356,9 +359,14 @@ impl Table<'_> {
                 .filter(|_| is_shown)
                 .map(digits::utilisation)
         });
-        self.add(Plain, [message("decision-load-factor"), brief], |one| {
-            one.load_factor_one_lost.map(digits::factor)
-        });
+        self.add(
+            Plain,
+            [
+                message("decision-load-factor"),
+                message("decision-load-factor-brief"),
+            ],
+            |one| one.load_factor_one_lost.map(digits::factor),
+        );
     }
 
     fn add_disaster_recovery(&mut self) {
