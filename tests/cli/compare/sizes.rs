@@ -112,7 +112,7 @@ fn a_file_comes_before_a_template_and_a_list_before_the_usual_sizes() {
 #[test]
 fn a_template_is_a_part_of_a_stack() {
     let place = Workspace::new("parts", &[]);
-    place.run("check haproxy+app+redis-sentinel+patroni pair+galera app+redis-cluster+kafka app+etcd app+pacemaker-drbd server+managed");
+    place.run("check haproxy+app+redis-sentinel+patroni pair+galera app+redis-cluster+kafka app+etcd app+pacemaker-drbd server+managed haproxy+etcd+patroni");
     assert!(
         Design::from_path("app+ceph")
             .unwrap_err()

@@ -54,6 +54,7 @@ pub struct Part {
     pub via: Option<String>,
     pub pool: Option<String>,
     pub read_only: Option<String>,
+    pub includes: Option<String>,
     pub work: Option<Work>,
     #[serde(default)]
     pub software: String,

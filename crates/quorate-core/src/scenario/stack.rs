@@ -81,7 +81,10 @@ pub fn parse(names: &str) -> Result<Vec<&'static Part>> {
         .split('+')
         .flat_map(in_parts)
         .map(|name| named(&template::spelling(name)));
-    fitted(parts.collect::<Result<_>>()?)
+    let mut parts: Vec<&Part> = parts.collect::<Result<_>>()?;
+    let included = Vec::from_iter(parts.iter().filter_map(|part| part.includes.as_ref()));
+    parts.retain(|part| !included.contains(&&part.name));
+    fitted(parts)
 }
 
 /// The parts in request order, or why they do not fit together.
