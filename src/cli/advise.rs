@@ -45,12 +45,13 @@ pub struct AdviseArguments {
 
 /// Tries every change that suits the scenario, and ranks them.
 pub fn advise(arguments: &AdviseArguments) -> Outcome {
+    let (downtime_cost, currency) = downtime_cost::typed();
     let options = AdviseOptions {
         service: arguments.services.only.first().cloned(),
         change: arguments.changes.clone(),
         designs: arguments.designs.clone(),
-        downtime_cost: downtime_cost::per_hour(),
-        currency: downtime_cost::currency(),
+        downtime_cost,
+        currency,
         cost: arguments.cost.clone(),
         simulation: arguments.effort.simulation(),
     };

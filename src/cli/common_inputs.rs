@@ -2,10 +2,12 @@
 
 use crate::api::new::availability;
 use clap::{Arg, ArgMatches, Command};
+use quorate_analysis::report::files::json::Settings;
 use quorate_core::diagnostic::message;
 use quorate_core::scenario::overrides::WITNESS;
 use quorate_core::scenario::size::Size;
 use quorate_core::scenario::{amount, units};
+use serde_json::Value;
 
 /// Checks one value, and spells it as an override takes it.
 type Reader = fn(&str) -> Result<String, String>;
@@ -17,6 +19,16 @@ struct Input {
     value: &'static str,
     help: &'static str,
     read: Reader,
+}
+
+impl Input {
+    fn path(&self) -> &'static str {
+        self.id.trim_end_matches('=')
+    }
+
+    fn of(path: &str) -> Option<&'static Input> {
+        INPUTS.iter().find(|input| input.path() == path)
+    }
 }
 
 /// In the order in which they apply. A witness copies the times of its peers.
@@ -108,10 +120,48 @@ pub(super) fn overrides(matches: &ArgMatches) -> Vec<(String, String)> {
         if let Ok(Some(value)) = matches.try_get_one::<String>(input.id) {
             // Unlike the override `nodes`, a size says whether there is a witness.
             all.extend((input.flag == "nodes").then(|| (WITNESS.to_owned(), false.to_string())));
-            all.push((input.id.trim_end_matches('=').to_owned(), value.clone()));
+            all.push((input.path().to_owned(), value.clone()));
         }
     }
     all
+}
+
+/// The reverse: the options of `command` that give these overrides. Flags stand for sizes, and for what
+/// was typed as a flag.
+pub(super) fn as_options(
+    set: &[(String, String)],
+    command: Option<&Command>,
+    is_typed: fn(&str) -> bool,
+) -> Vec<(&'static str, String)> {
+    let flag = |path: &str| {
+        let input = Input::of(path)?;
+        command?
+            .get_arguments()
+            .any(|argument| argument.get_id() == input.id)
+            .then_some(input.flag)
+    };
+    let (mut set, mut options) = (set.iter().peekable(), Vec::new());
+    while let Some((path, value)) = set.next() {
+        let size = set.next_if(|(then, _)| {
+            path == WITNESS && value == "false" && flag(then) == Some("nodes")
+        });
+        options.push(match (size, flag(path)) {
+            (Some((_, size)), _) => ("nodes", size.clone()),
+            (None, Some(flag)) if flag != "nodes" && is_typed(flag) => (flag, value.clone()),
+            _ => ("set", format!("{path}={value}")),
+        });
+    }
+    options
+}
+
+/// Replaces the flags by their `overrides`, which apply before `--set`. Reports and the API know only those.
+pub(super) fn record(overrides: &[(String, String)], settings: &mut Settings) {
+    for (path, value) in overrides.iter().rev() {
+        settings.retain(|name, _| Input::of(path).is_none_or(|input| input.flag != name));
+        if let Value::Array(set) = settings.entry("set").or_insert(Value::Array(Vec::new())) {
+            set.insert(0, format!("{path}={value}").into());
+        }
+    }
 }
 
 /// One value, which may have commas between its thousands, or else several.

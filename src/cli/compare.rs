@@ -91,10 +91,11 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     let progress = Progress::new("compare", arguments.output.no_progress);
+    let (downtime_cost, currency) = downtime_cost::typed();
     let options = CompareOptions {
         service: arguments.services.only.clone(),
-        downtime_cost: downtime_cost::per_hour(),
-        currency: downtime_cost::currency(),
+        downtime_cost,
+        currency,
         cost: invocation::value("cost").map(PathBuf::from),
         simulation: arguments.effort.simulation(),
     };

@@ -29,10 +29,13 @@ pub(super) fn option() -> Arg {
         )
 }
 
-/// The price of an hour, if it was typed. Warns if that may not be what the user meant.
-pub(super) fn per_hour() -> Option<f64> {
-    let text = invocation::value(NAME)?;
-    let (price, _) = units::money_per_hour(text).ok()?;
+/// The price of an hour and its currency, as far as they were typed.
+pub(super) fn typed() -> (Option<f64>, Option<String>) {
+    let Some((text, (price, currency))) =
+        invocation::value(NAME).and_then(|text| Some((text, units::money_per_hour(text).ok()?)))
+    else {
+        return (None, None);
+    };
     if price == 0.0 || text.starts_with('0') && !text.starts_with("0.") {
         say::diagnostic(
             &Diagnostic::warning("price-begins-with-zero")
@@ -42,12 +45,5 @@ pub(super) fn per_hour() -> Option<f64> {
     } else if amount::may_group_with_point(text) {
         say::diagnostic(&Diagnostic::warning("amount-ambiguous").value("text", text));
     }
-    Some(price)
-}
-
-pub(super) fn currency() -> Option<String> {
-    units::money_per_hour(invocation::value(NAME)?)
-        .ok()?
-        .1
-        .map(str::to_owned)
+    (Some(price), currency.map(str::to_owned))
 }

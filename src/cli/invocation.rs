@@ -123,13 +123,7 @@ impl Invocation {
     fn settings(&self) -> Settings {
         let mut settings = self.typed.clone();
         settings.retain(|name, _| !WITHOUT_EFFECT.contains(&name.as_str()));
-        // Reports and the API know these flags only as overrides, which apply before `--set`.
-        for (path, value) in self.inputs.iter().rev() {
-            settings.retain(|name, _| *name != path.replace('_', "-"));
-            if let Value::Array(set) = settings.entry("set").or_insert(Value::Array(Vec::new())) {
-                set.insert(0, format!("{path}={value}").into());
-            }
-        }
+        common_inputs::record(&self.inputs, &mut settings);
         // The value of a variable may be a secret.
         let variables = settings.get_mut("env").and_then(Value::as_array_mut);
         for variable in variables.into_iter().flatten() {

@@ -1,11 +1,11 @@
 //! The command that a summary suggests, ready to be pasted into a shell.
 
-use super::invocation;
 use super::options::ScenarioOptions;
+use super::{common_inputs, invocation};
 use clap::CommandFactory;
 use quorate_analysis::report::escape::shell_word;
 use quorate_core::scenario::Scenario;
-use quorate_core::scenario::overrides::WITNESS;
+
 use std::fmt;
 use std::path::Path;
 
@@ -57,37 +57,17 @@ impl Next {
 
     /// Adds a scenario with its profile and overrides, so that the command is about the same design.
     pub fn scenario(self, path: &Path, options: &ScenarioOptions) -> Next {
-        let mut next = (options.profile.iter()).fold(self.path(path), |next, profile| {
+        let next = (options.profile.iter()).fold(self.path(path), |next, profile| {
             next.option("profile", profile)
         });
         let program = super::Arguments::command();
-        let flags = Vec::from_iter(
-            program
-                .find_subcommand(&next.words[1])
-                .into_iter()
-                .flat_map(clap::Command::get_arguments),
+        let set = common_inputs::as_options(
+            &options.set,
+            program.find_subcommand(&next.words[1]),
+            invocation::is_typed,
         );
-        let flag = |path: &str| {
-            flags
-                .iter()
-                .find(|flag| *flag.get_id() == format!("{path}="))?
-                .get_long()
-        };
-        let mut set = options.set.iter().peekable();
-        while let Some((path, value)) = set.next() {
-            let size = set.next_if(|(then, _)| {
-                path == WITNESS && value == "false" && then == "nodes" && flag(then).is_some()
-            });
-            next = match (
-                size,
-                flag(path).filter(|flag| *flag != "nodes" && invocation::is_typed(flag)),
-            ) {
-                (Some((_, size)), _) => next.option("nodes", size),
-                (None, Some(flag)) => next.option(flag, value),
-                (None, None) => next.option("set", format!("{path}={value}")),
-            };
-        }
-        next
+        set.into_iter()
+            .fold(next, |next, (flag, value)| next.option(flag, value))
     }
 
     /// Drops each `--set` that a later one replaces.

@@ -78,14 +78,15 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     };
     let lost =
         (arguments.utilisation.filter(|_| lost_area.is_none())).map(|_| count.unwrap_or(usual));
+    let (downtime_cost, currency) = downtime_cost::typed();
     let options = PlanOptions {
         target,
         latency,
         latency_lost: count.or(lost),
         is_lost_typed: count.is_some(),
         lost_area,
-        downtime_cost: downtime_cost::per_hour(),
-        currency: downtime_cost::currency(),
+        downtime_cost,
+        currency,
         after: arguments.after,
         probability: arguments.probability,
         service: arguments.service.clone(),

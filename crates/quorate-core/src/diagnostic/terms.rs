@@ -2,6 +2,7 @@
 //! gives to its parts. Only a whole value is translated, so users' texts and commands stay as they are.
 
 use super::{Language, Wording, catalogue, message};
+use crate::data::words;
 
 const UNITS: [(&str, &str); 10] = [
     ("y", "년"),
@@ -36,8 +37,11 @@ impl Language {
     }
     /// The same for a service of a shipped design, where its label is not at hand.
     pub(super) fn service(self, name: &str) -> String {
-        let entry = catalogue::entry(&format!("part-service-{}", name.replace('_', "-")));
-        entry.map_or(name, |entry| entry.template(self)).to_owned()
+        let label = words::common()
+            .services
+            .get(name)
+            .filter(|_| self == Language::Korean);
+        label.map_or(name, |label| &label.ko).to_owned()
     }
 }
 
