@@ -1,7 +1,7 @@
 //! Calls the `quorate::api` function that a question names, and serialises its result or error.
 
 use crate::error::Error;
-use crate::input::{DesignInput, outage_records};
+use crate::input::{DesignInput, Document, outage_records};
 use crate::question::{OfDesign, Question};
 use quorate::api::{self, Design, Diagnostic, Manifest, Progress, RunOutcome, Severity, Sweep};
 use quorate::report::text::audit;
@@ -69,9 +69,19 @@ impl Call<'_> {
                 scenario,
                 profile,
                 set,
-                options,
+                mut options,
             } => {
-                let sources = [scenario.source("scenario")?];
+                let variants = match &scenario {
+                    Document::Path(name) => Design::reference_variants(name, &mut options.service),
+                    _ => None,
+                };
+                let sources = match variants {
+                    Some(paths) => paths
+                        .iter()
+                        .map(api::Source::from_path)
+                        .collect::<Result<_, _>>()?,
+                    None => vec![scenario.source("scenario")?],
+                };
                 let designs =
                     Design::to_compare(Design::variants(&sources, profile.as_deref(), &set)?);
                 for design in &designs {

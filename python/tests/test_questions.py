@@ -184,3 +184,9 @@ def test_risks_add_up_and_can_be_replayed(tmp_path):
     assert total == pytest.approx(service.downtime.estimate)
     assert service.risks[0].rate_basis == "measured"
     assert quorate.outage(path, risk=1).lasted_s > 3600
+
+
+@pytest.mark.parametrize(("name", "count"), [("server", 5), ("full-copy", 4)])
+def test_a_name_alone_is_compared_at_its_usual_sizes(name, count):
+    compared = quorate.compare(name, profile="textbook-99", engine="simulate", replications=2)
+    assert len(compared.raw["designs"]) == count

@@ -13,7 +13,7 @@ use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::decision::Document;
 use quorate_analysis::report::text::summary::compare as summary;
 use quorate_analysis::report::text::table;
-use quorate_core::scenario::library;
+
 use std::path::PathBuf;
 
 /// Arguments of `quorate compare`.
@@ -37,17 +37,11 @@ pub struct CompareArguments {
 impl CompareArguments {
     /// Replaces the name of the reference design by its variants and its services.
     fn with_reference_design(&self) -> CompareArguments {
-        let ((family, designs, services), mut arguments) = (library::REFERENCE, self.clone());
+        let mut arguments = self.clone();
         if let [path] = &self.scenarios[..]
-            && !path.is_file()
-            && path.to_string_lossy().trim_start_matches('@') == family
+            && let Some(variants) = Design::reference_variants(path, &mut arguments.services.only)
         {
-            arguments.scenarios = designs
-                .map(|design| format!("@{family}/{design}").into())
-                .into();
-            if self.services.only.is_empty() {
-                arguments.services.only = services.map(str::to_owned).into();
-            }
+            arguments.scenarios = variants;
         }
         arguments
     }

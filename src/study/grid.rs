@@ -90,15 +90,24 @@ pub(crate) struct Grid {
 
 impl Grid {
     pub fn new(set: &[(String, SweepValues)], counts_data_loss: bool) -> Result<Grid, Diagnostic> {
+        let grid = Grid::of_any(set)?;
+        if grid.swept().next().is_none() {
+            return Err(Diagnostic::error("sweep-without-values"));
+        }
+        Ok(Grid {
+            counts_data_loss,
+            ..grid
+        })
+    }
+
+    /// The same, but a single point if nothing is swept.
+    pub fn of_any(set: &[(String, SweepValues)]) -> Result<Grid, Diagnostic> {
         for (index, (path, values)) in set.iter().enumerate() {
             values.check(path)?;
             let mut same = set[..index].iter().filter(|(other, _)| other == path);
             if same.any(|(_, other)| other.is_swept() || values.is_swept()) {
                 return Err(Diagnostic::error("sweep-path-twice").value("path", path));
             }
-        }
-        if !set.iter().any(|(_, values)| values.is_swept()) {
-            return Err(Diagnostic::error("sweep-without-values"));
         }
         let sizes = || set.iter().map(|(_, values)| values.all().len());
         let combinations = Combinations::new(sizes().collect(), MAX_POINTS).ok_or_else(|| {
@@ -109,7 +118,7 @@ impl Grid {
         Ok(Grid {
             set: set.to_vec(),
             combinations,
-            counts_data_loss,
+            counts_data_loss: false,
         })
     }
 

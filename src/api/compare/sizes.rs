@@ -2,11 +2,30 @@
 
 use crate::api::Design;
 use quorate_core::data::design;
+use quorate_core::scenario::library;
 use quorate_core::scenario::overrides::WITNESS;
 use quorate_core::scenario::size::Size;
 use quorate_runner::experiment::inspect;
+use std::path::{Path, PathBuf};
 
 impl Design {
+    /// The paths of the designs to compare, if `name` is that of the reference design, `full-copy`, and of
+    /// no file. An empty list of `services` then gets those that count.
+    pub fn reference_variants(name: &Path, services: &mut Vec<String>) -> Option<Vec<PathBuf>> {
+        let (family, variants, counted) = library::REFERENCE;
+        if name.is_file() || name.to_string_lossy().trim_start_matches('@') != family {
+            return None;
+        }
+        if services.is_empty() {
+            services.extend(counted.map(str::to_owned));
+        }
+        Some(
+            variants
+                .map(|variant| format!("@{family}/{variant}").into())
+                .into(),
+        )
+    }
+
     /// These designs; but for a single template without a stated size, its usual sizes: one server, 2,
     /// 2 and a witness, 3, 4 and 5, as far as its systems allow.
     pub fn to_compare(designs: Vec<Design>) -> Vec<Design> {

@@ -15,7 +15,7 @@ impl Design {
         profile: Option<&str>,
         set: &[(String, SweepValues)],
     ) -> Result<Vec<Design>, Error> {
-        let grid = Grid::new(set, false).map_err(Error::invalid)?;
+        let grid = Grid::of_any(set).map_err(Error::invalid)?;
         let count = sources.len() * grid.count();
         if count > MAX_DESIGNS {
             let error = Diagnostic::error("compare-too-many-values").value("count", count);
