@@ -176,3 +176,25 @@ fn an_imported_arbiter_leaves_with_its_priority() {
         );
     }
 }
+
+#[test]
+fn an_imported_pacemaker_cluster_gets_two_node_at_two_nodes() {
+    let place = Workspace::new("two-node", &[]);
+    let nodes = ["a", "b", "c"]
+        .map(|name| format!("node {{\nring0_addr: {name}\n}}\n"))
+        .concat();
+    let corosync = format!(
+        "totem {{\nversion: 2\n}}\nnodelist {{\n{nodes}}}\nquorum {{\nprovider: corosync_votequorum\n}}\n"
+    );
+    let resources = "primitive vip IPaddr2 params ip=192.0.2.9\nproperty stonith-enabled=false\n";
+    for (file, text) in [
+        ("corosync.conf", corosync.as_str()),
+        ("cluster.crm", resources),
+    ] {
+        std::fs::write(place.0.join(file), text).unwrap();
+    }
+    place.run("import corosync.conf cluster.crm -o cluster.toml");
+    let decision =
+        place.decision("cluster.toml --nodes 2,3 --profile textbook-99 --replications 2");
+    assert_eq!(decision["designs"][0]["failures_tolerated"], 1);
+}

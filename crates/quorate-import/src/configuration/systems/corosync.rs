@@ -185,7 +185,8 @@ fn mentioned<'a>(draft: &Draft<'a>) -> Vec<&'a str> {
 }
 
 /// Writes the instance that Pacemaker asks, and returns its name.
-pub fn write(draft: &mut Draft<'_>, machines: &[usize]) -> String {
+/// `pairs_use_two_node` is true for pcs, and false for Proxmox.
+pub fn write(draft: &mut Draft<'_>, machines: &[usize], pairs_use_two_node: bool) -> String {
     let name = draft.name("corosync");
     draft.process("corosync", machines);
     let all: Vec<&Item> = said(draft).collect();
@@ -244,6 +245,12 @@ pub fn write(draft: &mut Draft<'_>, machines: &[usize]) -> String {
             "quorum.two_node",
             "true",
             "assumed: two nodes without a `quorum` section",
+        );
+    } else if pairs_use_two_node && machines.len() > 2 {
+        protocol.put(
+            "quorum.two_node",
+            "false",
+            "becomes true if the cluster is resized to two nodes",
         );
     }
     if let Some(quorum) = quorum {

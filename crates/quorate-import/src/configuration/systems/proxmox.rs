@@ -105,7 +105,7 @@ impl<'a> Cluster<'a> {
     }
 
     fn write(&self, draft: &mut Draft<'a>) {
-        let membership = corosync::write(draft, &self.machines);
+        let membership = corosync::write(draft, &self.machines, false);
         let ceph = self.get("ceph", "").map(|ceph| self.ceph(draft, ceph));
         for (process, before) in [(CRM, "corosync"), (LRM, CRM)] {
             draft

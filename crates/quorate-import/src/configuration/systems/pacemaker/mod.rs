@@ -78,7 +78,7 @@ fn write(draft: &mut Draft<'_>) {
         .map(|item| item.used("protocol.pacemaker.on").name.as_str())
         .collect();
     let machines = corosync::machines(draft, &nodes);
-    let membership = corosync::write(draft, &machines);
+    let membership = corosync::write(draft, &machines, true);
     let daemons = ["haproxy", "keepalived", "corosync", "pacemaker"];
     let others = daemons
         .into_iter()
