@@ -176,7 +176,7 @@ impl Chart {
 
 /// The number of labels that were cut short.
 fn shortened(scene: &Scene) -> usize {
-    let is_cut = |mark: &&Mark| matches!(mark, Mark::Text(label) if label.text.ends_with('…'));
+    let is_cut = |mark: &&Mark| matches!(mark, Mark::Text(label) if label.text.contains('…'));
     scene.marks.iter().filter(is_cut).count()
 }
 

@@ -73,14 +73,10 @@ pub(super) fn clip(text: &str, px: f64, bold: bool, max_width: f64) -> String {
     if width(text, px, bold) <= max_width {
         return text.to_owned();
     }
-    let mut kept: Vec<char> = text.chars().collect();
-    while kept.pop().is_some() {
-        let shorter: String = kept.iter().collect::<String>().trim_end().to_owned() + "…";
-        if width(&shorter, px, bold) <= max_width {
-            return shorter;
-        }
-    }
-    String::new()
+    let ends = Vec::from_iter(text.char_indices().map(|(end, _)| end));
+    let shorter = |end: &usize| text[..*end].trim_end().trim_end_matches('…').to_owned() + "…";
+    let fitting = ends.partition_point(|end| width(&shorter(end), px, bold) <= max_width);
+    ends[..fitting].last().map(shorter).unwrap_or_default()
 }
 
 /// `text` in lines of at most `max_width` pixels, broken at spaces. What does not fit is clipped.

@@ -7,13 +7,16 @@ use super::font;
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::lines::LinePoint;
+use super::names;
 use super::nines::nines;
 use super::palette::{AXIS, Colour, FAINT_GRID, FAINT_INK, GRID, ink_on, sequential};
+use super::scale::{self, Unit};
 use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::swept::{Swept, spread};
 use crate::diagnostic::Language;
+use crate::report::text::digits;
 
-/// Width in pixels of the colour bar with its labels.
+/// Least width in pixels of the colour bar with its labels.
 const BAR: f64 = 76.0;
 const BAR_STRIPS: usize = 90;
 /// Height in pixels that the cells fill where they may.
@@ -51,7 +54,22 @@ struct Layout {
     width: f64,
     height: f64,
     bottom: f64,
-    scale: Scale,
+}
+
+/// What the cells hold, if not availability.
+struct Measure {
+    name: String,
+    unit: Unit,
+    axis: scale::Scale,
+}
+
+/// How a cell is drawn.
+struct Cell {
+    /// Its place on the colour bar; none for a bound.
+    share: Option<f64>,
+    number: String,
+    /// A second line, which may be empty.
+    detail: String,
 }
 
 /// From nines to colours, with round ends.
@@ -64,36 +82,69 @@ struct Scale {
 impl Heat {
     /// Lays the chart out; `None` without a cell, or with too many.
     pub fn chart(&self) -> Option<Chart> {
-        let (rows, columns) = (self.rows.labels.len(), self.columns.labels.len());
-        let drawable = (1..=MOST).contains(&rows) && (1..=MOST).contains(&columns);
-        if !drawable || !self.cells.iter().any(LinePoint::is_sound) {
-            return None;
-        }
-        let data = self.clone();
-        Some(Chart::new(&self.caption, move |page| data.scene(page)))
+        self.chart_for(None)
     }
 
-    fn scene(&self, page: Page) -> Scene {
+    /// The same for any measure: `unavailability` and `scale` hold its values, and 0 is no bound.
+    pub(crate) fn chart_of(&self, name: &str, unit: Unit) -> Option<Chart> {
+        let axis =
+            scale::Scale::new(name, unit.clone(), &[self.scale.0, self.scale.1])?.without_inset();
+        let name = name.to_owned();
+        self.chart_for(Some(Measure { name, unit, axis }))
+    }
+
+    fn chart_for(&self, measure: Option<Measure>) -> Option<Chart> {
+        let (rows, columns) = (self.rows.labels.len(), self.columns.labels.len());
+        let drawable = (1..=MOST).contains(&rows) && (1..=MOST).contains(&columns);
+        let mut data = self.clone();
+        data.cells.retain(|found| match measure {
+            Some(_) => found.unavailability.is_finite(),
+            None => found.is_sound(),
+        });
+        (drawable && !data.cells.is_empty()).then(|| {
+            Chart::new(&self.caption, move |page| {
+                data.scene(page, measure.as_ref())
+            })
+        })
+    }
+
+    fn scene(&self, page: Page, measure: Option<&Measure>) -> Scene {
         let (mut scene, top) = page.begin(&self.caption);
-        let layout = self.layout(page, top + 28.0);
+        let nines = Scale::around(self.scale);
+        let ticks = match measure {
+            Some(measure) => measure.ticks(page.language),
+            None => nines.ticks(),
+        };
+        let widths = ticks
+            .iter()
+            .map(|(_, label)| font::width(label, TEXT_PX, false) + 40.0);
+        let layout = self.layout(page, top + 28.0, widths.fold(BAR, f64::max));
         // Points that were not computed stay pale.
         let corner = (layout.right, layout.bottom);
         scene.rectangle((layout.left, layout.top), corner, FAINT_GRID);
-        for found in self.cells.iter().filter(|found| found.is_sound()) {
-            self.draw_cell(&mut scene, &layout, found);
+        for found in &self.cells {
+            let cell = measure.map_or_else(|| nines.cell(found), |measure| measure.cell(found));
+            self.draw_cell(&mut scene, &layout, found.value, &cell);
         }
         self.draw_names(&mut scene, &layout);
-        if self
-            .cells
-            .iter()
-            .any(|found| found.is_sound() && !found.is_bound())
-        {
-            layout.scale.draw(&mut scene, &layout);
+        if measure.is_some() {
+            draw_bar(&mut scene, &layout, "", &ticks);
+        } else if !self.cells.iter().all(LinePoint::is_bound) {
+            draw_bar(
+                &mut scene,
+                &layout,
+                &text!("figure-nines", page.language),
+                &ticks,
+            );
         }
-        page.finish(scene, &self.key(page.language), layout.bottom + 60.0)
+        page.finish(
+            scene,
+            &self.key(page.language, measure),
+            layout.bottom + 60.0,
+        )
     }
 
-    fn layout(&self, page: Page, top: f64) -> Layout {
+    fn layout(&self, page: Page, top: f64, bar: f64) -> Layout {
         let label = |text: &String| {
             font::width(text, TEXT_PX, false).min(WIDEST_LABEL.min(0.25 * page.width))
         };
@@ -101,7 +152,7 @@ impl Heat {
         let left = MARGIN + widest + 16.0;
         let count = self.rows.labels.len() as f64;
         let height = page.flexible((ROOM / count).clamp(8.0, TALLEST), (60.0 / count).max(3.0));
-        let right = page.right() - BAR;
+        let right = page.right() - bar;
         Layout {
             left,
             right,
@@ -109,31 +160,30 @@ impl Heat {
             width: (right - left) / self.columns.labels.len() as f64,
             height,
             bottom: top + height * count,
-            scale: Scale::around(self.scale),
         }
     }
 
-    fn draw_cell(&self, scene: &mut Scene, layout: &Layout, found: &LinePoint) {
+    fn draw_cell(&self, scene: &mut Scene, layout: &Layout, place: usize, cell: &Cell) {
         let columns = self.columns.labels.len();
-        let (row, column) = (found.value / columns, found.value % columns);
+        let (row, column) = (place / columns, place % columns);
         let left = layout.left + layout.width * column as f64;
         let top = layout.top + layout.height * row as f64;
         // A thin gap lets the eye find the rows.
         let gap = if layout.height > 16.0 { 1.0 } else { 0.0 };
         let corner = (left + layout.width - gap, top + layout.height - gap);
-        let fill = match found.is_bound() {
-            true => {
+        let fill = match cell.share {
+            None => {
                 scene.hatched((left + gap, top + gap), corner, UNRESOLVED);
                 UNRESOLVED
             }
-            false => {
-                let fill = layout.scale.colour(nines(found.unavailability));
+            Some(share) => {
+                let fill = sequential(share);
                 scene.rectangle((left + gap, top + gap), corner, fill);
                 fill
             }
         };
         let middle = (left + layout.width / 2.0, top + layout.height / 2.0);
-        draw_numbers(scene, found, middle, (layout.width, layout.height), fill);
+        draw_numbers(scene, cell, middle, (layout.width, layout.height), fill);
     }
 
     fn draw_names(&self, scene: &mut Scene, layout: &Layout) {
@@ -142,9 +192,10 @@ impl Heat {
         scene.text(Label::new(name, MARGIN, layout.top - 14.0).bold());
         // Every so many rows have a label where not all have room.
         let every = (20.0 / layout.height).ceil() as usize;
-        for (i, label) in self.rows.labels.iter().enumerate().step_by(every.max(1)) {
+        let room = layout.left - MARGIN - 15.0;
+        let labels = names::clip(&names::borrowed(&self.rows.labels), TEXT_PX, false, room);
+        for (i, label) in labels.iter().enumerate().step_by(every.max(1)) {
             let y = layout.top + layout.height * (i as f64 + 0.5) + 5.0;
-            let label = font::clip(label, TEXT_PX, false, layout.left - MARGIN - 15.0);
             scene.text(Label::new(label, layout.left - 10.0, y).anchor(Anchor::End));
         }
         let places = self.columns.middles(layout.left, layout.right);
@@ -163,22 +214,25 @@ impl Heat {
         scene.text(name.anchor(Anchor::Middle).bold());
     }
 
-    fn key(&self, language: Language) -> Key {
+    fn key(&self, language: Language, measure: Option<&Measure>) -> Key {
         let mut key = Key::default();
-        let computed = self.cells.iter().filter(|found| found.is_sound()).count();
-        if computed < self.rows.labels.len() * self.columns.labels.len() {
+        if self.cells.len() < self.rows.labels.len() * self.columns.labels.len() {
             key.add(
                 Picture::Swatch(FAINT_GRID),
                 text!("figure-not-computed", language),
             );
         }
-        if self.cells.iter().any(LinePoint::is_bound) {
+        if measure.is_none() && self.cells.iter().any(LinePoint::is_bound) {
             key.add(
                 Picture::Hatched(UNRESOLVED),
                 text!("figure-bound", language),
             );
         }
-        key.add_line(Picture::Note, text!("figure-cells", language));
+        let note = match measure {
+            Some(measure) => text!("figure-cells-of", language, name = measure.name),
+            None => text!("figure-cells", language),
+        };
+        key.add_line(Picture::Note, note);
         key
     }
 }
@@ -186,38 +240,33 @@ impl Heat {
 /// As much of the numbers as there is room for.
 fn draw_numbers(
     scene: &mut Scene,
-    found: &LinePoint,
+    cell: &Cell,
     (x, y): (f64, f64),
     (width, height): (f64, f64),
     fill: Colour,
 ) {
-    // Rounded down: 3.996 nines are not yet four. A second decimal needs an interval of 0.04 nines.
-    let is_precise = !found.is_bound() && found.high <= 1.1 * found.low;
-    let (decimals, steps) = if is_precise { (2, 100.0) } else { (1, 10.0) };
-    let shown = (steps * nines(found.marked()) + 1e-6).floor() / steps;
-    let least = if found.is_bound() { "> " } else { "" };
-    let number = format!("{least}{shown:.decimals$}");
-    let downtime = duration::yearly(duration::estimate(
-        found.unavailability,
-        found.low,
-        found.high,
-    ));
-    let downtime = scene.language.times(&downtime);
+    let [number, detail] = [&cell.number, &cell.detail].map(|text| scene.language.times(text));
     let fits = |text: &str, px: f64| font::width(text, px, false) + 8.0 <= width;
-    let both = height >= 46.0 && fits(&downtime, TEXT_PX);
+    let both = height >= 46.0 && !detail.is_empty() && fits(&detail, TEXT_PX);
     let label = |text: String, y: f64| {
         let label = Label::new(text, x, y).anchor(Anchor::Middle);
         label.colour(ink_on(fill))
     };
-    if height >= 20.0 && fits(&number, NUMBER_PX) {
-        if found.is_bound() {
+    // A number with a unit needs more room than nines do.
+    let px = if detail.is_empty() {
+        TEXT_PX
+    } else {
+        NUMBER_PX
+    };
+    if height >= 20.0 && fits(&number, px) {
+        if cell.share.is_none() {
             // Stripes would cross the text.
             let below = if both {
-                font::width(&downtime, TEXT_PX, false)
+                font::width(&detail, TEXT_PX, false)
             } else {
                 0.0
             };
-            let half_width = 0.5 * font::width(&number, NUMBER_PX, false).max(below) + 3.0;
+            let half_width = 0.5 * font::width(&number, px, false).max(below) + 3.0;
             let half_height = if both { 22.0 } else { 9.0 };
             scene.rectangle(
                 (x - half_width, y - half_height),
@@ -226,9 +275,9 @@ fn draw_numbers(
             );
         }
         let baseline = if both { y - 3.0 } else { y + 6.0 };
-        scene.text(label(number, baseline).px(NUMBER_PX));
+        scene.text(label(number, baseline).px(px));
         if both {
-            scene.text(label(downtime, y + 17.0));
+            scene.text(label(detail, y + 17.0));
         }
     }
 }
@@ -251,40 +300,84 @@ impl Scale {
         ((nines - self.low) / (self.high - self.low)).clamp(0.0, 1.0)
     }
 
-    fn colour(&self, nines: f64) -> Colour {
-        sequential(self.share(nines))
+    fn cell(&self, found: &LinePoint) -> Cell {
+        // Rounded down: 3.996 nines are not yet four. A second decimal needs an interval of 0.04 nines.
+        let is_precise = !found.is_bound() && found.high <= 1.1 * found.low;
+        let (decimals, steps) = if is_precise { (2, 100.0) } else { (1, 10.0) };
+        let shown = (steps * nines(found.marked()) + 1e-6).floor() / steps;
+        let least = if found.is_bound() { "> " } else { "" };
+        let number = format!("{least}{shown:.decimals$}");
+        let downtime = duration::yearly(duration::estimate(
+            found.unavailability,
+            found.low,
+            found.high,
+        ));
+        Cell {
+            share: (!found.is_bound()).then(|| self.share(nines(found.unavailability))),
+            number,
+            detail: downtime,
+        }
     }
 
-    fn draw(&self, scene: &mut Scene, layout: &Layout) {
-        let (top, bottom) = (layout.top, layout.bottom);
-        let bar = (layout.right + 16.0, layout.right + 36.0);
-        let strip = (bottom - top) / BAR_STRIPS as f64;
-        for i in 0..BAR_STRIPS {
-            let share = (i as f64 + 0.5) / BAR_STRIPS as f64;
-            let low = bottom - strip * i as f64;
-            let corners = ((bar.0, low - strip - 0.3), (bar.1, low));
-            scene.rectangle(corners.0, corners.1, sequential(share));
-        }
-        let name =
-            Label::new(text!("figure-nines", scene.language), bar.0, top - 14.0).colour(FAINT_INK);
-        scene.text(name);
+    fn ticks(&self) -> Vec<(f64, String)> {
         let count = ((self.high - self.low) / self.step).round() as usize;
-        let pitch = (bottom - top) / count.max(1) as f64;
-        let every = (20.0 / pitch).ceil().max(1.0) as usize;
-        for i in (0..=count).step_by(every) {
-            let value = self.low + self.step * i as f64;
-            let y = bottom - self.share(value) * (bottom - top);
-            scene.path(vec![(bar.1, y), (bar.1 + 5.0, y)], 1.0, AXIS);
-            let decimals = match self.step {
-                s if s < 0.1 => 2,
-                s if s < 1.0 => 1,
-                _ => 0,
-            };
-            scene.text(Label::new(
-                format!("{value:.decimals$}"),
-                bar.1 + 10.0,
-                y + 5.0,
-            ));
+        let decimals = match self.step {
+            ..0.1 => 2,
+            ..1.0 => 1,
+            _ => 0,
+        };
+        let values = (0..=count).map(|step| self.low + self.step * step as f64);
+        values
+            .map(|value| (self.share(value), format!("{value:.decimals$}")))
+            .collect()
+    }
+}
+
+impl Measure {
+    fn cell(&self, found: &LinePoint) -> Cell {
+        let value = duration::estimate(found.unavailability, found.low, found.high);
+        // The colour is that of the estimate, so the text is no bound either.
+        let value = match digits::is_bound(&value) {
+            true => digits::exact(digits::rounded(value.estimate, 1)),
+            false => value,
+        };
+        Cell {
+            share: Some(self.axis.place(found.unavailability, (0.0, 1.0))),
+            number: match self.unit {
+                _ if found.unavailability == 0.0 => "0".to_owned(),
+                Unit::Seconds => digits::duration(&value),
+                Unit::Share => digits::percent(&value),
+                _ => digits::number(&value),
+            },
+            detail: String::new(),
         }
+    }
+
+    fn ticks(&self, language: Language) -> Vec<(f64, String)> {
+        let ticks = self.axis.ticks((0.0, ROOM), language).into_iter();
+        ticks.map(|(at, label)| (at / ROOM, label)).collect()
+    }
+}
+
+/// The colour bar, with labels at shares of its height.
+fn draw_bar(scene: &mut Scene, layout: &Layout, name: &str, ticks: &[(f64, String)]) {
+    let (top, bottom) = (layout.top, layout.bottom);
+    let bar = (layout.right + 16.0, layout.right + 36.0);
+    let strip = (bottom - top) / BAR_STRIPS as f64;
+    for i in 0..BAR_STRIPS {
+        let share = (i as f64 + 0.5) / BAR_STRIPS as f64;
+        let low = bottom - strip * i as f64;
+        let corners = ((bar.0, low - strip - 0.3), (bar.1, low));
+        scene.rectangle(corners.0, corners.1, sequential(share));
+    }
+    scene.text(Label::new(name, bar.0, top - 14.0).colour(FAINT_INK));
+    let pitch = (bottom - top) / (ticks.len().max(2) - 1) as f64;
+    for (share, label) in ticks
+        .iter()
+        .step_by((20.0 / pitch).ceil().max(1.0) as usize)
+    {
+        let y = bottom - share * (bottom - top);
+        scene.path(vec![(bar.1, y), (bar.1 + 5.0, y)], 1.0, AXIS);
+        scene.text_if_free(Label::new(label, bar.1 + 10.0, y + 5.0));
     }
 }

@@ -1,7 +1,7 @@
 //! The key under a chart: small pictures with their meaning, flowing over lines.
 
 use super::font;
-use super::palette::{Colour, FAINT_INK, INK, PAPER, ink_on, tint};
+use super::palette::{AXIS, Colour, FAINT_INK, INK, PAPER, ink_on, tint};
 use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::style::Style;
 
@@ -10,6 +10,8 @@ const LINE: f64 = 24.0;
 const WRAPPED_LINE: f64 = 19.0;
 /// Width in pixels reserved for the picture.
 const PICTURE: f64 = 36.0;
+/// Length of the sample of a curve, which holds a whole pattern of dashes.
+const CURVE: f64 = 48.0;
 const GAP: f64 = 28.0;
 
 /// The small picture beside an explanation.
@@ -46,6 +48,15 @@ pub(super) enum Picture {
     Open,
     /// The marker of a series.
     Marker(Style),
+    /// The dashes and the marker of a series.
+    Curve(Style),
+    /// An empty square.
+    Blank,
+    /// A square with diagonal hatching.
+    Striped,
+    Bullseye,
+    /// A mark on an axis.
+    Pointer,
     /// No picture: the text is a footnote.
     Note,
 }
@@ -88,6 +99,7 @@ impl Key {
         for item in &self.items {
             let (indent, colour) = match item.picture {
                 Picture::Note => (0.0, FAINT_INK),
+                Picture::Curve(_) => (CURVE + 14.0, INK),
                 _ => (PICTURE, INK),
             };
             let width = indent + font::width(&item.text, TEXT_PX, false);
@@ -152,6 +164,17 @@ impl Picture {
                 scene.disc(centre, 7.0, FAINT_INK);
                 scene.disc(centre, 4.0, PAPER);
             }
+            Picture::Curve(style) => {
+                style.line(scene, &[(x, y), (x + CURVE, y)], 2.5);
+                style.filled(scene, (x + CURVE, y));
+            }
+            Picture::Blank => scene.outline(square.0, square.1, AXIS),
+            Picture::Striped => {
+                scene.stripes(square.0, square.1, &|_| Some(PAPER));
+                scene.outline(square.0, square.1, AXIS);
+            }
+            Picture::Bullseye => scene.bullseye((x + 19.0, y)),
+            Picture::Pointer => scene.pointer((x + 19.0, y - 4.0), (0.0, 1.0)),
             Picture::Note => {}
         }
     }

@@ -10,8 +10,10 @@
 
 mod attribution;
 mod availability;
+mod bands;
 mod caption;
 mod chart;
+mod decision_map;
 mod designs;
 mod distribution;
 mod duration;
@@ -20,11 +22,13 @@ mod failover;
 mod font;
 mod frame;
 mod front;
+mod grid;
 mod heat;
 mod installed;
 mod key;
 mod lines;
 mod load;
+mod names;
 mod nines;
 #[cfg(feature = "terminal")]
 mod outlook;
@@ -33,6 +37,7 @@ mod panels;
 mod phases;
 mod planned;
 mod raster;
+mod regions;
 mod rows;
 mod scale;
 mod scene;
@@ -50,6 +55,7 @@ mod swept;
 mod text;
 mod time_axis;
 mod tornado;
+mod window;
 mod yearly;
 
 #[cfg(test)]
@@ -62,6 +68,7 @@ pub use availability::{Availability, AvailabilityRow, Claim};
 pub use caption::Caption;
 pub(crate) use caption::{Runs, confidence_interval};
 pub use chart::{Chart, Written};
+pub(crate) use decision_map::{DecisionMap, MapPanel, Winner};
 pub use designs::Designs;
 pub use distribution::Distribution;
 pub use duration::SECONDS_PER_YEAR;
@@ -73,6 +80,7 @@ pub use lines::{LinePoint, Lines, ServiceLine};
 pub use load::{Load, LoadPanel, LoadPoint};
 #[cfg(feature = "terminal")]
 pub(crate) use outlook::{Delivery, Outlook, Rate};
+pub(crate) use panels::PanelOptions;
 pub use panels::{Dot, Panels};
 pub(crate) use phases::{Phases, PhasesRow};
 pub use planned::{Downtime, Planned, PlannedRow};

@@ -48,10 +48,27 @@ const VIRIDIS: [Colour; 9] = [
 
 /// A colour for a share from 0 (dark) to 1 (bright).
 pub(super) fn sequential(share: f64) -> Colour {
-    let place = share.clamp(0.0, 1.0) * (VIRIDIS.len() - 1) as f64;
-    let below = (place as usize).min(VIRIDIS.len() - 2);
+    blend(&VIRIDIS, share)
+}
+
+/// A fill for a rank from 0 (pale) to 1 (dark), so that the order also shows in grey.
+pub(super) fn ranked(share: f64) -> Colour {
+    const STOPS: [Colour; 6] = [
+        Colour(0xfd, 0xf3, 0xc0),
+        Colour(0xbf, 0xe3, 0xa0),
+        Colour(0x78, 0xc8, 0xb8),
+        Colour(0x58, 0xa2, 0xd4),
+        Colour(0x6e, 0x74, 0xc0),
+        Colour(0x86, 0x48, 0x90),
+    ];
+    blend(&STOPS, share)
+}
+
+fn blend(stops: &[Colour], share: f64) -> Colour {
+    let place = share.clamp(0.0, 1.0) * (stops.len() - 1) as f64;
+    let below = (place as usize).min(stops.len() - 2);
     let part = place - below as f64;
-    let (a, b) = (VIRIDIS[below], VIRIDIS[below + 1]);
+    let (a, b) = (stops[below], stops[below + 1]);
     let mix = |a: u8, b: u8| (f64::from(a) + part * (f64::from(b) - f64::from(a))).round() as u8;
     Colour(mix(a.0, b.0), mix(a.1, b.1), mix(a.2, b.2))
 }
@@ -60,6 +77,11 @@ pub(super) fn sequential(share: f64) -> Colour {
 pub(super) fn tint(Colour(r, g, b): Colour) -> Colour {
     let lighter = |channel: u8| 255 - (u16::from(255 - channel) * 2 / 5) as u8;
     Colour(lighter(r), lighter(g), lighter(b))
+}
+
+/// The colour of hatching: visible on `background`, but weaker than an outline.
+pub(super) fn stripes_on(background: Colour) -> Colour {
+    blend(&[background, ink_on(background)], 0.5)
 }
 
 /// Black or white, whichever is readable on `background`.

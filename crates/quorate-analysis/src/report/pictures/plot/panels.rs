@@ -1,19 +1,20 @@
 //! Small multiples: one quantity over another in panels with the same axes, as lines or as a cloud of
 //! samples, perhaps with their Pareto front.
 
+use super::bands::{Band, Intervals};
 use super::caption::Caption;
 use super::chart::Chart;
-use super::font;
 use super::frame::Page;
+use super::grid::Grid;
 use super::key::{Key, Picture};
-use super::palette::{FAINT_INK, GRID};
+use super::palette::{FAINT_INK, PAPER};
 use super::scale::Scale;
-use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, Point, Scene};
 use super::style::Style;
+use super::window::Window;
 use crate::diagnostic::Language;
 use std::collections::HashSet;
 
-const GAP: f64 = 36.0;
 /// The least distance between the markers of a line in pixels: more would hide it.
 const MARKER_PITCH: f64 = 20.0;
 /// Designs of a front that are named, and how far apart they are at least.
@@ -51,21 +52,69 @@ pub struct Panels {
     pub front: Vec<(Dot, String)>,
 }
 
-/// The ends of both axes of a panel.
-#[derive(Clone, Copy)]
-struct Ends {
-    across: (f64, f64),
-    up: (f64, f64),
+/// What [`Panels`] may show besides its data.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PanelOptions {
+    /// Whether intervals are drawn. By default bands are left out if they would hide each other.
+    pub bands: Option<bool>,
+    /// Labelled points of the first panel at which curves cross.
+    pub crossings: Vec<(f64, f64, String)>,
+    /// The only values of x that get markers, because the other dots are interpolated.
+    pub marked: Option<Vec<f64>>,
+}
+
+impl PanelOptions {
+    /// Shifted curves would cross in the wrong place.
+    fn may_shift(&self) -> bool {
+        self.marked.is_none() && self.crossings.is_empty()
+    }
+
+    fn marks(&self, dot: &Dot) -> bool {
+        let is_here = |x: &f64| (x - dot.x).abs() <= 1e-9 * x.abs();
+        self.marked
+            .as_ref()
+            .is_none_or(|marked| marked.iter().any(is_here))
+    }
 }
 
 impl Panels {
     /// Lays the chart out.
     pub fn chart(&self) -> Chart {
-        let data = self.clone();
-        Chart::new(&self.caption, move |page| data.scene(page))
+        self.chart_with(&PanelOptions::default())
     }
 
-    fn scene(&self, page: Page) -> Scene {
+    pub(crate) fn chart_with(&self, options: &PanelOptions) -> Chart {
+        let (data, options, intervals) = (self.clone(), options.clone(), self.intervals(options));
+        Chart::new(&self.caption, move |page| {
+            data.scene(page, &options, intervals)
+        })
+    }
+
+    /// All panels show intervals in the same way, because they share the key.
+    fn intervals(&self, options: &PanelOptions) -> Intervals {
+        let share = |y: f64| self.y.place(y, (0.0, 1.0));
+        let band = |dots: &Vec<Dot>| -> Band {
+            let estimates = dots.iter().filter(|dot| !dot.is_bound);
+            estimates
+                .map(|dot| [dot.x, share(dot.low), share(dot.high)])
+                .collect()
+        };
+        let chosen = self.panels.iter().map(|(_, series)| {
+            Intervals::choose(
+                &Vec::from_iter(series.iter().map(band)),
+                options.may_shift(),
+            )
+        });
+        match options.bands {
+            Some(false) => Intervals::Unwanted,
+            None if self.joined && self.x.is_continuous() => {
+                chosen.max().unwrap_or(Intervals::Bands)
+            }
+            _ => Intervals::Bands,
+        }
+    }
+
+    fn scene(&self, page: Page, options: &PanelOptions, intervals: Intervals) -> Scene {
         let (mut scene, top) = page.begin(&self.caption);
         let count = self.panels.len().max(1);
         let columns = match (page.is_narrow(), self.x.is_continuous()) {
@@ -74,47 +123,35 @@ impl Panels {
             _ => count.min(2),
         };
         let height = page.flexible(if count > columns { 250.0 } else { 440.0 }, 130.0);
-        let labels = self.y.ticks((0.0, height), page.language).into_iter();
-        let widest = labels.map(|(_, label)| font::width(&label, TEXT_PX, false));
-        let first_left = MARGIN + widest.fold(16.0, f64::max) + 8.0;
-        let width = (page.right() - first_left + GAP) / columns as f64 - GAP;
-        let first_top = top + if count > 1 { 52.0 } else { 28.0 };
-        let ends = |place: usize| {
-            let left = first_left + (place % columns) as f64 * (width + GAP);
-            let top = first_top + (place / columns) as f64 * (height + 66.0);
-            Ends {
-                across: (left, left + width),
-                up: (top + height, top),
-            }
+        let grid = Grid {
+            x: &self.x,
+            y: &self.y,
+            titles: self.panels.iter().map(|(title, _)| &**title).collect(),
+            columns,
+            height,
         };
-        let key_top = ends(count - 1).up.0 + 62.0;
-        scene.text(Label::new(self.y.title(page.room(), page.language), MARGIN, top + 12.0).bold());
-        let name = Label::new(
-            self.x.title(page.room(), page.language),
-            page.width / 2.0,
-            key_top - 16.0,
-        );
-        scene.text(name.anchor(Anchor::Middle).bold());
-        for (place, (title, series)) in self.panels.iter().enumerate() {
-            self.draw_frame(&mut scene, ends(place), title, place % columns == 0);
+        let (windows, key_top) = grid.draw(&mut scene, page, top);
+        for ((_, series), ends) in self.panels.iter().zip(&windows) {
+            if self.joined {
+                self.draw_lines(&mut scene, *ends, series, options, intervals);
+                continue;
+            }
             for (number, dots) in series.iter().enumerate() {
-                match self.joined {
-                    true => self.draw_line(&mut scene, ends(place), dots, number),
-                    false => self.draw_cloud(&mut scene, ends(place), dots, number),
-                }
+                self.draw_cloud(&mut scene, *ends, dots, number);
             }
         }
-        let mut key = self.key(page.language);
-        self.draw_front(&mut scene, ends(0), &mut key);
+        let mut key = self.key(page.language, options, intervals);
+        self.draw_front(&mut scene, windows[0], &mut key);
+        self.draw_crossings(&mut scene, windows[0], options, &mut key);
         page.finish(scene, &key, key_top)
     }
 
-    fn at(&self, ends: Ends, x: f64, y: f64) -> Point {
-        (self.x.place(x, ends.across), self.y.place(y, ends.up))
+    fn at(&self, ends: Window, x: f64, y: f64) -> Point {
+        (self.x.position(x, ends.across), self.y.position(y, ends.up))
     }
 
     /// Series stand side by side, so that equal ones are seen.
-    fn aside(&self, ends: Ends, series: usize) -> Ends {
+    fn aside(&self, ends: Window, series: usize) -> Window {
         let step = match (self.x.is_continuous(), self.joined) {
             (true, false) => 0.0,
             (true, true) => 5.0,
@@ -123,65 +160,149 @@ impl Panels {
         let count = self.series.len() as f64;
         let by = (step * count).min(0.1 * (ends.across.1 - ends.across.0)) / count
             * (series as f64 - (count - 1.0) / 2.0);
-        Ends {
+        Window {
             across: (ends.across.0 + by, ends.across.1 + by),
             ..ends
         }
     }
 
-    fn draw_frame(
+    /// All intervals, then all lines, then all markers: none hides another kind.
+    fn draw_lines(
         &self,
         scene: &mut Scene,
-        Ends { across, up }: Ends,
-        title: &str,
-        is_first: bool,
+        ends: Window,
+        series: &[Vec<Dot>],
+        options: &PanelOptions,
+        intervals: Intervals,
     ) {
-        for (y, label) in self.y.ticks(up, scene.language) {
-            scene.path(vec![(across.0, y), (across.1, y)], 1.0, GRID);
-            if is_first {
-                scene.text_if_free(Label::new(label, across.0 - 8.0, y + 5.0).anchor(Anchor::End));
-            }
+        let mut runs = Vec::new();
+        for (number, dots) in series.iter().enumerate() {
+            let ends = if options.may_shift() {
+                self.aside(ends, number)
+            } else {
+                ends
+            };
+            let joined = dots.chunk_by(|a, b| self.x.is_continuous() && !a.is_bound && !b.is_bound);
+            runs.extend(joined.map(|run| (run, ends, Style::of(number))));
         }
-        self.x.draw_across(scene, across, up.1, up.0);
-        let title = font::clip(title, TEXT_PX, true, across.1 - across.0);
-        scene.text(
-            Label::new(title, across.0, up.1 - 10.0)
-                .bold()
-                .colour(FAINT_INK),
-        );
-    }
-
-    fn draw_line(&self, scene: &mut Scene, ends: Ends, dots: &[Dot], series: usize) {
-        let (style, ends) = (Style::of(series), self.aside(ends, series));
-        let middle = |dot: &Dot| self.at(ends, dot.x, dot.y);
-        for run in dots.chunk_by(|a, b| self.x.is_continuous() && !a.is_bound && !b.is_bound) {
+        for &(run, ends, style) in runs.iter().filter(|(run, ..)| !run[0].is_bound) {
             let upper = run.iter().map(|dot| self.at(ends, dot.x, dot.high));
-            let lower = run.iter().rev().map(|dot| self.at(ends, dot.x, dot.low));
-            match run {
-                [dot] if dot.is_bound => {
-                    style.open(scene, middle(dot));
-                    continue;
+            let lower = run.iter().map(|dot| self.at(ends, dot.x, dot.low));
+            match intervals {
+                Intervals::Bands if run.len() > 1 => scene.veil(
+                    ends.polygon(upper.chain(lower.rev()).collect()),
+                    style.colour,
+                ),
+                Intervals::Bands | Intervals::Bars => {
+                    for bar in upper
+                        .zip(lower)
+                        .flat_map(|(high, low)| ends.line(vec![high, low]))
+                    {
+                        scene.path(bar, if run.len() > 1 { 1.25 } else { 2.0 }, style.colour);
+                    }
                 }
-                [_] => scene.path(upper.chain(lower).collect(), 2.0, style.colour),
-                _ => scene.veil(upper.chain(lower).collect(), style.colour),
+                Intervals::LeftOut | Intervals::Unwanted => {}
             }
-            for pair in run.windows(2) {
-                scene.slanted(middle(&pair[0]), middle(&pair[1]), 2.5, style.colour);
+        }
+        for &(run, ends, style) in &runs {
+            for piece in ends.line(run.iter().map(|dot| self.at(ends, dot.x, dot.y)).collect()) {
+                match self.is_dashed(options) {
+                    true => style.line(scene, &piece, 2.5),
+                    false => scene.path(piece, 2.5, style.colour),
+                }
             }
-            let mut markers: Vec<Point> = run.iter().map(middle).collect();
+        }
+        for (run, ends, style) in runs {
+            let marked = run.iter().filter(|dot| options.marks(dot));
+            let mut markers = Vec::from_iter(marked.map(|dot| self.at(ends, dot.x, dot.y)));
+            markers.retain(|at| ends.contains(*at));
             markers.dedup_by(|next, kept| next.0 - kept.0 < MARKER_PITCH);
-            markers.into_iter().for_each(|at| style.filled(scene, at));
+            for at in markers {
+                match run[0].is_bound {
+                    true => style.open(scene, at),
+                    false => style.filled(scene, at),
+                }
+            }
         }
     }
 
-    fn draw_cloud(&self, scene: &mut Scene, ends: Ends, dots: &[Dot], series: usize) {
+    /// Where a line may have few markers or none, dashes tell it from the others in greyscale.
+    fn is_dashed(&self, options: &PanelOptions) -> bool {
+        let is_sparse = options.marked.is_some() || self.x.is_limited() || self.y.is_limited();
+        self.joined && self.x.is_continuous() && is_sparse
+    }
+
+    /// A label that finds no room clear of the curves moves to the key.
+    fn draw_crossings(
+        &self,
+        scene: &mut Scene,
+        ends: Window,
+        options: &PanelOptions,
+        key: &mut Key,
+    ) {
+        let placed = options
+            .crossings
+            .iter()
+            .map(|(x, y, text)| (self.at(ends, *x, *y), text));
+        let crossings = Vec::from_iter(placed.filter(|(at, _)| ends.contains(*at)));
+        if crossings.is_empty() {
+            return;
+        }
+        key.add(Picture::Bullseye, text!("figure-crossing", scene.language));
+        crossings.iter().for_each(|(at, _)| scene.bullseye(*at));
+        let is_clear = |label: &Label| {
+            let (left, right) = label.extent();
+            let up = (label.baseline + 6.0, label.baseline - 15.0);
+            let area = Window {
+                across: (left - 4.0, right + 4.0),
+                up,
+            };
+            let mut series = self.panels.iter().take(1).flat_map(|panel| &panel.1);
+            ends.contains((left, up.0))
+                && ends.contains((right, up.1))
+                && series.all(|dots| {
+                    area.line(dots.iter().map(|dot| self.at(ends, dot.x, dot.y)).collect())
+                        .is_empty()
+                })
+        };
+        let mut letters = 'A'..;
+        for ((x, y), text) in crossings {
+            let around = |text: &str| {
+                [(8.0, 22.0), (-8.0, 22.0), (-8.0, -12.0), (8.0, -12.0)].map(|(dx, dy)| {
+                    Label::new(text, x + dx, y + dy).anchor(if dx > 0.0 {
+                        Anchor::Start
+                    } else {
+                        Anchor::End
+                    })
+                })
+            };
+            if text.trim().is_empty()
+                || around(text)
+                    .into_iter()
+                    .filter(is_clear)
+                    .any(|label| scene.text_if_free(label))
+            {
+                continue;
+            }
+            let letter = letters.next().unwrap_or('?');
+            let places = around(&letter.to_string());
+            for label in places.iter().filter(|label| is_clear(label)).chain(&places) {
+                if scene.text_on(label.clone().bold(), PAPER) {
+                    break;
+                }
+            }
+            key.add_line(Picture::Letter(letter), text);
+        }
+    }
+
+    fn draw_cloud(&self, scene: &mut Scene, ends: Window, dots: &[Dot], series: usize) {
         let (style, ends) = (Style::of(series), self.aside(ends, series));
         // Dots on top of each other are drawn once: the file stays small however many there are.
         let mut taken = HashSet::new();
         for dot in dots {
             let (x, y) = self.at(ends, dot.x, dot.y);
             match (
-                taken.insert(((x / 3.0) as i32, (y / 3.0) as i32)),
+                ends.contains((x, y)) && taken.insert(((x / 3.0) as i32, (y / 3.0) as i32)),
                 dot.is_bound,
             ) {
                 (false, _) => {}
@@ -203,7 +324,7 @@ impl Panels {
     }
 
     /// All designs of a short front, or else some at even distances along it.
-    fn named<'a>(&self, mut front: Vec<&'a (Dot, String)>, ends: Ends) -> Vec<&'a (Dot, String)> {
+    fn named<'a>(&self, mut front: Vec<&'a (Dot, String)>, ends: Window) -> Vec<&'a (Dot, String)> {
         let way = |(dot, _): &(Dot, String)| {
             let (x, y) = self.at(ends, dot.x, dot.y);
             x - y
@@ -217,13 +338,16 @@ impl Panels {
         front
     }
 
-    fn draw_front(&self, scene: &mut Scene, ends: Ends, key: &mut Key) {
-        let front = self.assured_front();
+    fn draw_front(&self, scene: &mut Scene, ends: Window, key: &mut Key) {
+        let mut front = self.assured_front();
         for pair in front.windows(2) {
             let [from, to] = [pair[0].0, pair[1].0].map(|dot| self.at(ends, dot.x, dot.y));
             // Dashed, so that an error bar on it stays distinct.
-            scene.dashed(&[from, (to.0, from.1), to], &[7.0, 4.0], 1.5, FAINT_INK);
+            for piece in ends.line(vec![from, (to.0, from.1), to]) {
+                scene.dashed(&piece, &[7.0, 4.0], 1.5, FAINT_INK);
+            }
         }
+        front.retain(|(dot, _)| ends.contains(self.at(ends, dot.x, dot.y)));
         for (letter, (dot, name)) in ('A'..).zip(self.named(front, ends)) {
             let (x, y) = self.at(ends, dot.x, dot.y);
             let mut series = self.panels.iter().take(1).flat_map(|panel| &panel.1);
@@ -232,8 +356,10 @@ impl Panels {
                 style.open(scene, (x, y));
             } else {
                 let bar = [dot.low, dot.high].map(|end| self.at(ends, dot.x, end));
-                scene.path(bar.into(), 2.5, style.colour);
-                for (x, y) in bar {
+                for piece in ends.line(bar.into()) {
+                    scene.path(piece, 2.5, style.colour);
+                }
+                for (x, y) in bar.into_iter().filter(|end| ends.contains(*end)) {
                     scene.path(vec![(x - CAP, y), (x + CAP, y)], 2.0, style.colour);
                 }
                 style.filled(scene, (x, y));
@@ -246,7 +372,12 @@ impl Panels {
         }
     }
 
-    fn key(&self, language: Language) -> Key {
+    fn key(&self, language: Language, options: &PanelOptions, intervals: Intervals) -> Key {
+        let picture = if self.is_dashed(options) {
+            Picture::Curve
+        } else {
+            Picture::Marker
+        };
         let mut key = Key::default();
         for (number, name) in self
             .series
@@ -254,13 +385,10 @@ impl Panels {
             .enumerate()
             .filter(|(_, name)| !name.is_empty())
         {
-            key.add(Picture::Marker(Style::of(number)), name);
+            key.add(picture(Style::of(number)), name);
         }
         if self.joined {
-            key.add(
-                Picture::Estimate,
-                text!("figure-estimate-band", language, interval = self.interval),
-            );
+            intervals.explain(&mut key, &self.interval, language);
         } else if self.front.is_empty() {
             key.add_line(Picture::Note, text!("figure-markers", language));
         } else {

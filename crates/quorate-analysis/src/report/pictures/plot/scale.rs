@@ -19,6 +19,8 @@ const TIMES: [(f64, &str); 6] = [
     (1.0, " s"),
     (1e-3, " ms"),
 ];
+/// Numbers are abbreviated on an axis that reaches a million.
+const LARGE: [(f64, &str); 4] = [(1e12, "T"), (1e9, "B"), (1e6, "M"), (1e3, "k")];
 
 /// What the values on an axis are.
 #[derive(Clone, Debug, PartialEq)]
@@ -42,6 +44,8 @@ pub struct Scale {
     least: f64,
     most: f64,
     is_logarithmic: bool,
+    /// Whether it ends exactly at `least` and `most`, so that data may lie outside.
+    is_limited: bool,
 }
 
 impl Scale {
@@ -62,6 +66,7 @@ impl Scale {
             least,
             most,
             is_logarithmic,
+            is_limited: false,
         })
     }
 
@@ -82,6 +87,50 @@ impl Scale {
         self
     }
 
+    /// The same axis with exactly these ends. An end that is not finite stays as it is; limits that
+    /// enclose nothing are ignored, as are those of names.
+    pub(crate) fn within(mut self, limits: [f64; 2]) -> Scale {
+        let or = |limit: f64, own: f64| if limit.is_finite() { limit } else { own };
+        let (least, most) = (or(limits[0], self.least), or(limits[1], self.most));
+        if most - least > 1e-12 * most.abs() && self.is_continuous() {
+            (self.least, self.most, self.is_limited) = (least, most, true);
+            self.is_logarithmic &= least > 0.0;
+        }
+        self
+    }
+
+    /// The same axis, logarithmic or linear. It stays linear unless its ends are positive.
+    pub(crate) fn logarithmic(mut self, is: bool) -> Scale {
+        self.is_logarithmic = is && self.least > 0.0;
+        self
+    }
+
+    /// The same axis from its least to its greatest value, or with an equal cell for each name.
+    pub(super) fn without_inset(&self) -> Scale {
+        let mut scale = self.clone();
+        if let Unit::Names(names) = &self.unit {
+            (scale.least, scale.most) = (-0.5, names.len() as f64 - 0.5);
+        }
+        scale.is_limited = true;
+        scale
+    }
+
+    pub(super) fn is_limited(&self) -> bool {
+        self.is_limited
+    }
+
+    /// The value at a share of an axis without inset.
+    pub(super) fn value(&self, share: f64) -> f64 {
+        let value = match self.is_logarithmic {
+            true => self.least * libm::pow(self.most / self.least, share),
+            false => self.least + (self.most - self.least) * share,
+        };
+        match self.is_continuous() {
+            true => value.clamp(self.least, self.most),
+            false => value.round().min(self.most.floor()).max(0.0),
+        }
+    }
+
     pub(super) fn title(&self, room: f64, language: Language) -> String {
         let title = axis_title(&self.name, self.is_logarithmic, language);
         font::clip(&title, TEXT_PX, true, room)
@@ -94,12 +143,24 @@ impl Scale {
 
     /// Where a value lies between two ends in pixels; what is beyond them, at the end.
     pub(super) fn place(&self, value: f64, (from, to): (f64, f64)) -> f64 {
+        from + (to - from) * self.share(value).clamp(0.0, 1.0)
+    }
+
+    /// The same, but what is beyond limits lies outside, for the caller to clip.
+    pub(super) fn position(&self, value: f64, (from, to): (f64, f64)) -> f64 {
+        // Clipping needs finite coordinates.
+        let beyond = if self.is_limited { 1e6 } else { 0.0 };
+        from + (to - from) * self.share(value).clamp(-beyond, 1.0 + beyond)
+    }
+
+    fn share(&self, value: f64) -> f64 {
         let scaled = |value: f64| match self.is_logarithmic {
             true => libm::log(value.max(0.0)),
             false => value,
         };
         let share = (scaled(value) - scaled(self.least)) / (scaled(self.most) - scaled(self.least));
-        from + (to - from) * (INSET + (1.0 - 2.0 * INSET) * share).clamp(0.0, 1.0)
+        let inset = if self.is_limited { 0.0 } else { INSET };
+        inset + (1.0 - 2.0 * inset) * share
     }
 
     /// Round values with their places and labels.
@@ -107,14 +168,15 @@ impl Scale {
         let values = match &self.unit {
             Unit::Levels(levels) => levels.clone(),
             Unit::Names(names) => (0..).map(f64::from).zip(names.clone()).collect(),
-            _ if self.is_logarithmic => self.powers(),
+            _ if self.is_logarithmic && self.most >= 10.0 * self.least => self.powers(),
             _ => self.multiples(),
         };
         let placed = values
             .into_iter()
-            .map(|(value, label)| (self.place(value, ends), language.times(&label)));
+            .map(|(value, label)| (self.position(value, ends), language.times(&label)));
+        let margin = if self.is_limited { -0.5 } else { 0.5 };
         placed
-            .filter(|(at, _)| (at - ends.0).abs().min((at - ends.1).abs()) > 0.5)
+            .filter(|(at, _)| (at - ends.0.min(ends.1)).min(ends.0.max(ends.1) - at) > margin)
             .collect()
     }
 
@@ -126,12 +188,19 @@ impl Scale {
                 .find(|(size, _)| value >= *size)
                 .unwrap_or(&TIMES[5]),
             Unit::Share => (0.01, "%"),
+            Unit::Number if self.most >= 1e6 => *LARGE
+                .iter()
+                .find(|(size, _)| value >= *size)
+                .unwrap_or(&(1.0, "")),
             _ => (1.0, ""),
         }
     }
 
     fn multiples(&self) -> Vec<(f64, String)> {
-        let (size, sign) = self.said_in(self.most / 2.0);
+        let (size, sign) = self.said_in(match self.unit {
+            Unit::Number => self.most,
+            _ => self.most / 2.0,
+        });
         let (least, most) = (self.least / size, self.most / size);
         let rough = (most - least) / 6.0;
         let power = libm::exp10(libm::log10(rough).floor());
@@ -143,7 +212,10 @@ impl Scale {
         let counts = (least / step).floor() as i64..=(most / step).ceil() as i64;
         counts
             .map(|count| count as f64 * step)
-            .map(|value| (value * size, written(value, step) + sign))
+            .map(|value| match self.unit {
+                Unit::Number if value == 0.0 && size > 1.0 => (0.0, "0".to_owned()),
+                _ => (value * size, written(value, step) + sign),
+            })
             .collect()
     }
 
@@ -185,6 +257,13 @@ impl Scale {
             false => (ends.1 - ends.0) * 0.88 / places.len() as f64 - 10.0,
         };
         for (x, label) in spread(&labels, &places, room.max(60.0)) {
+            // A label at the very end must stay clear of the next panel.
+            let inside = font::width(&label, TEXT_PX, false) / 2.0 - 13.0;
+            let x = if self.is_limited {
+                x.max(ends.0 + inside).min(ends.1 - inside)
+            } else {
+                x
+            };
             scene.text_if_free(Label::new(label, x, bottom + 22.0).anchor(Anchor::Middle));
         }
     }
@@ -222,6 +301,8 @@ mod tests {
             "1 h|3 h|10 h|1 d|3 d"
         );
         assert_eq!(labels(Unit::Number, [1.0, 1e4]), "1|10|100|1,000|10,000");
+        assert_eq!(labels(Unit::Number, [1e5, 1e10]), "100k|1M|10M|100M|1B|10B");
+        assert_eq!(labels(Unit::Number, [0.0, 2e6]), "0|0.5M|1.0M|1.5M|2.0M");
         assert_eq!(labels(Unit::Share, [0.0, 0.0]), "0%|20%|40%|60%|80%|100%");
     }
 }

@@ -5,7 +5,7 @@
 //! the layout (no text over text, nothing outside) without decoding an image.
 
 use super::font;
-use super::palette::{Colour, INK, PAPER};
+use super::palette::{Colour, INK, PAPER, stripes_on};
 use crate::diagnostic::Language;
 
 /// A point in pixels, x to the right and y downwards from the upper left corner.
@@ -15,6 +15,8 @@ pub(super) type Point = (f64, f64);
 pub(super) const MARGIN: f64 = 24.0;
 /// Smallest text size used, in pixels per em.
 pub(super) const TEXT_PX: f64 = 14.0;
+/// Distance in pixels between the lines of a wrapped title.
+pub(super) const TEXT_LINE: f64 = 18.0;
 
 /// The opacity of a [`Mark::Veil`].
 pub(super) const VEIL_OPACITY: f64 = 0.22;
@@ -99,7 +101,7 @@ pub(super) enum Mark {
     Veil(Vec<Point>, Colour),
     /// A filled disc of the given radius.
     Disc(Point, f64, Colour),
-    /// A line of the given width whose pieces are all horizontal or vertical.
+    /// A line of the given width.
     Path(Vec<Point>, f64, Colour),
     /// A line of text.
     Text(Label),
@@ -150,6 +152,66 @@ impl Scene {
         is_free
     }
 
+    /// The same on a patch of colour, so that no line crosses the text.
+    pub(super) fn text_on(&mut self, label: Label, patch: Colour) -> bool {
+        let ((left, right), y) = (label.extent(), label.baseline);
+        let is_free = self.text_if_free(label);
+        if is_free {
+            let patch = Mark::Rectangle((left - 1.0, y - 13.0), (right + 1.0, y + 3.0), patch);
+            self.marks.insert(self.marks.len() - 1, patch);
+        }
+        is_free
+    }
+
+    /// Diagonal hatching between two corners, wherever `background` gives a colour. It falls to the
+    /// right, because most boundaries on a map rise.
+    pub(super) fn stripes(
+        &mut self,
+        from: Point,
+        to: Point,
+        background: &dyn Fn(Point) -> Option<Colour>,
+    ) {
+        const PITCH: usize = 8;
+        let (width, height) = ((to.0 - from.0) as i32, (to.1 - from.1) as i32);
+        for start in (-height..width).step_by(PITCH) {
+            let steps = (-start).max(0)..height.min(width - start);
+            let points = steps.map(|step| {
+                (
+                    from.0 + f64::from(start + step) + 0.5,
+                    from.1 + f64::from(step) + 0.5,
+                )
+            });
+            let samples = Vec::from_iter(points.map(|point| (point, background(point))));
+            for stripe in samples.chunk_by(|a, b| a.1 == b.1) {
+                if let [(first, Some(colour)), .., (last, _)] = stripe {
+                    self.path(vec![*first, *last], 1.1, stripes_on(*colour));
+                }
+            }
+        }
+    }
+
+    /// The edges of a rectangle.
+    pub(super) fn outline(&mut self, from: Point, to: Point, colour: Colour) {
+        self.path(
+            vec![from, (to.0, from.1), to, (from.0, to.1), from],
+            1.0,
+            colour,
+        );
+    }
+
+    /// A marker that stands out on any background, and that no series has.
+    pub(super) fn bullseye(&mut self, centre: Point) {
+        for (radius, colour) in [(9.0, PAPER), (7.5, INK), (5.5, PAPER), (3.0, INK)] {
+            self.disc(centre, radius, colour);
+        }
+    }
+
+    /// A small triangle whose base lies in the given direction from its tip.
+    pub(super) fn pointer(&mut self, tip: Point, (dx, dy): Point) {
+        let corner = |side: f64| (tip.0 + 7.0 * dx + side * dy, tip.1 + 7.0 * dy + side * dx);
+        self.polygon(vec![tip, corner(-4.0), corner(4.0)], INK);
+    }
+
     /// A rectangle with stripes, which differs from a plain one without colour.
     pub(super) fn hatched(&mut self, from: Point, to: Point, colour: Colour) {
         const PITCH: f64 = 6.0;
@@ -161,7 +223,7 @@ impl Scene {
         }
     }
 
-    /// A line of horizontal and vertical pieces; `pattern` has the lengths of dashes and gaps in
+    /// A line through points; `pattern` has the lengths of dashes and gaps in
     /// turn, and is empty for a solid line.
     pub(super) fn dashed(&mut self, points: &[Point], pattern: &[f64], width: f64, colour: Colour) {
         let Some(first) = points.first() else { return };
@@ -169,7 +231,7 @@ impl Scene {
         let mut rest = pattern.first().copied().unwrap_or(f64::INFINITY);
         for pair in points.windows(2) {
             let (mut from, to) = (pair[0], pair[1]);
-            let mut length = (to.0 - from.0).abs() + (to.1 - from.1).abs();
+            let mut length = libm::hypot(to.0 - from.0, to.1 - from.1);
             while length > rest {
                 let part = rest / length;
                 from = (

@@ -74,7 +74,7 @@ impl Style {
         self.draw(scene, at, 3.8, self.colour);
     }
 
-    /// A curve of horizontal and vertical pieces.
+    /// A curve with the dashes of this style.
     pub(super) fn line(self, scene: &mut Scene, points: &[Point], width: f64) {
         scene.dashed(points, self.dashes, width, self.colour);
     }

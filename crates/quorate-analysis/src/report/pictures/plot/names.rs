@@ -1,0 +1,100 @@
+//! Shortens names so that different ones still look different.
+
+use super::designs::in_order;
+use super::font;
+use super::scene::TEXT_PX;
+
+pub(super) fn borrowed(names: &[String]) -> Vec<&str> {
+    names.iter().map(String::as_str).collect()
+}
+
+/// Each name in at most `room` pixels. Names lose their ends, or else the words that they share.
+/// If that does not keep them apart, they are numbered.
+pub(super) fn clip(names: &[&str], px: f64, bold: bool, room: f64) -> Vec<String> {
+    let distinct = in_order(names.iter().copied());
+    let fits = |text: &str| font::width(text, px, bold) <= room;
+    let mut shown = Vec::new();
+    for attempt in 0..3 {
+        shown.clear();
+        for (number, name) in (1..).zip(&distinct) {
+            let text = match attempt {
+                0 => name.to_string(),
+                1 => abridged(name, &distinct, &fits),
+                _ => format!("#{number} {name}"),
+            };
+            shown.push(font::clip(&text, px, bold, room));
+        }
+        if in_order(shown.iter().map(String::as_str)).len() == distinct.len() {
+            break;
+        }
+    }
+    let place = |name| distinct.iter().position(|known| known == name);
+    names
+        .iter()
+        .filter_map(place)
+        .map(|place| shown[place].clone())
+        .collect()
+}
+
+/// Bold titles in up to three lines each, or else all shortened to one. An empty title has no line.
+pub(super) fn wrap(names: &[&str], room: f64) -> Vec<Vec<String>> {
+    let mut titles = Vec::new();
+    for name in names {
+        let mut lines = font::wrap(name, TEXT_PX, true, room);
+        if lines.len() > 3 || lines.iter().any(|line| line.ends_with('…')) {
+            let clipped = clip(names, TEXT_PX, true, room).into_iter();
+            return clipped.map(|line| vec![line]).collect();
+        }
+        lines.retain(|line| !line.is_empty());
+        titles.push(lines);
+    }
+    titles
+}
+
+fn words(name: &str) -> Vec<&str> {
+    name.split_inclusive([' ', '=', '_', '-']).collect()
+}
+
+/// The words at which a name departs from the others, with as many around them as fit.
+fn abridged(name: &str, all: &[&str], fits: &dyn Fn(&str) -> bool) -> String {
+    let own = words(name);
+    let mut departures = Vec::new();
+    for other in all.iter().filter(|other| **other != name) {
+        let pairs = own.iter().zip(words(other));
+        let shared = pairs.take_while(|(own, other)| *own == other).count();
+        departures.push(shared.min(own.len().saturating_sub(1)));
+    }
+    let distance = |word: &usize| departures.iter().map(|at| at.abs_diff(*word)).min();
+    let (mut kept, mut text) = (own.clone(), name.to_owned());
+    while !fits(&text) {
+        let rest = (0..own.len()).filter(|word| kept[*word] != "…" && distance(word) > Some(0));
+        let Some(farthest) = rest.max_by_key(distance) else {
+            break;
+        };
+        kept[farthest] = "…";
+        let mut parts = kept.clone();
+        parts.dedup_by(|next, last| *next == "…" && *last == "…");
+        text = parts.concat();
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_differs_is_kept() {
+        let names = [(2, 1000), (2, 2000), (3, 1000)]
+            .map(|(nodes, peak)| format!("nodes={nodes}, service.site.demand.peak={peak}/s"));
+        assert_eq!(
+            clip(&borrowed(&names), TEXT_PX, false, 150.0)[1],
+            "nodes=2, …2000/s"
+        );
+        let unbroken = ["mmmmmmmmmm1", "mmmmmmmmmm2", "mmmmmmmmmm1"];
+        assert_eq!(
+            clip(&unbroken, TEXT_PX, false, 60.0),
+            ["#1 m…", "#2 m…", "#1 m…"]
+        );
+    }
+}

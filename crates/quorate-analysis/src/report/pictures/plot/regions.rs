@@ -1,0 +1,151 @@
+//! Finds the regions of the unit square in which a function has the same value.
+//!
+//! Vertical lines are scanned and their boundaries bisected. More lines are added wherever a
+//! boundary bends, begins or ends.
+
+use crate::sort::sort_numbers;
+
+/// Steps of the first scan in each direction.
+const SCAN: u32 = 24;
+/// How often the distance between columns is halved at most.
+const HALVINGS: usize = 6;
+/// The error of a boundary: less than half a pixel.
+const TOLERANCE: f64 = 6e-4;
+/// Refinement stops after so many calls of the function.
+const MOST_CALLS: usize = 24_000;
+
+/// The values along a vertical line from the bottom, each with the height at which it ends.
+#[derive(Clone, Debug)]
+pub(super) struct Column<T> {
+    pub(super) x: f64,
+    pub(super) runs: Vec<(T, f64)>,
+}
+
+impl<T: Copy + PartialEq> Column<T> {
+    /// Also looks where the neighbours have a region, so that thin ones are followed to their tips.
+    fn scan(x: f64, neighbours: &[Self], value: &dyn Fn(f64, f64) -> T) -> Self {
+        let mut heights = Vec::from_iter((1..=SCAN).map(|step| f64::from(step) / f64::from(SCAN)));
+        for pair in neighbours.iter().flat_map(|column| column.runs.windows(2)) {
+            if pair[1].1 - pair[0].1 < 2.0 / f64::from(SCAN) {
+                heights.push(pair[0].1.midpoint(pair[1].1));
+            }
+        }
+        sort_numbers(&mut heights);
+        let mut ahead = Vec::from_iter(heights.iter().rev().map(|y| (value(x, *y), *y)));
+        let (mut below, mut runs) = ((value(x, 0.0), 0.0_f64), Vec::new());
+        while let Some(above) = ahead.pop() {
+            let middle = below.1.midpoint(above.1);
+            if above.0 != below.0 {
+                if above.1 - below.1 > TOLERANCE {
+                    ahead.extend([above, (value(x, middle), middle)]);
+                    continue;
+                }
+                runs.push((below.0, middle));
+            }
+            below = above;
+        }
+        runs.push((below.0, 1.0));
+        Column { x, runs }
+    }
+
+    /// Whether both have the same values in the same order.
+    pub(super) fn is_like(&self, other: &Self) -> bool {
+        let mut pairs = self.runs.iter().zip(&other.runs);
+        self.runs.len() == other.runs.len() && pairs.all(|(own, other)| own.0 == other.0)
+    }
+
+    /// Whether straight boundaries between two columns pass through this one in their middle.
+    fn is_between(&self, left: &Self, right: &Self) -> bool {
+        let error = |run: usize| left.runs[run].1.midpoint(right.runs[run].1) - self.runs[run].1;
+        self.is_like(left)
+            && self.is_like(right)
+            && (0..self.runs.len()).all(|run| error(run).abs() <= TOLERANCE)
+    }
+
+    /// The spans of height in which the two have different values.
+    pub(super) fn differences(&self, other: &Self) -> Vec<[f64; 2]> {
+        let mut spans = Vec::new();
+        for (own_run, own) in self.runs.iter().enumerate() {
+            for (run, (value, top)) in other.runs.iter().enumerate() {
+                let span = [self.bottom(own_run).max(other.bottom(run)), own.1.min(*top)];
+                spans.extend((own.0 != *value && span[0] < span[1]).then_some(span));
+            }
+        }
+        spans
+    }
+
+    pub(super) fn bottom(&self, run: usize) -> f64 {
+        run.checked_sub(1).map_or(0.0, |below| self.runs[below].1)
+    }
+}
+
+/// Columns from left to right. Neighbours are either alike and joined by straight boundaries, or
+/// have the same x.
+#[derive(Clone, Debug)]
+pub(super) struct Regions<T> {
+    pub(super) columns: Vec<Column<T>>,
+}
+
+impl<T: Copy + PartialEq> Regions<T> {
+    pub(super) fn trace(value: &dyn Fn(f64, f64) -> T) -> Self {
+        let calls = std::cell::Cell::new(0);
+        let value = |x, y| {
+            calls.set(calls.get() + 1);
+            value(x, y)
+        };
+        let first = |step| Column::scan(f64::from(step) / f64::from(SCAN), &[], &value);
+        let mut columns = Vec::from_iter((0..=SCAN).map(first));
+        let mut is_settled = vec![false; SCAN as usize];
+        // Breadth first, so that a lack of calls costs the same precision everywhere.
+        for _ in 0..HALVINGS {
+            for gap in (0..is_settled.len()).rev() {
+                if is_settled[gap] || calls.get() > MOST_CALLS {
+                    continue;
+                }
+                let pair = &columns[gap..gap + 2];
+                let middle = Column::scan(pair[0].x.midpoint(pair[1].x), pair, &value);
+                is_settled[gap] = middle.is_between(&pair[0], &pair[1]);
+                if !is_settled[gap] {
+                    columns.insert(gap + 1, middle);
+                    is_settled.insert(gap, false);
+                }
+            }
+        }
+        for right in (1..columns.len()).rev() {
+            if !columns[right - 1].is_like(&columns[right]) {
+                let x = columns[right - 1].x.midpoint(columns[right].x);
+                for runs in [right, right - 1].map(|side| columns[side].runs.clone()) {
+                    columns.insert(right, Column { x, runs });
+                }
+            }
+        }
+        Regions { columns }
+    }
+
+    /// The same with regions united whose values have the same class.
+    pub(super) fn merged(&self, class: fn(T) -> T) -> Self {
+        let mut merged = self.clone();
+        for Column { runs, .. } in &mut merged.columns {
+            runs.iter_mut().for_each(|run| run.0 = class(run.0));
+            runs.reverse();
+            runs.dedup_by_key(|run| run.0);
+            runs.reverse();
+        }
+        merged
+    }
+
+    pub(super) fn has(&self, is_wanted: &dyn Fn(T) -> bool) -> bool {
+        let mut runs = self.columns.iter().flat_map(|column| &column.runs);
+        runs.any(|run| is_wanted(run.0))
+    }
+
+    /// The value at a point; none outside the square.
+    pub(super) fn at(&self, x: f64, y: f64) -> Option<T> {
+        let next = self.columns.partition_point(|column| column.x <= x);
+        let (left, right) = (&self.columns[next.checked_sub(1)?], self.columns.get(next)?);
+        let part = (x - left.x) / (right.x - left.x);
+        let mut pairs = left.runs.iter().zip(&right.runs);
+        let (run, _) = pairs.find(|(from, to)| y <= from.1 + part * (to.1 - from.1))?;
+        (y >= 0.0).then_some(run.0)
+    }
+}

@@ -1,0 +1,83 @@
+//! The data area of a panel, and clipping to it.
+
+use super::scene::Point;
+
+/// The ends of both axes in pixels: left and right, bottom and top.
+#[derive(Clone, Copy)]
+pub(super) struct Window {
+    pub(super) across: (f64, f64),
+    pub(super) up: (f64, f64),
+}
+
+impl Window {
+    /// The point at these shares of the axes.
+    pub(super) fn at(self, x: f64, y: f64) -> Point {
+        let Window { across, up } = self;
+        (
+            across.0 + x * (across.1 - across.0),
+            up.0 + y * (up.1 - up.0),
+        )
+    }
+
+    /// The inverse of [`Window::at`].
+    pub(super) fn shares(self, (x, y): Point) -> Point {
+        let Window { across, up } = self;
+        (
+            (x - across.0) / (across.1 - across.0),
+            (y - up.0) / (up.1 - up.0),
+        )
+    }
+
+    /// How far a point lies inside each edge. One on the edge is inside despite rounding.
+    fn depths(self, (x, y): Point) -> [f64; 4] {
+        let Window { across, up } = self;
+        [x - across.0, across.1 - x, up.0 - y, y - up.1].map(|depth| depth + 1e-6)
+    }
+
+    pub(super) fn contains(self, point: Point) -> bool {
+        self.depths(point).iter().all(|depth| *depth >= 0.0)
+    }
+
+    /// The pieces of a line on the inner side of one edge.
+    fn cut(self, points: &[Point], edge: usize) -> Vec<Vec<Point>> {
+        let (mut pieces, mut piece) = (Vec::new(), Vec::new());
+        for (index, to) in points.iter().enumerate() {
+            let from = points[index.saturating_sub(1)];
+            let (before, depth) = (self.depths(from)[edge], self.depths(*to)[edge]);
+            if before * depth < 0.0 {
+                let part = before / (before - depth);
+                piece.push((
+                    from.0 + part * (to.0 - from.0),
+                    from.1 + part * (to.1 - from.1),
+                ));
+            }
+            match depth >= 0.0 {
+                true => piece.push(*to),
+                false => pieces.push(std::mem::take(&mut piece)),
+            }
+        }
+        pieces.push(piece);
+        pieces.retain(|piece| piece.len() > 1);
+        pieces
+    }
+
+    /// The visible pieces of a line.
+    pub(super) fn line(self, points: Vec<Point>) -> Vec<Vec<Point>> {
+        (0..4).fold(vec![points], |pieces, edge| {
+            pieces
+                .iter()
+                .flat_map(|piece| self.cut(piece, edge))
+                .collect()
+        })
+    }
+
+    /// The visible part of a polygon (Sutherland and Hodgman).
+    pub(super) fn polygon(self, mut corners: Vec<Point>) -> Vec<Point> {
+        for edge in 0..4 {
+            corners.extend(corners.first().copied());
+            corners = self.cut(&corners, edge).concat();
+        }
+        corners.dedup();
+        corners
+    }
+}
