@@ -1,6 +1,7 @@
 //! Unavailability against a swept value: one line for each service, with a band
 //! for its interval. Better is up.
 
+use super::bands::{Band, Intervals};
 use super::caption::Caption;
 use super::chart::Chart;
 use super::font;
@@ -107,7 +108,13 @@ impl Lines {
         self.draw_values(&mut scene, &area);
         let lines = 0..self.lines.len();
         let placed: Vec<Vec<Placed>> = lines.map(|i| self.placed(i, &area)).collect();
+        let intervals = self.intervals(&area);
         // All intervals, then all lines, then all markers: none hides another kind.
+        let draw_intervals = match intervals {
+            Intervals::Bands => draw_band,
+            Intervals::Bars => draw_bars,
+            _ => |_: &mut Scene, _: &NinesAxis, _: &[Placed], _| {},
+        };
         for draw in [draw_intervals, draw_line, draw_markers] {
             for (i, points) in placed.iter().enumerate() {
                 for run in self.runs(points) {
@@ -115,7 +122,29 @@ impl Lines {
                 }
             }
         }
-        page.finish(scene, &self.key(page.language), area.bottom + 60.0)
+        page.finish(
+            scene,
+            &self.key(page.language, intervals),
+            area.bottom + 60.0,
+        )
+    }
+
+    fn intervals(&self, area: &Area) -> Intervals {
+        let Some(numbers) = &self.swept.numbers else {
+            return Intervals::Bars;
+        };
+        let share = |value: f64| (area.axis.x(value) - area.top) / (area.bottom - area.top);
+        let band = |line: usize| -> Band {
+            let points = self
+                .placed(line, area)
+                .into_iter()
+                .map(|placed| placed.found);
+            points
+                .filter(|found| !found.is_bound())
+                .map(|found| [numbers[found.value], share(found.low), share(found.high)])
+                .collect()
+        };
+        Intervals::choose(&Vec::from_iter((0..self.lines.len()).map(band)), true)
     }
 
     fn points(&self) -> impl Iterator<Item = &LinePoint> {
@@ -195,20 +224,13 @@ impl Lines {
         scene.text(name.anchor(Anchor::Middle).bold());
     }
 
-    fn key(&self, language: Language) -> Key {
+    fn key(&self, language: Language, intervals: Intervals) -> Key {
         let mut key = Key::default();
         for (i, line) in self.lines.iter().enumerate() {
             key.add(Picture::Marker(Style::of(i)), &line.service);
         }
         if self.points().any(|found| !found.is_bound()) {
-            let code = match self.swept.is_continuous() {
-                true => "figure-estimate-band",
-                false => "figure-estimate-bar",
-            };
-            key.add_line(
-                Picture::Estimate,
-                text!(code, language, interval = self.interval),
-            );
+            intervals.explain(&mut key, &self.interval, language);
         }
         if self.points().any(LinePoint::is_bound) {
             key.add(Picture::Open, text!("figure-bound", language));
@@ -268,18 +290,19 @@ impl Area {
 }
 
 /// A band, or a bar where a point stands alone.
-fn draw_intervals(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
-    match run {
-        [alone] if alone.found.is_bound() => {}
-        [Placed { x, found }] => {
-            let ends = vec![(*x, axis.x(found.low)), (*x, axis.x(found.high))];
-            scene.path(ends, 2.0, style.colour);
-        }
-        run => {
-            let upper = run.iter().map(|p| (p.x, axis.x(p.found.low)));
-            let lower = run.iter().rev().map(|p| (p.x, axis.x(p.found.high)));
-            scene.veil(upper.chain(lower).collect(), style.colour);
-        }
+fn draw_band(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
+    if run.len() == 1 {
+        return draw_bars(scene, axis, run, style);
+    }
+    let upper = run.iter().map(|p| (p.x, axis.x(p.found.low)));
+    let lower = run.iter().rev().map(|p| (p.x, axis.x(p.found.high)));
+    scene.veil(upper.chain(lower).collect(), style.colour);
+}
+
+fn draw_bars(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
+    for Placed { x, found } in run.iter().filter(|placed| !placed.found.is_bound()) {
+        let ends = vec![(*x, axis.x(found.low)), (*x, axis.x(found.high))];
+        scene.path(ends, if run.len() > 1 { 1.25 } else { 2.0 }, style.colour);
     }
 }
 

@@ -43,7 +43,7 @@ impl<N: Into<String>> From<(N, usize, Shape)> for Series {
     }
 }
 
-/// Input of a chart of several series, which are drawn in their order.
+/// Input of a chart of several series, which are drawn in their order, boxes first.
 #[derive(Clone, Debug)]
 pub(crate) struct SeriesChart {
     pub caption: Caption,
@@ -84,11 +84,7 @@ impl SeriesChart {
         scene.text(title.anchor(Anchor::Middle).bold());
         let place = |x: f64, y: f64| (self.x.place(x, across), self.y.place(y, up));
         let mut key = Key::default();
-        for series in &self.series {
-            if let Some(picture) = series.draw(&mut scene, &place) {
-                key.add(picture, &series.name);
-            }
-        }
+        Series::draw_all(&self.series, &mut scene, &place, &mut key);
         for note in &self.notes {
             key.add_line(Picture::Note, note);
         }
@@ -106,12 +102,31 @@ impl Series {
             .into()
     }
 
-    /// Returns its picture for the key, unless it is empty.
-    pub(super) fn draw(
-        &self,
+    /// Draws boxes under everything else. The key gets the series that have a name, in their order.
+    pub(super) fn draw_all(
+        all: &[Series],
         scene: &mut Scene,
         place: &dyn Fn(f64, f64) -> Point,
-    ) -> Option<Picture> {
+        key: &mut Key,
+    ) {
+        let mut above = Scene::new(scene.width, 0.0);
+        for series in all {
+            let layer = match series.shape {
+                Shape::Boxes(_) => &mut *scene,
+                _ => &mut above,
+            };
+            if let Some(picture) = series
+                .draw(layer, place)
+                .filter(|_| !series.name.is_empty())
+            {
+                key.add(picture, &series.name);
+            }
+        }
+        scene.marks.append(&mut above.marks);
+    }
+
+    /// Returns its picture for the key, unless it is empty.
+    fn draw(&self, scene: &mut Scene, place: &dyn Fn(f64, f64) -> Point) -> Option<Picture> {
         let style = Style::of(self.style);
         match &self.shape {
             Shape::Points(points) => {

@@ -72,12 +72,7 @@ impl Stacked {
                 }
             }
             let place = |x: f64, y: f64| (self.x.place(x, across), scale.place(y, up));
-            for series in all {
-                let picture = series.draw(&mut scene, &place);
-                if let Some(picture) = picture.filter(|_| !series.name.is_empty()) {
-                    key.add(picture, &series.name);
-                }
-            }
+            Series::draw_all(all, &mut scene, &place, &mut key);
             y = up.0 + 40.0;
         }
         let title = self.x.title(across.1 - across.0, page.language);
