@@ -33,11 +33,11 @@ pub fn chart_in(survey: &CapacityAnalysis, language: Language) -> Option<Chart> 
 pub fn side_by_side(surveys: &[CapacityAnalysis], language: Language) -> Option<Chart> {
     let panels = surveys
         .iter()
-        .map(|one| panel(&one.scenario, one, |row| &row.cpu));
+        .map(|survey| panel(&survey.scenario, survey, |row| &row.cpu));
     let title = text!("figure-loads-title", language);
     let mut load = load(title, surveys.first()?, panels.collect(), language);
     load.caption.add(text!("figure-to-peak", language));
-    Some(load.chart()?.in_language(language))
+    Some(load.chart_of_designs()?.in_language(language))
 }
 
 fn load(

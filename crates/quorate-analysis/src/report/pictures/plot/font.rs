@@ -79,20 +79,40 @@ pub(super) fn clip(text: &str, px: f64, bold: bool, max_width: f64) -> String {
     ends[..fitting].last().map(shorter).unwrap_or_default()
 }
 
+/// The parts of a text, each with the space or punctuation after it. Numbers stay whole.
+pub(super) fn words(text: &str) -> Vec<&str> {
+    let mut previous = ' ';
+    let ends_word = |letter: char| {
+        let is_in_number = std::mem::replace(&mut previous, letter).is_ascii_digit();
+        " =_".contains(letter) || (".-".contains(letter) && !is_in_number)
+    };
+    text.split_inclusive(ends_word).collect()
+}
+
 /// `text` in lines of at most `max_width` pixels, broken at spaces. What does not fit is clipped.
 pub(super) fn wrap(text: &str, px: f64, bold: bool, max_width: f64) -> Vec<String> {
     const MOST_LINES: usize = 5;
     let mut lines: Vec<String> = Vec::new();
     // A bound stays with its number.
     let text = text.replace("> ", ">\u{a0}").replace("< ", "<\u{a0}");
+    let fits = |line: &str| width(line, px, bold) <= max_width;
     for word in text.split(' ') {
-        let is_last = lines.len() == MOST_LINES;
-        match lines.last_mut() {
-            Some(line) if is_last || width(&format!("{line} {word}"), px, bold) <= max_width => {
-                line.push(' ');
-                line.push_str(word);
+        // A setting that is too long for any line breaks after its punctuation.
+        let pieces = match word.len() as f64 * px <= max_width || fits(word) {
+            true => vec![word],
+            false => words(word),
+        };
+        for (number, piece) in pieces.into_iter().enumerate() {
+            let (is_last, space) = (
+                lines.len() == MOST_LINES,
+                if number == 0 { " " } else { "" },
+            );
+            match lines.last_mut() {
+                Some(line) if is_last || fits(&format!("{line}{space}{piece}")) => {
+                    line.extend([space, piece])
+                }
+                _ => lines.push(piece.to_owned()),
             }
-            _ => lines.push(word.to_owned()),
         }
     }
     let plain = lines.iter().map(|line| line.replace('\u{a0}', " "));

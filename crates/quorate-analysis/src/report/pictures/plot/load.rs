@@ -5,8 +5,9 @@ use super::chart::Chart;
 use super::font;
 use super::frame::Page;
 use super::key::{Key, Picture};
+use super::names;
 use super::palette::{AXIS, Colour, FAINT_INK, GRID, INK, OTHER, PAPER, fill};
-use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_LINE, TEXT_PX};
 use crate::diagnostic::Language;
 
 const LEFT: f64 = MARGIN + 52.0;
@@ -52,7 +53,7 @@ pub struct Load {
     pub limit: f64,
     /// That in words.
     pub limit_name: String,
-    /// Side by side, or on a narrow page one above the other.
+    /// In rows of up to three; a narrow page has fewer.
     pub panels: Vec<LoadPanel>,
 }
 
@@ -74,37 +75,65 @@ impl Frame {
 impl Load {
     /// Lays the chart out; `None` without work, or with too many rows.
     pub fn chart(&self) -> Option<Chart> {
+        self.chart_titled(|name, language| text!("figure-utilisation", language, name))
+    }
+
+    /// The same where the panels are designs, and the caption names the resource.
+    pub(crate) fn chart_of_designs(&self) -> Option<Chart> {
+        self.chart_titled(|name, _| name.to_owned())
+    }
+
+    fn chart_titled(&self, title: fn(&str, Language) -> String) -> Option<Chart> {
         let rows = self.panels.iter().map(|panel| panel.points.len()).max()?;
         let most = self.most();
         if rows == 0 || rows > MOST || most <= 0.0 || !most.is_finite() {
             return None;
         }
         let data = self.clone();
-        Some(Chart::new(&self.caption, move |page| data.scene(page)))
+        Some(Chart::new(&self.caption, move |page| {
+            data.scene(page, title)
+        }))
     }
 
-    fn scene(&self, page: Page) -> Scene {
+    fn scene(&self, page: Page, title: fn(&str, Language) -> String) -> Scene {
         let (mut scene, mut top) = page.begin(&self.caption);
-        let columns = if page.is_narrow() {
-            1
-        } else {
-            self.panels.len()
+        let count = self.panels.len();
+        let columns = match (page.is_narrow(), count) {
+            (true, ..=4) => 1,
+            (true, _) | (false, 4) => 2,
+            _ => count.min(3),
         };
         let width = (page.right() - LEFT + GAP) / columns as f64 - GAP;
-        let height = page.flexible(if page.is_narrow() { 320.0 } else { 420.0 }, 170.0);
+        let usual = match count {
+            4.. => 240.0,
+            _ if page.is_narrow() => 320.0,
+            _ => 420.0,
+        };
+        let height = page.flexible(usual, 170.0);
+        let titles = Vec::from_iter(
+            self.panels
+                .iter()
+                .map(|panel| title(&panel.name, page.language)),
+        );
+        let titles = names::wrap(&names::borrowed(&titles), width + LEFT - MARGIN);
+        let heading = 16.0 + TEXT_LINE * titles.iter().map(Vec::len).fold(1, usize::max) as f64;
         for (index, panel) in self.panels.iter().enumerate() {
             let left = LEFT + (width + GAP) * (index % columns) as f64;
             let frame = Frame {
                 left,
                 right: left + width,
-                top: top + 34.0,
-                bottom: top + 34.0 + height,
+                top: top + heading,
+                bottom: top + heading + height,
                 most: (1.12 * self.most()).max(1.1),
             };
-            if (index + 1) % columns == 0 {
+            for (number, line) in titles[index].iter().enumerate() {
+                let baseline = top + 16.0 + TEXT_LINE * number as f64;
+                scene.text(Label::new(line, left - LEFT + MARGIN, baseline).bold());
+            }
+            if (index + 1) % columns == 0 || index + 1 == count {
                 top = frame.bottom + 60.0;
             }
-            self.draw_axis(&mut scene, &frame, panel);
+            self.draw_axis(&mut scene, &frame);
             for point in &panel.points {
                 draw_point(&mut scene, &frame, panel.points.len(), point);
             }
@@ -126,7 +155,7 @@ impl Load {
             .fold(0.0, f64::max)
     }
 
-    fn draw_axis(&self, scene: &mut Scene, frame: &Frame, panel: &LoadPanel) {
+    fn draw_axis(&self, scene: &mut Scene, frame: &Frame) {
         let step = step(frame.most);
         let mut at = 0.0;
         while at <= frame.most {
@@ -138,8 +167,6 @@ impl Load {
         }
         let ends = vec![(frame.left, frame.bottom), (frame.right, frame.bottom)];
         scene.path(ends, 1.0, AXIS);
-        let name = text!("figure-utilisation", scene.language, name = panel.name);
-        scene.text(Label::new(name, frame.left - 52.0, frame.top - 18.0).bold());
         let middle = (frame.left + frame.right) / 2.0;
         let name = text!("figure-failed-nodes", scene.language);
         let label = Label::new(name, middle, frame.bottom + 46.0);

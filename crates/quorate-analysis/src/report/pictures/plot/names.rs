@@ -1,7 +1,7 @@
 //! Shortens names so that different ones still look different.
 
 use super::designs::in_order;
-use super::font;
+use super::font::{self, words};
 use super::scene::TEXT_PX;
 
 pub(super) fn borrowed(names: &[String]) -> Vec<&str> {
@@ -49,10 +49,6 @@ pub(super) fn wrap(names: &[&str], room: f64) -> Vec<Vec<String>> {
         titles.push(lines);
     }
     titles
-}
-
-fn words(name: &str) -> Vec<&str> {
-    name.split_inclusive([' ', '=', '_', '-']).collect()
 }
 
 /// The words at which a name departs from the others, with as many around them as fit.
