@@ -34,7 +34,28 @@ pub(super) fn document(scene: &Scene, title: &str, shown: Size) -> Result<String
         shown.shown(scene.height),
         escaped(title)
     );
-    Ok(text.replacen(&drawn, &shown, 1))
+    Ok(with_lines_joined(&text).replacen(&drawn, &shown, 1))
+}
+
+/// Joins consecutive lines of one style into a path: hatching and dashes have thousands of them.
+fn with_lines_joined(document: &str) -> String {
+    let (mut joined, mut last_style) = (String::new(), None);
+    for element in document.lines() {
+        let line = element
+            .strip_prefix("<polyline")
+            .and_then(|rest| rest.split_once("points=\""));
+        match line {
+            Some((style, points)) if last_style == Some(style) => {
+                joined.truncate(joined.len() - "\"/>\n".len());
+                joined.extend(["M", points]);
+            }
+            Some((style, points)) => joined.extend(["<path", style, "d=\"M", points]),
+            None => joined.push_str(element),
+        }
+        joined.push('\n');
+        last_style = line.map(|(style, _)| style);
+    }
+    joined
 }
 
 fn escaped(text: &str) -> String {
@@ -117,6 +138,14 @@ fn rgb(Colour(r, g, b): Colour) -> RGBColor {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_dashes_of_a_line_are_one_element() {
+        let mut scene = Scene::new(10.0, 6.0);
+        scene.dashed(&[(0.0, 1.0), (3.0, 1.0)], &[1.0, 1.0], 1.0, PAPER);
+        let text = document(&scene, "", Size::DEFAULT).unwrap();
+        assert!(text.contains(" d=\"M0,4 4,4 M8,4 12,4 \"/>"), "{text}");
+    }
 
     #[test]
     fn svg_is_shown_at_scene_size_and_names_its_title_safely() {
