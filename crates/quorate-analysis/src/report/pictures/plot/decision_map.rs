@@ -15,6 +15,8 @@ use crate::diagnostic::Language;
 
 /// Darker than any design, also in greyscale.
 const NONE_WILL_DO: Colour = Colour(0x38, 0x38, 0x38);
+/// Half the width of the widest letter in pixels.
+const LETTER: f64 = 8.0;
 const OUTLINE: f64 = 1.25;
 
 /// The verdict at one point. Numbers are indices into [`DecisionMap::designs`].
@@ -155,17 +157,17 @@ impl MapPanel {
 
     /// The centre of the place in a region with the most room around a text, if the text fits.
     fn room_for(&self, half_width: f64, winner: Winner, window: Window) -> Option<Point> {
-        const STEPS: u32 = 40;
+        const STEPS: u32 = 64;
         let (own, corner) = (self.visible_own(), window.at(0.0, 0.0));
         let in_shares = |x: f64, y: f64| window.shares((corner.0 + x, corner.1 - y));
         let fits = |(x, y): Point, margin: f64| {
             let half = in_shares(half_width + margin, 7.0 + margin);
-            let is_inside = |across: f64, up: f64| {
-                self.choices.at(x + across * half.0, y + up * half.1) == Some(winner)
+            let holds = |(found, [bottom, top]): (Winner, [f64; 2])| {
+                found == winner && bottom <= y - half.1 && y + half.1 <= top
             };
             [-1.0, 1.0, 0.0, -0.5, 0.5]
                 .iter()
-                .all(|across| [-1.0, 1.0, 0.0].iter().all(|up| is_inside(*across, *up)))
+                .all(|across| self.choices.spans(x + across * half.0).any(holds))
         };
         let reach = in_shares(half_width + 12.0, 20.0);
         let covers_own = |(x, y): Point| {
@@ -177,11 +179,15 @@ impl MapPanel {
         let share = |step: u32| {
             0.5 + [1.0, -1.0][step as usize % 2] * f64::from(step.div_ceil(2)) / f64::from(STEPS)
         };
-        let (mut best, mut margin) = (None, 2.0);
-        for step in 0..STEPS * STEPS {
-            let centre = (share(step / STEPS), share(step % STEPS));
-            while fits(centre, margin) && fits(centre, 2.0) && !covers_own(centre) {
-                (best, margin) = (Some(centre), 1.15 * margin + 1.0);
+        // A letter may touch the outline, so that thin regions are named too.
+        let (mut best, mut margin) = (None, if half_width < LETTER { -2.0 } else { 2.0 });
+        for x in (0..STEPS).map(share) {
+            for (_, [bottom, top]) in self.choices.spans(x).filter(|span| span.0 == winner) {
+                for centre in [0.5, 0.25, 0.75].map(|part| (x, bottom + part * (top - bottom))) {
+                    while !covers_own(centre) && fits(centre, margin) {
+                        (best, margin) = (Some(centre), 1.15 * margin + 1.0);
+                    }
+                }
             }
         }
         best.map(|(x, y)| window.at(x, y))
@@ -199,7 +205,11 @@ impl MapPanel {
         let half = font::width(text, TEXT_PX, false) / 2.0;
         self.room_for(half, winner, window).is_some_and(|(x, y)| {
             let label = Label::new(text, x, y + 5.0).anchor(Anchor::Middle);
-            scene.text_on(label.colour(ink_on(fill)), fill)
+            let label = label.colour(ink_on(fill));
+            match half < LETTER {
+                true => scene.text_if_free(label.bold()),
+                false => scene.text_on(label, fill),
+            }
         })
     }
 }
@@ -245,7 +255,7 @@ impl DecisionMap {
         let (windows, key_top) = grid.draw(&mut scene, page, top);
         for (panel, window) in self.panels.iter().zip(&windows) {
             panel.draw_regions(&mut scene, *window, &|winner| self.fill(winner));
-            self.draw_simulated(&mut scene, *window);
+            self.draw_ticks(&mut scene, *window);
             panel.draw_own(&mut scene, *window);
         }
         let mut key = self.name_regions(&mut scene, &windows);
@@ -264,8 +274,15 @@ impl DecisionMap {
         }
     }
 
-    fn draw_simulated(&self, scene: &mut Scene, window: Window) {
+    /// The regions cover the grid, so the axes need stronger ticks. Pointers mark simulated values.
+    fn draw_ticks(&self, scene: &mut Scene, window: Window) {
         let Window { across, up } = window;
+        for (x, _) in self.x.ticks(across, scene.language) {
+            scene.path(vec![(x, up.0), (x, up.0 + 5.0)], 1.0, INK);
+        }
+        for (y, _) in self.y.ticks(up, scene.language) {
+            scene.path(vec![(across.0 - 5.0, y), (across.0, y)], 1.0, INK);
+        }
         let below = self.simulated[0]
             .iter()
             .map(|x| ((self.x.position(*x, across), up.0), (0.0, 1.0)));
@@ -283,7 +300,11 @@ impl DecisionMap {
         let designs = (0..).map(Winner::Clear).zip(&self.designs);
         let (mut key, mut letters) = (Key::default(), ('A'..).peekable());
         for (winner, name) in designs.chain([(Winner::NoneWillDo, &none)]) {
-            let (fill, letter) = (self.fill(winner), *letters.peek().unwrap_or(&'?'));
+            let fill = self.fill(winner);
+            let letter = *letters
+                .peek()
+                .filter(|_| winner != Winner::NoneWillDo)
+                .unwrap_or(&'×');
             let (mut appears, mut is_lettered) = (false, false);
             for (panel, window) in self.panels.iter().zip(windows) {
                 if panel.choices.has(&|found| found == winner) {

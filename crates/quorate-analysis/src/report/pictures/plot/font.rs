@@ -4,6 +4,8 @@
 //! the same layout everywhere.
 
 use harfrust::{Buffer, Direction, Font, GlyphId, Script, ShapeOptions, ShaperFont};
+use std::cell::RefCell;
+use std::collections::HashMap;
 use std::sync::LazyLock;
 
 /// The `font-family` of SVG text. Verdana has the same widths as DejaVu Sans.
@@ -54,6 +56,23 @@ pub(super) fn shape(
 ///
 /// A character that the embedded font lacks counts as one em, whichever font draws it later.
 pub(super) fn width(text: &str, px: f64, bold: bool) -> f64 {
+    const MOST_REMEMBERED: usize = 10_000;
+    thread_local! {
+        // Layout measures the same texts again and again, and shaping takes most of its time.
+        static KNOWN: RefCell<HashMap<(String, bool), f64>> = RefCell::default();
+    }
+    KNOWN.with_borrow_mut(|known| {
+        if known.len() >= MOST_REMEMBERED {
+            known.clear();
+        }
+        *known
+            .entry((text.to_owned(), bold))
+            .or_insert_with(|| width_in_ems(text, bold))
+            * px
+    })
+}
+
+fn width_in_ems(text: &str, bold: bool) -> f64 {
     let font = embedded(bold);
     let em = i32::from(font.units_per_em());
     // As Latin, so that the shaper neither reorders nor inserts glyphs.
@@ -65,7 +84,7 @@ pub(super) fn width(text: &str, px: f64, bold: bool) -> f64 {
             _ => f64::from(position.x_advance),
         })
         .sum();
-    units / f64::from(em) * px
+    units / f64::from(em)
 }
 
 /// `text` itself if it fits in `max_width` pixels, otherwise its beginning and an ellipsis.

@@ -3,6 +3,7 @@
 use super::caption::Caption;
 use super::font;
 use super::key::Key;
+use super::names;
 use super::palette::FAINT_INK;
 use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 use crate::diagnostic::Language;
@@ -77,7 +78,8 @@ impl Page {
 
     /// Draws the key from `top` on, and ends the scene below it.
     pub(super) fn finish(self, mut scene: Scene, key: &Key, top: f64) -> Scene {
-        scene.height = (key.draw(&mut scene, top) + BELOW_KEY).ceil();
+        let bottom = key.draw(&mut scene, top);
+        scene.height = (names::footnotes(&mut scene).draw(&mut scene, bottom) + BELOW_KEY).ceil();
         scene
     }
 }

@@ -27,13 +27,19 @@ impl Grid<'_> {
             .ticks((self.height, 0.0), page.language)
             .into_iter()
             .unzip();
-        let labels = names::clip(&names::borrowed(&labels), TEXT_PX, false, 0.25 * page.width);
+        let labels = names::clip(
+            scene,
+            &names::borrowed(&labels),
+            TEXT_PX,
+            false,
+            0.25 * page.width,
+        );
         let widths = labels
             .iter()
             .map(|label| font::width(label, TEXT_PX, false));
         let first_left = MARGIN + widths.fold(16.0, f64::max) + 8.0;
         let width = (page.right() - first_left + GAP) / self.columns as f64 - GAP;
-        let mut titles = names::wrap(&self.titles, width);
+        let mut titles = names::wrap(scene, &self.titles, width);
         titles.resize(titles.len().max(1), Vec::new());
         scene.text(Label::new(self.y.title(page.room(), page.language), MARGIN, top + 12.0).bold());
         let (mut windows, mut free) = (Vec::new(), top + 28.0);

@@ -193,14 +193,20 @@ impl Heat {
         // Every so many rows have a label where not all have room.
         let every = (20.0 / layout.height).ceil() as usize;
         let room = layout.left - MARGIN - 15.0;
-        let labels = names::clip(&names::borrowed(&self.rows.labels), TEXT_PX, false, room);
+        let labels = names::clip(
+            scene,
+            &names::borrowed(&self.rows.labels),
+            TEXT_PX,
+            false,
+            room,
+        );
         for (i, label) in labels.iter().enumerate().step_by(every.max(1)) {
             let y = layout.top + layout.height * (i as f64 + 0.5) + 5.0;
             scene.text(Label::new(label, layout.left - 10.0, y).anchor(Anchor::End));
         }
         let places = self.columns.middles(layout.left, layout.right);
         let widest = (layout.width - 12.0).max(60.0);
-        for (x, label) in spread(&self.columns.labels, &places, widest) {
+        for (x, label) in spread(scene, &self.columns.labels, &places, widest) {
             scene.text_if_free(Label::new(label, x, layout.bottom + 22.0).anchor(Anchor::Middle));
         }
         let middle = scene.width / 2.0;

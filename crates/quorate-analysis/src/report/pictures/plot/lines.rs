@@ -208,6 +208,7 @@ impl Lines {
             scene.path(vec![(*x, area.bottom), (*x, area.bottom + 5.0)], 1.0, AXIS);
         }
         for (x, label) in spread(
+            scene,
             &self.swept.labels,
             &places,
             self.swept.room(area.left, area.right),

@@ -115,7 +115,7 @@ impl Load {
                 .iter()
                 .map(|panel| title(&panel.name, page.language)),
         );
-        let titles = names::wrap(&names::borrowed(&titles), width + LEFT - MARGIN);
+        let titles = names::wrap(&mut scene, &names::borrowed(&titles), width + LEFT - MARGIN);
         let heading = 16.0 + TEXT_LINE * titles.iter().map(Vec::len).fold(1, usize::max) as f64;
         for (index, panel) in self.panels.iter().enumerate() {
             let left = LEFT + (width + GAP) * (index % columns) as f64;

@@ -2,27 +2,33 @@
 
 use super::designs::in_order;
 use super::font::{self, words};
-use super::scene::TEXT_PX;
+use super::key::{Key, Picture};
+use super::scene::{Mark, Scene, TEXT_PX};
 
 pub(super) fn borrowed(names: &[String]) -> Vec<&str> {
     names.iter().map(String::as_str).collect()
 }
 
 /// Each name in at most `room` pixels. Names lose their ends, or else the words that they share.
-/// If that does not keep them apart, they are numbered.
-pub(super) fn clip(names: &[&str], px: f64, bold: bool, room: f64) -> Vec<String> {
+/// If that does not keep them apart, they are numbered and spelled out under the key.
+pub(super) fn clip(
+    scene: &mut Scene,
+    names: &[&str],
+    px: f64,
+    bold: bool,
+    room: f64,
+) -> Vec<String> {
     let distinct = in_order(names.iter().copied());
     let fits = |text: &str| font::width(text, px, bold) <= room;
     let mut shown = Vec::new();
     for attempt in 0..3 {
         shown.clear();
-        for (number, name) in (1..).zip(&distinct) {
-            let text = match attempt {
-                0 => name.to_string(),
-                1 => abridged(name, &distinct, &fits),
-                _ => format!("#{number} {name}"),
-            };
-            shown.push(font::clip(&text, px, bold, room));
+        for name in &distinct {
+            shown.push(match attempt {
+                0 => font::clip(name, px, bold, room),
+                1 => font::clip(&abridged(name, &distinct, &fits), px, bold, room),
+                _ => numbered(scene, name),
+            });
         }
         if in_order(shown.iter().map(String::as_str)).len() == distinct.len() {
             break;
@@ -36,13 +42,41 @@ pub(super) fn clip(names: &[&str], px: f64, bold: bool, room: f64) -> Vec<String
         .collect()
 }
 
+fn numbered(scene: &mut Scene, name: &str) -> String {
+    let place = scene
+        .numbered
+        .iter()
+        .take_while(|known| *known != name)
+        .count();
+    if place == scene.numbered.len() {
+        scene.numbered.push(name.to_owned());
+    }
+    format!("#{}", place + 1)
+}
+
+/// Spells out the numbers that the scene shows in place of names, once.
+pub(super) fn footnotes(scene: &mut Scene) -> Key {
+    let mut key = Key::default();
+    for (number, name) in (1..).zip(std::mem::take(&mut scene.numbered)) {
+        let number = format!("#{number}");
+        if scene
+            .marks
+            .iter()
+            .any(|mark| matches!(mark, Mark::Text(label) if label.text == number))
+        {
+            key.add(Picture::Note, format!("{number}: {name}"));
+        }
+    }
+    key
+}
+
 /// Bold titles in up to three lines each, or else all shortened to one. An empty title has no line.
-pub(super) fn wrap(names: &[&str], room: f64) -> Vec<Vec<String>> {
+pub(super) fn wrap(scene: &mut Scene, names: &[&str], room: f64) -> Vec<Vec<String>> {
     let mut titles = Vec::new();
     for name in names {
         let mut lines = font::wrap(name, TEXT_PX, true, room);
         if lines.len() > 3 || lines.iter().any(|line| line.ends_with('…')) {
-            let clipped = clip(names, TEXT_PX, true, room).into_iter();
+            let clipped = clip(scene, names, TEXT_PX, true, room).into_iter();
             return clipped.map(|line| vec![line]).collect();
         }
         lines.retain(|line| !line.is_empty());
@@ -81,16 +115,17 @@ mod tests {
 
     #[test]
     fn what_differs_is_kept() {
+        let scene = &mut Scene::new(0.0, 0.0);
         let names = [(2, 1000), (2, 2000), (3, 1000)]
             .map(|(nodes, peak)| format!("nodes={nodes}, service.site.demand.peak={peak}/s"));
         assert_eq!(
-            clip(&borrowed(&names), TEXT_PX, false, 150.0)[1],
+            clip(scene, &borrowed(&names), TEXT_PX, false, 150.0)[1],
             "nodes=2, …2000/s"
         );
         let unbroken = ["mmmmmmmmmm1", "mmmmmmmmmm2", "mmmmmmmmmm1"];
         assert_eq!(
-            clip(&unbroken, TEXT_PX, false, 60.0),
-            ["#1 m…", "#2 m…", "#1 m…"]
+            clip(scene, &unbroken, TEXT_PX, false, 60.0),
+            ["#1", "#2", "#1"]
         );
     }
 }

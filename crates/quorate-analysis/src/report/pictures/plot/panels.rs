@@ -64,9 +64,9 @@ pub(crate) struct PanelOptions {
 }
 
 impl PanelOptions {
-    /// Shifted curves would cross in the wrong place.
-    fn may_shift(&self) -> bool {
-        self.marked.is_none() && self.crossings.is_empty()
+    /// Shifted curves would cross in the wrong place, or reach beyond the limits of the axis.
+    fn may_shift(&self, x: &Scale) -> bool {
+        self.marked.is_none() && self.crossings.is_empty() && !x.is_limited()
     }
 
     fn marks(&self, dot: &Dot) -> bool {
@@ -102,7 +102,7 @@ impl Panels {
         let chosen = self.panels.iter().map(|(_, series)| {
             Intervals::choose(
                 &Vec::from_iter(series.iter().map(band)),
-                options.may_shift(),
+                options.may_shift(&self.x),
             )
         });
         match options.bands {
@@ -177,7 +177,7 @@ impl Panels {
     ) {
         let mut runs = Vec::new();
         for (number, dots) in series.iter().enumerate() {
-            let ends = if options.may_shift() {
+            let ends = if options.may_shift(&self.x) {
                 self.aside(ends, number)
             } else {
                 ends
@@ -232,7 +232,7 @@ impl Panels {
         self.joined && self.x.is_continuous() && is_sparse
     }
 
-    /// A label that finds no room clear of the curves moves to the key.
+    /// Unless all labels find room clear of the curves, they move to the key.
     fn draw_crossings(
         &self,
         scene: &mut Scene,
@@ -265,33 +265,34 @@ impl Panels {
                         .is_empty()
                 })
         };
-        let mut letters = 'A'..;
-        for ((x, y), text) in crossings {
-            let around = |text: &str| {
-                [(8.0, 22.0), (-8.0, 22.0), (-8.0, -12.0), (8.0, -12.0)].map(|(dx, dy)| {
-                    Label::new(text, x + dx, y + dy).anchor(if dx > 0.0 {
-                        Anchor::Start
-                    } else {
-                        Anchor::End
-                    })
-                })
-            };
-            if text.trim().is_empty()
-                || around(text)
-                    .into_iter()
-                    .filter(is_clear)
-                    .any(|label| scene.text_if_free(label))
-            {
-                continue;
-            }
-            let letter = letters.next().unwrap_or('?');
-            let places = around(&letter.to_string());
+        let around = |(x, y): Point, text: &str| {
+            [
+                (0.0, 26.0, Anchor::Middle),
+                (6.0, 24.0, Anchor::Start),
+                (-6.0, 24.0, Anchor::End),
+                (-8.0, -12.0, Anchor::End),
+                (8.0, -12.0, Anchor::Start),
+            ]
+            .map(|(dx, dy, anchor)| Label::new(text, x + dx, y + dy).anchor(anchor))
+        };
+        let unlabelled = scene.marks.len();
+        if crossings.iter().all(|(at, text)| {
+            around(*at, text)
+                .into_iter()
+                .filter(is_clear)
+                .any(|label| scene.text_on(label, PAPER))
+        }) {
+            return;
+        }
+        scene.marks.truncate(unlabelled);
+        for (letter, (at, text)) in ('A'..).zip(crossings) {
+            let places = around(at, &letter.to_string());
             for label in places.iter().filter(|label| is_clear(label)).chain(&places) {
                 if scene.text_on(label.clone().bold(), PAPER) {
                     break;
                 }
             }
-            key.add_line(Picture::Letter(letter), text);
+            key.add(Picture::Letter(letter), text);
         }
     }
 

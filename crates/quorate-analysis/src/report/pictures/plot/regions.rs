@@ -139,13 +139,21 @@ impl<T: Copy + PartialEq> Regions<T> {
         runs.any(|run| is_wanted(run.0))
     }
 
+    /// The values along a vertical line, each with its bottom and top; none outside the square.
+    pub(super) fn spans(&self, x: f64) -> impl Iterator<Item = (T, [f64; 2])> {
+        let next = self.columns.partition_point(|column| column.x <= x);
+        let pair = self.columns[..next].last().zip(self.columns.get(next));
+        (0..).map_while(move |run| {
+            let (left, right) = pair?;
+            let part = (x - left.x) / (right.x - left.x);
+            let edge = |run| left.bottom(run) + part * (right.bottom(run) - left.bottom(run));
+            Some((left.runs.get(run)?.0, [edge(run), edge(run + 1)]))
+        })
+    }
+
     /// The value at a point; none outside the square.
     pub(super) fn at(&self, x: f64, y: f64) -> Option<T> {
-        let next = self.columns.partition_point(|column| column.x <= x);
-        let (left, right) = (&self.columns[next.checked_sub(1)?], self.columns.get(next)?);
-        let part = (x - left.x) / (right.x - left.x);
-        let mut pairs = left.runs.iter().zip(&right.runs);
-        let (run, _) = pairs.find(|(from, to)| y <= from.1 + part * (to.1 - from.1))?;
-        (y >= 0.0).then_some(run.0)
+        let (value, [bottom, _]) = self.spans(x).find(|(_, [_, top])| y <= *top)?;
+        (y >= bottom).then_some(value)
     }
 }

@@ -3,6 +3,7 @@
 use super::designs::{Designs, in_order};
 use super::font;
 use super::frame::Page;
+use super::names;
 use super::palette::{FAINT_GRID, PAPER};
 use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 use super::style::Style;
@@ -101,6 +102,8 @@ impl<'a, T: Row> Rows<'a, T> {
     /// Writes design names, with each design's marker if `marked`, and shades every second row as
     /// a guide for the eye.
     pub(super) fn draw_names(&self, scene: &mut Scene, top: f64, marked: bool) {
+        let designs = Vec::from_iter(self.places.iter().map(|place| place.row.design()));
+        let designs = names::clip(scene, &designs, TEXT_PX, false, self.name_room());
         for (i, place) in self.places.iter().enumerate() {
             let middle = top + place.middle;
             if i % 2 == 0 {
@@ -111,15 +114,15 @@ impl<'a, T: Row> Rows<'a, T> {
             if marked {
                 place.style.filled(scene, (MARGIN + 14.0, middle));
             }
-            let name = font::clip(place.row.design(), TEXT_PX, false, self.name_room());
-            scene.text(Label::new(name, MARGIN + INDENT, middle + 5.0));
+            scene.text(Label::new(&designs[i], MARGIN + INDENT, middle + 5.0));
         }
     }
 
     /// Writes service names. They may reach into the data area, so they come after its grid.
     pub(super) fn draw_services(&self, scene: &mut Scene, top: f64) {
-        for (service, y) in &self.groups {
-            let name = font::clip(service, SERVICE_PX, true, self.page.room());
+        let services = Vec::from_iter(self.groups.iter().map(|group| group.0));
+        let services = names::clip(scene, &services, SERVICE_PX, true, self.page.room());
+        for (name, (_, y)) in services.iter().zip(&self.groups) {
             let label = Label::new(name, MARGIN, top + y + 19.0)
                 .px(SERVICE_PX)
                 .bold();

@@ -256,7 +256,7 @@ impl Scale {
             true => 96.0,
             false => (ends.1 - ends.0) * 0.88 / places.len() as f64 - 10.0,
         };
-        for (x, label) in spread(&labels, &places, room.max(60.0)) {
+        for (x, label) in spread(scene, &labels, &places, room.max(60.0)) {
             // A label at the very end must stay clear of the next panel.
             let inside = font::width(&label, TEXT_PX, false) / 2.0 - 13.0;
             let x = if self.is_limited {

@@ -7,6 +7,7 @@
 use super::font;
 use super::palette::{Colour, INK, PAPER, stripes_on};
 use crate::diagnostic::Language;
+use crate::sort::Sort;
 
 /// A point in pixels, x to the right and y downwards from the upper left corner.
 pub(super) type Point = (f64, f64);
@@ -113,6 +114,8 @@ pub(super) struct Scene {
     pub(super) width: f64,
     pub(super) height: f64,
     pub(super) marks: Vec<Mark>,
+    /// Names that had no room and are shown by their numbers.
+    pub(super) numbered: Vec<String>,
     pub(super) language: Language,
 }
 
@@ -122,6 +125,7 @@ impl Scene {
             width,
             height: height.ceil(),
             marks: Vec::new(),
+            numbered: Vec::new(),
             language: Language::English,
         }
     }
@@ -155,10 +159,10 @@ impl Scene {
     /// The same on a patch of colour, so that no line crosses the text.
     pub(super) fn text_on(&mut self, label: Label, patch: Colour) -> bool {
         let ((left, right), y) = (label.extent(), label.baseline);
-        let is_free = self.text_if_free(label);
+        let (place, is_free) = (self.marks.len(), self.text_if_free(label));
         if is_free {
             let patch = Mark::Rectangle((left - 1.0, y - 13.0), (right + 1.0, y + 3.0), patch);
-            self.marks.insert(self.marks.len() - 1, patch);
+            self.marks.insert(place, patch);
         }
         is_free
     }
@@ -173,6 +177,7 @@ impl Scene {
     ) {
         const PITCH: usize = 8;
         let (width, height) = ((to.0 - from.0) as i32, (to.1 - from.1) as i32);
+        let mut stripes = Vec::new();
         for start in (-height..width).step_by(PITCH) {
             let steps = (-start).max(0)..height.min(width - start);
             let points = steps.map(|step| {
@@ -184,9 +189,14 @@ impl Scene {
             let samples = Vec::from_iter(points.map(|point| (point, background(point))));
             for stripe in samples.chunk_by(|a, b| a.1 == b.1) {
                 if let [(first, Some(colour)), .., (last, _)] = stripe {
-                    self.path(vec![*first, *last], 1.1, stripes_on(*colour));
+                    stripes.push((*colour, vec![*first, *last]));
                 }
             }
+        }
+        // In SVG, consecutive lines of one colour share an element.
+        stripes.order_by_key(|(Colour(r, g, b), _)| [*r, *g, *b]);
+        for (colour, ends) in stripes {
+            self.path(ends, 1.1, stripes_on(colour));
         }
     }
 
@@ -263,7 +273,9 @@ impl Scene {
     }
 
     pub(super) fn veil(&mut self, corners: Vec<Point>, colour: Colour) {
-        self.marks.push(Mark::Veil(corners, colour));
+        if !corners.is_empty() {
+            self.marks.push(Mark::Veil(corners, colour));
+        }
     }
 
     /// A straight line in any direction, as a polygon: backends draw thick slanted

@@ -5,6 +5,7 @@ use super::chart::Chart;
 use super::font;
 use super::frame::Page;
 use super::key::{Key, Picture};
+use super::names;
 use super::palette::{FAINT_GRID, FAINT_INK, INK};
 use super::scale::Scale;
 use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
@@ -93,7 +94,14 @@ impl SideBySide {
     }
 
     fn draw_names(&self, scene: &mut Scene, page: Page, (top, pitch): (f64, f64), room: f64) {
-        for (row, name) in self.designs.iter().enumerate() {
+        let designs = names::clip(
+            scene,
+            &names::borrowed(&self.designs),
+            TEXT_PX,
+            true,
+            room + 1.0,
+        );
+        for (row, name) in designs.iter().enumerate() {
             let (from, is_chosen) = (top + pitch * row as f64, self.chosen == Some(row));
             if is_chosen {
                 scene.rectangle(
@@ -102,7 +110,6 @@ impl SideBySide {
                     FAINT_GRID,
                 );
             }
-            let name = font::clip(name, TEXT_PX, true, room + 1.0);
             let label = Label::new(name, MARGIN, from + 0.5 * pitch + 5.0);
             scene.text(if is_chosen { label.bold() } else { label });
         }

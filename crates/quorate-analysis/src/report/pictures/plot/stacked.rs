@@ -5,6 +5,7 @@ use super::chart::Chart;
 use super::font;
 use super::frame::Page;
 use super::key::{Key, Picture};
+use super::names;
 use super::palette::{AXIS, FAINT_INK, GRID};
 use super::scale::Scale;
 use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
@@ -42,9 +43,20 @@ impl Stacked {
             self.marks.iter().partition(|one| one.1.is_empty());
         let marks = || ('a'..).zip(explained.iter().take(Stacked::MAX_MARKS));
         let mut key = Key::default();
+        let titles = Vec::from_iter(
+            self.panels
+                .iter()
+                .map(|(scale, _)| scale.title(f64::INFINITY, page.language)),
+        );
+        let titles = names::clip(
+            &mut scene,
+            &names::borrowed(&titles),
+            TEXT_PX,
+            true,
+            page.room(),
+        );
         for (index, (scale, all)) in self.panels.iter().enumerate() {
-            scene
-                .text(Label::new(scale.title(page.room(), page.language), MARGIN, y + 10.0).bold());
+            scene.text(Label::new(&titles[index], MARGIN, y + 10.0).bold());
             let top = y + if index == 0 { 38.0 } else { 22.0 };
             let up = (top + height, top);
             for (y, text) in scale.ticks(up, page.language) {
@@ -58,11 +70,13 @@ impl Stacked {
                 scene.path(vec![(x, up.0 - 8.0), (x, up.0)], 1.5, FAINT_INK);
             }
             let mut free = 0.0;
-            for (letter, (x, _)) in marks() {
+            for (number, (letter, (x, _))) in marks().enumerate() {
                 let x = self.x.place(*x, across);
                 scene.dashed_vertical(x, up.1, up.0, FAINT_INK);
                 if index == 0 {
-                    let x = x.max(free);
+                    // The later letters need room too.
+                    let last = page.width - TEXT_PX * (marks().count() - number) as f64;
+                    let x = x.max(free).min(last);
                     scene.text(
                         Label::new(letter, x, up.1 - 4.0)
                             .anchor(Anchor::Middle)

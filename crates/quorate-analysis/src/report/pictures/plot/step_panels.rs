@@ -5,6 +5,7 @@ use super::caption::Caption;
 use super::font;
 use super::frame::Page;
 use super::key::Key;
+use super::names;
 use super::palette::{AXIS, FAINT_INK, GRID};
 use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
 use super::style::Style;
@@ -92,8 +93,10 @@ impl StepPanels {
         scene.text(Label::new(&self.share_name, MARGIN, y + 8.0).colour(FAINT_INK));
         y += 14.0;
         let height = page.flexible((480.0 / self.panels.len() as f64).max(130.0), 70.0);
+        let titles = Vec::from_iter(self.panels.iter().map(|panel| &*panel.name));
+        let titles = names::clip(&mut scene, &titles, 15.0, true, right - MARGIN);
         for (number, panel) in (1..).zip(&self.panels) {
-            let name = font::clip(&panel.name, 15.0, true, right - MARGIN);
+            let name = &titles[number - 1];
             scene.text(Label::new(name, MARGIN, y + 18.0).px(15.0).bold());
             let top = y + if panel.name.is_empty() { 14.0 } else { 36.0 };
             let lines = LEGEND_LINE * panel.curves.len() as f64;
@@ -161,6 +164,8 @@ impl StepPanels {
             let name = Label::new(name, *x, top - 6.0).colour(FAINT_INK);
             scene.text(name.anchor(Anchor::End));
         }
+        let names = Vec::from_iter(panel.curves.iter().map(|curve| &*curve.name));
+        let names = names::clip(scene, &names, TEXT_PX, false, legend.name_room);
         for (line, curve) in panel.curves.iter().enumerate() {
             let middle = top + LEGEND_LINE * (line as f64 + 0.5);
             if !curve.steps.is_empty() {
@@ -170,8 +175,7 @@ impl StepPanels {
                     .style
                     .filled(scene, (legend.left + SAMPLE - 6.0, middle));
             }
-            let name = font::clip(&curve.name, TEXT_PX, false, legend.name_room);
-            scene.text(Label::new(name, legend.left + NAMES, middle + 5.0));
+            scene.text(Label::new(&names[line], legend.left + NAMES, middle + 5.0));
             for (cell, x) in curve.cells.iter().zip(&legend.columns) {
                 let cell = Label::new(scene.language.times(cell), *x, middle + 5.0);
                 scene.text(cell.anchor(Anchor::End));

@@ -2,8 +2,8 @@
 //! spaced where they are not.
 
 use super::font;
-
-use super::scene::TEXT_PX;
+use super::names;
+use super::scene::{Scene, TEXT_PX};
 use crate::diagnostic::Language;
 use crate::sort::Sort;
 
@@ -82,17 +82,23 @@ impl Swept {
 
 /// Labels around their places, shortened to `widest`; those that would touch one
 /// placed before are left out, the ends last of all.
-pub(super) fn spread(labels: &[String], places: &[f64], widest: f64) -> Vec<(f64, String)> {
+pub(super) fn spread(
+    scene: &mut Scene,
+    labels: &[String],
+    places: &[f64],
+    widest: f64,
+) -> Vec<(f64, String)> {
     let mut order: Vec<usize> = (0..labels.len().min(places.len())).collect();
     order.order_by(|a, b| places[*a].total_cmp(&places[*b]));
     if order.len() > 2 {
         let last = order.remove(order.len() - 1);
         order.insert(1, last);
     }
+    let labels = names::clip(scene, &names::borrowed(labels), TEXT_PX, false, widest);
     let mut taken: Vec<(f64, f64)> = Vec::new();
     let mut kept = Vec::new();
     for at in order {
-        let label = font::clip(&labels[at], TEXT_PX, false, widest);
+        let label = labels[at].clone();
         let half = font::width(&label, TEXT_PX, false) / 2.0 + 5.0;
         let (from, to) = (places[at] - half, places[at] + half);
         if taken.iter().all(|(a, b)| to <= *a || *b <= from) {
@@ -139,7 +145,7 @@ mod tests {
     fn crowded_labels_give_way_to_the_ends() {
         let labels: Vec<String> = (0..100).map(|n| n.to_string()).collect();
         let places: Vec<f64> = (0..100).map(|n| 5.0 * f64::from(n)).collect();
-        let kept = spread(&labels, &places, 100.0);
+        let kept = spread(&mut Scene::new(0.0, 0.0), &labels, &places, 100.0);
         assert!(kept.len() > 5 && kept.len() < 40);
         assert!(kept.iter().any(|(_, label)| label == "99"));
     }

@@ -2,7 +2,11 @@
 //! on the page and on no other text. Set `QUORATE_PLOT_GALLERY` to a directory to
 //! keep the files and look at them.
 
+mod decisions;
+mod long_names;
+
 use std::path::PathBuf;
+use std::sync::LazyLock;
 
 use super::scene::{Mark, Scene};
 use super::size::{Length, Size};
@@ -385,6 +389,8 @@ fn sweeps() -> Vec<(&'static str, Option<Chart>)> {
     ]
 }
 
+static GALLERY: LazyLock<Vec<(&str, Chart)>> = LazyLock::new(gallery);
+
 /// Every chart worth a look, by file name.
 fn gallery() -> Vec<(&'static str, Chart)> {
     let zeros = |mut chart: Availability, high: f64| {
@@ -465,6 +471,8 @@ fn gallery() -> Vec<(&'static str, Chart)> {
     charts
         .into_iter()
         .chain(sweeps())
+        .chain(decisions::charts())
+        .chain(long_names::charts())
         .map(|(name, chart)| (name, chart.expect(name)))
         .collect()
 }
@@ -475,7 +483,7 @@ fn size(width: &str, height: &str) -> Size {
 
 /// The gallery at the default size, in one and two journal columns, and as low as it gets.
 fn scenes() -> impl Iterator<Item = (String, Scene)> {
-    gallery().into_iter().flat_map(|(name, chart)| {
+    GALLERY.iter().flat_map(|(name, chart)| {
         [("", ""), ("85mm", ""), ("170mm", ""), ("85mm", "1mm")].map(|(width, height)| {
             (
                 format!("{name} {width} {height}"),
@@ -543,10 +551,19 @@ fn boxes(scene: &Scene) -> Vec<(String, [f64; 4])> {
 }
 
 #[test]
-fn every_text_lies_on_the_page_and_on_no_other() {
+fn every_text_is_legible_and_lies_on_the_page_and_on_no_other() {
     let mut faults = Vec::new();
     for (name, scene) in scenes() {
+        let is_small = |mark: &Mark| matches!(mark, Mark::Text(label) if label.px < 14.0);
+        assert!(!scene.marks.iter().any(is_small), "{name}");
         let boxes = boxes(&scene);
+        // In these charts similar names follow each other, and no name follows itself.
+        if name.starts_with("long-") {
+            let shortened = Vec::from_iter(boxes.iter().filter(|(text, _)| text.contains('…')));
+            for pair in shortened.windows(2).filter(|pair| pair[0].0 == pair[1].0) {
+                faults.push(format!("{name}: two names read {:?}", pair[0].0));
+            }
+        }
         for (i, (text, b)) in boxes.iter().enumerate() {
             let inside = b[0] >= 0.0 && b[1] >= 0.0;
             let inside = inside && b[2] <= scene.width && b[3] <= scene.height;
@@ -562,17 +579,6 @@ fn every_text_lies_on_the_page_and_on_no_other() {
         }
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));
-}
-
-#[test]
-fn text_is_never_smaller_than_fourteen_pixels() {
-    for (name, scene) in scenes() {
-        for mark in &scene.marks {
-            if let Mark::Text(label) = mark {
-                assert!(label.px >= 14.0, "{name}: {:?}", label.text);
-            }
-        }
-    }
 }
 
 /// The colours of the discs, squares and lines that a chart draws.
@@ -640,7 +646,7 @@ fn the_whole_gallery_can_be_written() {
     });
     std::fs::create_dir_all(&dir).unwrap();
     // Drawing all of it takes a while; without a reader the main charts are enough.
-    for (name, chart) in gallery() {
+    for (name, chart) in GALLERY.iter() {
         if kept.is_some() || !name.contains('-') {
             let written = chart.write(&dir, name).unwrap();
             assert!(std::fs::metadata(written.png).unwrap().len() > 5_000);

@@ -5,6 +5,7 @@ use super::chart::Chart;
 use super::font;
 use super::frame::Page;
 use super::key::{Key, Picture};
+use super::names;
 use super::palette::INK;
 use super::scale::Scale;
 use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
@@ -70,6 +71,8 @@ impl Tornado {
         let across = (MARGIN + beside + value_room, page.right() - value_room);
         self.scale.draw_across(&mut scene, across, bottom, bottom);
         let middle = self.scale.place(self.middle, across);
+        let paths = Vec::from_iter(self.swings.iter().map(|swing| &*swing.path));
+        let paths = names::clip(&mut scene, &paths, TEXT_PX, true, name_room);
         for (row, swing) in self.swings.iter().enumerate() {
             let (from, to) = (
                 top + pitch * row as f64 + above,
@@ -81,20 +84,27 @@ impl Tornado {
             } else {
                 y + 5.0
             };
-            let name = font::clip(&swing.path, TEXT_PX, true, name_room);
-            scene.text(Label::new(name, MARGIN, baseline).bold());
+            scene.text(Label::new(&paths[row], MARGIN, baseline).bold());
             let sides = [
                 (Anchor::End, -8.0, self.more_is_better),
                 (Anchor::Start, 8.0, !self.more_is_better),
             ];
-            for ((mean, value), (anchor, gap, is_worst)) in swing.ends.iter().zip(sides) {
+            let values = names::clip(
+                &mut scene,
+                &[&swing.ends[0].1, &swing.ends[1].1],
+                TEXT_PX,
+                false,
+                value_room,
+            );
+            for (((mean, _), value), (anchor, gap, is_worst)) in
+                swing.ends.iter().zip(values).zip(sides)
+            {
                 let x = self.scale.place(*mean, across);
                 let (left, right) = (x.min(middle), x.max(middle));
                 match is_worst {
                     true => scene.hatched((left, y - half), (right, y + half), worse),
                     false => scene.rectangle((left, y - half), (right, y + half), better),
                 }
-                let value = font::clip(value, TEXT_PX, false, value_room);
                 let end = if gap < 0.0 { left } else { right };
                 scene.text(Label::new(value, end + gap, y + 5.0).anchor(anchor));
             }
