@@ -57,12 +57,15 @@ fn numbered(scene: &mut Scene, name: &str) -> String {
 /// Spells out the numbers that the scene shows in place of names, once.
 pub(super) fn footnotes(scene: &mut Scene) -> Key {
     let mut key = Key::default();
+    // Readers can count to a number that an axis skips, but a long list would bury the chart.
+    let is_short = scene.numbered.len() <= 24;
     for (number, name) in (1..).zip(std::mem::take(&mut scene.numbered)) {
         let number = format!("#{number}");
-        if scene
-            .marks
-            .iter()
-            .any(|mark| matches!(mark, Mark::Text(label) if label.text == number))
+        if is_short
+            || scene
+                .marks
+                .iter()
+                .any(|mark| matches!(mark, Mark::Text(label) if label.text == number))
         {
             key.add(Picture::Note, format!("{number}: {name}"));
         }
