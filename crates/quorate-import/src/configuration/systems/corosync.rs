@@ -247,7 +247,7 @@ pub fn write(draft: &mut Draft<'_>, machines: &[usize], pairs_use_two_node: bool
             "assumed: two nodes without a `quorum` section",
         );
     } else if pairs_use_two_node && machines.len() > 2 {
-        protocol.put(
+        protocol.table.put(
             "quorum.two_node",
             "false",
             "becomes true if the cluster is resized to two nodes",
