@@ -54,6 +54,15 @@ pub(crate) struct Offer {
 }
 
 impl Offer {
+    fn with_certain_losses(&self) -> Offer {
+        let certain = |found: Estimate| Estimate::exact(found.estimate, found.confidence);
+        let lost = self.lost.map(|lost| LostWrites {
+            data_loss_events: certain(lost.data_loss_events),
+            lost_seconds: certain(lost.lost_seconds),
+        });
+        Offer { lost, ..*self }
+    }
+
     /// Whether its lost writes rule it out beside another offer, whatever the prices.
     pub fn yields_to(&self, other: &Offer) -> bool {
         !self.may_lose
@@ -88,7 +97,7 @@ impl Rule {
     }
 
     /// Another design that is chosen if one `excess` over the chosen design lies at an end of its
-    /// interval.
+    /// interval, or if the estimates of lost writes are right although their intervals overlap.
     pub fn close_rival(
         self,
         offers: &[Offer],
@@ -96,7 +105,7 @@ impl Rule {
     ) -> Option<usize> {
         let chosen = self.choose(offers)?;
         let mut others = (0..offers.len()).filter(|place| offers[*place].design != chosen);
-        others.find_map(|place| {
+        let by_downtime = others.find_map(|place| {
             let excess = excess(offers[place].design);
             // Equal downtime on the same random numbers is a tie, which no longer run would break.
             if excess.estimate == 0.0 && offers[place].share > 0.0 {
@@ -107,6 +116,10 @@ impl Rule {
                 shifted[place].share += end - excess.estimate;
                 self.choose(&shifted).filter(|other| *other != chosen)
             })
+        });
+        by_downtime.or_else(|| {
+            let certain = Vec::from_iter(offers.iter().map(Offer::with_certain_losses));
+            self.choose(&certain).filter(|other| *other != chosen)
         })
     }
 }
@@ -155,6 +168,18 @@ mod tests {
         assert_eq!(choice(124.0, false), Some(1));
         assert_eq!(choice(126.0, false), Some(0));
         assert_eq!(choice(124.0, true), Some(0));
+    }
+
+    #[test]
+    fn larger_losses_that_the_sample_cannot_confirm_make_a_close_call() {
+        let both = offers(&[100.0, 100.0]);
+        let mut both = [losing(both[0], 1.0, 50.0), losing(both[1], 1.0, 0.01)];
+        both[0].lost.as_mut().unwrap().lost_seconds.low = 0.5;
+        assert_eq!(Rule::Cheapest.choose(&both), Some(0));
+        assert_eq!(
+            Rule::Cheapest.close_rival(&both, |_| Estimate::exact(0.0, 0.95)),
+            Some(1)
+        );
     }
 
     fn any_offers() -> impl Strategy<Value = Vec<Offer>> {
