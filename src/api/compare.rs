@@ -32,6 +32,10 @@ use serde_json::{Value, json};
 use std::fmt;
 use std::path::PathBuf;
 
+/// Among more designs a close call is only marked, unless there are targets. The largest is often one of
+/// the rivals, and four times its work would take longer than all the rest.
+const MAX_SHARPENED: usize = 4;
+
 /// Options of [`compare`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -261,6 +265,13 @@ pub fn compare(
     let mut decision = decide(&outcomes);
     let doubtful = decision
         .as_ref()
+        .filter(|decision| {
+            designs.len() <= MAX_SHARPENED
+                || decision
+                    .designs
+                    .iter()
+                    .any(|design| design.targets.is_some())
+        })
         .map(Decision::in_doubt)
         .unwrap_or_default();
     let mut is_sharper = false;
