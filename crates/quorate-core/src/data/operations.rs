@@ -32,6 +32,17 @@ pub struct Operations {
     pub discovery: Option<Discovery>,
     pub switchover: Option<Switchover>,
     pub disables: Option<[String; 2]>,
+    pub failover: Option<Failover>,
+}
+
+/// The signals that show that a system has given a node up.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Failover {
+    pub role: Option<String>,
+    pub enters: Option<String>,
+    pub leaves: Option<String>,
+    pub is_coordinator: bool,
 }
 
 /// Daemons that tell clients where the primary is.

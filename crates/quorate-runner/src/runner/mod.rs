@@ -23,6 +23,7 @@ pub mod failover;
 pub mod failover_loss;
 pub mod failover_time;
 mod failure;
+pub mod false_failovers;
 pub mod forecast;
 pub mod forecaster;
 pub mod incidents;
