@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
@@ -366,6 +366,8 @@ class Point:
     values: dict[str, Any]
     """The swept values by their path, as they were given."""
     run: Run
+    cells: list[dict[str, Any]] = field(default_factory=list, repr=False)
+    """For each service, the optional columns of `sweep.csv`, such as `recommended`."""
 
     def __getitem__(self, service: str) -> Service:
         return self.run[service]
@@ -405,7 +407,9 @@ class Sweep(Table):
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
         rows = (row for point in self for row in _rows(point.run, point.values))
-        return _columns(rows)
+        columns = _columns(rows)
+        optional = columns_of([cells for point in self for cells in point.cells])
+        return columns | {name: cells for name, cells in optional.items() if name not in columns}
 
     def _cells(self) -> tuple[list[str], list[list[str]]]:
         rows = [

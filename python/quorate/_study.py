@@ -13,7 +13,16 @@ if TYPE_CHECKING:
     import pandas as pd
     import pyarrow as pa
 
-_UNITS = {"_s": "s", "_s_per_year": "s/year", "_per_year": "1/year"}
+# By the end of a measure's name; the first match counts.
+_UNITS = {
+    "_s": "s",
+    "_s_per_year": "s/year",
+    "_seconds_per_year": "s/year",
+    "cost_per_year": "",
+    "tolerated": "",
+    "in_sequence": "",
+    "_per_year": "1/year",
+}
 
 
 @dataclass(frozen=True)
@@ -65,6 +74,8 @@ class Study:
     def estimate(self, row: int, measure: str) -> Estimate:
         """Return one measure of a row (counted from 0), with its confidence interval and unit."""
         ends = {"estimate": "", "low": "_low", "high": "_high"}
+        if f"{measure}_low" not in self.table.column_names:
+            ends = dict.fromkeys(ends, "")  # an exact figure
         raw = {key: self.table[measure + end][row].as_py() for key, end in ends.items()}
         unit = next((unit for end, unit in _UNITS.items() if measure.endswith(end)), "share")
         return Estimate.read(raw | {"confidence": self.table["confidence"][row].as_py()}, unit)

@@ -109,6 +109,8 @@ impl Call<'_> {
                 let mut json = json!(sweep);
                 for (index, point) in sweep.points.iter().enumerate() {
                     json["points"][index]["run"]["curves"] = json!(point.run.as_ref().map(curves));
+                    json["points"][index]["cells"] =
+                        point.rows.iter().map(api::Row::extras_as_json).collect();
                 }
                 Answer::new(&json, String::new())
             }

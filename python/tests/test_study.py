@@ -111,3 +111,10 @@ def test_dask_gives_the_same_bytes_although_a_worker_dies(study, tmp_path):
     assert seen == list(range(1, 9)), "the second call finds all shards"
     for name in ("sweep.csv", "sweep.parquet", "study.html"):
         assert (tmp_path / "dask" / name).read_bytes() == (tmp_path / "alone" / name).read_bytes()
+
+
+def test_a_sweep_has_costs_and_the_recommended_size(pair):
+    swept = quorate.sweep(pair, {"nodes": [1, 2], "downtime_cost": ["0/h", "1M/h"]})
+    columns = swept.columns()
+    assert columns["cost_per_year"] == [3500, 3500, 7000, 7000]
+    assert columns["recommended"] == [True, False, False, True]

@@ -7,6 +7,7 @@
 use super::observer::Silent;
 use super::{Design, Diagnostic, EngineName, Progress, SimulationOptions};
 use quorate_core::scenario::read;
+use quorate_core::scenario::study::axis;
 use quorate_runner::runner::evaluator::Evaluator;
 use quorate_runner::runner::request::Request;
 use quorate_runner::runner::{RunConfig, RunError, RunOutcome};
@@ -145,15 +146,7 @@ fn warnings(
 
 /// Sizes, labels, prices and data sets appear in results, whether or not they change a figure.
 fn is_visible(path: &str) -> bool {
-    [
-        "nodes",
-        "witness",
-        "name",
-        "description",
-        "arithmetic",
-        "downtime_cost",
-    ]
-    .contains(&path)
+    ["nodes", "witness", "name", "description", "arithmetic"].contains(&path)
         || path.ends_with(".count")
         || path.starts_with("claim.")
         || path.starts_with("data.")
@@ -162,8 +155,8 @@ fn is_visible(path: &str) -> bool {
 
 /// Whether a setting changes a cost or a verdict, but nothing that is simulated.
 pub(super) fn only_judges(path: &str) -> bool {
-    ["recovery_deadline", "rpo", "target"].contains(&path)
-        || path.ends_with(".price")
+    ["recovery_deadline", "rpo"].contains(&path)
+        || axis::only_judges(path)
         || path.ends_with(".rpo")
 }
 

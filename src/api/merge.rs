@@ -96,7 +96,7 @@ pub fn merge_into(
     let settings = settings::of_sources(&names, &DesignOptions::default(), options);
     Ok(Sweep {
         figures,
-        ..host.into_sweep(&batch, interrupted, settings)
+        ..host.into_sweep(&batch, &store, interrupted, settings)
     })
 }
 

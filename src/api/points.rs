@@ -4,13 +4,16 @@
 use super::{Columns, Diagnostic, Error, Progress, Row, RunOutcome, Settings, SweepTable, run};
 use crate::study::batch::{Batch, Point, Show};
 use crate::study::store::Store;
-use crate::study::{Host, publish};
+use crate::study::twins::Twins;
+use crate::study::{Host, choice, publish};
 use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_analysis::report::files::sweep::remembered;
+use quorate_analysis::report::files::sweep_extras::Extra;
 use quorate_runner::runner::Failure;
 use quorate_runner::runner::outcome::SCHEMA;
 use serde::Serialize;
 use serde::ser::SerializeStruct;
+use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, PoisonError};
@@ -23,6 +26,12 @@ pub struct Sweep {
     pub schema: u32,
     /// The finished points in their order; empty if a [`PointSink`] has received them.
     pub points: Vec<SweepPoint>,
+    /// The numbers of the points that win among the sizes at their other values.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub recommended: Vec<usize>,
+    /// Those of them that sampling error could displace.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub close_calls: Vec<usize>,
     /// Whether it was stopped before all points were finished.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub interrupted: bool,
@@ -111,7 +120,7 @@ pub trait PointSink {
         Ok(())
     }
 
-    /// Called for each finished point, in their order.
+    /// Called for each finished point, in their order. The column `recommended` is still empty.
     fn point(&mut self, _point: SweepPoint) -> Result<(), Error> {
         Ok(())
     }
@@ -125,6 +134,21 @@ pub trait PointSink {
 impl PointSink for Vec<SweepPoint> {
     fn point(&mut self, point: SweepPoint) -> Result<(), Error> {
         self.push(point);
+        Ok(())
+    }
+
+    fn end(&mut self, rows: &FinishedRows<'_>) -> Result<(), Error> {
+        if rows.store.survey.is_some() {
+            // The list may also hold the points of an earlier call.
+            let count = rows
+                .chosen
+                .iter()
+                .filter(|index| rows.store.has(**index))
+                .count();
+            for point in self.iter_mut().rev().take(count) {
+                point.rows = rows.store.rows(point.point - 1)?;
+            }
+        }
         Ok(())
     }
 }
@@ -156,6 +180,17 @@ impl FinishedRows<'_> {
     #[cfg(feature = "terminal")]
     pub(crate) fn space(&self) -> (&dyn crate::study::points::Points, &Columns) {
         (self.batch.points, &self.batch.columns)
+    }
+
+    #[cfg(feature = "terminal")]
+    pub(crate) fn survey(&self) -> Option<&quorate_analysis::analysis::decision::survey::Survey> {
+        self.store.survey.as_ref()
+    }
+
+    /// Writes the rows of the requested points as CSV, without a header.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn write_csv(&self, to: &mut dyn Write) -> io::Result<()> {
+        self.store.write_rows(self.chosen, to)
     }
 
     /// Names the points that an earlier model computed.
@@ -233,7 +268,7 @@ pub(super) fn compute(
 ) -> Result<bool, Error> {
     sink.begin(&batch.columns)?;
     let wants_points = sink.wants_points();
-    if wants_points {
+    if wants_points && !batch.columns.has(Extra::Choice) && !Twins::of(batch.points).exist() {
         store.forget_new_points();
     }
     let mut refusal = None;
@@ -245,7 +280,10 @@ pub(super) fn compute(
         })
     };
     let computed = batch.compute(chosen, store, host, wants_points.then_some(show));
+    // The rows are saved whatever becomes of the choice.
+    let chosen_size = choice::make(batch, store, host);
     store.save()?;
+    chosen_size?;
     publish::renew(batch.points, store, with_parquet)?;
     if let Some(error) = refusal {
         return Err(error);
@@ -305,8 +343,24 @@ impl<'a> Collector<'a> {
     }
 
     /// A result without points and figures.
-    pub fn into_sweep(self, batch: &Batch<'_>, interrupted: bool, settings: Settings) -> Sweep {
+    pub fn into_sweep(
+        self,
+        batch: &Batch<'_>,
+        store: &Store<'_>,
+        interrupted: bool,
+        settings: Settings,
+    ) -> Sweep {
+        let verdicts = store.survey.iter().flat_map(|survey| survey.verdicts());
+        let winners = BTreeMap::from_iter(
+            verdicts.filter_map(|(index, wins, is_close)| wins.then_some((index + 1, is_close))),
+        );
         Sweep {
+            recommended: winners.keys().copied().collect(),
+            close_calls: winners
+                .keys()
+                .copied()
+                .filter(|point| winners[point])
+                .collect(),
             schema: SCHEMA,
             points: Vec::new(),
             interrupted,

@@ -104,9 +104,16 @@ pub fn reproduce(
     }
     let index = indices[options.position(indices.len())?];
     let point = batch.point(index, &host)?;
+    let stored = store.rows(index)?;
     let (agrees, verdict) = match store.has(index) {
         false => (None, Diagnostic::note("reproduce-not-saved")),
-        true if store.rows(index)? == point.rows => {
+        true if stored.len() == point.rows.len()
+            && point
+                .rows
+                .iter()
+                .zip(&stored)
+                .all(|(row, stored)| row.reproduces(stored)) =>
+        {
             (Some(true), Diagnostic::note("reproduce-agrees"))
         }
         true => (Some(false), Diagnostic::warning("reproduce-differs")),

@@ -130,6 +130,6 @@ fn compute(
     };
     Ok(Sweep {
         figures,
-        ..host.into_sweep(&batch, interrupted, settings)
+        ..host.into_sweep(&batch, &store, interrupted, settings)
     })
 }

@@ -4,16 +4,22 @@ use super::observer::Silent;
 use super::{EngineName, Error, Progress, Source, StudyCost, StudyOptions, study};
 use crate::study::batch::Batch;
 use crate::study::store::Plan;
+use crate::study::twins::Twins;
+use cpu_time::ProcessTime;
 use quorate_runner::runner::outcome::SCHEMA;
 use quorate_runner::runner::request::Request;
 use quorate_runner::runner::{Failure, parallel};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Points that are timed at most.
 const MAX_SAMPLES: usize = 24;
-/// No further point is timed after this long.
+/// Points differ in size, so this many are timed in any case. No further one is after this CPU time.
+const MIN_SAMPLES: usize = 3;
 const TIME_LIMIT: Duration = Duration::from_secs(5);
-/// Replications of a timed point at most: one thread's chunk, so that wall time is CPU time.
+/// A point with up to this many replications is computed in full: its forecast and its refinement do not
+/// grow in proportion to them.
+const FULL_REPLICATIONS: u64 = 1000;
+/// The time of any other is extrapolated from this many.
 const PILOT_REPLICATIONS: u64 = 16;
 /// Multiples of the golden ratio spread the sample without following any axis of a grid.
 const GOLDEN_RATIO: f64 = 0.618_033_988_75;
@@ -27,48 +33,64 @@ pub fn study_cost(
 ) -> Result<StudyCost, Error> {
     let opened = study::open(source, options)?;
     let progress = &Silent(progress);
-    let plans = opened.batch().check(progress)?;
-    let (study, count, start) = (&opened.study, plans.len(), Instant::now());
+    let mut batch = opened.batch();
+    let plans = batch.check(progress)?;
+    let (study, count, start) = (&opened.study, plans.len(), ProcessTime::now());
+    let simulated = Twins::of(study).first;
     let (mut tried, mut cpu_s, mut bytes) = (0, 0.0, 0.0);
-    while tried == 0 || (tried < MAX_SAMPLES.min(count) && start.elapsed() < TIME_LIMIT) {
-        let index = ((tried as f64 * GOLDEN_RATIO).fract() * count as f64) as usize;
-        let (seconds, size) = sample(opened.batch(), index, &plans[index], progress)?;
+    while tried < MAX_SAMPLES.min(simulated.len())
+        && (tried < MIN_SAMPLES || start.elapsed() < TIME_LIMIT)
+    {
+        let index = simulated
+            [((0.5 + tried as f64 * GOLDEN_RATIO).fract() * simulated.len() as f64) as usize];
+        let trial = Batch {
+            columns: batch.columns.clone(),
+            ..batch
+        };
+        let (seconds, size) = sample(trial, index, &plans[index], progress)?;
         (tried, cpu_s, bytes) = (tried + 1, cpu_s + seconds, bytes + size as f64);
     }
-    let scale = count as f64 / tried as f64;
     let paths = study.paths().zip(study.values());
     Ok(StudyCost {
         schema: SCHEMA,
         study: study.name.clone(),
         points: count,
         rows: plans.iter().map(|plan| plan.services.len()).sum(),
-        cpu_s: cpu_s * scale,
-        csv_bytes: (bytes * scale).round(),
+        cpu_s: cpu_s * simulated.len() as f64 / tried as f64,
+        csv_bytes: (bytes * count as f64 / tried as f64).round(),
         points_tried: tried,
         paths: (paths.map(|(path, values)| (path.to_owned(), values.len()))).collect(),
         threads: parallel::current_num_threads(),
     })
 }
 
-/// The seconds and the bytes of a point, from its first replications.
+/// The CPU seconds and the bytes of a point.
 fn sample(
     mut batch: Batch<'_>,
     index: usize,
     plan: &Plan,
     progress: &dyn Progress,
 ) -> Result<(f64, usize), Failure> {
-    let (asked, few) = (
-        batch.request,
-        plan.making.replications.clamp(1, PILOT_REPLICATIONS),
+    let asked = batch.request;
+    let is_full = asked.rel_err.is_none() && plan.making.replications <= FULL_REPLICATIONS;
+    let few = plan.making.replications.clamp(
+        1,
+        if is_full {
+            FULL_REPLICATIONS
+        } else {
+            PILOT_REPLICATIONS
+        },
     );
     let limit = asked.effort(&batch.scenario(index)?, u64::MAX).limit;
     let mut timed = |replications| {
-        batch.request = Request {
-            replications: Some(replications),
-            rel_err: None,
-            ..asked
-        };
-        let began = Instant::now();
+        if !is_full {
+            batch.request = Request {
+                replications: Some(replications),
+                rel_err: None,
+                ..asked
+            };
+        }
+        let began = ProcessTime::now();
         batch
             .point(index, progress)
             .map(|point| (point.rows, began.elapsed().as_secs_f64()))

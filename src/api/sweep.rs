@@ -8,6 +8,7 @@ use crate::study::grid::Grid;
 use crate::study::points::Points;
 use crate::study::publish;
 use crate::study::store::Store;
+use crate::study::twins::Twins;
 use quorate_analysis::report::files::sweep::Columns;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
@@ -26,7 +27,8 @@ pub struct SweepOptions {
     pub simulation: SimulationOptions,
     /// Compute only these points, counted from 1, such as `"3,7"` or `"10..19"`.
     pub points: Option<String>,
-    /// Compute only part K of N, counted from 1: every Nth point.
+    /// Compute only part K of N, counted from 1: every Nth point. Points that differ only in prices
+    /// and targets count as one.
     pub shard: Option<(usize, usize)>,
     /// A folder for `sweep.csv` and figures. Points that it already has are not computed again.
     pub out: Option<PathBuf>,
@@ -53,7 +55,7 @@ impl SweepOptions {
             (Some(list), None) => grid.select(list).map_err(Error::invalid)?,
             (None, shard) => {
                 let (part, parts) = shard.unwrap_or((1, 1));
-                (part - 1..grid.count()).step_by(parts).collect()
+                Twins::of(&grid).points_of(|simulation| simulation % parts == part - 1)
             }
         };
         Ok((grid, chosen))
@@ -104,5 +106,5 @@ pub fn sweep_into(
         publish::sweep_assuming(&grid, &store, &host, &|| batch.assumed())?;
     }
     let settings = settings::of_sources(&[source.name()], &DesignOptions::default(), options);
-    Ok(host.into_sweep(&batch, interrupted, settings))
+    Ok(host.into_sweep(&batch, &store, interrupted, settings))
 }

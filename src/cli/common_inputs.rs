@@ -6,6 +6,7 @@ use quorate_analysis::report::files::json::Settings;
 use quorate_core::diagnostic::message;
 use quorate_core::scenario::overrides::WITNESS;
 use quorate_core::scenario::size::Size;
+use quorate_core::scenario::study::axis::DOWNTIME_COST;
 use quorate_core::scenario::{amount, units};
 use serde_json::Value;
 
@@ -32,7 +33,7 @@ impl Input {
 }
 
 /// In the order in which they apply. A witness copies the times of its peers.
-const INPUTS: [Input; 8] = [
+const INPUTS: [Input; 9] = [
     Input {
         id: "mtbf=",
         flag: "mtbf",
@@ -89,6 +90,13 @@ const INPUTS: [Input; 8] = [
         help: "Requests that one server handles at most, e.g. 1500/s",
         read: rate,
     },
+    Input {
+        id: "downtime_cost=",
+        flag: "downtime-cost",
+        value: "AMOUNT/TIME",
+        help: "What downtime costs in EUR, e.g. 10/h,100k/h; more prices take no more simulation",
+        read: price,
+    },
 ];
 
 /// Adds the flags to a command that takes overrides, except those that it has with a meaning of its own.
@@ -100,7 +108,9 @@ pub(super) fn add(command: Command) -> Command {
     };
     let wanted = INPUTS
         .iter()
-        .filter(|input| has("set") && has("profile") && !has(input.flag));
+        .filter(|input| has("set") && has("profile") && !has(input.flag))
+        // Other commands have this option with a currency, or no use for it.
+        .filter(|input| input.path() != DOWNTIME_COST || command.get_name() == "sweep");
     let arguments = Vec::from_iter(wanted.map(|input| {
         let read = input.read;
         Arg::new(input.id)
@@ -224,4 +234,10 @@ fn rate(text: &str) -> Result<String, String> {
         0.0 => Err("a rate must be greater than zero".to_owned()),
         rate => Ok(format!("{rate}/s")),
     }
+}
+
+fn price(text: &str) -> Result<String, String> {
+    let amount = units::per_hour(&unambiguous(text)?)
+        .map_err(|error| format!("{}; {}", error.message, error.help))?;
+    Ok(format!("{amount}/h"))
 }

@@ -7,6 +7,7 @@ use super::{Ending, Failure, Outcome, output, presentation, say};
 use crate::api::{Columns, Error, FinishedRows, PointSink, Sweep, SweepPoint};
 use crate::render::{sweep_summary, sweep_table};
 use clap::{Args, ValueEnum};
+use quorate_analysis::report::files::sweep_extras::Extra;
 use quorate_analysis::report::text::assumptions;
 use quorate_analysis::report::text::summary::scores::{Scores, Space};
 use quorate_core::diagnostic::message;
@@ -127,15 +128,22 @@ impl Printer<'_> {
             values: &|index| points.point(index),
         };
         let scores = Scores::gather(space, &|visit| rows.each(visit))?;
-        let next = scores.best_point().and_then(|index| {
-            (self.next)(&Found {
-                point: index + 1,
-                set: points.overrides(index),
-                is_complete: scores.is_complete(),
-            })
-        });
+        // The point with the least downtime says nothing about prices and targets.
+        let is_priced = rows
+            .survey()
+            .is_some_and(|survey| survey.exact_input().is_some());
+        let next = scores
+            .best_point()
+            .filter(|_| !is_priced)
+            .and_then(|index| {
+                (self.next)(&Found {
+                    point: index + 1,
+                    set: points.overrides(index),
+                    is_complete: scores.is_complete(),
+                })
+            });
         let summary = |wording| {
-            let mut summary = sweep_summary::of(&scores, wording);
+            let mut summary = sweep_summary::of(&scores, rows.survey(), wording);
             if let Some(warning) = rows.earlier_model_warning() {
                 // Only the first caution is shown.
                 summary.finding(&message("sweep-caution").value("caution", warning));
@@ -154,19 +162,25 @@ impl Printer<'_> {
 /// Output that has begun and takes points as they come.
 enum Stream {
     Csv(Columns),
+    /// The rows follow at the end, because the recommendation needs all of them.
+    CsvHeader,
     Json(JsonStream),
 }
 
 impl PointSink for Printer<'_> {
     fn wants_points(&self) -> bool {
-        self.options.streams()
+        self.options.streams() && !matches!(self.stream, Some(Stream::CsvHeader))
     }
 
     fn begin(&mut self, columns: &Columns) -> Result<(), Error> {
         self.stream = match self.options.format {
             Format::Csv => {
                 output::print(&columns.csv(std::iter::empty()))?;
-                Some(Stream::Csv(columns.clone()))
+                Some(if columns.has(Extra::Choice) {
+                    Stream::CsvHeader
+                } else {
+                    Stream::Csv(columns.clone())
+                })
             }
             Format::Json => Some(Stream::Json(JsonStream::default())),
             Format::Human | Format::Md | Format::Parquet => None,
@@ -180,7 +194,7 @@ impl PointSink for Printer<'_> {
                 output::print_with(|stdout| columns.write_on(stdout, point.rows.iter()))?;
             }
             Some(Stream::Json(json)) => json.add(&point)?,
-            None => {}
+            Some(Stream::CsvHeader) | None => {}
         }
         Ok(())
     }
@@ -198,6 +212,9 @@ impl PointSink for Printer<'_> {
             (Format::Parquet, None) => {
                 let written = rows.write_parquet(&mut stdout());
                 return Ok(written.map_err(|error| format!("cannot print the result: {error}"))?);
+            }
+            (Format::Csv, _) if !self.wants_points() => {
+                return Ok(output::print_with(|stdout| rows.write_csv(stdout))?);
             }
             (Format::Csv | Format::Json | Format::Parquet, _) => return Ok(()),
             (Format::Human, _) if !presentation::wants_details() => self.summary(rows)?,

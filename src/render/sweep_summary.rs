@@ -1,6 +1,7 @@
 //! The summaries of `sweep`, `study`, `merge` and `reproduce`: the best point, and a table of points.
 
 use crate::render::sweep_table::SweepTable;
+use quorate_analysis::analysis::decision::survey::Survey;
 use quorate_analysis::report::files::sweep::Row;
 use quorate_analysis::report::settings;
 use quorate_analysis::report::text::digits::money;
@@ -9,6 +10,7 @@ use quorate_analysis::report::text::summary::design::{self, marked, shortened};
 use quorate_analysis::report::text::summary::scores::{Measure, Scores, Setting, key};
 use quorate_analysis::report::text::summary::timeline::{Labels, at_most};
 use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone, digits};
+use quorate_analysis::report::text::survey;
 use quorate_analysis::report::text::sweep::told_apart;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_core::scenario::study::{FAULTS, PROFILE, SCENARIO};
@@ -23,7 +25,7 @@ const MAX_ROWS: usize = 14;
 /// The indices of the settings in a table, and the sentence that says how they were chosen.
 type Selection = (Vec<usize>, Option<Diagnostic>);
 
-pub(crate) fn of(scores: &Scores<'_>, wording: Wording) -> Summary {
+pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, MAX_LINES);
     if !scores.is_complete() {
         let partial = message("sweep-partial").value("finished", scores.finished);
@@ -35,6 +37,17 @@ pub(crate) fn of(scores: &Scores<'_>, wording: Wording) -> Summary {
     let (Some(best), Some(sample)) = (scores.best(), &scores.sample) else {
         return summary;
     };
+    let recommendation = sizes
+        .map(|sizes| survey::sentences(sizes, wording.language()))
+        .unwrap_or_default();
+    if let Some(table) = sizes.and_then(|sizes| survey::boundaries(sizes, MAX_ROWS, wording)) {
+        recommendation
+            .iter()
+            .for_each(|sentence| summary.verdict(Tone::Neutral, sentence));
+        summary.table(table);
+        warn_of_points(&mut summary, scores);
+        return summary;
+    }
     let unbeaten = scores.unbeaten(|setting| Some(setting.worst.0));
     verdict(
         &mut summary,
@@ -44,7 +57,7 @@ pub(crate) fn of(scores: &Scores<'_>, wording: Wording) -> Summary {
         scores.space.name.unwrap_or(sample.scenario()),
         wording.language(),
     );
-    for reason in &scores.space.ruled_out.reasons {
+    for reason in recommendation.iter().chain(&scores.space.ruled_out.reasons) {
         summary.verdict(Tone::Neutral, reason);
     }
     let missed = scores
@@ -102,10 +115,14 @@ pub(crate) fn of(scores: &Scores<'_>, wording: Wording) -> Summary {
     if digits::is_bound(&best.worst.0) && key(&best.worst.0).is_finite() {
         summary.caution(&message("sweep-best-is-bound"));
     }
+    warn_of_points(&mut summary, scores);
+    summary
+}
+
+fn warn_of_points(summary: &mut Summary, scores: &Scores<'_>) {
     if scores.points_with_warnings > 0 {
         summary.caution(&message("sweep-warnings").value("count", scores.points_with_warnings));
     }
-    summary
 }
 
 fn verdict(

@@ -2,20 +2,19 @@
 //! computed before it or beside it. So points can be kept from an earlier run, and several machines
 //! can share them.
 
-use super::Host;
 use super::fingerprints::Fingerprints;
 use super::points::Points;
-use super::remarks::{self, Remarks};
-use super::store::{Plan, Store};
+use super::record;
+use super::remarks::Remarks;
+use super::store::Plan;
+use super::twins::Twins;
 use quorate_analysis::report::files::sweep::{Columns, Making, Row};
 use quorate_analysis::report::files::sweep_extras::{Extra, Extras};
-use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use quorate_core::scenario::error::Result as ScenarioResult;
 use quorate_core::scenario::faults::FaultScript;
 use quorate_core::scenario::nearest::no_such_service;
-use quorate_core::scenario::safety;
-use quorate_core::scenario::study::LOSS_MEASURES;
+use quorate_core::scenario::study::{LOSS_MEASURES, RECOMMENDED, axis};
 use quorate_core::scenario::{Files, Scenario, meaning, read};
 use quorate_engine::engine::streams;
 use quorate_model::protocol::CATALOGUE;
@@ -24,22 +23,16 @@ use quorate_runner::experiment::scripted;
 use quorate_runner::runner::evaluator::{self, Evaluator, Purpose};
 use quorate_runner::runner::outcome::is_static_model;
 use quorate_runner::runner::request::{EngineName, RareMethod, Request};
-use quorate_runner::runner::share::Shares;
-use quorate_runner::runner::{Failure, ProgressObserver, RunError, RunOutcome, parallel};
+use quorate_runner::runner::{
+    Failure, ProgressObserver, RunError, RunOutcome, false_failovers, parallel,
+};
 use std::collections::HashSet;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant};
 
 /// Points that are read together before equal lists of services become one.
 const CHECKED: usize = 1024;
-/// Points are computed side by side in waves, which grow while they are over sooner than this, up to
-/// so many for each thread.
-const WAVE: Duration = Duration::from_millis(500);
-const WAVE_POINTS: usize = 8;
-/// Chains of states can take gigabytes each.
-const WAVE_CHAINS: usize = 2;
 
 /// Points that are ready to be computed.
 pub struct Batch<'a> {
@@ -103,20 +96,25 @@ impl Batch<'_> {
         let mut lists: HashSet<Arc<[String]>> = HashSet::new();
         let mut remarks: HashSet<Arc<Remarks>> = HashSet::new();
         let mut risks: Vec<Arc<_>> = Vec::new();
+        let twins = Twins::of(self.points);
+        if self.has_sizes()? {
+            self.columns
+                .add(Extras::those(|extra| extra == Extra::Choice));
+        }
         for first in (0..count).step_by(CHECKED) {
             let plan = |place| match watcher.stop().load(Ordering::Relaxed) {
                 true => Err(Failure::Interrupted),
-                false => self.plan(first + place),
+                false => self.plan(first + place, twins.is_first(first + place)),
             };
             for mut plan in parallel::try_count(CHECKED.min(count - first), &plan)? {
                 plan.services = lists.get(&plan.services).unwrap_or(&plan.services).clone();
                 lists.insert(plan.services.clone());
                 plan.remarks = remarks.get(&plan.remarks).unwrap_or(&plan.remarks).clone();
                 remarks.insert(plan.remarks.clone());
-                if let Some(known) = risks.iter().find(|known| **known == plan.data_risks) {
-                    plan.data_risks = Arc::clone(known);
+                if let Some(known) = risks.iter().find(|known| **known == plan.terms.data_risks) {
+                    plan.terms.data_risks = Arc::clone(known);
                 } else {
-                    risks.push(plan.data_risks.clone());
+                    risks.push(plan.terms.data_risks.clone());
                 }
                 plans.push(plan);
             }
@@ -129,9 +127,29 @@ impl Batch<'_> {
         }
     }
 
-    fn plan(&self, index: usize) -> Result<Plan, Failure> {
+    /// Whether one of several sizes is to be recommended.
+    fn has_sizes(&self) -> Result<bool, Failure> {
+        let points = self.points;
+        if !(points.is_grid()
+            && points.wants(RECOMMENDED)
+            && self.scripts.is_empty()
+            && self.columns.can_be_forecast())
+        {
+            return Ok(false);
+        }
+        let scenario = self.scenario(0)?;
+        Ok(points
+            .paths()
+            .iter()
+            .zip(points.values())
+            .any(|(path, values)| values.len() > 1 && is_size(path, &scenario)))
+    }
+
+    /// Of twins, only the first has its model built.
+    fn plan(&self, index: usize, is_first: bool) -> Result<Plan, Failure> {
         let (scenario, fingerprints) = self.fingerprinted(index)?;
         let built = match self.script(index) {
+            _ if !is_first => Ok(()),
             Some(script) => inspect::check_script(&scenario, self.files(index), &script.faults),
             None => inspect::check(&scenario, self.files(index)),
         };
@@ -153,11 +171,27 @@ impl Batch<'_> {
             .revision()
             .max(scenario.environment.profile_revision);
         plan.extras = self.extras(&scenario);
-        plan.data_risks = safety::data_risks(&scenario).into();
+        plan.terms = record::terms(&scenario, &plan.services)?;
         Ok(plan)
     }
 
     fn extras(&self, scenario: &Scenario) -> Extras {
+        let is_wanted = |extra: Extra| {
+            extra
+                .figures()
+                .iter()
+                .any(|figure| self.points.wants(figure))
+        };
+        let decides = self.columns.has(Extra::Choice);
+        let is_judged = self.columns.can_be_forecast()
+            && (decides
+                || is_wanted(Extra::Verdict)
+                || self
+                    .columns
+                    .paths()
+                    .iter()
+                    .any(|path| axis::only_judges(path)));
+        let has_software = scenario.systems().next().is_some();
         Extras::those(|extra| match extra {
             _ if !self.scripts.is_empty() => false,
             Extra::Forecast | Extra::Expected => {
@@ -166,10 +200,25 @@ impl Batch<'_> {
             Extra::Latency => scenario
                 .behaviours()
                 .any(|(_, demand)| demand.clients.latency.is_some()),
-            Extra::Failover => {
-                self.points.times_failovers() && scenario.has_nodes && !is_static_model(scenario)
+            Extra::Failover | Extra::FailoverSuccess => {
+                is_wanted(extra) && scenario.has_nodes && !is_static_model(scenario)
             }
-            Extra::Recovery => !scenario.data_sets.is_empty() || scenario.has_recovery_targets(),
+            Extra::Tolerance => is_wanted(extra) && scenario.has_nodes,
+            Extra::LostWrites => (decides || is_wanted(extra)) && has_software,
+            Extra::Utilisation => {
+                (is_judged || is_wanted(extra))
+                    && scenario.services.iter().any(|spec| spec.demand.is_some())
+            }
+            Extra::FalseFailovers => {
+                is_wanted(extra)
+                    && has_software
+                    && false_failovers::causes(scenario).next().is_some()
+            }
+            Extra::Verdict => is_judged,
+            Extra::Choice => decides,
+            Extra::Recovery | Extra::RpoInterval => {
+                !scenario.data_sets.is_empty() || scenario.has_recovery_targets()
+            }
         })
     }
 
@@ -256,81 +305,6 @@ impl Batch<'_> {
         }
     }
 
-    /// Computes the chosen points that are not there yet, and shows all that are finished in their
-    /// order. What stops it does not keep back what is there.
-    pub fn compute(
-        &self,
-        chosen: &[usize],
-        store: &mut Store<'_>,
-        host: &dyn Host,
-        mut show: Option<&mut Show<'_>>,
-    ) -> Result<(), Failure> {
-        remarks::show(chosen.iter().map(|i| &*store.plans[*i].remarks), host);
-        let missing: Vec<usize> = chosen.iter().copied().filter(|i| !store.has(*i)).collect();
-        let (kept, all) = (chosen.len() - missing.len(), chosen.len());
-        if kept > 0 {
-            host.tell(
-                &Diagnostic::note("sweep-points-kept")
-                    .value("kept", kept)
-                    .value("points", all),
-            );
-        }
-        let threads = parallel::current_num_threads();
-        let (least, most) = match self.request.engine {
-            EngineName::Solve => (1, WAVE_CHAINS.min(threads)),
-            _ => (threads, WAVE_POINTS * threads),
-        };
-        let shares = Shares::new(host, 0, missing.len());
-        let (mut size, mut rest) = (least, &missing[..]);
-        let mut wave = Vec::new().into_iter();
-        let mut ending = Ok(());
-        let mut figures = Vec::new();
-        for &index in chosen {
-            if store.has(index) {
-                if let Some(show) = &mut show {
-                    show(
-                        index,
-                        &Point {
-                            rows: store.rows(index)?,
-                            run: None,
-                        },
-                    )?;
-                }
-                continue;
-            }
-            if wave.len() == 0 && ending.is_ok() {
-                store.save_if_due()?;
-                let stage = format!("point {} of {}", index + 1, self.points.count());
-                let (began, (now, later)) = (Instant::now(), rest.split_at(size.min(rest.len())));
-                wave = parallel::map(now, |index| {
-                    let share = shares.begin(&stage);
-                    self.point(*index, &share).inspect(|_| share.end())
-                })
-                .into_iter();
-                size = if began.elapsed() < WAVE {
-                    size * 2
-                } else {
-                    size / 2
-                }
-                .clamp(least, most);
-                rest = later;
-            }
-            match wave.next() {
-                Some(Ok(point)) => {
-                    store.add(index, &point.rows)?;
-                    figures.extend(remarks::figures(&point.rows, &self.columns));
-                    show.as_mut().map_or(Ok(()), |show| show(index, &point))?;
-                }
-                Some(Err(failure)) => ending = ending.and(Err(failure)),
-                None => {}
-            }
-        }
-        if figures.len() == self.points.count() && chosen.is_sorted() {
-            remarks::warn_of_flat_paths(self.points, &figures, host);
-        }
-        ending
-    }
-
     /// Computes one point.
     pub fn point(&self, index: usize, watcher: &dyn ProgressObserver) -> Result<Point, Failure> {
         if watcher.stop().load(Ordering::Relaxed) {
@@ -344,8 +318,11 @@ impl Batch<'_> {
         let counts_data_loss =
             self.points.counts_data_loss() || measures.any(|one| LOSS_MEASURES.contains(one));
         let (scenario, fingerprints) = self.fingerprinted(index)?;
+        let extras = self.extras(&scenario);
         let scenario = &Scenario {
-            counts_data_loss: counts_data_loss || evaluator::is_sampled_jointly(&scenario),
+            counts_data_loss: counts_data_loss
+                || extras.has(Extra::LostWrites)
+                || evaluator::is_sampled_jointly(&scenario),
             ..scenario
         };
         let files = self.files(index);
@@ -363,28 +340,52 @@ impl Batch<'_> {
             scenario,
             self.sources[self.points.scenario(index)].files.as_ref(),
         );
-        let (extras, mut evaluator) = (
-            self.extras(scenario),
-            Evaluator::new(&self.request, &[design], Purpose::Point)?,
-        );
+        let mut evaluator = Evaluator::new(&self.request, &[design], Purpose::Point)?;
         if !extras.has(Extra::Forecast) {
             evaluator = evaluator.without_forecast();
         }
         let mut run = evaluator.availability(design, watcher).map_err(failed)?;
-        if extras.has(Extra::Failover) {
+        if [Extra::Failover, Extra::FailoverSuccess, Extra::Tolerance]
+            .iter()
+            .any(|extra| extras.has(*extra))
+        {
             evaluator::add_failover(&mut run, (scenario, files), watcher);
         }
         evaluator::add_recovery(&mut run, (scenario, files), watcher);
         run.services.retain(|(name, _)| self.keeps(name));
+        let mut rows = self.columns.rows(&values, &making, &run);
+        record::add_experiments(
+            &mut rows,
+            (&self.columns, extras),
+            (scenario, files),
+            (&run, effort),
+            watcher.stop(),
+        )
+        .map_err(failed)?;
+        let services = Vec::from_iter(run.services.iter().map(|(name, _)| name.clone()));
+        record::add_verdict(
+            &mut rows,
+            &self.columns,
+            &record::terms(scenario, &services)?,
+        );
         // A stop may also have cut short what follows the replications.
         if run.interrupted || watcher.stop().load(Ordering::Relaxed) {
             return Err(Failure::Interrupted);
         }
         Ok(Point {
-            rows: self.columns.rows(&values, &making, &run),
+            rows,
             run: Some(Box::new(run)),
         })
     }
+}
+
+/// The number of VMs is what the hosts are bought for, and no choice.
+pub(super) fn is_size(path: &str, scenario: &Scenario) -> bool {
+    axis::is_size(path)
+        && !path
+            .split('.')
+            .nth(1)
+            .is_some_and(|group| scenario.vms.has_group(group))
 }
 
 fn no_service(name: &str, scenario: &Scenario) -> String {

@@ -177,7 +177,11 @@ impl Points for Grid {
         (all.map(|(path, value, _)| (path.clone(), value.clone()))).collect()
     }
 
-    fn times_failovers(&self) -> bool {
+    fn wants(&self, _figure: &str) -> bool {
+        true
+    }
+
+    fn is_grid(&self) -> bool {
         true
     }
 

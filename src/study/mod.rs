@@ -7,6 +7,7 @@
 
 mod assumptions;
 pub mod batch;
+pub(crate) mod choice;
 mod demands;
 mod fingerprints;
 pub(crate) mod grid;
@@ -15,12 +16,15 @@ pub mod manifest;
 pub mod opened;
 pub mod points;
 pub mod publish;
+mod record;
 mod released;
 mod remarks;
 pub(crate) mod screening;
 pub mod shard;
 mod spool;
 pub mod store;
+pub(crate) mod twins;
+mod waves;
 
 use quorate_core::diagnostic::{Diagnostic, Severity};
 

@@ -1,7 +1,7 @@
 //! What a sweep and a study have in common: points in a fixed order, each a scenario with some values
 //! set in it.
 
-use quorate_core::scenario::study::{FAULTS, FigureKind, PROFILE, SCENARIO, Study};
+use quorate_core::scenario::study::{FAULTS, FigureKind, PROFILE, RECOMMENDED, SCENARIO, Study};
 
 /// All points, counted from 0.
 pub trait Points: Sync {
@@ -33,9 +33,15 @@ pub trait Points: Sync {
         true
     }
 
-    /// Whether rows have the failover time, although no measure names it.
+    /// Whether rows have an optional figure, where it applies.
     #[doc(hidden)]
-    fn times_failovers(&self) -> bool {
+    fn wants(&self, _figure: &str) -> bool {
+        false
+    }
+
+    /// Whether every size stands at the same values of the other paths, so that one can be recommended.
+    #[doc(hidden)]
+    fn is_grid(&self) -> bool {
         false
     }
 
@@ -108,6 +114,15 @@ impl Points for Study {
 
     fn profile(&self, index: usize) -> Option<&str> {
         self.value(index, PROFILE)
+    }
+
+    fn wants(&self, figure: &str) -> bool {
+        // A study with a cost formula has its own prices, which a recommendation would contradict.
+        self.names(figure) || figure == RECOMMENDED && Points::costs(self).is_none()
+    }
+
+    fn is_grid(&self) -> bool {
+        !self.is_sampled
     }
 
     fn title(&self) -> Option<&str> {

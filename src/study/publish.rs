@@ -8,9 +8,10 @@ use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_analysis::report::files::replace::{replace, replace_with};
 use quorate_analysis::report::page::study::page_assuming;
 use quorate_analysis::report::pictures::plot::Chart;
-use quorate_analysis::report::pictures::{self, study::Samples};
+use quorate_analysis::report::pictures::{self, study::Samples, survey};
+use quorate_analysis::report::text::survey::sentences;
 use quorate_core::diagnostic::{Diagnostic, Language};
-use quorate_core::scenario::study::{FigureKind, FigureSpec, Study};
+use quorate_core::scenario::study::{FigureKind, FigureSpec, RECOMMENDED, Study};
 use quorate_runner::runner::Failure;
 use std::fs;
 use std::io::{self, Write};
@@ -87,7 +88,8 @@ fn is_figure(stem: &str, store: &Store<'_>) -> bool {
         .strip_prefix("study-")
         .and_then(|rest| rest.split_once('-'));
     let of_study = of_study.filter(|(number, _)| number.parse::<u8>().is_ok());
-    stem == "sweep"
+    ["sweep", survey::MAP, survey::TOTAL_COST].contains(&stem)
+        || of_study.is_some_and(|(_, rest)| rest == survey::MAP)
         || store.services().iter().any(|service| {
             let rest = of_study.and_then(|(_, rest)| rest.strip_prefix(service));
             stem.strip_prefix("sweep-") == Some(service)
@@ -110,7 +112,8 @@ pub(crate) fn sweep_assuming(
     let Some(folder) = store.folder() else {
         return Ok(());
     };
-    let figures = usual_figures(points, store, host.language())?;
+    let mut figures = usual_figures(points, store, host.language())?;
+    figures.extend(usual_decision(points, store, host)?);
     let figures = pictures::sweep::with_scope(figures, &assumed(), host.language());
     if figures.is_empty() {
         host.tell(&Diagnostic::note("sweep-no-figure"));
@@ -135,6 +138,11 @@ pub(crate) fn study_assuming(
     };
     let mut samples = Samples::new(study);
     samples.language = host.language();
+    samples.recommendation = store
+        .survey
+        .iter()
+        .flat_map(|survey| sentences(survey, host.language()))
+        .collect();
     samples.ruled_out = super::screening::ruled_out(store, study.paths(), &|_| true)?;
     store
         .each(&mut |point, row| {
@@ -161,8 +169,19 @@ pub(crate) fn study_assuming(
             },
         );
     }
+    if study.figures.is_empty() {
+        figures.splice(..0, usual_decision(study, store, host)?);
+    }
+    for measure in samples.empty_measures() {
+        host.tell(&Diagnostic::warning("study-measure-empty").value("measure", measure));
+    }
     for (number, spec) in (1..).zip(&study.figures) {
-        let drawn = samples.figures(number, spec);
+        let drawn = match spec.measure {
+            RECOMMENDED => Vec::from_iter(decision(study, store, host, |figures| {
+                figures.of_study(study, number, spec)
+            })?),
+            _ => samples.figures(number, spec),
+        };
         if drawn.is_empty() {
             host.tell(&Diagnostic::note("study-figure-not-drawn").value("number", number));
         }
@@ -177,6 +196,45 @@ pub(crate) fn study_assuming(
     let path = folder.join(PAGE);
     replace(&path, text.as_bytes()).map_err(|error| unwritten(&path, error))?;
     Ok(figures.into_iter().map(|(name, _)| name).collect())
+}
+
+/// A figure of the recommended sizes, if there are any.
+fn decision(
+    points: &dyn Points,
+    store: &Store<'_>,
+    host: &dyn Host,
+    draw: impl FnOnce(&survey::Figures<'_>) -> Option<(String, Chart)>,
+) -> Result<Option<(String, Chart)>, Failure> {
+    let Some((survey, first)) = store.survey.as_ref().zip(store.finished().next()) else {
+        return Ok(None);
+    };
+    let row = &store.rows(first)?[0];
+    let is_one_scenario = points.scenario(0) == points.scenario(points.count() - 1);
+    let name = points
+        .title()
+        .filter(|_| !is_one_scenario)
+        .unwrap_or(row.scenario());
+    Ok(draw(&survey::Figures {
+        survey,
+        name,
+        row,
+        language: host.language(),
+    }))
+}
+
+fn usual_decision(
+    points: &dyn Points,
+    store: &Store<'_>,
+    host: &dyn Host,
+) -> Result<Option<(String, Chart)>, Failure> {
+    let has_one_input = store
+        .survey
+        .as_ref()
+        .is_some_and(|survey| survey.inputs.len() == 1);
+    if has_one_input && store.plans[0].terms.downtime_cost_per_hour.is_none() {
+        host.tell(&Diagnostic::note("survey-needs-price"));
+    }
+    decision(points, store, host, |figures| figures.usual())
 }
 
 fn usual_figures(

@@ -6,6 +6,7 @@ use quorate_analysis::report::files::sweep::{Columns, Row};
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::diagnostic::{Diagnostic, Severity};
 use quorate_core::scenario::Scenario;
+use quorate_core::scenario::study::axis;
 use std::collections::{HashMap, HashSet};
 
 /// Distinct remarks that are shown at most.
@@ -65,7 +66,7 @@ pub(super) fn warn_of_flat_paths(points: &dyn Points, figures: &[u64], host: &dy
             let key = fnv1a(others.join("\n").bytes());
             of_others.entry(key).or_insert(*own) == own
         });
-        if is_flat && of_others.len() < figures.len() {
+        if is_flat && of_others.len() < figures.len() && !axis::is_target(path) {
             host.tell(&Diagnostic::warning("sweep-path-without-effect").value("path", path));
         }
     }

@@ -15,7 +15,7 @@ pub(crate) fn ruled_out<'p>(
     let are_comparable = !paths.any(|path| [FAULTS, PROFILE].contains(&path));
     let mut screening = Screening::default();
     for point in store.finished().filter(|point| counts(*point)) {
-        screening.add_risks(point, &store.plans[point].data_risks);
+        screening.add_risks(point, &store.plans[point].terms.data_risks);
     }
     let read = store.each(&mut |point, row| {
         if let Some(met) = row.extra("recovery_targets_met").filter(|_| counts(point)) {

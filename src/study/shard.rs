@@ -2,6 +2,7 @@
 
 use super::batch::Batch;
 use super::manifest::{self, Manifest};
+use super::twins::Twins;
 use super::{Host, fingerprints, store};
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::sort::Sort;
@@ -22,7 +23,9 @@ pub fn points(
     let Some((part, parts)) = shard else {
         return Ok((0..count).collect());
     };
-    let costs = parallel::try_count(count, &|index| {
+    let twins = Twins::of(batch.points);
+    let costs = parallel::try_count(twins.first.len(), &|simulation| {
+        let index = twins.first[simulation];
         if watcher.stop().load(Ordering::Relaxed) {
             return Err(Failure::Interrupted);
         }
@@ -36,7 +39,8 @@ pub fn points(
             is_scripted,
         )?)
     })?;
-    Ok(part_of(&costs, part, parts.min(count)))
+    let own = part_of(&costs, part, parts.min(count));
+    Ok(twins.points_of(|simulation| own.binary_search(&simulation).is_ok()))
 }
 
 /// The points of one part, by longest-processing-time-first scheduling.

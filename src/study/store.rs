@@ -13,13 +13,14 @@ use super::manifest::Manifest;
 use super::remarks::Remarks;
 use super::spool::Spool;
 use earlier::Origin;
+use quorate_analysis::analysis::decision::candidate::Terms;
+use quorate_analysis::analysis::decision::survey::Survey;
 use quorate_analysis::report::files::lock::{Lock, NoLock};
 use quorate_analysis::report::files::replace::{prepare, replace_with};
 use quorate_analysis::report::files::sweep::{Columns, Making, Row};
 use quorate_analysis::report::files::sweep_extras::Extras;
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::diagnostic::Diagnostic;
-use quorate_core::scenario::safety::DataRisk;
 use quorate_core::sort::Sort;
 use quorate_runner::runner::Failure;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -41,7 +42,7 @@ pub struct Plan {
     /// Its services, in order.
     pub services: Arc<[String]>,
     pub(super) remarks: Arc<Remarks>,
-    pub(super) data_risks: Arc<[DataRisk]>,
+    pub(super) terms: Terms,
     /// The optional columns that its rows fill.
     pub(super) extras: Extras,
     /// The revision in which one of its models last changed.
@@ -66,7 +67,7 @@ impl Plan {
             making,
             services: services.into(),
             remarks: Arc::default(),
-            data_risks: Arc::default(),
+            terms: Terms::default(),
             extras: Extras::default(),
             fingerprints: Fingerprints::default(),
             meaning_key: None,
@@ -139,6 +140,8 @@ pub struct Store<'a> {
     imprecise: BTreeSet<usize>,
     /// Of this sweep, and of others that were found in the folder.
     services: BTreeSet<String>,
+    /// The choice among the sizes, once it is made.
+    pub(crate) survey: Option<Survey>,
     has_changed: bool,
     not_before: Instant,
     _lock: Option<Lock>,
@@ -215,6 +218,7 @@ impl<'a> Store<'a> {
             halves: BTreeSet::new(),
             imprecise: BTreeSet::new(),
             services: BTreeSet::new(),
+            survey: None,
             has_changed: false,
             not_before: Instant::now(),
             _lock: None,
@@ -329,52 +333,57 @@ impl<'a> Store<'a> {
         };
         // The rows of a point stand together, unless somebody has sorted the file.
         let (mut point, mut rows) = (None, Vec::new());
-        self.columns
-            .read_each(&mut File::open(path)?, &mut |mut row| {
-                found.rows += 1;
-                if !self.services.contains(row.service()) {
-                    self.services.insert(row.service().to_owned());
+        self.columns.read_each(&mut File::open(path)?, &mut |row| {
+            // The choice depends on the other points, and is made anew.
+            let mut row = row.with_choice(self.columns, None);
+            found.rows += 1;
+            if !self.services.contains(row.service()) {
+                self.services.insert(row.service().to_owned());
+            }
+            let plans = self.plans;
+            let mut present = self
+                .index(&row)
+                .filter(|index| row.is_made_by(&plans[*index].making));
+            if present.is_none()
+                && let Some(same) = self.index_by_meaning(&row)
+            {
+                let Plan {
+                    making, spelling, ..
+                } = &plans[same];
+                let relabelled = row.relabelled(self.columns, &making.fingerprint, spelling);
+                if relabelled.is_made_by(making) {
+                    (row, present) = (relabelled, Some(same));
+                    found.relabelled += 1;
                 }
-                let plans = self.plans;
-                let mut present = self
-                    .index(&row)
-                    .filter(|index| row.is_made_by(&plans[*index].making));
-                if present.is_none()
-                    && let Some(same) = self.index_by_meaning(&row)
-                {
-                    let Plan {
-                        making, spelling, ..
-                    } = &plans[same];
-                    let relabelled = row.relabelled(self.columns, &making.fingerprint, spelling);
-                    if relabelled.is_made_by(making) {
-                        (row, present) = (relabelled, Some(same));
-                        found.relabelled += 1;
-                    }
+            }
+            let Some(index) = present.or_else(|| origin.point_of(&row, plans)) else {
+                found.foreign += 1;
+                return Ok(());
+            };
+            if point != Some(index) {
+                if let Some(before) = point.replace(index) {
+                    self.put_read(before, &mut rows)?;
                 }
-                let Some(index) = present.or_else(|| origin.point_of(&row, plans)) else {
-                    found.foreign += 1;
-                    return Ok(());
-                };
-                if point != Some(index) {
-                    if let Some(before) = point.replace(index) {
-                        self.put_read(before, &mut rows)?;
-                    }
-                    found.points.insert(index);
-                    rows = self
-                        .rows(index)
-                        .map_err(|error| io::Error::other(error.to_string()))?;
-                }
-                let is_earlier = present.is_none() || origin.predates(&plans[index]);
-                if !self.admit(index, &row, is_earlier, &mut rows) {
-                    return Ok(());
-                }
-                match rows.iter().find(|other| other.service() == row.service()) {
-                    None => rows.push(row),
-                    Some(other) if *other == row => {}
-                    Some(_) => found.foreign += 1,
-                }
-                Ok(())
-            })?;
+                found.points.insert(index);
+                rows = self
+                    .rows(index)
+                    .map_err(|error| io::Error::other(error.to_string()))?;
+            }
+            let is_earlier = present.is_none() || origin.predates(&plans[index]);
+            if !self.admit(index, &row, is_earlier, &mut rows) {
+                return Ok(());
+            }
+            match rows
+                .iter_mut()
+                .find(|other| other.service() == row.service())
+            {
+                None => rows.push(row),
+                Some(other) if other.reproduces(&row) => {}
+                Some(other) if row.reproduces(other) => *other = row,
+                Some(_) => found.foreign += 1,
+            }
+            Ok(())
+        })?;
         if let Some(last) = point {
             self.put_read(last, &mut rows)?;
         }
@@ -409,7 +418,7 @@ impl<'a> Store<'a> {
         self.put(index, rows)
     }
 
-    fn put(&mut self, index: usize, rows: &[Row]) -> io::Result<()> {
+    pub(super) fn put(&mut self, index: usize, rows: &[Row]) -> io::Result<()> {
         let limit = self.plans[index].making.rel_err.unwrap_or(f64::INFINITY);
         if rows
             .iter()
@@ -469,6 +478,11 @@ impl<'a> Store<'a> {
     /// Writes all rows as CSV.
     pub fn write(&self, to: &mut dyn Write) -> io::Result<()> {
         io::copy(&mut self.file(self.finished()), to).map(drop)
+    }
+
+    #[cfg(feature = "terminal")]
+    pub(crate) fn write_rows(&self, points: &[usize], to: &mut dyn Write) -> io::Result<()> {
+        io::copy(&mut self.spool.reader(points.iter().copied()), to).map(drop)
     }
 
     fn file(&self, points: impl Iterator<Item = usize>) -> impl Read {

@@ -3,11 +3,15 @@
 mod decision;
 mod experts;
 mod inputs;
+mod maps;
+mod measures;
 mod properties;
+mod reference;
 mod remedies;
 mod rpo;
 mod safety;
 mod sizes;
+mod sizing_guide;
 mod whole_design;
 mod workspace;
 

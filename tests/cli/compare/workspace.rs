@@ -2,7 +2,22 @@
 
 use crate::support::program::{Ran, folder, quorate};
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::path::PathBuf;
+
+pub type Row = BTreeMap<String, String>;
+
+pub fn rows(csv: &str) -> Vec<Row> {
+    csv::Reader::from_reader(csv.as_bytes())
+        .deserialize()
+        .map(Result::unwrap)
+        .collect()
+}
+
+#[track_caller]
+pub fn number(row: &Row, column: &str) -> f64 {
+    row[column].parse().expect(column)
+}
 
 pub struct Workspace(pub PathBuf);
 
@@ -40,6 +55,10 @@ impl Workspace {
             assert!(text.contains(phrase), "no `{phrase}` in {line}:\n{output}");
         }
         text
+    }
+
+    pub fn rows(&self, line: &str) -> Vec<Row> {
+        rows(&self.run(&format!("{line} --format csv")).stdout)
     }
 
     pub fn json(&self, line: &str) -> Value {

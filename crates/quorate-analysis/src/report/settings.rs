@@ -131,6 +131,10 @@ pub(crate) fn name(path: &str, language: Language) -> String {
     let parts: Vec<&str> = path.split('.').collect();
     let words = match parts[..] {
         ["nodes"] => message("setting-nodes"),
+        ["mtbf" | "mttr"] => message("setting-of-servers").value("name", path.to_uppercase()),
+        ["downtime_cost"] => message("setting-downtime-cost"),
+        ["target"] => message("setting-target"),
+        ["peak"] => message("setting-peak"),
         [SCENARIO] => message("setting-scenario"),
         [PROFILE] => message("setting-profile"),
         [FAULTS] => message("setting-faults"),
@@ -182,6 +186,17 @@ pub(crate) fn name(path: &str, language: Language) -> String {
         }
     };
     words.text(Wording::neutral(language))
+}
+
+/// The same with the unit of its values, if they have one: a currency, and `/h` or `GiB`.
+#[cfg(feature = "pictures")]
+pub(crate) fn with_unit(path: &str, (currency, unit): (&str, &str), language: Language) -> String {
+    let name = name(path, language);
+    match unit.chars().next() {
+        None => name,
+        Some('/') if currency.is_empty() => format!("{name}, 1{unit}"),
+        Some(_) => format!("{name}, {currency}{unit}"),
+    }
 }
 
 /// The name of a range in this language. A path stays as an override takes it.

@@ -20,6 +20,20 @@ pub struct LostWrites {
     pub lost_seconds: Estimate,
 }
 
+impl LostWrites {
+    /// Those of a whole design. Services share replicated systems, so their losses do not add up.
+    #[doc(hidden)]
+    pub fn most_frequent(of_services: impl Iterator<Item = LostWrites>) -> Option<LostWrites> {
+        of_services
+            .filter(|lost| lost.data_loss_events.high.is_finite())
+            .max_by(|a, b| {
+                a.data_loss_events
+                    .estimate
+                    .total_cmp(&b.data_loss_events.estimate)
+            })
+    }
+}
+
 /// What was found about one replicated system.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DataLossOutcome {

@@ -26,6 +26,42 @@ fn objection(service: &Downtimes<'_>, design: usize, best: Option<usize>) -> Opt
 }
 
 impl Decision {
+    /// Before any design is chosen. `has_target` is about availability.
+    pub(super) fn open(
+        designs: Vec<DesignFigures>,
+        downtime_cost_per_hour: Option<f64>,
+        has_target: bool,
+    ) -> Decision {
+        let rule = match downtime_cost_per_hour {
+            Some(_) => DecisionRule::TotalCost,
+            None if has_target => DecisionRule::Targets,
+            None => DecisionRule::Value,
+        };
+        let mut decision = Decision {
+            recommended: None,
+            closest: None,
+            adds_commit_latency: false,
+            remedy: None,
+            lost_writes_remedy: None,
+            best_for_service: None,
+            needs_price: None,
+            rule,
+            close_rival: None,
+            reversals: None,
+            service: String::new(),
+            label: None,
+            is_by_requests: false,
+            interrupted: false,
+            currency: String::new(),
+            has_example_prices: true,
+            downtime_cost_per_hour,
+            designs,
+            other_services: Vec::new(),
+        };
+        decision.mark_unknown_costs();
+        decision
+    }
+
     /// The designs whose sampling error could change the choice, by index.
     #[doc(hidden)]
     pub fn in_doubt(&self) -> Vec<usize> {
@@ -45,7 +81,7 @@ impl Decision {
     }
 
     /// Unpriced parts that all designs have do not affect the choice. Any other makes a cost unknown.
-    pub(super) fn mark_unknown_costs(&mut self) {
+    fn mark_unknown_costs(&mut self) {
         let ranked = self.designs.iter().filter(|design| design.is_ranked);
         let lists = Vec::from_iter(ranked.map(|design| design.unpriced.clone()));
         for design in &mut self.designs {

@@ -13,6 +13,7 @@ pub(crate) type Paired<'a> = dyn Fn(usize, usize, &str, bool) -> Option<Estimate
 
 #[derive(Clone)]
 pub(super) struct Downtimes<'a> {
+    /// Empty if only the shares are known.
     outcomes: &'a [RunOutcome],
     paired: &'a Paired<'a>,
     pub service: &'a str,
@@ -73,6 +74,19 @@ impl<'a> Downtimes<'a> {
         }
     }
 
+    /// From the shares alone. Their differences are not paired, so the intervals of those are too wide.
+    pub fn of_shares(service: &'a str, shares: Vec<Option<Estimate>>) -> Downtimes<'a> {
+        Downtimes {
+            outcomes: &[],
+            paired: &|_, _, _, _| None,
+            service,
+            is_by_requests: false,
+            hides_failures: false,
+            by_time: shares,
+            by_requests: None,
+        }
+    }
+
     /// The expected unavailability by which a design is judged.
     pub fn judged(&self, design: usize) -> Option<Estimate> {
         self.by_requests.as_ref().unwrap_or(&self.by_time)[design]
@@ -88,14 +102,17 @@ impl<'a> Downtimes<'a> {
 
     /// That of the best ranked design.
     pub fn least(&self) -> f64 {
-        let real = (0..self.outcomes.len()).filter(|design| self.is_ranked(*design));
+        let real = (0..self.by_time.len()).filter(|design| self.is_ranked(*design));
         let shares = real.filter_map(|design| Some(self.judged(design)?.estimate));
         shares.reduce(f64::min).unwrap_or_default()
     }
 
     /// [`Self::judged`] of `a` minus that of `b`.
     pub fn excess(&self, a: usize, b: usize) -> Estimate {
-        let confidence = self.outcomes[a].confidence;
+        let confidence = self
+            .outcomes
+            .get(a)
+            .map_or(f64::NAN, |outcome| outcome.confidence);
         let Some((of_a, of_b)) = self.judged(a).zip(self.judged(b)) else {
             return Estimate::exact(0.0, confidence);
         };
@@ -123,7 +140,8 @@ impl<'a> Downtimes<'a> {
     }
 
     pub fn forecast(&self, design: usize) -> Option<&'a Forecast> {
-        self.outcomes[design]
+        self.outcomes
+            .get(design)?
             .service(self.service)?
             .measured(self.is_by_requests)
             .1
@@ -131,7 +149,11 @@ impl<'a> Downtimes<'a> {
 
     /// Whether a design has the service, and is no ideal model beside real ones.
     pub fn is_ranked(&self, design: usize) -> bool {
-        self.judged(design).is_some() && !self.outcomes[design].is_claim_among(self.outcomes)
+        self.judged(design).is_some()
+            && !self
+                .outcomes
+                .get(design)
+                .is_some_and(|outcome| outcome.is_claim_among(self.outcomes))
     }
 
     /// The display name of the service, if any design gives one.
@@ -145,7 +167,10 @@ impl<'a> Downtimes<'a> {
 
     /// Sets the downtime and the failed requests of a design.
     pub fn fill_in(&self, design: usize, figures: &mut DesignFigures) {
-        let result = self.outcomes[design].service(self.service);
+        let result = self
+            .outcomes
+            .get(design)
+            .and_then(|outcome| outcome.service(self.service));
         let forecast = result.and_then(|one| one.forecast.as_ref());
         let year = Nanos::SECONDS_PER_YEAR;
         figures.downtime_s_per_year = self.by_time[design].map(|share| share.scaled(year));

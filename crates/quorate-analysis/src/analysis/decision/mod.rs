@@ -1,6 +1,8 @@
 //! Chooses among compared designs by safety, downtime, targets and cost, and gathers the figures on which
 //! that choice rests. See docs/explanation/methods.md#choosing-a-design.
 
+#[cfg(feature = "studies")]
+pub mod candidate;
 mod choice;
 mod downtime;
 pub mod remedy;
@@ -9,12 +11,15 @@ pub(crate) mod rule;
 mod saved;
 pub mod screening;
 mod sensitivity;
+#[cfg(feature = "studies")]
+pub mod survey;
 mod targets;
 
 use crate::analysis::load::year::YearLoad;
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
 use crate::experiment::load::state::exceeds;
+use crate::runner::data_loss::LostWrites;
 use crate::runner::description::Description;
 use crate::runner::inventory::{Cost, Inventory};
 use crate::runner::main_service::MAIN;
@@ -31,7 +36,7 @@ pub(crate) use rule::{MATERIAL_S, MATERIAL_SHARE};
 pub(crate) use saved::{SavedEntrant, decide_again};
 use std::sync::atomic::AtomicBool;
 use targets::Required;
-pub use targets::availability_status;
+pub use targets::{availability_status, limits_status};
 
 /// A design as it was read.
 pub struct Entrant<'a> {
@@ -147,11 +152,6 @@ fn among(
             .iter()
             .map(|name| Required::of(name, descriptions, outcomes)),
     );
-    let rule = match question.downtime_cost_per_hour {
-        Some(_) => DecisionRule::TotalCost,
-        None if required.iter().any(Required::limits_downtime) => DecisionRule::Targets,
-        None => DecisionRule::Value,
-    };
     let figures = |(index, outcome): (usize, &RunOutcome)| {
         let mut figures = DesignFigures {
             name: outcome.scenario.clone(),
@@ -169,28 +169,17 @@ fn among(
         }
         figures
     };
+    let designs = outcomes.iter().enumerate().map(figures).collect();
     let mut decision = Decision {
-        recommended: None,
-        closest: None,
-        adds_commit_latency: false,
-        remedy: None,
-        lost_writes_remedy: None,
-        best_for_service: None,
-        needs_price: None,
-        rule,
-        close_rival: None,
-        reversals: None,
-        service: String::new(),
-        label: None,
-        is_by_requests: false,
         interrupted: outcomes.iter().any(|one| one.interrupted),
         currency: question.costs.currency.clone(),
         has_example_prices: question.has_example_prices,
-        downtime_cost_per_hour: question.downtime_cost_per_hour,
-        designs: outcomes.iter().enumerate().map(figures).collect(),
-        other_services: Vec::new(),
+        ..Decision::open(
+            designs,
+            question.downtime_cost_per_hour,
+            required.iter().any(Required::limits_downtime),
+        )
     };
-    decision.mark_unknown_costs();
     // Tolerated failures break ties, but are too dear to find for every service.
     let service = decision
         .deciding(&judged, decision.best_for(&judged))
@@ -320,18 +309,11 @@ impl DesignFigures {
         }
     }
 
-    /// Services share replicated systems, so their losses do not add up.
     fn add_lost_writes(&mut self, outcome: &RunOutcome, services: &[&str]) {
         let all = services
             .iter()
             .filter_map(|name| outcome.service(name)?.expected_lost_writes());
-        let most = all
-            .filter(|lost| lost.data_loss_events.high.is_finite())
-            .max_by(|a, b| {
-                a.data_loss_events
-                    .estimate
-                    .total_cmp(&b.data_loss_events.estimate)
-            });
+        let most = LostWrites::most_frequent(all);
         self.lost_writes_per_year = most.map(|lost| lost.data_loss_events);
         self.lost_seconds_per_year = most.map(|lost| lost.lost_seconds);
     }

@@ -96,6 +96,28 @@ pub(super) fn in_planning_year(
         .max(outgrown.map(|_| TargetStatus::Undecided))
 }
 
+/// The status of all that a scenario asks for besides availability: latency, RPO, RTO and utilisation.
+pub fn limits_status(
+    scenario: &Scenario,
+    outcome: &RunOutcome,
+    year: Option<&YearLoad>,
+) -> Option<TargetStatus> {
+    let latency = outcome
+        .services
+        .iter()
+        .filter_map(|(_, service)| statuses(service, None)[1])
+        .max();
+    // A design that its demand outgrows cannot be shown to meet an availability target either.
+    let growth = (!scenario.targets.is_empty() && year.is_some()).then_some(TargetStatus::Met);
+    in_planning_year(
+        latency
+            .max(of_data_sets(outcome, std::slice::from_ref(outcome)))
+            .max(growth),
+        scenario,
+        year,
+    )
+}
+
 /// Whether a service meets an availability target.
 pub fn availability_status(service: &ServiceOutcome, target: Option<f64>) -> Option<TargetStatus> {
     statuses(service, target)[0]

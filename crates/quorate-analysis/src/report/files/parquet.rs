@@ -1,8 +1,9 @@
 //! The rows of a sweep as Parquet: the columns of its CSV file, with numbers as numbers.
 
 use super::sweep::{Columns, Row};
+use super::sweep_extras::CHOICE;
 use parquet::basic::{Compression, ConvertedType, Repetition, Type as Physical};
-use parquet::data_type::{ByteArrayType, DataType, DoubleType, Int64Type};
+use parquet::data_type::{BoolType, ByteArrayType, DataType, DoubleType, Int64Type};
 use parquet::errors::Result;
 use parquet::file::properties::WriterProperties;
 use parquet::file::writer::{SerializedColumnWriter, SerializedFileWriter};
@@ -19,6 +20,7 @@ enum Kind {
     Whole,
     Seed,
     Real,
+    Flag,
 }
 
 /// Writes rows as they come.
@@ -44,12 +46,14 @@ impl<'a> Writer<'a> {
                 (_, "version" | "fingerprint" | "engine" | "generator") => Kind::Text,
                 (_, "replications" | "events" | "warnings") => Kind::Whole,
                 (_, "seed") => Kind::Seed,
+                _ if CHOICE.contains(&name) => Kind::Flag,
                 _ => Kind::Real,
             };
             let (physical, meaning) = match kind {
                 Kind::Text => (Physical::BYTE_ARRAY, ConvertedType::UTF8),
                 Kind::Whole => (Physical::INT64, ConvertedType::NONE),
                 Kind::Seed => (Physical::INT64, ConvertedType::UINT_64),
+                Kind::Flag => (Physical::BOOLEAN, ConvertedType::NONE),
                 Kind::Real => (Physical::DOUBLE, ConvertedType::NONE),
             };
             let field = Type::primitive_type_builder(name, physical)
@@ -104,6 +108,7 @@ impl<'a> Writer<'a> {
                     column,
                     cells.map(|cell| cell.parse().ok().map(u64::cast_signed)),
                 ),
+                Kind::Flag => write::<BoolType>(column, cells.map(|cell| cell.parse().ok())),
                 Kind::Real => write::<DoubleType>(column, cells.map(|cell| cell.parse().ok())),
             }?;
         }

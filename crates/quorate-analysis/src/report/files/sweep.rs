@@ -5,6 +5,8 @@
 //! comes out tomorrow byte for byte. Files are read and written row by row, because those of
 //! large sweeps are long.
 
+mod optional;
+
 use super::sweep_extras::{Extra, Extras, ends};
 use crate::estimate::{Estimate, Quantiles};
 use crate::experiment::scripted::Scripted;
@@ -12,6 +14,7 @@ use crate::report::escape::{csv_cell, without_controls};
 use crate::runner::RunOutcome;
 use crate::runner::outcome::{SCHEMA, ServiceOutcome};
 use crate::scenario::study::{LOSS_MEASURES, MEASURES, SCRIPT_MEASURES};
+pub use optional::Cells;
 use serde_json::{Value, json};
 use std::io::{self, Read, Write};
 use std::sync::Arc;
@@ -471,8 +474,12 @@ impl Row {
                 .iter()
                 .all(|name| self.made(name).parse::<u64>().is_ok())
             && self.made("confidence").parse::<f64>().is_ok()
-            && (FRONT.len() + self.paths + MADE.len()..columns)
-                .all(|at| self.cell(at).is_empty() || self.cell(at).parse::<f64>().is_ok())
+            && (FRONT.len() + self.paths + MADE.len()..columns).all(|at| {
+                ["", "true", "false"]
+                    .iter()
+                    .any(|word| self.cell(at).eq_ignore_ascii_case(word))
+                    || self.cell(at).parse::<f64>().is_ok()
+            })
     }
 
     /// The values of the swept paths.
@@ -489,75 +496,6 @@ impl Row {
 
     fn warnings_at(&self) -> usize {
         FRONT.len() + self.paths + MADE.len() + 3 * self.measures.len()
-    }
-
-    /// Whether its table has the columns of forecasts, even if they are empty in this row.
-    #[cfg(feature = "pictures")]
-    pub(crate) fn is_among_forecasts(&self) -> bool {
-        self.extras.has(Extra::Forecast)
-    }
-
-    /// The low end, median and high end of the forecast of its unavailability, or of its failed
-    /// requests. Without a demand, requests fail only in downtime.
-    #[cfg(feature = "pictures")]
-    #[doc(hidden)]
-    pub fn forecast(&self, by_requests: bool) -> Option<[f64; 3]> {
-        self.forecast_at(usize::from(by_requests))
-            .or(self.forecast_at(0))
-    }
-
-    fn forecast_at(&self, place: usize) -> Option<[f64; 3]> {
-        let cells = self.extra_cells(["forecast_low", "request_forecast_low"][place])?;
-        Some([cells(0)?, cells(1)?, cells(2)?])
-    }
-
-    /// Reads the cells from an optional column on.
-    fn extra_cells(&self, name: &str) -> Option<impl Fn(usize) -> Option<f64> + use<'_>> {
-        let first =
-            self.warnings_at() + 1 + self.extras.columns().position(|(own, _)| own == name)?;
-        Some(move |at: usize| self.cell(first + at).parse().ok())
-    }
-
-    /// The value in an optional column.
-    #[doc(hidden)]
-    pub fn extra(&self, name: &str) -> Option<f64> {
-        self.extra_cells(name)?(0)
-    }
-
-    /// The cells of all optional columns.
-    #[doc(hidden)]
-    pub fn extra_text(&self) -> &str {
-        &self.text[self.ends[self.warnings_at()] as usize..]
-    }
-
-    /// Whether it has a forecast without a mean, as earlier releases stored it.
-    #[doc(hidden)]
-    pub fn lacks_mean(&self) -> bool {
-        self.forecast_at(0).is_some() && self.extra("expected_unavailability").is_none()
-    }
-
-    /// A measure as `run` leads with it: its mean over the ranges, if the row has that.
-    #[doc(hidden)]
-    pub fn headline(&self, name: &str) -> Estimate {
-        let central = self.found(name);
-        let mean = |column: &str| {
-            let cells = self.extra_cells(column)?;
-            Some(Estimate {
-                estimate: cells(0)?,
-                low: cells(1)?,
-                high: cells(2)?,
-                ..central
-            })
-        };
-        let expected = match name {
-            "unavailability" => mean("expected_unavailability"),
-            "downtime_s_per_year" => mean("expected_downtime_s_per_year"),
-            "request_availability" => {
-                mean("expected_failed_share").map(|failed| failed.complement())
-            }
-            _ => None,
-        };
-        expected.unwrap_or(central)
     }
 
     /// The name of the scenario.

@@ -1,8 +1,10 @@
 //! The optional columns at the end of a sweep's rows. A file has those that apply to any of its points.
 
+use crate::scenario::study::RECOMMENDED;
+
 use super::csv::{FORECAST_COLUMNS, forecast_values};
 use crate::automaton::Nanos;
-use crate::estimate::{Estimate, sample_quantile};
+use crate::estimate::{Estimate, proportion, sample_quantile};
 use crate::runner::RunOutcome;
 use crate::runner::disaster::{DisasterRecovery, Objective};
 use crate::runner::outcome::ServiceOutcome;
@@ -21,15 +23,36 @@ pub enum Extra {
     Failover,
     /// The worst of all data sets.
     Recovery,
+    RpoInterval,
+    FailoverSuccess,
+    LostWrites,
+    Tolerance,
+    Utilisation,
+    FalseFailovers,
+    /// Costs and targets, with the figure that they are judged by.
+    Verdict,
+    /// The only one that depends on other points.
+    Choice,
 }
 
+/// The columns that hold `true` or `false`.
+pub const CHOICE: [&str; 2] = [RECOMMENDED, "close_call"];
+
 /// In the order of their columns. A new group comes last.
-const ALL: [Extra; 5] = [
+const ALL: [Extra; 13] = [
     Extra::Forecast,
     Extra::Latency,
     Extra::Expected,
     Extra::Failover,
     Extra::Recovery,
+    Extra::RpoInterval,
+    Extra::FailoverSuccess,
+    Extra::LostWrites,
+    Extra::Tolerance,
+    Extra::Utilisation,
+    Extra::FalseFailovers,
+    Extra::Verdict,
+    Extra::Choice,
 ];
 
 impl Extra {
@@ -68,7 +91,45 @@ impl Extra {
                 ],
                 plain,
             ),
+            Extra::RpoInterval => (&["rpo_s_low", "rpo_s_high"], plain),
+            Extra::FailoverSuccess => (&["failover_success_rate"], with_interval),
+            Extra::LostWrites => (
+                &["lost_writes_per_year", "lost_seconds_per_year"],
+                with_interval,
+            ),
+            Extra::Tolerance => (
+                &["failures_tolerated", "failures_tolerated_in_sequence"],
+                plain,
+            ),
+            Extra::Utilisation => (
+                &[
+                    "utilisation",
+                    "utilisation_one_lost",
+                    "utilisation_in_planning_year",
+                ],
+                plain,
+            ),
+            Extra::FalseFailovers => (&["false_failovers_per_year"], with_interval),
+            Extra::Verdict => (
+                &[
+                    "judged_share",
+                    "judged_share_low",
+                    "judged_share_high",
+                    "cost_per_year",
+                    "total_cost_per_year",
+                    "total_cost_per_year_low",
+                    "total_cost_per_year_high",
+                    "limits_met",
+                    "targets_met",
+                ],
+                plain,
+            ),
+            Extra::Choice => (&CHOICE, plain),
         }
+    }
+
+    pub fn figures(self) -> &'static [&'static str] {
+        self.layout().0
     }
 
     fn values(self, run: &RunOutcome, service: &ServiceOutcome) -> Vec<f64> {
@@ -100,19 +161,47 @@ impl Extra {
                     .concat()
             }
             Extra::Recovery => recovery(&run.disaster_recovery).into(),
+            Extra::RpoInterval => rpo_interval(&run.disaster_recovery).into(),
+            Extra::FailoverSuccess => {
+                let crashes = service.crashes.as_ref().filter(|crashes| crashes.count > 0);
+                crashes
+                    .map_or(UNKNOWN, |crashes| {
+                        ends(&proportion(
+                            crashes.failover.count,
+                            crashes.count,
+                            run.confidence,
+                        ))
+                    })
+                    .into()
+            }
+            Extra::LostWrites => service
+                .expected_lost_writes()
+                .map_or([UNKNOWN; 2], |lost| {
+                    [&lost.data_loss_events, &lost.lost_seconds].map(ends)
+                })
+                .concat(),
+            // These take more than the run. `Row::with` fills them in.
+            Extra::Tolerance
+            | Extra::Utilisation
+            | Extra::FalseFailovers
+            | Extra::Verdict
+            | Extra::Choice => {
+                let (figures, suffixes) = self.layout();
+                vec![f64::NAN; figures.len() * suffixes.len()]
+            }
         }
     }
 }
 
 /// A set of groups.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Extras(u8);
+pub struct Extras(u16);
 
 impl Extras {
     pub fn those(is_wanted: impl Fn(Extra) -> bool) -> Extras {
         Extras(
             ALL.into_iter()
-                .map(|extra| u8::from(is_wanted(extra)) << extra as u8)
+                .map(|extra| u16::from(is_wanted(extra)) << extra as u8)
                 .sum(),
         )
     }
@@ -188,4 +277,23 @@ fn recovery(all: &[DisasterRecovery]) -> [f64; 4] {
         worst(&|data| data.permanent_loss_per_year),
         status.map_or(f64::NAN, |status| f64::from(status == TargetStatus::Met)),
     ]
+}
+
+/// An unknown end is infinite, and so left empty.
+fn rpo_interval(all: &[DisasterRecovery]) -> [f64; 2] {
+    [0, 1].map(|end| {
+        let of_data = all.iter().flat_map(|data| {
+            let worst = data
+                .worst(Objective::Rpo)
+                .and_then(|cause| cause.rpo_interval_s)
+                .unwrap_or([data.rpo_s; 2]);
+            data.causes
+                .iter()
+                .filter_map(|cause| cause.rpo_interval_s)
+                .chain([worst])
+        });
+        of_data
+            .map(|ends| ends[end].unwrap_or(f64::INFINITY))
+            .fold(f64::NAN, f64::max)
+    })
 }

@@ -5,7 +5,7 @@ use crate::diagnostic::Language;
 use crate::scenario::study::is_time;
 use std::sync::LazyLock;
 
-const NAMES: [(&str, &str); 11] = [
+const NAMES: [(&str, &str); 31] = [
     ("unavailability", "figure-availability-nines"),
     ("request_availability", "figure-request-nines"),
     ("up_at_end", "figure-up-at-end"),
@@ -17,6 +17,32 @@ const NAMES: [(&str, &str); 11] = [
     ("lost_seconds", "figure-lost-writes"),
     ("interruption_s", "figure-interruption"),
     ("recovery_s", "figure-recovery"),
+    ("lost_writes_per_year", "figure-data-losses"),
+    ("lost_seconds_per_year", "figure-lost-writes"),
+    ("cost_per_year", "axis-cost-per-year"),
+    ("total_cost_per_year", "axis-total-cost-per-year"),
+    ("failover_time_p50_s", "axis-failover-time-p50-s"),
+    ("failover_time_p99_s", "axis-failover-time-p99-s"),
+    ("failover_success_rate", "axis-failover-success-rate"),
+    ("false_failovers_per_year", "axis-false-failovers-per-year"),
+    ("failures_tolerated", "axis-failures-tolerated"),
+    (
+        "failures_tolerated_in_sequence",
+        "axis-failures-tolerated-in-sequence",
+    ),
+    ("utilisation", "axis-utilisation"),
+    ("utilisation_one_lost", "axis-utilisation-one-lost"),
+    (
+        "utilisation_in_planning_year",
+        "axis-utilisation-in-planning-year",
+    ),
+    ("latency_p50_s", "axis-latency-p50-s"),
+    ("latency_p95_s", "axis-latency-p95-s"),
+    ("latency_p99_s", "axis-latency-p99-s"),
+    ("latency_missed_share", "axis-latency-missed-share"),
+    ("rpo_s", "axis-rpo-s"),
+    ("rto_s", "axis-rto-s"),
+    ("permanent_loss_per_year", "axis-permanent-loss-per-year"),
 ];
 
 /// A measure in words, and what it counts.
@@ -39,7 +65,11 @@ pub(super) fn described_in(measure: &str, language: Language) -> (String, Unit) 
 fn unit(measure: &str) -> Unit {
     match measure {
         "unavailability" | "request_availability" => Unit::Nines,
-        "up_at_end" => Unit::Share,
+        "up_at_end"
+        | "failover_success_rate"
+        | "latency_missed_share"
+        | "permanent_loss_per_year" => Unit::Share,
+        _ if measure.starts_with("utilisation") => Unit::Share,
         _ if is_time(measure) => Unit::Seconds,
         _ => Unit::Number,
     }

@@ -34,4 +34,6 @@ pub mod plot;
 #[cfg(feature = "terminal")]
 pub mod replay;
 pub mod study;
+#[cfg(feature = "studies")]
+pub mod survey;
 pub mod sweep;

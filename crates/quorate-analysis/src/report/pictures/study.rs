@@ -1,26 +1,25 @@
 //! The figures that a study asks for, one of each for each service.
 
+mod view;
+
 pub use super::measures::described;
-use super::measures::described_in;
-use super::sweep::{band, banded, caption, interval, labels, resolved, scale, swept, with_basis};
+use super::sweep::{axis_numbers, banded, labels};
 use crate::analysis::decision::screening::RuledOut;
 use crate::automaton::Nanos;
-use crate::diagnostic::Language;
+use crate::diagnostic::{Diagnostic, Language};
 use crate::estimate::Estimate;
 use crate::report::files::sweep::Row;
-use crate::report::pictures::plot::{
-    Caption, Chart, Dot, Heat, LinePoint, Panels, Scale, ServiceLine, Swing, Tornado, Unit,
-};
+use crate::report::pictures::plot::{Chart, Dot, Unit};
 use crate::report::settings;
-use crate::report::text::numbers::{grouped, significant};
-use crate::report::text::{digits, forecast};
-use crate::scenario::study::{FAULTS, FigureKind, FigureSpec, PROFILE, SCENARIO, Study, amount};
+use crate::report::text::digits;
+use crate::scenario::study::{
+    FAULTS, FigureKind, FigureSpec, OPTIONAL_MEASURES, PROFILE, RECOMMENDED, SCENARIO, Study, axis,
+};
 use crate::sort::Sort;
+use view::View;
 
 /// So many values of a path are each written on an axis, and each a group of a tornado.
 const FEW: usize = 8;
-/// More are put into so many groups.
-const GROUPS: usize = 5;
 const REQUESTS: &str = "request_availability";
 
 /// One measure at one point. A study has a million, and no picture needs more digits.
@@ -43,6 +42,9 @@ pub struct Samples<'a> {
     pub(crate) worst_failed: f64,
     #[doc(hidden)]
     pub ruled_out: RuledOut,
+    /// The sentences on the recommended size.
+    #[doc(hidden)]
+    pub recommendation: Vec<Diagnostic>,
     /// The language of the figures.
     #[doc(hidden)]
     pub language: Language,
@@ -51,15 +53,6 @@ pub struct Samples<'a> {
 /// Shares of time and of requests are shown as nines.
 fn is_nines(measure: &str) -> bool {
     measure.ends_with("availability")
-}
-
-/// 1 where more of what is shown is better, else -1.
-fn direction(measure: &str) -> f64 {
-    if is_nines(measure) || measure == "up_at_end" {
-        1.0
-    } else {
-        -1.0
-    }
 }
 
 /// A measure of a row; not a number if it is a percentile of a handful of failovers. Rows do not
@@ -145,6 +138,11 @@ impl<'a> Samples<'a> {
             [study.measures[0], REQUESTS].contains(name)
                 || study.figures.iter().any(|spec| spec.measure == *name)
         });
+        measures.extend(
+            OPTIONAL_MEASURES
+                .iter()
+                .filter(|name| **name != RECOMMENDED && study.names(name)),
+        );
         Samples {
             study,
             values: study.values(),
@@ -152,6 +150,7 @@ impl<'a> Samples<'a> {
             services: Vec::new(),
             worst_failed: 0.0,
             ruled_out: RuledOut::default(),
+            recommendation: Vec::new(),
             language: Language::English,
         }
     }
@@ -188,6 +187,22 @@ impl<'a> Samples<'a> {
         }
     }
 
+    /// The optional measures that the study names and no row has.
+    #[doc(hidden)]
+    pub fn empty_measures(&self) -> impl Iterator<Item = &'static str> {
+        let is_empty = |name: &&str| {
+            self.services
+                .iter()
+                .flat_map(|(_, samples)| &samples[self.index_of(name)])
+                .all(|sample| sample.found[0].is_nan())
+        };
+        self.measures
+            .iter()
+            .copied()
+            .filter(|name| OPTIONAL_MEASURES.contains(name) && !self.services.is_empty())
+            .filter(is_empty)
+    }
+
     /// Failed requests take the place of a downtime that hides them, as in the terminal.
     pub(crate) fn deciding(&self, measure: &'static str) -> &'static str {
         let is_downtime = ["unavailability", "downtime_s_per_year"].contains(&measure);
@@ -221,6 +236,10 @@ impl<'a> Samples<'a> {
 
     /// The charts of the figure with this number, with the names of their files.
     pub fn figures(&self, number: usize, spec: &FigureSpec) -> Vec<(String, Chart)> {
+        // A decision map is not drawn from samples.
+        if spec.measure == RECOMMENDED {
+            return Vec::new();
+        }
         let spec = &FigureSpec {
             measure: match spec.kind {
                 FigureKind::Pareto { .. } => self.deciding(spec.measure),
@@ -242,6 +261,7 @@ impl<'a> Samples<'a> {
             let view = View {
                 all: self,
                 spec,
+                style: self.study.style(number),
                 first,
                 shown,
                 without: without.len(),
@@ -313,14 +333,14 @@ impl<'a> Samples<'a> {
     /// Where each value of a path lies on an axis.
     fn axis(&self, path: usize) -> (Vec<f64>, Unit) {
         let values = &self.values[path];
-        let amounts: Option<Vec<f64>> = values.iter().map(|value| amount(value)).collect();
-        let Some(amounts) = amounts else {
+        let Some(amounts) = axis_numbers(values) else {
             let (places, names) = (0..values.len())
                 .map(|place| (place as f64, self.value(path, place).to_owned()))
                 .unzip();
             return (places, Unit::Names(names));
         };
         let unit = match &values[0] {
+            first if !axis::unit_of(first).is_empty() => Unit::Number,
             _ if values.len() <= FEW && !values.iter().any(|one| settings::is_sampled(one)) => {
                 Unit::Levels(amounts.iter().copied().zip(labels(values)).collect())
             }
@@ -329,296 +349,5 @@ impl<'a> Samples<'a> {
             _ => Unit::Seconds,
         };
         (amounts, unit)
-    }
-}
-
-/// A cost with its unit, in whole units unless it is small.
-fn cost(amount: f64, unit: &str, language: Language) -> String {
-    let amount = match amount >= 100.0 {
-        true => grouped(amount.round() as u64),
-        false => significant(amount, 3),
-    };
-    match unit {
-        "" => text!("figure-cost-amount", language, amount),
-        _ => format!("{amount} {unit}"),
-    }
-}
-
-/// One figure of one service.
-struct View<'a> {
-    all: &'a Samples<'a>,
-    spec: &'a FigureSpec,
-    first: &'a Row,
-    shown: Vec<Sample>,
-    /// Points that have no value of the measure, such as a failover time without failovers.
-    without: usize,
-}
-
-impl View<'_> {
-    fn caption(&self, title: &str) -> Caption {
-        let language = self.all.language;
-        let title = format!("{}: {title}", self.first.service());
-        let mut caption = caption(title, self.first, language);
-        caption.add(text!("figure-points", language, count = self.shown.len()));
-        if self.without > 0 {
-            caption.subtitle += &text!("figure-points-left-out", language, count = self.without);
-        }
-        for (path, value) in &self.spec.at {
-            caption.add(self.all.named(*path, *value as usize));
-        }
-        if self.spec.measure.starts_with("failover") {
-            caption.add(text!("figure-recovery-caution", language));
-        }
-        let is_heat = matches!(self.spec.kind, FigureKind::Heat { .. });
-        with_basis(
-            caption,
-            self.first,
-            self.shows_forecast() || is_heat && !self.first.lacks_mean(),
-            language,
-        )
-    }
-
-    /// Heat maps have no room for ranges, so they keep the estimates.
-    fn shows_forecast(&self) -> bool {
-        let applies = is_nines(self.spec.measure) || self.spec.measure == "downtime_s_per_year";
-        let is_heat = matches!(self.spec.kind, FigureKind::Heat { .. });
-        self.first.is_among_forecasts() && applies && !is_heat
-    }
-
-    /// The measure over something that each sample has.
-    fn over(
-        &self,
-        (name, unit): (&str, Unit),
-        x: &dyn Fn(&Sample) -> f64,
-        panels: Option<usize>,
-        joined: bool,
-    ) -> Option<Panels> {
-        let (all, spec, language) = (self.all, self.spec, self.all.language);
-        let series = all.groups(spec.by);
-        let blank = |title| (title, vec![Vec::<Dot>::new(); series.len()]);
-        let mut filled: Vec<_> = all.groups(panels).into_iter().map(blank).collect();
-        let has_forecast = self.shows_forecast();
-        let (mut xs, mut ys) = (Vec::new(), Vec::new());
-        for sample in &self.shown {
-            let dot = sample.dot(spec.measure, x(sample));
-            filled[all.place(sample, panels)].1[all.place(sample, spec.by)].push(dot);
-            xs.push(dot.x);
-            ys.push(dot.y);
-            if joined && has_forecast {
-                ys.extend(
-                    [dot.low, dot.high]
-                        .into_iter()
-                        .filter(|end| end.is_finite()),
-                );
-            } else if joined {
-                // An interval without an end does not stretch the axis.
-                ys.extend([dot.low.max(dot.y * 0.8), dot.high.min(dot.y * 1.2)]);
-            }
-        }
-        for dots in filled.iter_mut().flat_map(|panel| &mut panel.1) {
-            dots.order_by(|a, b| a.x.total_cmp(&b.x));
-        }
-        let (words, counts) = described_in(spec.measure, language);
-        Some(Panels {
-            caption: self.caption(&text!("figure-measure-by", language, measure = words, name)),
-            interval: if has_forecast {
-                band(self.first, language)
-            } else {
-                interval(self.first, language)
-            },
-            x: Scale::new(name, unit, &xs)?,
-            y: Scale::new(&words, counts, &ys)?,
-            series,
-            panels: filled,
-            joined,
-            front: Vec::new(),
-        })
-    }
-
-    fn lines(&self, x: usize, panels: Option<usize>) -> Option<Chart> {
-        let (all, (amounts, unit)) = (self.all, self.all.axis(x));
-        let at = |sample: &Sample| amounts[all.place(sample, Some(x))];
-        Some(
-            self.over((&all.name(x), unit), &at, panels, !all.study.is_sampled)?
-                .chart(),
-        )
-    }
-
-    fn pareto(&self, unit: &str, costs: &[f64]) -> Option<Chart> {
-        let language = self.all.language;
-        let name = if unit.is_empty() {
-            text!("figure-cost", language)
-        } else {
-            text!("figure-cost-in", language, unit)
-        };
-        let mut panels = self.over(
-            (&name, Unit::Number),
-            &|sample| costs[sample.point()],
-            None,
-            false,
-        )?;
-        let dot = |sample: &Sample| sample.dot(self.spec.measure, costs[sample.point()]);
-        let worth = |sample: &Sample| direction(self.spec.measure) * dot(sample).y;
-        let mut front = self.shown.clone();
-        front.retain(|sample| !self.all.ruled_out.points.contains(&sample.point()));
-        front.order_by(|a, b| {
-            costs[a.point()]
-                .total_cmp(&costs[b.point()])
-                .then_with(|| worth(b).total_cmp(&worth(a)))
-        });
-        front.dedup_by(|dearer, kept| worth(dearer) <= worth(kept));
-        // The axis also holds the error bars of the front.
-        let bars = front.iter().map(dot).filter(|dot| !dot.is_bound);
-        let ys = (self.shown.iter().map(|sample| dot(sample).y))
-            .chain(bars.flat_map(|dot| [dot.low, dot.high]));
-        let (words, counts) = described_in(self.spec.measure, language);
-        panels.y = Scale::new(&words, counts, &Vec::from_iter(ys))?;
-        for sample in &front {
-            let paths = 0..self.all.values.len();
-            let values: Vec<String> = paths
-                .map(|path| self.all.named(path, self.all.place(sample, Some(path))))
-                .collect();
-            panels.front.push((
-                dot(sample),
-                format!(
-                    "{}: {}; {}; {}",
-                    text!("figure-point", language, number = sample.point() + 1),
-                    values.join(", "),
-                    cost(costs[sample.point()], unit, language),
-                    self.result(sample)
-                ),
-            ));
-        }
-        Some(panels.chart())
-    }
-
-    /// The measure at a sample, with the digits that its interval supports.
-    fn result(&self, sample: &Sample) -> String {
-        let found = match self.shows_forecast() {
-            true => forecast::rough(f64::from(sample.band[0])),
-            false => sample.estimate(),
-        };
-        let language = self.all.language;
-        match described(self.spec.measure).1 {
-            Unit::Nines => text!("figure-in-nines", language, nines = digits::nines(&found)),
-            Unit::Seconds => language.times(&digits::duration(&found)),
-            Unit::Share => digits::percent(&found),
-            _ => digits::number(&found),
-        }
-    }
-
-    /// Main effects: they need no point in the middle, which samples and conditions may lack.
-    fn tornado(&self) -> Option<Chart> {
-        let language = self.all.language;
-        let mut swings: Vec<Swing> = (0..self.all.values.len())
-            .filter_map(|path| self.swing(path))
-            .collect();
-        let width = |swing: &Swing| swing.ends[1].0 - swing.ends[0].0;
-        swings.order_by(|a, b| width(b).total_cmp(&width(a)));
-        let ends: Vec<f64> = swings
-            .iter()
-            .flat_map(|swing| &swing.ends)
-            .map(|end| end.0)
-            .collect();
-        let (words, unit) = described_in(self.spec.measure, language);
-        let tornado = Tornado {
-            caption: self.caption(&text!("figure-sensitivity", language, measure = words)),
-            scale: Scale::new(&words, unit, &ends)?,
-            middle: self.mean(&self.shown),
-            more_is_better: direction(self.spec.measure) > 0.0,
-            swings,
-        };
-        Some(tornado.chart())
-    }
-
-    fn mean(&self, samples: &[Sample]) -> f64 {
-        samples
-            .iter()
-            .map(|one| one.value(self.spec.measure))
-            .sum::<f64>()
-            / samples.len() as f64
-    }
-
-    /// None where the path has one value only.
-    fn swing(&self, path: usize) -> Option<Swing> {
-        let (all, (amounts, unit)) = (self.all, self.all.axis(path));
-        let place = |sample: &Sample| all.place(sample, Some(path));
-        let mut order: Vec<usize> = (0..amounts.len()).collect();
-        order.order_by(|a, b| amounts[*a].total_cmp(&amounts[*b]));
-        let count = match order.len() <= FEW || matches!(unit, Unit::Names(_)) {
-            true => order.len(),
-            false => GROUPS,
-        };
-        let mut group = vec![0; order.len()];
-        for (rank, value) in order.iter().enumerate() {
-            group[*value] = rank * count / order.len();
-        }
-        let mut sorted = self.shown.clone();
-        sorted.order_by(|a, b| amounts[place(a)].total_cmp(&amounts[place(b)]));
-        let mut means = Vec::new();
-        for members in sorted.chunk_by(|a, b| group[place(a)] == group[place(b)]) {
-            let [from, to] = [members.first()?, members.last()?]
-                .map(|one| settings::value(all.value(path, place(one))))
-                .map(|value| all.language.times(&value));
-            means.push((
-                self.mean(members),
-                if from == to {
-                    from
-                } else {
-                    digits::range(&from, &to, all.language)
-                },
-            ));
-        }
-        means.order_by(|a, b| a.0.total_cmp(&b.0));
-        let [least, .., most] = &means[..] else {
-            return None;
-        };
-        Some(Swing {
-            path: all.name(path),
-            ends: [least.clone(), most.clone()],
-        })
-    }
-
-    fn heats(&self, x: usize, y: usize, name: &str) -> Vec<(String, Chart)> {
-        let (all, language) = (self.all, self.all.language);
-        let blank = |service| ServiceLine {
-            service,
-            points: Vec::new(),
-        };
-        let mut maps: Vec<ServiceLine> = all.groups(self.spec.by).into_iter().map(blank).collect();
-        for sample in &self.shown {
-            let value =
-                all.place(sample, Some(y)) * all.values[x].len() + all.place(sample, Some(x));
-            let found = resolved(sample.estimate());
-            maps[all.place(sample, self.spec.by)]
-                .points
-                .push(LinePoint {
-                    value,
-                    unavailability: found.estimate,
-                    low: found.low,
-                    high: found.high,
-                });
-        }
-        let scale = scale(&maps);
-        let map = |(number, map): (usize, ServiceLine)| {
-            let (title, name) = match self.spec.by {
-                Some(_) => (
-                    text!("figure-availability-with", language, setting = map.service),
-                    format!("{name}-{number}"),
-                ),
-                None => (text!("figure-availability", language), name.to_owned()),
-            };
-            let [rows, columns] =
-                [y, x].map(|path| swept(all.path(path), &all.values[path], language));
-            let heat = Heat {
-                caption: self.caption(&title),
-                rows,
-                columns,
-                cells: map.points,
-                scale,
-            };
-            Some((name, heat.chart()?.in_language(language)))
-        };
-        (1..).zip(maps).filter_map(map).collect()
     }
 }

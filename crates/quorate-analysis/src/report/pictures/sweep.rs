@@ -11,6 +11,7 @@ use crate::report::settings;
 use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
 use crate::runner::outcome::ServiceOutcome;
+use crate::scenario::study::axis;
 use crate::scenario::units;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -73,8 +74,20 @@ pub(super) fn swept(path: &str, values: &[String], language: Language) -> Swept 
     Swept {
         name: settings::name(path, language),
         labels: labels(values).iter().map(|v| language.times(v)).collect(),
-        numbers: numbers.or(times).or(shares),
+        numbers: numbers
+            .or(times)
+            .or(shares)
+            .or_else(|| axis_numbers(values)),
     }
+}
+
+/// In the unit of the first.
+pub(super) fn axis_numbers(values: &[String]) -> Option<Vec<f64>> {
+    let unit = axis::unit_of(plain(values.first()?));
+    values
+        .iter()
+        .map(|value| axis::number_in(unit, plain(value)))
+        .collect()
 }
 
 /// Values for people; as they were written if rounding would make two of them the same.

@@ -42,6 +42,8 @@ pub mod sentence;
 pub mod slo;
 pub mod solve_for;
 pub mod summary;
+#[cfg(feature = "studies")]
+pub mod survey;
 pub mod sweep;
 pub mod table;
 pub mod target;

@@ -11,7 +11,7 @@ use crate::scenario::document::{Entry, Item, Value};
 use crate::scenario::error::Result;
 use crate::scenario::reader::Reader;
 use crate::scenario::{CLIENTS, path::instance_name};
-use crate::scenario::{Files, range, units};
+use crate::scenario::{Files, delay, document, range, units};
 
 /// The path of the factor on all demands.
 pub const LOAD_SCALE: &str = "load.scale";
@@ -161,6 +161,17 @@ impl Setting {
             .clone()
             .is_some_and(|mut item| range::draw(&mut item, "", &|_| 0.0, &mut found).is_ok())
             && found.iter().any(|range| range.label() == label)
+    }
+
+    /// Its mean in seconds, if it is a distribution of times.
+    #[doc(hidden)]
+    pub fn mean_s(&self, files: &dyn Files) -> Option<f64> {
+        let table = document::parse("", &format!("value = {}", self.value)).ok()?;
+        Some(
+            delay::distribution(table.child("value")?, files)
+                .ok()?
+                .mean(),
+        )
     }
 
     /// Its value, if that is a whole number.

@@ -1,6 +1,6 @@
 //! The design of the experiment: lists and ranges of values, and grids or samples over them.
 
-use super::{Dimension, MAX_POINTS, value};
+use super::{Dimension, MAX_POINTS, axis, value};
 use crate::automaton::fnv::fnv1a;
 use crate::scenario::defaults::on_one_line;
 use crate::scenario::document::{Item, Value};
@@ -38,12 +38,14 @@ pub(super) struct Range {
     unit: Unit,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(PartialEq, Eq)]
 enum Unit {
     Whole,
     Number,
     Seconds,
     Percent,
+    /// That of a rate, a price or an amount of data.
+    Named(String),
 }
 
 /// Adds the paths of a table. One without quotes is tables in tables to TOML.
@@ -106,8 +108,10 @@ fn spread(item: &Item) -> Result<Spread> {
     }
     let r = Reader::new(item, "a range")?;
     let (from, to) = (r.required("from")?, r.required("to")?);
-    let ((low, unit), (high, other)) = (end(from)?, end(to)?);
-    let unit = match (unit, other) {
+    let first = value(from);
+    let named = axis::unit_of(&first);
+    let ((low, unit), (high, other)) = (end(from, named)?, end(to, named)?);
+    let unit = match (&unit, &other) {
         (Unit::Whole, Unit::Number) | (Unit::Number, Unit::Whole) => Unit::Number,
         _ if unit == other => unit,
         _ => {
@@ -144,8 +148,18 @@ fn spread(item: &Item) -> Result<Spread> {
     }))
 }
 
-/// An end of a range, and what it counts.
-fn end(item: &Item) -> Result<(f64, Unit)> {
+/// An end of a range, and what it counts. `named` is the unit of the first end, if it has such a unit.
+fn end(item: &Item, named: &str) -> Result<(f64, Unit)> {
+    if !named.is_empty() {
+        let number = axis::number_in(named, &value(item)).ok_or_else(|| {
+            ScenarioError::at(
+                &item.origin,
+                "both ends need the same kind of unit",
+                format!("`from` is in {named}"),
+            )
+        })?;
+        return Ok((number, Unit::Named(named.to_owned())));
+    }
     match &item.value {
         Value::Integer(number) => Ok((*number as f64, Unit::Whole)),
         Value::Text(text) if text.trim().ends_with('%') => {
@@ -170,7 +184,8 @@ impl Range {
         );
         let decimals = (libm::log10(value.abs() / step).ceil() + 1.0).clamp(3.0, 15.0) as usize;
         let short = rounded(value, decimals);
-        match self.unit {
+        match &self.unit {
+            Unit::Named(unit) => format!("{short}{unit}"),
             Unit::Whole => format!("{}", value.round()),
             Unit::Number => format!("{short}"),
             Unit::Seconds => time(value, decimals),

@@ -1,7 +1,7 @@
 //! The figures that a study asks for.
 
 use super::formula::{amount, at_points};
-use super::{Study, value};
+use super::{OPTIONAL_MEASURES, RECOMMENDED, Study, axis, value};
 use crate::scenario::document::Item;
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
@@ -9,6 +9,8 @@ use crate::scenario::reader::{self, Reader};
 
 /// Lines in a panel, and panels or maps of a figure, that can be told apart.
 const MOST_GROUPS: usize = 12;
+/// The decision maps that fit on a sheet.
+const MOST_MAPS: usize = 16;
 
 /// A figure of some of the points. Paths and values are given by their places.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,7 +29,7 @@ pub struct FigureSpec {
 pub enum FigureKind {
     /// The measure over a path, in a panel for each value of another one. Samples are not joined.
     Lines { x: usize, panels: Option<usize> },
-    /// Nines over two paths.
+    /// The measure over two paths; for `recommended`, a decision map.
     Heat { x: usize, y: usize },
     /// How far each path moves the measure.
     Tornado,
@@ -35,59 +37,155 @@ pub enum FigureKind {
     Pareto { unit: String, costs: Vec<f64> },
 }
 
-pub(super) fn read(item: &Item, study: &Study) -> Result<FigureSpec> {
+/// What a study sets in place of a figure's defaults. Pairs are for x and y.
+#[derive(Clone, Debug, Default)]
+pub struct FigureStyle {
+    pub title: Option<String>,
+    pub labels: [Option<String>; 2],
+    /// In the numbers of [`axis::number_in`].
+    pub limits: [Option<[f64; 2]>; 2],
+    pub bands: Option<bool>,
+}
+
+pub(super) fn read(item: &Item, study: &Study) -> Result<(FigureSpec, FigureStyle)> {
     let r = Reader::new(item, "a figure")?;
+    let spec = spec(&r, item, study)?;
+    let style = style(&r, &spec, study)?;
+    r.finish()?;
+    Ok((spec, style))
+}
+
+/// Reads only the keys that affect this kind of figure, so that the others are refused.
+fn style(r: &Reader<'_>, spec: &FigureSpec, study: &Study) -> Result<FigureStyle> {
+    let text = |key: &str| r.text_if_any(key).map(|text| text.map(str::to_owned));
+    let mut style = FigureStyle {
+        title: text("title")?,
+        labels: [text("x_label")?, None],
+        ..FigureStyle::default()
+    };
+    if spec.kind != FigureKind::Tornado {
+        style.labels[1] = text("y_label")?;
+    }
+    let x_unit = match spec.kind {
+        FigureKind::Lines { x, .. } => {
+            style.bands = r.flag_if_any("bands")?;
+            axis::unit_of(&study.dimensions[x].values[0])
+        }
+        FigureKind::Pareto { .. } => "",
+        _ => return Ok(style),
+    };
+    let read = |key: &str, unit: &str| r.item(key).map(|item| limits(item, unit)).transpose();
+    style.limits = [read("x_limits", x_unit)?, read("y_limits", "")?];
+    Ok(style)
+}
+
+fn limits(item: &Item, unit: &str) -> Result<[f64; 2]> {
+    let number = |end: &Item| axis::number_in(unit, &value(end)).or(reader::number(end).ok());
+    match Vec::from_iter(reader::list(item)?.iter().map(number))[..] {
+        [Some(low), Some(high)] if low < high => Ok([low, high]),
+        _ => Err(ScenarioError::at(
+            &item.origin,
+            "limits are two values in ascending order",
+            "here",
+        )
+        .help("write them like the values on the axis, e.g. [0, \"2h\"]")),
+    }
+}
+
+fn check_map(item: &Item, study: &Study, axes: [Option<usize>; 3]) -> Result<()> {
+    let is_size = |path: &usize| axis::is_size(&study.dimensions[*path].path);
+    let has_sizes = (0..study.dimensions.len())
+        .any(|path| is_size(&path) && study.dimensions[path].values.len() > 1);
+    let [x, y, panels] = axes;
+    if has_sizes
+        && study.faults.is_empty()
+        && !axes.iter().flatten().any(is_size)
+        && x != y
+        && ![x, y].contains(&panels)
+    {
+        return Ok(());
+    }
+    let help = "vary `nodes`, without `faults`, and name two other paths as `x` and `y`";
+    Err(ScenarioError::at(
+        &item.origin,
+        "a decision map chooses among sizes, over two other inputs",
+        "this figure",
+    )
+    .help(help))
+}
+
+fn spec(r: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
     let path = |item: &Item| place_of(reader::text(item)?, &item.origin, study);
-    let group = |key: &str| {
+    let group = |key: &str, most: usize| {
         r.item(key)
             .map(|item| {
                 let place = path(item)?;
                 match study.dimensions[place].values.len() {
-                    ..=MOST_GROUPS => Ok(place),
+                    count if count <= most => Ok(place),
                     count => Err(ScenarioError::at(
                         &item.origin,
-                        format!("`{key}` takes a path with at most {MOST_GROUPS} values"),
+                        format!("`{key}` takes a path with at most {most} values"),
                         format!("this has {count}"),
                     )),
                 }
             })
             .transpose()
     };
-    let measures: Vec<_> = study.measures.iter().map(|name| (*name, *name)).collect();
-    let measure = r
-        .word_if_any("measure", &measures)?
-        .unwrap_or(study.measures[0]);
-    let kinds = ["lines", "heat", "tornado", "pareto"].map(|kind| (kind, kind));
-    let kind = match r
+    let optional = OPTIONAL_MEASURES
+        .iter()
+        .filter(|name| study.faults.is_empty() && **name != RECOMMENDED);
+    let measures: Vec<_> = study
+        .measures
+        .iter()
+        .chain(optional)
+        .map(|name| (*name, *name))
+        .collect();
+    let kinds = ["lines", "heat", "tornado", "pareto", "map"].map(|kind| (kind, kind));
+    let kind = r
         .word_if_any("kind", &kinds)?
-        .or_else(|| r.item("y").map(|_| "heat"))
-    {
+        .or_else(|| r.item("y").map(|_| "heat"));
+    let first = study
+        .named_measures
+        .iter()
+        .copied()
+        .find(|name| *name != RECOMMENDED);
+    let measure = match kind {
+        Some("map") => RECOMMENDED,
+        _ => r
+            .word_if_any("measure", &measures)?
+            .or(first)
+            .unwrap_or("unavailability"),
+    };
+    let kind = match kind {
         Some("tornado") => FigureKind::Tornado,
         Some("pareto") => FigureKind::Pareto {
             unit: r.text_if_any("unit")?.unwrap_or_default().to_owned(),
             costs: costs(r.required("cost")?, study)?,
         },
-        Some("heat") if study.is_sampled || measure != "unavailability" => {
-            let message = "a heat map needs a full grid, and shows only unavailability";
-            let help = "for samples and other measures, use `by` or `panels` instead of `y`";
+        Some("heat" | "map") if study.is_sampled => {
+            let message = "a map needs a full grid";
+            let help = "for samples, use `by` or `panels` instead of `y`";
             return Err(ScenarioError::at(&item.origin, message, "this figure").help(help));
         }
-        Some("heat") => FigureKind::Heat {
+        Some("heat" | "map") => FigureKind::Heat {
             x: path(r.required("x")?)?,
             y: path(r.required("y")?)?,
         },
         _ => FigureKind::Lines {
             x: path(r.required("x")?)?,
-            panels: group("panels")?,
+            panels: group("panels", MOST_GROUPS)?,
         },
     };
-    let by = if kind == FigureKind::Tornado {
-        None
-    } else {
-        group("by")?
+    let by = match kind {
+        FigureKind::Tornado => None,
+        FigureKind::Heat { x, y } if measure == RECOMMENDED => {
+            let panels = group("panels", MOST_MAPS)?;
+            check_map(item, study, [Some(x), Some(y), panels])?;
+            panels
+        }
+        _ => group("by", MOST_GROUPS)?,
     };
     let mut at = r.item("at").map_or(Ok(Vec::new()), |at| fixed(at, study))?;
-    r.finish()?;
     let axes = match kind {
         FigureKind::Lines { x, panels } if !study.is_sampled => [Some(x), panels, by],
         FigureKind::Heat { x, y } => [Some(x), Some(y), by],

@@ -12,6 +12,7 @@
 //! A point is a scenario with a value for each path. Points have a fixed order, so that a number
 //! means the same one on every machine.
 
+pub mod axis;
 mod design;
 mod figure;
 mod formula;
@@ -22,7 +23,7 @@ use super::reader::{self, Reader};
 use crate::automaton::Nanos;
 pub use design::Combinations;
 use design::{Spread, grid, sampled};
-pub use figure::{FigureKind, FigureSpec};
+pub use figure::{FigureKind, FigureSpec, FigureStyle};
 pub use formula::amount;
 
 /// More points than this are a mistake, or work for several studies.
@@ -46,6 +47,32 @@ pub const MEASURES: [&str; 6] = [
 pub const SCRIPT_MEASURES: [&str; 3] = ["interruption_s", "recovery_s", "up_at_end"];
 /// What a study without fault scripts keeps if it asks for it.
 pub const LOSS_MEASURES: [&str; 2] = ["data_loss_events", "lost_seconds"];
+/// The measure of a decision map.
+pub const RECOMMENDED: &str = "recommended";
+/// The measures in optional columns, which a study computes if it names them.
+pub const OPTIONAL_MEASURES: [&str; 21] = [
+    "cost_per_year",
+    "total_cost_per_year",
+    RECOMMENDED,
+    "failover_time_p50_s",
+    "failover_time_p99_s",
+    "failover_success_rate",
+    "false_failovers_per_year",
+    "failures_tolerated",
+    "failures_tolerated_in_sequence",
+    "utilisation",
+    "utilisation_one_lost",
+    "utilisation_in_planning_year",
+    "latency_p50_s",
+    "latency_p95_s",
+    "latency_p99_s",
+    "latency_missed_share",
+    "lost_writes_per_year",
+    "lost_seconds_per_year",
+    "rpo_s",
+    "rto_s",
+    "permanent_loss_per_year",
+];
 const MAX_FIGURES: usize = 64;
 
 /// Does a measure count seconds?
@@ -74,6 +101,10 @@ pub struct Study {
     pub effort: StudyEffort,
     /// What is to be drawn; nothing: what suits the dimensions.
     pub figures: Vec<FigureSpec>,
+    /// One for each figure.
+    styles: Vec<FigureStyle>,
+    /// The list `measures` of the file, with its optional measures.
+    named_measures: Vec<&'static str>,
     dimensions: Vec<Dimension>,
     /// For each point the places of its values.
     points: Vec<Box<[u32]>>,
@@ -112,13 +143,16 @@ impl Study {
         let profiles = r.item("profiles").map_or(Ok(Vec::new()), names)?;
         let services = r.item("services").map_or(Ok(Vec::new()), names)?;
         let faults = r.item("faults").map_or(Ok(Vec::new()), names)?;
+        let further = [&LOSS_MEASURES[..], &OPTIONAL_MEASURES].concat();
         let (usual, more): (&[&str], &[&str]) = match faults.is_empty() {
-            true => (&MEASURES, &LOSS_MEASURES),
+            true => (&MEASURES, &further),
             false => (&SCRIPT_MEASURES, &[]),
         };
-        let measures = r.item("measures").map_or(Ok(usual.to_vec()), |item| {
+        let named_measures = r.item("measures").map_or(Ok(usual.to_vec()), |item| {
             measures(item, &[usual, more].concat())
         })?;
+        let mut measures = named_measures.clone();
+        measures.retain(|name| !OPTIONAL_MEASURES.contains(name));
         let effort = StudyEffort {
             engine: r.word_if_any(
                 "engine",
@@ -175,13 +209,40 @@ impl Study {
             services,
             effort,
             figures: Vec::new(),
+            styles: Vec::new(),
+            named_measures,
             dimensions,
             points,
         };
         for item in figures {
-            study.figures.push(figure::read(item, &study)?);
+            let (spec, style) = figure::read(item, &study)?;
+            study.figures.push(spec);
+            study.styles.push(style);
+        }
+        // Points are ranked by downtime, and costs and choices follow from it.
+        if OPTIONAL_MEASURES.iter().any(|name| study.names(name))
+            && !study.measures.contains(&MEASURES[0])
+        {
+            study.measures.push(MEASURES[0]);
         }
         Ok(study)
+    }
+
+    /// Whether `measures` or a figure names a measure.
+    #[doc(hidden)]
+    pub fn names(&self, measure: &str) -> bool {
+        self.named_measures.contains(&measure)
+            || self.figures.iter().any(|figure| figure.measure == measure)
+    }
+
+    /// The style of a figure, counted from 1.
+    #[doc(hidden)]
+    pub fn style(&self, number: usize) -> FigureStyle {
+        number
+            .checked_sub(1)
+            .and_then(|index| self.styles.get(index))
+            .cloned()
+            .unwrap_or_default()
     }
 
     /// How many points there are.

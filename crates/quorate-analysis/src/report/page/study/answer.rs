@@ -40,8 +40,9 @@ pub fn sheet(found: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet {
     }
     answers.extend(
         found
-            .exclusions
+            .recommendation
             .iter()
+            .chain(&found.exclusions)
             .map(|reason| (Tone::Plain, reason.clone())),
     );
     let answers = answers.into_iter();

@@ -110,6 +110,7 @@ pub struct Findings<'a> {
     pub confidence: f64,
     /// Why some points are not among the designs.
     pub exclusions: Vec<Diagnostic>,
+    pub recommendation: Vec<Diagnostic>,
 }
 
 impl<'a> Findings<'a> {
@@ -139,6 +140,7 @@ impl<'a> Findings<'a> {
             },
             confidence: 0.95,
             exclusions: samples.ruled_out.reasons.clone(),
+            recommendation: samples.recommendation.clone(),
         };
         let sign = if measure == "up_at_end" { -1.0 } else { 1.0 };
         for (first, ranked) in samples.best(usize::MAX) {

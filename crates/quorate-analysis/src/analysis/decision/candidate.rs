@@ -1,0 +1,196 @@
+//! A design as the few numbers that decide, so that the rule also applies to the rows of a sweep, and
+//! between them.
+
+use super::downtime::Downtimes;
+use super::{Decision, DesignFigures, TargetStatus, downtime_cost};
+use crate::estimate::Estimate;
+use crate::runner::data_loss::LostWrites;
+use crate::runner::failover_loss::RARE_PER_YEAR;
+use crate::runner::inventory::Cost;
+use crate::scenario::safety::DataRisk;
+use std::sync::Arc;
+
+/// What a scenario states for the decision. It takes no simulation.
+#[derive(Clone, Debug, Default)]
+pub struct Terms {
+    pub cost: Cost,
+    pub downtime_cost_per_hour: Option<f64>,
+    /// The availability target of each service.
+    pub targets: Vec<Option<f64>>,
+    pub main_service: Option<usize>,
+    pub has_rpo: bool,
+    pub data_risks: Arc<[DataRisk]>,
+}
+
+#[derive(Clone, Debug)]
+pub struct Candidate {
+    pub terms: Terms,
+    /// The expected unavailability of each service; with a demand, its share of failed requests.
+    pub shares: Vec<Estimate>,
+    pub lost_writes: Option<LostWrites>,
+    /// In the planning year, with all nodes up.
+    pub utilisation: Option<f64>,
+    /// See [`super::limits_status`].
+    pub meets_limits: Option<bool>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Choice {
+    /// None if every design is unsafe or overloaded, or is not shown to meet the targets.
+    pub design: Option<usize>,
+    /// Whether sampling error could change that.
+    pub is_close: bool,
+    /// Whether another design would win but for its lost writes.
+    pub is_by_lost_writes: bool,
+    /// Whether the winner loses writes more than once a century, and no RPO allows that.
+    pub loses_writes: bool,
+    pub has_overloaded: bool,
+}
+
+/// How far a value lies from one neighbour to the next, on a linear and on a logarithmic scale.
+#[derive(Clone, Copy)]
+pub(super) struct Way {
+    pub linear: f64,
+    pub logarithmic: f64,
+}
+
+impl Candidate {
+    fn judged_services(&self) -> impl Iterator<Item = usize> {
+        (0..self.shares.len())
+            .filter(|service| self.terms.main_service.is_none_or(|main| main == *service))
+    }
+
+    /// The yearly cost of the design and of its downtime.
+    pub fn total_cost(&self) -> Option<Estimate> {
+        let shares = self.judged_services().map(|service| self.shares[service]);
+        let share = shares.max_by(|a, b| a.estimate.total_cmp(&b.estimate))?;
+        let price = self.terms.downtime_cost_per_hour?;
+        let [estimate, low, high] = [share.estimate, share.low, share.high]
+            .map(|share| self.terms.cost.per_year + downtime_cost(price, share));
+        Some(Estimate {
+            estimate,
+            low,
+            high,
+            ..share
+        })
+    }
+
+    pub fn status(&self) -> Option<TargetStatus> {
+        let services = self.shares.iter().zip(&self.terms.targets);
+        let statuses =
+            services.filter_map(|(share, target)| Some(TargetStatus::of(share, (*target)?)));
+        statuses
+            .chain(self.meets_limits.map(|is_met| {
+                if is_met {
+                    TargetStatus::Met
+                } else {
+                    TargetStatus::Missed
+                }
+            }))
+            .max()
+    }
+
+    /// Interpolates. That is exact for prices and targets, and for figures that follow a power law.
+    pub(super) fn towards(&self, next: &Candidate, way: Way) -> Candidate {
+        let stated = |from: f64, to: f64| from + way.linear * (to - from);
+        let found = |from: f64, to: f64| match from > 0.0 && to > 0.0 {
+            true => from * libm::pow(to / from, way.logarithmic),
+            false => stated(from, to),
+        };
+        let estimate = |from: &Estimate, to: &Estimate| Estimate {
+            estimate: found(from.estimate, to.estimate),
+            low: found(from.low, to.low),
+            high: found(from.high, to.high),
+            ..*from
+        };
+        let optional = |from: Option<f64>, to: Option<f64>| Some(stated(from?, to?));
+        let nearer = if way.logarithmic < 0.5 { self } else { next };
+        let (from, to) = (&self.terms, &next.terms);
+        let mut terms = nearer.terms.clone();
+        terms.cost.per_year = stated(from.cost.per_year, to.cost.per_year);
+        terms.downtime_cost_per_hour =
+            optional(from.downtime_cost_per_hour, to.downtime_cost_per_hour);
+        terms.targets = from
+            .targets
+            .iter()
+            .zip(&to.targets)
+            .map(|(from, to)| optional(*from, *to))
+            .collect();
+        Candidate {
+            terms,
+            shares: self
+                .shares
+                .iter()
+                .zip(&next.shares)
+                .map(|(from, to)| estimate(from, to))
+                .collect(),
+            lost_writes: self
+                .lost_writes
+                .zip(next.lost_writes)
+                .map(|(from, to)| LostWrites {
+                    data_loss_events: estimate(&from.data_loss_events, &to.data_loss_events),
+                    lost_seconds: estimate(&from.lost_seconds, &to.lost_seconds),
+                }),
+            utilisation: self
+                .utilisation
+                .zip(next.utilisation)
+                .map(|(from, to)| found(from, to)),
+            meets_limits: nearer.meets_limits,
+        }
+    }
+
+    fn figures(&self, design: usize) -> DesignFigures {
+        // A design that meets a stated RPO may lose writes, and any other misses its targets.
+        let lost = self.lost_writes.filter(|_| !self.terms.has_rpo);
+        let mut figures = DesignFigures {
+            name: design.to_string(),
+            is_ranked: true,
+            data_risks: self.terms.data_risks.to_vec(),
+            targets: self.status(),
+            utilisation_in_planning_year: self.utilisation,
+            lost_writes_per_year: lost.map(|lost| lost.data_loss_events),
+            lost_seconds_per_year: lost.map(|lost| lost.lost_seconds),
+            ..DesignFigures::default()
+        };
+        figures.set_cost(&self.terms.cost);
+        figures
+    }
+}
+
+/// Chooses as `compare` does among numbered designs. None without two of them, or if a price is missing.
+pub(super) fn choose(candidates: &[(usize, Candidate)]) -> Option<Choice> {
+    let [(_, first), _, ..] = candidates else {
+        return None;
+    };
+    let names = Vec::from_iter((0..first.shares.len()).map(|service| service.to_string()));
+    let judged = Vec::from_iter(first.judged_services().map(|service| {
+        let shares = candidates
+            .iter()
+            .map(|(_, candidate)| candidate.shares.get(service).copied());
+        Downtimes::of_shares(&names[service], shares.collect())
+    }));
+    let designs = candidates
+        .iter()
+        .map(|(design, candidate)| candidate.figures(*design));
+    let mut decision = Decision::open(
+        designs.collect(),
+        first.terms.downtime_cost_per_hour,
+        first.terms.targets.iter().any(Option::is_some),
+    );
+    decision.choose(&[], &judged);
+    let chosen = decision
+        .featured()
+        .filter(|_| decision.recommended.is_some());
+    decision.needs_price.is_none().then(|| Choice {
+        design: chosen.map(|(index, _)| candidates[index].0),
+        is_close: !decision.in_doubt().is_empty(),
+        is_by_lost_writes: decision
+            .designs
+            .iter()
+            .any(|design| design.loses_by_lost_writes),
+        loses_writes: chosen
+            .and_then(|(_, design)| design.lost_writes_per_year)
+            .is_some_and(|events| events.estimate > RARE_PER_YEAR),
+        has_overloaded: decision.designs.iter().any(DesignFigures::is_overloaded),
+    })
+}

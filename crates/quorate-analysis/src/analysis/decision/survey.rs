@@ -1,0 +1,295 @@
+//! The recommended size at every combination of a sweep's other inputs, and between them.
+
+use super::candidate::{Candidate, Choice, Way, choose};
+use crate::scenario::safety::DataRisk;
+use crate::scenario::study::axis;
+use crate::sort::Sort;
+use std::collections::{BTreeMap, HashMap};
+
+/// Whole numbers up to this count things, such as sites, so there is nothing between them.
+const MAX_COUNT: u64 = 20;
+/// Shares from this one on are availabilities, which are spaced by their nines.
+const LEAST_AVAILABILITY: f64 = 0.9;
+/// Bisections that find a boundary to more digits than any output has.
+const BISECTIONS: u32 = 40;
+
+/// A varied path that is no size.
+#[derive(Clone)]
+pub struct Input {
+    pub path: String,
+    pub(crate) values: Vec<String>,
+    /// The coordinate of each value: its number, or else its index.
+    pub(crate) coordinates: Vec<f64>,
+    pub(crate) is_continuous: bool,
+    pub(crate) is_availability: bool,
+    /// The indices of the values, by ascending coordinate.
+    order: Vec<usize>,
+    /// The coordinate of the scenario as it is written, if that is known.
+    pub(crate) own: Option<f64>,
+}
+
+impl Input {
+    fn new(path: &str, values: &[String]) -> Input {
+        let unit = axis::unit_of(&values[0]);
+        let is_count = |value: &String| value.parse::<u64>().is_ok_and(|count| count <= MAX_COUNT);
+        let numbers: Option<Vec<f64>> = values
+            .iter()
+            .map(|value| axis::number_in(unit, value).filter(|number| number.is_finite()))
+            .collect();
+        let numbers = numbers.filter(|_| !values.iter().all(is_count));
+        let is_continuous = numbers.is_some();
+        let coordinates =
+            numbers.unwrap_or_else(|| (0..values.len()).map(|index| index as f64).collect());
+        let mut order = Vec::from_iter(0..values.len());
+        order.order_by(|a, b| coordinates[*a].total_cmp(&coordinates[*b]));
+        Input {
+            path: path.to_owned(),
+            values: values.to_vec(),
+            is_availability: coordinates
+                .iter()
+                .all(|share| (LEAST_AVAILABILITY..1.0).contains(share)),
+            coordinates,
+            is_continuous,
+            order,
+            own: None,
+        }
+    }
+
+    pub(crate) fn unit(&self) -> &str {
+        axis::unit_of(&self.values[0])
+    }
+
+    /// Whether results between its values are exact.
+    pub(crate) fn is_exact(&self) -> bool {
+        self.is_continuous && axis::only_judges(&self.path)
+    }
+
+    pub fn set_own(&mut self, value: &str) {
+        self.own = match self.is_continuous {
+            true => axis::number_in(self.unit(), value),
+            false => self
+                .values
+                .iter()
+                .position(|known| known == value)
+                .map(|index| index as f64),
+        };
+    }
+
+    pub(crate) fn ascending(&self) -> Vec<f64> {
+        self.order
+            .iter()
+            .map(|index| self.coordinates[*index])
+            .collect()
+    }
+
+    /// The value at or below a coordinate, and the way to the next one if it lies between them.
+    fn locate(&self, coordinate: f64) -> (usize, Option<(usize, Way)>) {
+        let at = if self.is_continuous {
+            coordinate
+        } else {
+            coordinate.round()
+        };
+        let rank = self
+            .order
+            .partition_point(|index| self.coordinates[*index] <= at)
+            .max(1);
+        let (below, above) = (self.order[rank - 1], self.order.get(rank));
+        let from = self.coordinates[below];
+        let way = |above: &usize| {
+            let to = self.coordinates[*above];
+            let log = |number: f64| {
+                libm::log(if self.is_availability {
+                    1.0 - number
+                } else {
+                    number
+                })
+            };
+            let linear = (at - from) / (to - from);
+            let logarithmic = if from > 0.0 {
+                (log(at) - log(from)) / (log(to) - log(from))
+            } else {
+                linear
+            };
+            (
+                *above,
+                Way {
+                    linear,
+                    logarithmic,
+                },
+            )
+        };
+        (below, above.filter(|_| at > from).map(way))
+    }
+}
+
+/// The points at one combination of the inputs.
+#[derive(Clone, Default)]
+struct Cell {
+    points: Vec<usize>,
+    /// Those that are finished, each with the index of its size.
+    candidates: Vec<(usize, Candidate)>,
+}
+
+impl Cell {
+    fn complete(&self) -> Option<&[(usize, Candidate)]> {
+        (self.points.len() == self.candidates.len()).then_some(&self.candidates)
+    }
+}
+
+#[derive(Clone)]
+pub struct Survey {
+    /// The paths and values of each size.
+    pub(crate) sizes: Vec<Vec<(String, String)>>,
+    pub inputs: Vec<Input>,
+    pub(crate) currency: String,
+    /// By the indices of the inputs' values.
+    cells: BTreeMap<Vec<usize>, Cell>,
+}
+
+impl Survey {
+    /// `points` gives the values of every point, and its figures if it is finished. Paths with a single
+    /// value are left out.
+    pub fn new(
+        (paths, values): (&[String], &[Vec<String>]),
+        is_size: &dyn Fn(&str) -> bool,
+        points: impl Iterator<Item = (Vec<String>, Option<Candidate>)>,
+        currency: &str,
+    ) -> Survey {
+        let varied = (0..paths.len()).filter(|path| values[*path].len() > 1);
+        let (of_sizes, of_inputs): (Vec<_>, Vec<_>) =
+            varied.partition(|path| is_size(&paths[*path]));
+        let indices = Vec::from_iter(
+            values
+                .iter()
+                .map(|values| HashMap::<_, _>::from_iter(values.iter().zip(0..))),
+        );
+        let (mut sizes, mut cells) = (BTreeMap::new(), BTreeMap::<_, Cell>::new());
+        for (index, (point, candidate)) in points.enumerate() {
+            let key = |paths: &[usize]| {
+                Vec::<usize>::from_iter(paths.iter().map(|path| indices[*path][&point[*path]]))
+            };
+            let count = sizes.len();
+            let size = *sizes.entry(key(&of_sizes)).or_insert(count);
+            let cell = cells.entry(key(&of_inputs)).or_default();
+            cell.points.push(index);
+            cell.candidates
+                .extend(candidate.map(|candidate| (size, candidate)));
+        }
+        let mut sizes = Vec::from_iter(sizes);
+        sizes.order_by_key(|(_, size)| *size);
+        let named = |(key, _): (Vec<usize>, _)| {
+            of_sizes
+                .iter()
+                .zip(key)
+                .map(|(path, value)| (paths[*path].clone(), values[*path][value].clone()))
+                .collect()
+        };
+        Survey {
+            sizes: sizes.into_iter().map(named).collect(),
+            inputs: of_inputs
+                .iter()
+                .map(|path| Input::new(&paths[*path], &values[*path]))
+                .collect(),
+            currency: currency.to_owned(),
+            cells,
+        }
+    }
+
+    /// The price or target along which boundaries are given.
+    pub fn exact_input(&self) -> Option<usize> {
+        self.inputs.iter().rposition(Input::is_exact)
+    }
+
+    /// Each point whose rivals are finished: its index, whether it is recommended, and whether the
+    /// choice among them is close.
+    pub fn verdicts(&self) -> impl Iterator<Item = (usize, bool, bool)> {
+        let decided = self
+            .cells
+            .values()
+            .filter_map(|cell| Some((cell, choose(cell.complete()?)?)));
+        decided.flat_map(|(cell, choice)| {
+            cell.points
+                .iter()
+                .zip(&cell.candidates)
+                .map(move |(point, (size, _))| {
+                    (*point, choice.design == Some(*size), choice.is_close)
+                })
+        })
+    }
+
+    /// The choice at each combination that has one, with the indices of its values.
+    pub(crate) fn choices(&self) -> impl Iterator<Item = (&[usize], Choice)> {
+        self.cells
+            .iter()
+            .filter_map(|(key, cell)| Some((&key[..], choose(cell.complete()?)?)))
+    }
+
+    /// Only the cases in which these inputs have the values with these indices.
+    pub(crate) fn restricted(&self, fixed: &[(usize, usize)]) -> Survey {
+        let mut part = self.clone();
+        part.cells
+            .retain(|key, _| fixed.iter().all(|(input, value)| key[*input] == *value));
+        part
+    }
+
+    /// The first size that puts data at risk anywhere.
+    pub(crate) fn unsafe_size(&self) -> Option<(usize, &DataRisk)> {
+        let mut candidates = self.cells.values().flat_map(|cell| &cell.candidates);
+        candidates.find_map(|(size, candidate)| Some((*size, candidate.terms.data_risks.first()?)))
+    }
+
+    /// The sizes at a coordinate for each input.
+    pub(crate) fn candidates_at(&self, at: &[f64]) -> Option<Vec<(usize, Candidate)>> {
+        self.interpolate(at, &[])
+    }
+
+    fn interpolate(&self, at: &[f64], key: &[usize]) -> Option<Vec<(usize, Candidate)>> {
+        let Some(input) = self.inputs.get(key.len()) else {
+            return Some(self.cells.get(key)?.complete()?.to_vec());
+        };
+        let at_value = |value| self.interpolate(at, &[key, &[value]].concat());
+        let (below, above) = input.locate(at[key.len()]);
+        let Some((above, way)) = above else {
+            return at_value(below);
+        };
+        let (from, to) = (at_value(below)?, at_value(above)?);
+        let between = |(size, from): (usize, Candidate)| {
+            let (_, to) = to.iter().find(|(other, _)| *other == size)?;
+            Some((size, from.towards(to, way)))
+        };
+        Some(from.into_iter().filter_map(between).collect())
+    }
+
+    pub(crate) fn choice_at(&self, at: &[f64]) -> Option<Choice> {
+        choose(&self.candidates_at(at)?)
+    }
+
+    /// The coordinates of one input from which on each design wins, with the others as in `at`.
+    pub(crate) fn boundaries(&self, input: usize, at: &[f64]) -> Vec<(f64, Option<usize>)> {
+        let winner = |coordinate: f64| {
+            let mut at = at.to_vec();
+            at[input] = coordinate;
+            self.choice_at(&at).map(|choice| choice.design)
+        };
+        let coordinates = self.inputs[input].ascending();
+        let (mut low, mut current) = (coordinates[0], winner(coordinates[0]));
+        let mut found = Vec::from_iter(current.map(|design| (low, design)));
+        for end in coordinates {
+            while winner(end) != current {
+                let mut high = end;
+                for _ in 0..BISECTIONS {
+                    let middle = f64::midpoint(low, high);
+                    *(if winner(middle) == current {
+                        &mut low
+                    } else {
+                        &mut high
+                    }) = middle;
+                }
+                (low, current) = (high, winner(high));
+                found.extend(current.map(|design| (low, design)));
+            }
+            low = end;
+        }
+        found
+    }
+}

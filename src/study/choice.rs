@@ -1,0 +1,136 @@
+//! Recommends a size at each combination of the other values, from the stored rows alone. So shards and
+//! resumed runs come to the same choice.
+
+use super::batch::{Batch, is_size};
+use super::store::Store;
+use super::{Host, record};
+use quorate_analysis::analysis::decision::survey::Survey;
+use quorate_analysis::analysis::solve_for::variable::Variable;
+use quorate_analysis::report::files::sweep_extras::Extra;
+use quorate_core::diagnostic::Diagnostic;
+use quorate_core::scenario::Scenario;
+use quorate_core::scenario::advice::Variant;
+use quorate_core::scenario::study::axis;
+use quorate_model::protocol::CATALOGUE;
+use quorate_runner::runner::Failure;
+use std::collections::BTreeSet;
+
+/// Fills in `recommended` and `close_call`, and leaves the survey in the store.
+pub(crate) fn make(
+    batch: &Batch<'_>,
+    store: &mut Store<'_>,
+    host: &dyn Host,
+) -> Result<(), Failure> {
+    let unpriced = BTreeSet::from_iter(
+        store
+            .plans
+            .iter()
+            .flat_map(|plan| &plan.terms.cost.unpriced),
+    );
+    if batch.columns.has(Extra::Verdict) && !unpriced.is_empty() {
+        host.tell(&Diagnostic::note("decision-unpriced").value("parts", unpriced));
+    }
+    if !batch.columns.has(Extra::Choice) {
+        return Ok(());
+    }
+    let (points, scenario) = (batch.points, batch.scenario(0)?);
+    let candidate = |index: usize| {
+        Ok(record::candidate(
+            &store.rows(index)?,
+            &store.plans[index].terms,
+        ))
+    };
+    let candidates: Vec<_> = (0..points.count())
+        .map(candidate)
+        .collect::<Result<_, Failure>>()?;
+    if store.finished().any(|index| candidates[index].is_none()) {
+        host.tell(&Diagnostic::note("survey-rows-lack-figures"));
+    }
+    let all = (0..points.count())
+        .map(|index| points.point(index))
+        .zip(candidates);
+    let mut survey = Survey::new(
+        (&points.paths(), &points.values()),
+        &|path| is_size(path, &scenario),
+        all,
+        &record::PRICES.currency,
+    );
+    for (index, is_recommended, is_close) in survey.verdicts() {
+        let rows = store.rows(index)?.into_iter();
+        let rows = Vec::from_iter(
+            rows.map(|row| row.with_choice(&batch.columns, Some([is_recommended, is_close]))),
+        );
+        store
+            .put(index, &rows)
+            .map_err(|error| format!("cannot keep the rows: {error}"))?;
+    }
+    add_own_point(batch, &mut survey);
+    store.survey = Some(survey);
+    Ok(())
+}
+
+/// The values of the inputs in the scenarios as they are written, if these agree.
+fn add_own_point(batch: &Batch<'_>, survey: &mut Survey) {
+    for input in &mut survey.inputs {
+        let mut set = batch.points.overrides(0);
+        set.retain(|(path, _)| *path != input.path && !axis::is_size(path));
+        let mut values = BTreeSet::from_iter(batch.sources.iter().map(|source| {
+            let design = Variant {
+                name: &source.name,
+                text: &source.text,
+                files: source.files.as_ref(),
+                catalogue: CATALOGUE,
+                profile: batch.points.profile(0).or(batch.profile),
+                set: set.clone(),
+            };
+            own_value(&input.path, &design, &design.scenario().ok()?)
+        }));
+        if let Some(value) = values.pop_first().flatten().filter(|_| values.is_empty()) {
+            input.set_own(&value);
+        }
+    }
+}
+
+fn own_value(path: &str, design: &Variant<'_>, scenario: &Scenario) -> Option<String> {
+    if path == axis::DOWNTIME_COST {
+        return Some(format!("{}/h", scenario.downtime_cost_per_hour?));
+    }
+    if axis::is_target(path) {
+        let is_meant = |service: &str| path.split('.').nth(1).is_none_or(|named| named == service);
+        return scenario
+            .targets
+            .iter()
+            .find(|(service, _)| is_meant(service))
+            .map(|(_, target)| target.to_string());
+    }
+    let mut services = scenario.services.iter();
+    let variable = services.find_map(|service| {
+        Variable::named(
+            path.trim_end_matches(".mean"),
+            design,
+            scenario,
+            &service.name,
+        )
+        .ok()
+    });
+    match variable {
+        Some(Variable::Count { now, .. }) => Some(now.to_string()),
+        Some(Variable::Values(settings) | Variable::OfLoad(settings)) => {
+            let setting = settings.first()?;
+            Some(
+                setting
+                    .mean_s(design.files)
+                    .map_or(setting.value.clone(), |mean| format!("{mean}s")),
+            )
+        }
+        _ => Some(
+            design
+                .document()
+                .ok()?
+                .at(path)?
+                .toml()
+                .trim_matches('"')
+                .to_owned(),
+        ),
+    }
+}

@@ -1,0 +1,151 @@
+//! The cells of a row that take more than its run: experiments with the design, its cost and its verdict.
+
+use quorate_analysis::analysis::decision::candidate::{Candidate, Terms};
+use quorate_analysis::analysis::decision::{TargetStatus, limits_status};
+use quorate_analysis::analysis::load::year::YearLoad;
+use quorate_analysis::report::files::sweep::{Cells, Columns, Row};
+use quorate_analysis::report::files::sweep_extras::{Extra, Extras};
+use quorate_core::scenario::advice::Costs;
+use quorate_core::scenario::{Files, Scenario, safety};
+use quorate_runner::runner::data_loss::LostWrites;
+use quorate_runner::runner::inventory::Inventory;
+use quorate_runner::runner::{RunConfig, RunError, RunOutcome, false_failovers};
+use std::sync::LazyLock;
+use std::sync::atomic::AtomicBool;
+
+pub(super) static PRICES: LazyLock<Costs> =
+    LazyLock::new(|| Costs::built_in().expect("the built-in price list is valid"));
+
+/// For the `services` that are kept.
+pub(super) fn terms(scenario: &Scenario, services: &[String]) -> Result<Terms, String> {
+    let main = scenario.main_service().map(|main| &main.name);
+    Ok(Terms {
+        cost: Inventory::of(scenario).cost(&PRICES)?,
+        downtime_cost_per_hour: scenario.downtime_cost_per_hour,
+        targets: services
+            .iter()
+            .map(|name| scenario.targets.get(name).copied())
+            .collect(),
+        main_service: services.iter().position(|name| Some(name) == main),
+        has_rpo: !scenario.rpo_targets_s.is_empty()
+            || scenario
+                .data_sets
+                .iter()
+                .any(|data| data.rpo_target_s.is_some()),
+        data_risks: safety::data_risks(scenario).into(),
+    })
+}
+
+fn status_cell(status: Option<TargetStatus>) -> Cells {
+    Cells::Number(status.map(|status| f64::from(status == TargetStatus::Met)))
+}
+
+/// Adds the figures that need the design. A cell stays empty if the design is too large to examine.
+pub(super) fn add_experiments(
+    rows: &mut [Row],
+    (columns, extras): (&Columns, Extras),
+    design: (&Scenario, &dyn Files),
+    (run, config): (&RunOutcome, &RunConfig),
+    stop: &AtomicBool,
+) -> Result<(), RunError> {
+    let (mut load, mut year, mut false_failovers) = (None, None, Vec::new());
+    if extras.has(Extra::Utilisation) {
+        load = run.utilisation(design, stop).ok().flatten();
+        year = YearLoad::of(design, run.seed, stop);
+    }
+    if extras.has(Extra::FalseFailovers) {
+        false_failovers = false_failovers::per_year(design, config, stop)?;
+    }
+    let (load, year) = (load.as_ref(), year.as_ref());
+    for (row, (name, service)) in rows.iter_mut().zip(&run.services) {
+        let tolerance = extras
+            .has(Extra::Tolerance)
+            .then(|| run.tolerance(name, design, stop).ok()?)
+            .flatten();
+        let tolerated =
+            tolerance.map(|found| [found.at_once, found.in_sequence].map(|count| count as f64));
+        let index = design.0.services.iter().position(|spec| spec.name == *name);
+        *row = row.with(
+            columns,
+            &[
+                (
+                    "failures_tolerated",
+                    Cells::Number(tolerated.map(|counts| counts[0])),
+                ),
+                (
+                    "failures_tolerated_in_sequence",
+                    Cells::Number(tolerated.map(|counts| counts[1])),
+                ),
+                (
+                    "utilisation",
+                    Cells::Number(load.and_then(|load| load.intact)),
+                ),
+                (
+                    "utilisation_one_lost",
+                    Cells::Number(load.and_then(|load| load.one_lost)),
+                ),
+                (
+                    "utilisation_in_planning_year",
+                    Cells::Number(year.and_then(|year| year.utilisation)),
+                ),
+                (
+                    "false_failovers_per_year",
+                    Cells::Estimate(index.and_then(|index| *false_failovers.get(index)?)),
+                ),
+                (
+                    "judged_share",
+                    Cells::Estimate(Some(service.judged_share(service.load.is_some()))),
+                ),
+                (
+                    "limits_met",
+                    status_cell(limits_status(design.0, run, year)),
+                ),
+            ],
+        );
+    }
+    Ok(())
+}
+
+/// Sets the cells that follow from prices and targets.
+pub(super) fn add_verdict(rows: &mut [Row], columns: &Columns, terms: &Terms) {
+    let Some(candidate) = candidate(rows, terms) else {
+        return;
+    };
+    let is_priced = terms.cost.per_year > 0.0 || terms.cost.unpriced.is_empty();
+    let figures = [
+        (
+            "cost_per_year",
+            Cells::Number(is_priced.then_some(terms.cost.per_year)),
+        ),
+        (
+            "total_cost_per_year",
+            Cells::Estimate(candidate.total_cost().filter(|_| is_priced)),
+        ),
+        ("targets_met", status_cell(candidate.status())),
+    ];
+    rows.iter_mut()
+        .for_each(|row| *row = row.with(columns, &figures));
+}
+
+/// None for rows that lack the figures, as those of earlier releases do.
+pub(super) fn candidate(rows: &[Row], terms: &Terms) -> Option<Candidate> {
+    let first = rows.first().filter(|_| rows.len() == terms.targets.len())?;
+    let losses = rows.iter().filter_map(|row| {
+        Some(LostWrites {
+            data_loss_events: row.extra_estimate("lost_writes_per_year")?,
+            lost_seconds: row.extra_estimate("lost_seconds_per_year")?,
+        })
+    });
+    Some(Candidate {
+        terms: terms.clone(),
+        shares: rows
+            .iter()
+            .map(|row| row.extra_estimate("judged_share"))
+            .collect::<Option<_>>()?,
+        lost_writes: LostWrites::most_frequent(losses),
+        utilisation: first
+            .extra("utilisation_in_planning_year")
+            .or(first.extra("utilisation")),
+        meets_limits: first.extra("limits_met").map(|is_met| is_met == 1.0),
+    })
+}

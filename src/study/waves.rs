@@ -1,0 +1,150 @@
+//! Computes the missing points of a batch side by side, and hands them on in their order.
+
+use super::batch::{Batch, Point, Show};
+use super::store::Store;
+use super::twins::Twins;
+use super::{Host, record, remarks};
+use quorate_analysis::report::files::sweep::Row;
+use quorate_core::diagnostic::Diagnostic;
+use quorate_runner::runner::request::EngineName;
+use quorate_runner::runner::share::Shares;
+use quorate_runner::runner::{Failure, RunOutcome, parallel};
+use std::collections::{HashMap, HashSet};
+use std::time::{Duration, Instant};
+
+/// Points are computed side by side in waves, which grow while they are over sooner than this, up to
+/// so many for each thread.
+const WAVE: Duration = Duration::from_millis(500);
+const WAVE_POINTS: usize = 8;
+/// Chains of states can take gigabytes each.
+const WAVE_CHAINS: usize = 2;
+
+impl Batch<'_> {
+    /// Computes the chosen points that are not there yet, and shows all that are finished in their
+    /// order. What stops it does not keep back what is there.
+    pub fn compute(
+        &self,
+        chosen: &[usize],
+        store: &mut Store<'_>,
+        host: &dyn Host,
+        mut show: Option<&mut Show<'_>>,
+    ) -> Result<(), Failure> {
+        remarks::show(chosen.iter().map(|i| &*store.plans[*i].remarks), host);
+        let twins = Twins::of(self.points);
+        // A finished point of each simulation, and its run while a later twin is to be shown.
+        let mut finished: HashMap<usize, usize> = store
+            .finished()
+            .filter(|index| !store.is_earlier(*index))
+            .map(|index| (twins.simulation[index], index))
+            .collect();
+        let mut runs: HashMap<usize, Box<RunOutcome>> = HashMap::new();
+        let mut missing: Vec<usize> = chosen.iter().copied().filter(|i| !store.has(*i)).collect();
+        let last: HashMap<usize, usize> = missing
+            .iter()
+            .map(|index| (twins.simulation[*index], *index))
+            .collect();
+        let (kept, all) = (chosen.len() - missing.len(), chosen.len());
+        let mut begun: HashSet<usize> = finished.keys().copied().collect();
+        missing.retain(|index| begun.insert(twins.simulation[*index]));
+        let mut to_simulate = missing.iter().peekable();
+        if kept > 0 {
+            host.tell(
+                &Diagnostic::note("sweep-points-kept")
+                    .value("kept", kept)
+                    .value("points", all),
+            );
+        }
+        let threads = parallel::current_num_threads();
+        let (least, most) = match self.request.engine {
+            EngineName::Solve => (1, WAVE_CHAINS.min(threads)),
+            _ => (threads, WAVE_POINTS * threads),
+        };
+        let shares = Shares::new(host, 0, missing.len());
+        let (mut size, mut rest) = (least, &missing[..]);
+        let mut wave = Vec::new().into_iter();
+        let mut ending = Ok(());
+        let mut figures = Vec::new();
+        for &index in chosen {
+            if store.has(index) {
+                if let Some(show) = &mut show {
+                    show(
+                        index,
+                        &Point {
+                            rows: store.rows(index)?,
+                            run: None,
+                        },
+                    )?;
+                }
+                continue;
+            }
+            let (simulation, is_simulated) = (
+                twins.simulation[index],
+                to_simulate.next_if_eq(&&index).is_some(),
+            );
+            if is_simulated && wave.len() == 0 && ending.is_ok() {
+                store.save_if_due()?;
+                let stage = format!("point {} of {}", index + 1, self.points.count());
+                let (began, (now, later)) = (Instant::now(), rest.split_at(size.min(rest.len())));
+                wave = parallel::map(now, |index| {
+                    let share = shares.begin(&stage);
+                    self.point(*index, &share).inspect(|_| share.end())
+                })
+                .into_iter();
+                size = if began.elapsed() < WAVE {
+                    size * 2
+                } else {
+                    size / 2
+                }
+                .clamp(least, most);
+                rest = later;
+            }
+            let point = match is_simulated {
+                true => wave.next(),
+                false => finished.get(&simulation).map(|twin| {
+                    self.copy(index, *twin, runs.get(&simulation).map(Box::as_ref), store)
+                }),
+            };
+            match point {
+                Some(Ok(point)) => {
+                    store.add(index, &point.rows)?;
+                    figures.extend(remarks::figures(&point.rows, &self.columns));
+                    show.as_mut().map_or(Ok(()), |show| show(index, &point))?;
+                    finished.insert(simulation, index);
+                    match point
+                        .run
+                        .filter(|_| show.is_some() && last[&simulation] != index)
+                    {
+                        Some(run) => runs.insert(simulation, run),
+                        None => runs.remove(&simulation),
+                    };
+                }
+                Some(Err(failure)) => ending = ending.and(Err(failure)),
+                None => {}
+            }
+        }
+        if figures.len() == self.points.count() && chosen.is_sorted() {
+            remarks::warn_of_flat_paths(self.points, &figures, host);
+        }
+        ending
+    }
+
+    /// A point from the stored rows of its `twin`, and from that one's run if it was made just now.
+    fn copy(
+        &self,
+        index: usize,
+        twin: usize,
+        run: Option<&RunOutcome>,
+        store: &Store<'_>,
+    ) -> Result<Point, Failure> {
+        let (plan, values) = (&store.plans[index], self.points.point(index));
+        let relabelled =
+            |row: &Row| row.relabelled(&self.columns, &plan.making.fingerprint, &values);
+        let mut rows = Vec::from_iter(store.rows(twin)?.iter().map(relabelled));
+        record::add_verdict(&mut rows, &self.columns, &plan.terms);
+        let mut run = run.cloned().map(Box::new);
+        if let Some(run) = &mut run {
+            run.fingerprint.clone_from(&plan.making.fingerprint);
+        }
+        Ok(Point { rows, run })
+    }
+}

@@ -1,0 +1,163 @@
+//! Sweeps and studies over sizes recommend one, and draw where each wins.
+
+use super::workspace::{Row, Workspace, number, rows};
+use rand::SeedableRng;
+use rand::seq::IndexedRandom;
+use rand_xoshiro::Xoshiro256PlusPlus;
+
+const WEB: &str = "downtime_cost = '5000/h'
+node = [{ name = 'web', count = 2, mtbf = '990h', mttr = '10h' }]
+service.site.up = 'any(node.up)'";
+const MAP: &str = "sweep web.toml --nodes 1..4 --mtbf 190h,990h --downtime-cost 1/h,5000/h,1M/h";
+
+fn winners(rows: &[Row]) -> Vec<&str> {
+    rows.iter()
+        .filter(|row| row["recommended"] == "true")
+        .map(|row| row["nodes"].as_str())
+        .collect()
+}
+
+#[test]
+fn boundaries_are_those_of_the_closed_form_although_few_prices_are_listed() {
+    let place = Workspace::new("boundaries", &[("web", WEB)]);
+    // With a share q of downtime, server n + 1 pays off from 3500 / (8766 q^n (1 - q)) an hour.
+    place.says(
+        &format!("{MAP} --out map"),
+        &["190h 1.0 8.4 170 3,400", "990h 1.0 40 4,000 400,000"],
+    );
+    let map = place.read("map/decision-map.svg");
+    assert!(
+        ["1 node", "4 nodes", "price of downtime, EUR/h"]
+            .iter()
+            .all(|text| map.contains(text))
+    );
+    assert!(place.0.join("map/decision-map.png").exists());
+    assert_eq!(
+        winners(&rows(&place.read("map/sweep.csv"))),
+        ["1", "4", "4", "1", "3", "4"]
+    );
+}
+
+#[test]
+fn total_costs_cross_between_simulated_values_as_in_the_closed_form() {
+    let place = Workspace::new("crossing", &[("web", WEB)]);
+    let found = place.rows("sweep web.toml --nodes 2,3 --mtbf 490h,1990h --out costs");
+    assert!(
+        (number(&found[0], "total_cost_per_year") / (7000.0 + 5000.0 * 8766.0 * 0.0004) - 1.0)
+            .abs()
+            < 0.02
+    );
+    // q^2 (1 - q) = 3500 / (5000 * 8766) at an MTBF of 1104 h.
+    assert!(
+        place
+            .read("costs/total-cost.svg")
+            .contains("2 nodes from 46 d")
+    );
+}
+
+#[test]
+fn targets_have_exact_boundaries_and_a_region_where_none_will_do() {
+    let place = Workspace::new(
+        "targets",
+        &[("web", &WEB.replace("downtime_cost", "description"))],
+    );
+    let line = "sweep web.toml --nodes 1,2 --target 95%,99.9%,99.999% --engine solve";
+    place.says(line, &["none will do 95.0% 99.00% 99.9900%"]);
+    assert_eq!(winners(&place.rows(line)), ["1", "2"]);
+    assert_eq!(place.json(line)["recommended"], serde_json::json!([1, 5]));
+}
+
+#[test]
+fn a_new_price_reuses_the_stored_simulation() {
+    let place = Workspace::new("twins", &[("web", WEB)]);
+    let line = "sweep web.toml --nodes 1,2 --replications 4 --downtime-cost 1/h,2/h";
+    let first = place.rows(&format!("{line} --out map"));
+    let events = format!(",{},site,", first[0]["events"]);
+    std::fs::write(
+        place.0.join("map/sweep.csv"),
+        place.read("map/sweep.csv").replace(&events, ",7,site,"),
+    )
+    .unwrap();
+    let mut copied = place.rows(&format!("{line},3/h --out map")).remove(2);
+    assert_eq!(
+        copied
+            .insert("events".into(), first[0]["events"].clone())
+            .unwrap(),
+        "7"
+    );
+    assert_eq!(copied, place.rows(&format!("{line},3/h"))[2]);
+}
+
+#[test]
+fn shards_and_resumed_runs_give_the_same_rows_and_map() {
+    let place = Workspace::new("map-shards", &[("web", WEB)]);
+    place.write("study", "schema = 1\nscenarios = ['web.toml']\nreplications = 4\n[vary]
+        downtime_cost = { from = '1/h', to = '1M/h', steps = 4, scale = 'log' }\nnodes = [1, 2, 3]\nmtbf = ['10d', '100d']");
+    for part in 1..=4 {
+        place.run(&format!(
+            "study study.toml --shard {part}/4 --out part-{part}"
+        ));
+        place.run(&format!(
+            "{MAP} --replications 4 --shard {part}/4 --out resumed"
+        ));
+    }
+    let part = rows(&place.read("part-1/sweep.csv"));
+    assert!(part.len().is_multiple_of(4) && part.iter().all(|row| row["recommended"].is_empty()));
+    place.run("merge part-1 part-2 part-3 part-4 --out merged");
+    place.run("study study.toml --out study");
+    place.run(&format!("{MAP} --replications 4 --out sweep"));
+    for file in ["sweep.csv", "decision-map.svg"] {
+        let read = |folder| place.read(&format!("{folder}/{file}"));
+        assert!(
+            read("merged") == read("study") && read("resumed") == read("sweep"),
+            "{file}"
+        );
+    }
+    // It simulates a point that the study has copied from its twin.
+    assert_eq!(place.run("reproduce study 23").code, Some(0));
+}
+
+#[test]
+fn unsafe_and_overloaded_sizes_do_not_win() {
+    let place = Workspace::new("map-faults", &[("web", WEB)]);
+    let loaded = place.rows("sweep web.toml --nodes 1,2 --peak 500/s,1500/s,2500/s --per-server 1000/s --downtime-cost 0/h --replications 4");
+    assert_eq!(winners(&loaded), ["1", "2"]);
+    let line = "sweep ceph --profile none --nodes 3,4 --set ceph.min_size=1 --replications 4";
+    place.says(
+        line,
+        &["No size will do", "puts data at risk, as 3 nodes can"],
+    );
+    let ceph = place.rows(line);
+    assert!(ceph.iter().all(|row| row["recommended"] == "false"));
+}
+
+fn random_cells_agree_with_compare(options: &str, count: usize) {
+    let place = Workspace::new(&format!("cells-{count}"), &[]);
+    let design = format!("galera --nodes 1,2,2+witness,3 {options}");
+    let mut cells = place.rows(&format!(
+        "sweep {design} --mtbf 90d,1y,4y --downtime-cost 30/h,300/h,1k/h,3k/h,10k/h,100k/h"
+    ));
+    cells.retain(|row| row["recommended"] == "true" && row["service"] == "write");
+    let mut clear = 0;
+    for cell in cells.sample(&mut Xoshiro256PlusPlus::seed_from_u64(1), count) {
+        let decision = place.decision(&format!(
+            "{design} --mtbf {} --downtime-cost {}",
+            cell["mtbf"], cell["downtime_cost"]
+        ));
+        let agrees = decision["recommended"] == format!("nodes={}", cell["nodes"]);
+        assert!(agrees || cell["close_call"] == "true", "{cell:?}");
+        clear += usize::from(cell["close_call"] == "false");
+    }
+    assert!(clear > count / 2);
+}
+
+#[test]
+fn a_map_agrees_with_compare() {
+    random_cells_agree_with_compare("--profile none --replications 40", 4);
+}
+
+#[test]
+#[ignore = "52 forecasts"]
+fn ten_cells_of_a_map_agree_with_compare() {
+    random_cells_agree_with_compare("", 10);
+}
