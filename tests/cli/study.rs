@@ -466,7 +466,11 @@ fn a_full_disk_and_two_people_in_one_folder_lose_nothing() {
         full.stderr
     );
     let saved = text(&place.join("out/sweep.csv"));
-    assert!(saved.lines().count() > 1 && saved.ends_with('\n') && whole.starts_with(&saved));
+    assert!(
+        saved.lines().count() > 1
+            && saved.ends_with('\n')
+            && without_choice(&whole).starts_with(&without_choice(&saved))
+    );
     std::thread::scope(|both| {
         both.spawn(|| succeeds(&arguments));
         both.spawn(|| succeeds(&arguments));
@@ -535,4 +539,17 @@ fn markup_in_values_and_names_stays_text_in_markdown() {
         timeline.starts_with("````text\n") && timeline.ends_with("\n````\n"),
         "{timeline}"
     );
+}
+
+/// Rows without `recommended` and `close_call`, which stay empty until all sizes are there.
+pub fn without_choice(csv: &str) -> String {
+    assert!(
+        csv.lines()
+            .next()
+            .unwrap()
+            .ends_with(",recommended,close_call")
+    );
+    csv.lines()
+        .flat_map(|line| [line.rsplitn(3, ',').last().unwrap(), "\n"])
+        .collect()
 }

@@ -126,6 +126,7 @@ fn a_row_is_what_run_finds_alone() {
 
 #[test]
 fn shards_and_points_put_together_are_the_whole() {
+    let csv = |more: &[&str]| crate::study::without_choice(&csv(more));
     let whole = csv(&[]);
     let header = whole.lines().next().unwrap();
     let part = |more: &[&str]| -> Vec<String> {
