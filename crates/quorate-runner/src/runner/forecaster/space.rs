@@ -4,6 +4,8 @@ use crate::automaton::special::normal_quantile;
 use crate::engine::streams::split_mix;
 use crate::scenario::Scenario;
 use crate::scenario::range::Range;
+use crate::sort::Sort;
+use std::cmp::Reverse;
 
 /// The points of one scrambling; further ones come from another.
 const LENGTH: usize = 1 << 16;
@@ -19,7 +21,10 @@ pub(super) struct Space {
 impl Space {
     pub fn of<'a>(scenarios: impl Iterator<Item = &'a Scenario>) -> Space {
         let mut space = Space::default();
-        scenarios.for_each(|scenario| drop(space.add(scenario.ranges())));
+        let mut lists = Vec::from_iter(scenarios.map(Scenario::ranges));
+        // Designs with all the ranges then get the draws that they get alone, wherever a single server stands.
+        lists.order_by_key(|ranges| Reverse(ranges.len()));
+        lists.into_iter().for_each(|ranges| drop(space.add(ranges)));
         space
     }
 
