@@ -54,13 +54,37 @@ pub(crate) struct Offer {
 }
 
 impl Offer {
-    fn with_certain_losses(&self) -> Offer {
-        let certain = |found: Estimate| Estimate::exact(found.estimate, found.confidence);
+    fn with_losses(&self, change: impl Fn(Estimate) -> Estimate) -> Offer {
         let lost = self.lost.map(|lost| LostWrites {
-            data_loss_events: certain(lost.data_loss_events),
-            lost_seconds: certain(lost.lost_seconds),
+            data_loss_events: change(lost.data_loss_events),
+            lost_seconds: change(lost.lost_seconds),
         });
         Offer { lost, ..*self }
+    }
+
+    fn with_certain_losses(&self) -> Offer {
+        self.with_losses(|found| Estimate::exact(found.estimate, found.confidence))
+    }
+
+    /// A wide interval does not save it if an offer that loses less is ruled out.
+    pub fn yields_among(&self, all: &[Offer], other: &Offer) -> bool {
+        let amounts = |offer: &Offer| {
+            offer
+                .lost
+                .map(|lost| [lost.data_loss_events.estimate, lost.lost_seconds.estimate])
+        };
+        let loses_less = |third: &Offer| {
+            amounts(third)
+                .zip(amounts(self))
+                .is_some_and(|(third, own)| third[0] <= own[0] && third[1] <= own[1])
+        };
+        self.yields_to(other)
+            || self
+                .with_certain_losses()
+                .yields_to(&other.with_certain_losses())
+                && all
+                    .iter()
+                    .any(|third| loses_less(third) && third.yields_to(other))
     }
 
     /// Whether its lost writes rule it out beside another offer, whatever the prices.
@@ -83,7 +107,7 @@ impl Rule {
     /// Of equal offers it takes the one with less downtime, then the first.
     pub fn choose(self, all: &[Offer]) -> Option<usize> {
         let mut offers = all.to_vec();
-        offers.retain(|offer| !all.iter().any(|other| offer.yields_to(other)));
+        offers.retain(|offer| !all.iter().any(|other| offer.yields_among(all, other)));
         let best = offers.iter().map(|one| one.share).reduce(f64::min)?;
         let price = |offer: &Offer| match self {
             Rule::NotMateriallyWorse if is_materially_worse(offer.share, best) => f64::INFINITY,
@@ -97,7 +121,7 @@ impl Rule {
     }
 
     /// Another design that is chosen if one `excess` over the chosen design lies at an end of its
-    /// interval, or if the estimates of lost writes are right although their intervals overlap.
+    /// interval, or if the sample leaves in doubt whether lost writes rule a design out.
     pub fn close_rival(
         self,
         offers: &[Offer],
@@ -117,10 +141,28 @@ impl Rule {
                 self.choose(&shifted).filter(|other| *other != chosen)
             })
         });
-        by_downtime.or_else(|| {
-            let certain = Vec::from_iter(offers.iter().map(Offer::with_certain_losses));
-            self.choose(&certain).filter(|other| *other != chosen)
-        })
+        by_downtime
+            .or_else(|| {
+                let certain = Vec::from_iter(offers.iter().map(Offer::with_certain_losses));
+                self.choose(&certain).filter(|other| *other != chosen)
+            })
+            .or_else(|| {
+                offers.iter().map(|offer| offer.design).find(|rival| {
+                    let favouring = |offer: &Offer| {
+                        offer.with_losses(|found| Estimate {
+                            estimate: if offer.design == *rival {
+                                found.low
+                            } else {
+                                found.high
+                            },
+                            ..found
+                        })
+                    };
+                    *rival != chosen
+                        && self.choose(&Vec::from_iter(offers.iter().map(favouring)))
+                            == Some(*rival)
+                })
+            })
     }
 }
 
@@ -179,6 +221,23 @@ mod tests {
         assert_eq!(
             Rule::Cheapest.close_rival(&both, |_| Estimate::exact(0.0, 0.95)),
             Some(1)
+        );
+    }
+
+    #[test]
+    fn a_wide_interval_does_not_save_the_design_that_loses_most() {
+        let all = offers(&[100.0; 3]);
+        let mut all = [
+            losing(all[0], 1.0, 500.0),
+            losing(all[1], 1.0, 900.0),
+            losing(all[2], 1.0, 230.0),
+        ];
+        all[1].lost.as_mut().unwrap().lost_seconds.low = 10.0;
+        assert_eq!(Rule::Cheapest.choose(&all), Some(2));
+        all[0].lost.as_mut().unwrap().lost_seconds.low = 450.0;
+        assert_eq!(
+            Rule::Cheapest.close_rival(&all, |_| Estimate::exact(0.0, 0.95)),
+            Some(0)
         );
     }
 
