@@ -128,13 +128,10 @@ impl Printer<'_> {
             values: &|index| points.point(index),
         };
         let scores = Scores::gather(space, &|visit| rows.each(visit))?;
-        // The point with the least downtime says nothing about prices and targets.
-        let is_priced = rows
-            .survey()
-            .is_some_and(|survey| survey.exact_input().is_some());
+        let is_decided = rows.survey().is_some_and(|survey| survey.leads());
         let next = scores
             .best_point()
-            .filter(|_| !is_priced)
+            .filter(|_| !is_decided)
             .and_then(|index| {
                 (self.next)(&Found {
                     point: index + 1,

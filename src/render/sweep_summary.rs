@@ -37,14 +37,12 @@ pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) 
     let (Some(best), Some(sample)) = (scores.best(), &scores.sample) else {
         return summary;
     };
-    let recommendation = sizes
-        .map(|sizes| survey::sentences(sizes, wording.language()))
-        .unwrap_or_default();
-    if let Some(table) = sizes.and_then(|sizes| survey::boundaries(sizes, MAX_ROWS, wording)) {
+    let recommendation = sizes.map(survey::sentences).unwrap_or_default();
+    if let Some(sizes) = sizes.filter(|sizes| sizes.leads()) {
         recommendation
             .iter()
             .for_each(|sentence| summary.verdict(Tone::Neutral, sentence));
-        summary.table(table);
+        summary.table(survey::table(sizes, MAX_ROWS, wording));
         warn_of_points(&mut summary, scores);
         return summary;
     }

@@ -138,11 +138,10 @@ pub(crate) fn study_assuming(
     };
     let mut samples = Samples::new(study);
     samples.language = host.language();
-    samples.recommendation = store
-        .survey
-        .iter()
-        .flat_map(|survey| sentences(survey, host.language()))
-        .collect();
+    if let Some(survey) = &store.survey {
+        (samples.recommendation, samples.recommendation_leads) =
+            (sentences(survey), survey.leads());
+    }
     samples.ruled_out = super::screening::ruled_out(store, study.paths(), &|_| true)?;
     store
         .each(&mut |point, row| {

@@ -130,6 +130,7 @@ pub(super) fn add_verdict(rows: &mut [Row], columns: &Columns, terms: &Terms) {
 /// None for rows that lack the figures, as those of earlier releases do.
 pub(super) fn candidate(rows: &[Row], terms: &Terms) -> Option<Candidate> {
     let first = rows.first().filter(|_| rows.len() == terms.targets.len())?;
+    let judged = terms.main_service.map_or(rows, |main| &rows[main..=main]);
     let losses = rows.iter().filter_map(|row| {
         Some(LostWrites {
             data_loss_events: row.extra_estimate("lost_writes_per_year")?,
@@ -146,6 +147,10 @@ pub(super) fn candidate(rows: &[Row], terms: &Terms) -> Option<Candidate> {
         utilisation: first
             .extra("utilisation_in_planning_year")
             .or(first.extra("utilisation")),
+        failures_tolerated: judged
+            .iter()
+            .filter_map(|row| Some(row.extra("failures_tolerated")? as u64))
+            .min(),
         meets_limits: first.extra("limits_met").map(|is_met| is_met == 1.0),
     })
 }

@@ -23,7 +23,12 @@ fn boundaries_are_those_of_the_closed_form_although_few_prices_are_listed() {
     // With a share q of downtime, server n + 1 pays off from 3500 / (8766 q^n (1 - q)) an hour.
     place.says(
         &format!("{MAP} --out map"),
-        &["190h 1.0 8.4 170 3,400", "990h 1.0 40 4,000 400,000"],
+        &[
+            "1 node, 2 nodes, 3 nodes or 4 nodes",
+            "With 1 node, one node failure",
+            "190h 1.0 8.4 170 3,400",
+            "990h 1.0 40 4,000 400,000",
+        ],
     );
     let map = place.read("map/decision-map.svg");
     assert!(
@@ -46,6 +51,10 @@ fn total_costs_cross_between_simulated_values_as_in_the_closed_form() {
         (number(&found[0], "total_cost_per_year") / (7000.0 + 5000.0 * 8766.0 * 0.0004) - 1.0)
             .abs()
             < 0.02
+    );
+    place.says(
+        "sweep web.toml --nodes 2,3 --mtbf 490h,1990h --out costs",
+        &["490h 3 nodes", "1990h 2 nodes"],
     );
     // q^2 (1 - q) = 3500 / (5000 * 8766) at an MTBF of 1104 h.
     assert!(
@@ -129,6 +138,22 @@ fn unsafe_and_overloaded_sizes_do_not_win() {
     );
     let ceph = place.rows(line);
     assert!(ceph.iter().all(|row| row["recommended"] == "false"));
+}
+
+#[test]
+fn demands_are_not_interpolated_and_the_lowest_is_not_called_the_best_design() {
+    let place = Workspace::new("map-demand", &[("web", WEB)]);
+    place.write("study", "schema = 1\nscenarios = ['web.toml']\nreplications = 20\nvary = { nodes = [2, 3], per_server = '1000/s', peak = ['900/s', '1900/s'], downtime_cost = ['10/h', '1k/h'] }");
+    let answer = "the recommended size is 2 nodes or 3 nodes, depending on peak and downtime_cost";
+    place.says("study study.toml --out map", &[answer]);
+    let [map, page] =
+        ["decision-map.svg", "study.html"].map(|file| place.read(&format!("map/{file}")));
+    assert!(
+        map.contains("1900/s") && !map.contains("interpolated") && map.contains("Only machines")
+    );
+    assert!(page.contains(answer) && !page.contains("tied for best"));
+    place.run("sweep web.toml --nodes 2,3 --sites 1,2 --replications 4 --out sites");
+    assert!(!place.read("sites/total-cost.svg").contains("Only machines"));
 }
 
 fn random_cells_agree_with_compare(options: &str, count: usize) {

@@ -194,7 +194,7 @@ pub(crate) fn with_unit(path: &str, (currency, unit): (&str, &str), language: La
     let name = name(path, language);
     match unit.chars().next() {
         None => name,
-        Some('/') if currency.is_empty() => format!("{name}, 1{unit}"),
+        Some('/') if currency.is_empty() => format!("{name} (1{unit})"),
         Some(_) => format!("{name}, {currency}{unit}"),
     }
 }

@@ -106,7 +106,8 @@ impl Assumed {
     /// Whether every design lacks the usual causes of downtime other than node failures.
     #[doc(hidden)]
     pub fn only_machines_fail(&self) -> bool {
-        const OTHERS: [&str; 9] = [
+        const OTHERS: [&str; 10] = [
+            "not-modelled-site-failures",
             "not-modelled-deploys",
             "not-modelled-software-crashes",
             "not-modelled-hangs",

@@ -32,6 +32,7 @@ pub struct Candidate {
     pub utilisation: Option<f64>,
     /// See [`super::limits_status`].
     pub meets_limits: Option<bool>,
+    pub failures_tolerated: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -40,11 +41,13 @@ pub struct Choice {
     pub design: Option<usize>,
     /// Whether sampling error could change that.
     pub is_close: bool,
-    /// Whether another design would win but for its lost writes.
+    /// Whether lost writes rule a design out in favour of a more expensive one.
     pub is_by_lost_writes: bool,
     /// Whether the winner loses writes more than once a century, and no RPO allows that.
     pub loses_writes: bool,
     pub has_overloaded: bool,
+    /// Whether the failure of one node can stop the winner.
+    pub tolerates_nothing: bool,
 }
 
 /// How far a value lies from one neighbour to the next, on a linear and on a logarithmic scale.
@@ -60,10 +63,16 @@ impl Candidate {
             .filter(|service| self.terms.main_service.is_none_or(|main| main == *service))
     }
 
+    /// That of the service by which it is judged.
+    pub(crate) fn share(&self) -> Option<Estimate> {
+        self.judged_services()
+            .map(|service| self.shares[service])
+            .max_by(|a, b| a.estimate.total_cmp(&b.estimate))
+    }
+
     /// The yearly cost of the design and of its downtime.
     pub fn total_cost(&self) -> Option<Estimate> {
-        let shares = self.judged_services().map(|service| self.shares[service]);
-        let share = shares.max_by(|a, b| a.estimate.total_cmp(&b.estimate))?;
+        let share = self.share()?;
         let price = self.terms.downtime_cost_per_hour?;
         let [estimate, low, high] = [share.estimate, share.low, share.high]
             .map(|share| self.terms.cost.per_year + downtime_cost(price, share));
@@ -131,11 +140,9 @@ impl Candidate {
                     data_loss_events: estimate(&from.data_loss_events, &to.data_loss_events),
                     lost_seconds: estimate(&from.lost_seconds, &to.lost_seconds),
                 }),
-            utilisation: self
-                .utilisation
-                .zip(next.utilisation)
-                .map(|(from, to)| found(from, to)),
+            utilisation: nearer.utilisation,
             meets_limits: nearer.meets_limits,
+            failures_tolerated: nearer.failures_tolerated,
         }
     }
 
@@ -145,6 +152,7 @@ impl Candidate {
         let mut figures = DesignFigures {
             name: design.to_string(),
             is_ranked: true,
+            failures_tolerated: self.failures_tolerated,
             data_risks: self.terms.data_risks.to_vec(),
             targets: self.status(),
             utilisation_in_planning_year: self.utilisation,
@@ -178,19 +186,22 @@ pub(super) fn choose(candidates: &[(usize, Candidate)]) -> Option<Choice> {
         first.terms.targets.iter().any(Option::is_some),
     );
     decision.choose(&[], &judged);
+    let offers = decision.offers(&judged);
     let chosen = decision
         .featured()
         .filter(|_| decision.recommended.is_some());
     decision.needs_price.is_none().then(|| Choice {
         design: chosen.map(|(index, _)| candidates[index].0),
         is_close: !decision.in_doubt().is_empty(),
-        is_by_lost_writes: decision
-            .designs
-            .iter()
-            .any(|design| design.loses_by_lost_writes),
+        is_by_lost_writes: offers.iter().any(|offer| {
+            offers
+                .iter()
+                .any(|other| other.cost > offer.cost && offer.yields_among(&offers, other))
+        }),
         loses_writes: chosen
             .and_then(|(_, design)| design.lost_writes_per_year)
             .is_some_and(|events| events.estimate > RARE_PER_YEAR),
+        tolerates_nothing: chosen.is_some_and(|(_, design)| design.failures_tolerated == Some(0)),
         has_overloaded: decision.designs.iter().any(DesignFigures::is_overloaded),
     })
 }

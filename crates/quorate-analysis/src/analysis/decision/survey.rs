@@ -12,6 +12,8 @@ const MAX_COUNT: u64 = 20;
 const LEAST_AVAILABILITY: f64 = 0.9;
 /// Bisections that find a boundary to more digits than any output has.
 const BISECTIONS: u32 = 40;
+/// The cases in which a summary looks for winners between the listed prices: about a second of work.
+const MAX_SCANNED: usize = 500;
 
 /// A varied path that is no size.
 #[derive(Clone)]
@@ -22,6 +24,8 @@ pub struct Input {
     pub(crate) coordinates: Vec<f64>,
     pub(crate) is_continuous: bool,
     pub(crate) is_availability: bool,
+    /// Failed requests jump where a survivor becomes overloaded, so nothing is interpolated along it.
+    changes_load: bool,
     /// The indices of the values, by ascending coordinate.
     order: Vec<usize>,
     /// The coordinate of the scenario as it is written, if that is known.
@@ -29,14 +33,14 @@ pub struct Input {
 }
 
 impl Input {
-    fn new(path: &str, values: &[String]) -> Input {
+    fn new(path: &str, values: &[String], changes_load: bool) -> Input {
         let unit = axis::unit_of(&values[0]);
         let is_count = |value: &String| value.parse::<u64>().is_ok_and(|count| count <= MAX_COUNT);
         let numbers: Option<Vec<f64>> = values
             .iter()
             .map(|value| axis::number_in(unit, value).filter(|number| number.is_finite()))
             .collect();
-        let numbers = numbers.filter(|_| !values.iter().all(is_count));
+        let numbers = numbers.filter(|_| !changes_load && !values.iter().all(is_count));
         let is_continuous = numbers.is_some();
         let coordinates =
             numbers.unwrap_or_else(|| (0..values.len()).map(|index| index as f64).collect());
@@ -50,6 +54,7 @@ impl Input {
                 .all(|share| (LEAST_AVAILABILITY..1.0).contains(share)),
             coordinates,
             is_continuous,
+            changes_load,
             order,
             own: None,
         }
@@ -65,12 +70,16 @@ impl Input {
     }
 
     pub fn set_own(&mut self, value: &str) {
+        let number = |value: &str| axis::number_in(self.unit(), value);
         self.own = match self.is_continuous {
-            true => axis::number_in(self.unit(), value),
+            true => number(value),
             false => self
                 .values
                 .iter()
-                .position(|known| known == value)
+                .position(|known| {
+                    known == value
+                        || number(known).is_some_and(|known| Some(known) == number(value))
+                })
                 .map(|index| index as f64),
         };
     }
@@ -136,6 +145,21 @@ impl Cell {
     }
 }
 
+/// Whether the utilisation of a size differs between values of an input.
+fn changes_load(cells: &BTreeMap<Vec<usize>, Cell>, input: usize) -> bool {
+    let mut seen = HashMap::new();
+    cells.iter().any(|(key, cell)| {
+        cell.candidates.iter().any(|(size, candidate)| {
+            candidate.utilisation.is_some_and(|load| {
+                *seen
+                    .entry((&key[..input], &key[input + 1..], size))
+                    .or_insert(load)
+                    != load
+            })
+        })
+    })
+}
+
 #[derive(Clone)]
 pub struct Survey {
     /// The paths and values of each size.
@@ -188,15 +212,67 @@ impl Survey {
             sizes: sizes.into_iter().map(named).collect(),
             inputs: of_inputs
                 .iter()
-                .map(|path| Input::new(&paths[*path], &values[*path]))
+                .enumerate()
+                .map(|(input, path)| {
+                    Input::new(&paths[*path], &values[*path], changes_load(&cells, input))
+                })
                 .collect(),
             currency: currency.to_owned(),
             cells,
         }
     }
 
+    /// The price of an hour of downtime in the first finished case.
+    pub(crate) fn price(&self) -> Option<f64> {
+        self.cells
+            .values()
+            .find_map(|cell| cell.candidates.first())?
+            .1
+            .terms
+            .downtime_cost_per_hour
+    }
+
+    /// Whether the recommendation is the answer. The point with the least downtime is none if downtime has
+    /// a price, or if targets or demands are varied.
+    pub fn leads(&self) -> bool {
+        (self.price().is_some()
+            || self
+                .inputs
+                .iter()
+                .any(|input| input.is_exact() || input.changes_load))
+            && self.choices().next().is_some()
+    }
+
+    pub(crate) fn coordinates(&self, key: &[usize]) -> Vec<f64> {
+        self.inputs
+            .iter()
+            .zip(key)
+            .map(|(input, value)| input.coordinates[*value])
+            .collect()
+    }
+
+    /// The choices at all combinations, and those that arise only between the listed prices or targets.
+    pub(crate) fn all_choices(&self) -> Vec<Choice> {
+        let mut all = Vec::from_iter(self.choices().map(|(_, choice)| choice));
+        if let Some(along) = self.exact_input() {
+            for key in self
+                .cells
+                .keys()
+                .filter(|key| key[along] == 0)
+                .take(MAX_SCANNED)
+            {
+                let mut at = self.coordinates(key);
+                for (from, _) in self.boundaries(along, &at) {
+                    at[along] = from;
+                    all.extend(self.choice_at(&at));
+                }
+            }
+        }
+        all
+    }
+
     /// The price or target along which boundaries are given.
-    pub fn exact_input(&self) -> Option<usize> {
+    pub(crate) fn exact_input(&self) -> Option<usize> {
         self.inputs.iter().rposition(Input::is_exact)
     }
 

@@ -45,6 +45,9 @@ pub struct Samples<'a> {
     /// The sentences on the recommended size.
     #[doc(hidden)]
     pub recommendation: Vec<Diagnostic>,
+    /// Whether they take the place of the best point.
+    #[doc(hidden)]
+    pub recommendation_leads: bool,
     /// The language of the figures.
     #[doc(hidden)]
     pub language: Language,
@@ -151,6 +154,7 @@ impl<'a> Samples<'a> {
             worst_failed: 0.0,
             ruled_out: RuledOut::default(),
             recommendation: Vec::new(),
+            recommendation_leads: false,
             language: Language::English,
         }
     }

@@ -11,8 +11,10 @@ use crate::diagnostic::{Language, Wording};
 use crate::report::files::sweep::Row;
 use crate::report::settings;
 use crate::report::text::decision::sentences;
+use crate::report::text::digits::money_in;
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::survey::{coordinate, input_name, reasons, size_name};
+use crate::scenario::study::axis::DOWNTIME_COST;
 use crate::scenario::study::{FigureKind, FigureSpec, FigureStyle, SCENARIO, Study};
 use crate::scenario::units;
 use crate::sort::sort_numbers;
@@ -123,12 +125,25 @@ impl Figures<'_> {
             self.language,
         );
         caption.add(text!("survey-example-prices", self.language));
+        if let Some(price) = self.survey.price()
+            && self
+                .survey
+                .inputs
+                .iter()
+                .all(|input| ![DOWNTIME_COST, SCENARIO].contains(&input.path.as_str()))
+        {
+            caption.add(text!(
+                "survey-price",
+                self.language,
+                price = money_in(price, &self.survey.currency)
+            ));
+        }
         caption
     }
 
     /// Says below a figure what else decides in the cases that it shows.
     fn with_reasons(&self, chart: Chart, fixed: &[(usize, usize)]) -> Chart {
-        let reasons = reasons(&self.survey.restricted(fixed), self.language);
+        let reasons = reasons(&self.survey.restricted(fixed));
         let chart = chart.in_language(self.language);
         if reasons.is_empty() {
             chart

@@ -1,7 +1,7 @@
 //! The recommended sizes of a sweep in words, and the prices or targets at which they change.
 
-use super::layout::listed;
 use super::summary::SummaryTable;
+use super::summary::design::marked;
 use super::{decision, digits, forecast};
 use crate::analysis::decision::DesignFigures;
 use crate::analysis::decision::candidate::Choice;
@@ -13,11 +13,14 @@ use crate::scenario::study::axis;
 use crate::scenario::units;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A size as `compare` names it.
 pub(crate) fn size_name(survey: &Survey, size: Option<usize>, language: Language) -> String {
-    let wording = Wording::neutral(language);
+    named(survey, size).text(Wording::neutral(language))
+}
+
+/// A size as `compare` names it.
+fn named(survey: &Survey, size: Option<usize>) -> Diagnostic {
     let Some(size) = size else {
-        return message("survey-none").text(wording);
+        return message("survey-none");
     };
     let name = |(path, value): &(String, String)| {
         let size = Size::parse(value);
@@ -29,9 +32,9 @@ pub(crate) fn size_name(survey: &Survey, size: Option<usize>, language: Language
             has_witness: size.is_some_and(|size| size.has_witness),
             ..DesignFigures::default()
         };
-        decision::name(&figures).text(wording)
+        decision::name(&figures)
     };
-    Vec::from_iter(survey.sizes[size].iter().map(name)).join(" + ")
+    message("decision-named").value("name", Vec::from_iter(survey.sizes[size].iter().map(name)))
 }
 
 /// The name of an input with its unit.
@@ -41,7 +44,18 @@ pub(crate) fn input_name(survey: &Survey, input: &Input, language: Language) -> 
     } else {
         ""
     };
-    settings::with_unit(&input.path, (currency, input.unit()), language)
+    settings::with_unit(
+        &input.path,
+        (
+            currency,
+            if input.is_continuous {
+                input.unit()
+            } else {
+                ""
+            },
+        ),
+        language,
+    )
 }
 
 /// A coordinate to two digits, without that unit.
@@ -56,56 +70,54 @@ pub(crate) fn coordinate(input: &Input, at: f64, language: Language) -> String {
     }
 }
 
-/// Which sizes win how often.
-pub fn sentences(survey: &Survey, language: Language) -> Vec<Diagnostic> {
-    let (mut wins, mut close) = (BTreeMap::<_, usize>::new(), 0_usize);
-    for (_, choice) in survey.choices() {
-        *wins.entry(choice.design).or_default() += 1;
-        close += usize::from(choice.is_close);
-    }
-    let name = |size: Option<usize>| size_name(survey, size, language);
-    let all: usize = wins.values().sum();
-    let mut sentences = vec![match Vec::from_iter(wins)[..] {
-        [] => return Vec::new(),
-        [(None, _)] => message("survey-none-will-do"),
-        [(size, _)] => message("survey-always")
-            .value("design", name(size))
-            .value("count", all),
-        ref wins => {
-            let list = wins.iter().map(|(size, count)| {
-                message("survey-wins")
-                    .value("design", name(*size))
-                    .value("count", *count)
-            });
-            message("survey-depends")
-                .value("list", listed(&Vec::from_iter(list)))
-                .value("count", all)
-        }
+/// Which sizes win, and what else decides.
+pub fn sentences(survey: &Survey) -> Vec<Diagnostic> {
+    let choices = survey.all_choices();
+    let winners = BTreeSet::from_iter(choices.iter().filter_map(|choice| choice.design));
+    let names = Vec::from_iter(winners.iter().map(|size| named(survey, Some(*size))));
+    let has_gaps = choices.iter().any(|choice| choice.design.is_none());
+    let mut sentences = vec![match &names[..] {
+        _ if choices.is_empty() => return Vec::new(),
+        [] => message("survey-none-will-do"),
+        [name] if !has_gaps => message("survey-always")
+            .value("design", name)
+            .value("count", choices.len()),
+        _ => message("survey-depends")
+            .value("list", &names)
+            .value("gaps", has_gaps)
+            .value(
+                "inputs",
+                Vec::from_iter(survey.inputs.iter().map(|input| &input.path)),
+            ),
     }];
-    if close > 0 {
-        sentences.push(if all == 1 {
-            message("survey-close-call")
-        } else {
-            message("survey-close-calls").value("count", close)
-        });
+    if survey.choices().any(|(_, choice)| choice.is_close) {
+        sentences.push(message("survey-close-call").value("count", choices.len()));
     }
-    sentences.extend(reasons(survey, language));
+    sentences.extend(reasons(survey));
     sentences
 }
 
-/// What decides besides cost and downtime, and whether a winner loses writes.
-pub(crate) fn reasons(survey: &Survey, language: Language) -> Vec<Diagnostic> {
-    let choices = Vec::from_iter(survey.choices().map(|(_, choice)| choice));
+/// What decides besides cost and downtime, and the weaknesses of the winners.
+pub(crate) fn reasons(survey: &Survey) -> Vec<Diagnostic> {
+    let choices = survey.all_choices();
+    let fragile = BTreeSet::from_iter(
+        choices
+            .iter()
+            .filter(|choice| choice.tolerates_nothing)
+            .map(|choice| choice.design),
+    );
+    let fragile = Vec::from_iter(fragile.into_iter().map(|size| named(survey, size)));
     let if_any = |holds: fn(&Choice) -> bool, sentence: Diagnostic| {
         choices.iter().any(holds).then_some(sentence)
     };
     let risk = survey.unsafe_size().map(|(size, risk)| {
         message("survey-unsafe")
-            .value("design", size_name(survey, Some(size), language))
+            .value("design", named(survey, Some(size)))
             .value("rule", &risk.code)
     });
     [
         risk,
+        (!fragile.is_empty()).then(|| message("survey-no-failover").value("list", &fragile)),
         if_any(|choice| choice.has_overloaded, message("survey-overloaded")),
         if_any(
             |choice| choice.is_by_lost_writes,
@@ -118,10 +130,82 @@ pub(crate) fn reasons(survey: &Survey, language: Language) -> Vec<Diagnostic> {
     .collect()
 }
 
-/// For each combination of the other inputs, the price or target from which each size wins. None if
-/// neither is varied.
-pub fn boundaries(survey: &Survey, max_rows: usize, wording: Wording) -> Option<SummaryTable> {
-    let (along, inputs, language) = (survey.exact_input()?, &survey.inputs, wording.language());
+/// Which size wins where.
+pub fn table(survey: &Survey, max_rows: usize, wording: Wording) -> SummaryTable {
+    let (mut table, count) = match survey.exact_input() {
+        Some(along) => boundaries(survey, along, max_rows, wording),
+        None => (cases(survey, max_rows, wording), survey.choices().count()),
+    };
+    let has_close = table.rows.iter().flatten().any(|cell| cell.ends_with(" *"));
+    let legend = [
+        has_close.then(|| message("survey-legend-close")),
+        (count > max_rows).then(|| message("survey-legend-more").value("count", count - max_rows)),
+    ];
+    table.legend.extend(
+        legend
+            .into_iter()
+            .flatten()
+            .map(|sentence| decision::sentences(&[sentence], wording)),
+    );
+    table
+}
+
+/// A row for each case, with its winner.
+fn cases(survey: &Survey, max_rows: usize, wording: Wording) -> SummaryTable {
+    let row = |(key, choice): (&[usize], Choice)| {
+        let candidates = survey
+            .candidates_at(&survey.coordinates(key))
+            .unwrap_or_default();
+        let winner = candidates
+            .iter()
+            .find(|(size, _)| Some(*size) == choice.design)
+            .map(|(_, winner)| winner);
+        let availability = winner.and_then(|winner| Some(digits::availability(&winner.share()?)));
+        let cost = winner.map(|winner| {
+            let total = winner
+                .total_cost()
+                .map(|cost| digits::supported(cost.estimate, cost.half_width()));
+            digits::money_in(
+                total.unwrap_or(winner.terms.cost.per_year),
+                &survey.currency,
+            )
+        });
+        let values = survey
+            .inputs
+            .iter()
+            .zip(key)
+            .map(|(input, value)| input.values[*value].clone());
+        let name = marked(named(survey, choice.design).text(wording), choice.is_close);
+        values
+            .chain([Some(name), availability, cost].map(|cell| cell.unwrap_or("-".to_owned())))
+            .collect()
+    };
+    let titles = [
+        message("survey-column-size"),
+        message("column-availability"),
+        message("survey-column-cost").value("total", survey.price().is_some()),
+    ];
+    SummaryTable {
+        header: survey
+            .inputs
+            .iter()
+            .map(|input| input.path.clone())
+            .chain(titles.map(|title| title.text(wording)))
+            .collect(),
+        rows: survey.choices().take(max_rows).map(row).collect(),
+        ..SummaryTable::default()
+    }
+}
+
+/// For each combination of the other inputs, the price or target from which each size wins; and the
+/// number of those combinations.
+fn boundaries(
+    survey: &Survey,
+    along: usize,
+    max_rows: usize,
+    wording: Wording,
+) -> (SummaryTable, usize) {
+    let (inputs, language) = (&survey.inputs, wording.language());
     let others = || (0..inputs.len()).filter(move |input| *input != along);
     let keys = BTreeSet::from_iter(
         survey
@@ -137,19 +221,8 @@ pub fn boundaries(survey: &Survey, max_rows: usize, wording: Wording) -> Option<
         rows.iter()
             .flat_map(|(_, cells)| cells.keys().map(|size| (size.is_none(), *size))),
     );
-    let mut legend =
-        vec![message("survey-legend").value("input", input_name(survey, &inputs[along], language))];
-    if rows
-        .iter()
-        .flat_map(|(_, cells)| cells.values())
-        .any(|cell| cell.contains('*'))
-    {
-        legend.push(message("survey-legend-close"));
-    }
-    legend.extend(
-        (keys.len() > max_rows)
-            .then(|| message("survey-legend-more").value("count", keys.len() - max_rows)),
-    );
+    let legend =
+        [message("survey-legend").value("input", input_name(survey, &inputs[along], language))];
     let names = columns
         .iter()
         .map(|(_, size)| size_name(survey, *size, language));
@@ -163,7 +236,7 @@ pub fn boundaries(survey: &Survey, max_rows: usize, wording: Wording) -> Option<
             )
             .collect()
     };
-    (!rows.is_empty()).then(|| SummaryTable {
+    let table = SummaryTable {
         header: others()
             .map(|input| inputs[input].path.clone())
             .chain(names)
@@ -171,7 +244,8 @@ pub fn boundaries(survey: &Survey, max_rows: usize, wording: Wording) -> Option<
         rows: rows.iter().map(row).collect(),
         numeric: Vec::new(),
         legend: vec![decision::sentences(&legend, wording)],
-    })
+    };
+    (table, keys.len())
 }
 
 /// The cell of each size that wins somewhere. Every boundary is a close call, so the mark is for a
@@ -182,13 +256,7 @@ fn cells(
     key: &[usize],
     language: Language,
 ) -> BTreeMap<Option<usize>, String> {
-    let mut at = Vec::from_iter(
-        survey
-            .inputs
-            .iter()
-            .zip(key)
-            .map(|(input, value)| input.coordinates[*value]),
-    );
+    let mut at = survey.coordinates(key);
     let (input, boundaries) = (&survey.inputs[along], survey.boundaries(along, &at));
     let ends = boundaries
         .iter()
@@ -201,7 +269,7 @@ fn cells(
         let is_close = survey.choice_at(&at).is_some_and(|choice| choice.is_close);
         cells
             .entry(*size)
-            .or_insert(coordinate(input, *from, language) + if is_close { " *" } else { "" });
+            .or_insert(marked(coordinate(input, *from, language), is_close));
     }
     cells
 }

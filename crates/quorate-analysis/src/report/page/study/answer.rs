@@ -29,9 +29,16 @@ pub fn sheet(found: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet {
     let mut sheet = Sheet::default();
     let mut answers = match found.services.first() {
         None => vec![(Tone::Open, message("study-page-no-values"))],
+        Some(_) if found.recommendation_leads => Vec::new(),
         Some(service) if found.cost_unit.is_some() => trade_offs(&mut sheet, &writer, service),
         Some(service) => best(&mut sheet, &writer, service),
     };
+    answers.extend(
+        found
+            .recommendation
+            .iter()
+            .map(|sentence| (Tone::Plain, sentence.clone())),
+    );
     if found.done < found.study.count() {
         let partial = (message("study-page-partial").value("answer", &answers[0].1))
             .value("done", found.done)
@@ -40,14 +47,18 @@ pub fn sheet(found: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet {
     }
     answers.extend(
         found
-            .recommendation
+            .exclusions
             .iter()
-            .chain(&found.exclusions)
+            .filter(|_| !found.recommendation_leads)
             .map(|reason| (Tone::Plain, reason.clone())),
     );
     let answers = answers.into_iter();
     sheet.answers = answers.map(|(tone, one)| words.answer(tone, one)).collect();
-    for service in &found.services {
+    for service in found
+        .services
+        .iter()
+        .filter(|_| !found.recommendation_leads)
+    {
         let best = &service.designs[..service.designs.len().min(BEST)];
         let title = message("study-page-best-designs");
         sheet.appendix.push(writer.table(title, service, best));

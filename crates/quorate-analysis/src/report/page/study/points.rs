@@ -111,6 +111,7 @@ pub struct Findings<'a> {
     /// Why some points are not among the designs.
     pub exclusions: Vec<Diagnostic>,
     pub recommendation: Vec<Diagnostic>,
+    pub recommendation_leads: bool,
 }
 
 impl<'a> Findings<'a> {
@@ -141,6 +142,7 @@ impl<'a> Findings<'a> {
             confidence: 0.95,
             exclusions: samples.ruled_out.reasons.clone(),
             recommendation: samples.recommendation.clone(),
+            recommendation_leads: samples.recommendation_leads,
         };
         let sign = if measure == "up_at_end" { -1.0 } else { 1.0 };
         for (first, ranked) in samples.best(usize::MAX) {

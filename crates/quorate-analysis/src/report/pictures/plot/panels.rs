@@ -177,7 +177,8 @@ impl Panels {
     ) {
         let mut runs = Vec::new();
         for (number, dots) in series.iter().enumerate() {
-            let ends = if options.may_shift(&self.x) {
+            // Only bars need room beside each other.
+            let ends = if intervals == Intervals::Bars || !self.x.is_continuous() {
                 self.aside(ends, number)
             } else {
                 ends

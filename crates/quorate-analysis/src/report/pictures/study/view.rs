@@ -73,6 +73,9 @@ impl View<'_> {
             caption.add(text!("figure-recovery-caution", language));
         }
         let measure = self.spec.measure;
+        if self.all.deciding(measure) != measure {
+            caption.add(text!("figure-hides-overload", language));
+        }
         let means = [
             "downtime_s_per_year",
             "total_cost_per_year",
