@@ -451,6 +451,7 @@ impl<const W: usize> RedisCluster<W> {
         self.judge_state(i, step);
         self.tend_replica(i, step);
         self.tend_migration(i, step);
+        self.fail_back(step);
         self.tend_gossip(step);
         match step.has(k.ok, i) == was_ok {
             true => self.publish_accused(step),
