@@ -78,7 +78,8 @@ fn cells(name: &str, rows: &str) -> Vec<String> {
     let mut cells = Vec::new();
     for row in reader.records() {
         for (column, cell) in header.iter().zip(&row.expect("a row")) {
-            if column != "fingerprint" || name != HASHED_BYTES {
+            // Newer optional columns are added empty.
+            if !cell.is_empty() && (column != "fingerprint" || name != HASHED_BYTES) {
                 cells.push(format!("{column}={cell}"));
             }
         }
