@@ -334,7 +334,13 @@ fn fitted_table(summary: &Summary, document: &Document) -> SummaryTable {
         order[1..].order_by_key(|place| Some(place - 1) != document.chosen);
         let row = |place: usize| Vec::from_iter(columns.iter().map(|cells| cells[place].clone()));
         let mut rows = Vec::from_iter(order.into_iter().map(row));
-        let fitting = design::fitting_columns(&rows).max(2);
+        let mut fitting = design::fitting_columns(&rows).max(2);
+        // How often writes are lost misleads without the amount.
+        if fitting > 2
+            && rows[0].get(fitting) == Some(&summary.text(&message("decision-mean-loss")))
+        {
+            fitting -= 1;
+        }
         rows.iter_mut().for_each(|row| row.truncate(fitting));
         let more = message("compare-more-figures").value("count", 1 + all.len() - fitting);
         legend.extend((fitting <= all.len()).then(|| format!("{}.", summary.text(&more))));
