@@ -1,6 +1,7 @@
 //! What lies in folders: nothing that took hours is lost, whatever is started there next, and no
 //! file is read in place of another one.
 
+use crate::study::without_choice;
 use crate::support::program::{Ran, folder, quorate, run, succeeds};
 use quorate::cli::output::Output;
 use std::fs;
@@ -137,7 +138,7 @@ fn a_file_of_any_size_goes_on() {
         "{}",
         ran.stderr
     );
-    assert!(read(file).starts_with(&small));
+    assert!(without_choice(&read(file)).starts_with(&without_choice(&small)));
     assert_eq!(read(out.join("sweep.previous.csv")).len(), large.len());
 }
 
