@@ -221,7 +221,11 @@ def sweep(
     options = given(set=[*changes(fixed), *axes], profile=profile, simulation=how, data_loss=True)
     found, _ = ask("sweep", progress, scenario=written(scenario), options=options)
     points = [
-        Point({path: original[path][one["set"][path]] for path in swept}, Run(one["run"]), one["cells"])
+        Point(
+            {path: original[path][one["set"][path]] for path in swept},
+            Run(one["run"]),
+            one["cells"],
+        )
         for one in found["points"]
     ]
     return Sweep(

@@ -75,6 +75,7 @@ impl<'a> Downtimes<'a> {
     }
 
     /// From the shares alone. Their differences are not paired, so the intervals of those are too wide.
+    #[cfg(feature = "studies")]
     pub fn of_shares(service: &'a str, shares: Vec<Option<Estimate>>) -> Downtimes<'a> {
         Downtimes {
             outcomes: &[],
