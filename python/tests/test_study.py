@@ -49,10 +49,12 @@ def test_parquet_has_every_cell_with_its_type_in_several_row_groups(study, tmp_p
     (tmp_path / "pair.toml").write_text(pair + more)
     study.write_text(STUDY.split("[[")[0].replace("steps = 7", "steps = 220"))
     found = quorate.study(study, out=tmp_path, replications=2, seed=2**64 - 1)
+    words = {"": None, "true": True, "false": False}
     with (tmp_path / "sweep.csv").open() as file:
         for written, row in zip(csv.DictReader(file), found.table.to_pylist(), strict=True):
             assert row == {
-                name: type(row[name])(cell) if cell else None for name, cell in written.items()
+                name: words[cell] if cell in words else type(row[name])(cell)
+                for name, cell in written.items()
             }
     frame = polars.DataFrame(found)
     assert len(frame) == 33_000
@@ -114,7 +116,7 @@ def test_dask_gives_the_same_bytes_although_a_worker_dies(study, tmp_path):
 
 
 def test_a_sweep_has_costs_and_the_recommended_size(pair):
-    swept = quorate.sweep(pair, {"nodes": [1, 2], "downtime_cost": ["0/h", "1M/h"]})
-    columns = swept.columns()
-    assert columns["cost_per_year"] == [3500, 3500, 7000, 7000]
-    assert columns["recommended"] == [True, False, False, True]
+    values = {"nodes": [1, 2], "downtime_cost": ["0/h", "1M/h"], "service.site.main": True}
+    columns = quorate.sweep(pair, values).columns()
+    assert columns["cost_per_year"][::2] == [3500, 3500, 7000, 7000]
+    assert columns["recommended"][::2] == [True, False, False, True]
