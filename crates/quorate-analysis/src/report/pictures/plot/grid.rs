@@ -59,6 +59,9 @@ impl Grid<'_> {
                     }
                 }
                 self.x.draw_across(scene, across, top, up.0);
+                if let Some(y) = self.y.saturation(up) {
+                    scene.path(vec![(across.0, y), (across.1, y)], 2.0, FAINT_INK);
+                }
                 for (above, line) in title.iter().rev().enumerate() {
                     let baseline = top - 10.0 - TEXT_LINE * above as f64;
                     scene.text(Label::new(line, left, baseline).bold().colour(FAINT_INK));

@@ -119,6 +119,12 @@ impl Scale {
         self.is_limited
     }
 
+    /// Where 100% lies on an axis that goes beyond it, as that of a utilisation can.
+    pub(super) fn saturation(&self, ends: (f64, f64)) -> Option<f64> {
+        (self.unit == Unit::Share && self.least < 1.0 && self.most > 1.0)
+            .then(|| self.place(1.0, ends))
+    }
+
     /// The value at a share of an axis without inset.
     pub(super) fn value(&self, share: f64) -> f64 {
         let value = match self.is_logarithmic {
