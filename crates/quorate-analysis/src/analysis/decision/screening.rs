@@ -110,13 +110,15 @@ impl<'a> Screening<'a> {
         while let Some(safer) = offers
             .iter()
             .copied()
-            .find(|other| offers[0].yields_to(other))
+            .find(|other| offers[0].yields_among(&offers, other))
         {
-            found.points.extend(
-                offers
-                    .extract_if(.., |offer| offer.yields_to(&safer))
-                    .map(|offer| offer.design),
-            );
+            let (ruled_out, kept): (Vec<Offer>, _) = offers
+                .iter()
+                .partition(|offer| offer.yields_among(&offers, &safer));
+            found
+                .points
+                .extend(ruled_out.iter().map(|offer| offer.design));
+            offers = kept;
         }
         let count = found.points.len() - before;
         found
