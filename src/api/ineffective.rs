@@ -155,9 +155,7 @@ fn is_visible(path: &str) -> bool {
 
 /// Whether a setting changes a cost or a verdict, but nothing that is simulated.
 pub(super) fn only_judges(path: &str) -> bool {
-    ["recovery_deadline", "rpo"].contains(&path)
-        || axis::only_judges(path)
-        || path.ends_with(".rpo")
+    path == "recovery_deadline" || axis::only_judges(path) || path.ends_with(".rpo")
 }
 
 /// Whether reading the design has already produced a warning about this path.

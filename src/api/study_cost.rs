@@ -6,6 +6,7 @@ use crate::study::batch::Batch;
 use crate::study::store::Plan;
 use crate::study::twins::Twins;
 use cpu_time::ProcessTime;
+use quorate_analysis::report::files::sweep::Row;
 use quorate_runner::runner::outcome::SCHEMA;
 use quorate_runner::runner::request::Request;
 use quorate_runner::runner::{Failure, parallel};
@@ -36,7 +37,7 @@ pub fn study_cost(
     let mut batch = opened.batch();
     let plans = batch.check(progress)?;
     let (study, count, start) = (&opened.study, plans.len(), ProcessTime::now());
-    let simulated = Twins::of(study).first;
+    let simulated = Twins::of_plans(study, &plans).first;
     let (mut tried, mut cpu_s, mut bytes) = (0, 0.0, 0.0);
     while tried < MAX_SAMPLES.min(simulated.len())
         && (tried < MIN_SAMPLES || start.elapsed() < TIME_LIMIT)
@@ -72,28 +73,19 @@ fn sample(
     progress: &dyn Progress,
 ) -> Result<(f64, usize), Failure> {
     let asked = batch.request;
-    let is_full = asked.rel_err.is_none() && plan.making.replications <= FULL_REPLICATIONS;
-    let few = plan.making.replications.clamp(
-        1,
-        if is_full {
-            FULL_REPLICATIONS
-        } else {
-            PILOT_REPLICATIONS
-        },
-    );
+    if asked.rel_err.is_none() && plan.making.replications <= FULL_REPLICATIONS {
+        let (rows, seconds) = timed_point(&batch, index, progress)?;
+        return Ok((seconds, csv_bytes(&batch, &rows)));
+    }
+    let few = plan.making.replications.clamp(1, PILOT_REPLICATIONS);
     let limit = asked.effort(&batch.scenario(index)?, u64::MAX).limit;
     let mut timed = |replications| {
-        if !is_full {
-            batch.request = Request {
-                replications: Some(replications),
-                rel_err: None,
-                ..asked
-            };
-        }
-        let began = ProcessTime::now();
-        batch
-            .point(index, progress)
-            .map(|point| (point.rows, began.elapsed().as_secs_f64()))
+        batch.request = Request {
+            replications: Some(replications),
+            rel_err: None,
+            ..asked
+        };
+        timed_point(&batch, index, progress)
     };
     let (rows, mut seconds) = timed(few)?;
     let mut needed = plan.making.replications as f64;
@@ -107,6 +99,20 @@ fn sample(
         let each_s = (seconds - timed(1)?.1).max(0.0) / (few - 1) as f64;
         seconds += each_s * (needed - few as f64);
     }
-    let size = |rows: &[_]| batch.columns.csv(rows.iter()).len();
-    Ok((seconds, size(&rows) - size(&[])))
+    Ok((seconds, csv_bytes(&batch, &rows)))
+}
+
+fn timed_point(
+    batch: &Batch<'_>,
+    index: usize,
+    progress: &dyn Progress,
+) -> Result<(Vec<Row>, f64), Failure> {
+    let start = ProcessTime::now();
+    let rows = batch.point(index, progress)?.rows;
+    Ok((rows, start.elapsed().as_secs_f64()))
+}
+
+/// Without the header.
+fn csv_bytes(batch: &Batch<'_>, rows: &[Row]) -> usize {
+    batch.columns.csv(rows.iter()).len() - batch.columns.csv([].iter()).len()
 }

@@ -9,7 +9,7 @@ use quorate_core::scenario::advice::Costs;
 use quorate_core::scenario::{Files, Scenario, safety};
 use quorate_runner::runner::data_loss::LostWrites;
 use quorate_runner::runner::inventory::Inventory;
-use quorate_runner::runner::{RunConfig, RunError, RunOutcome, false_failovers};
+use quorate_runner::runner::{RunConfig, RunError, RunOutcome, disaster, false_failovers};
 use std::sync::LazyLock;
 use std::sync::atomic::AtomicBool;
 
@@ -32,6 +32,7 @@ pub(super) fn terms(scenario: &Scenario, services: &[String]) -> Result<Terms, S
                 .data_sets
                 .iter()
                 .any(|data| data.rpo_target_s.is_some()),
+        rpo_s: disaster::common_rpo_s(scenario),
         data_risks: safety::data_risks(scenario).into(),
     })
 }
@@ -108,6 +109,17 @@ pub(super) fn add_experiments(
 
 /// Sets the cells that follow from prices and targets.
 pub(super) fn add_verdict(rows: &mut [Row], columns: &Columns, terms: &Terms) {
+    for row in rows.iter_mut() {
+        if let Some(is_met) = terms.meets_rpo(row.extra("rpo_s_high")) {
+            *row = row.with(
+                columns,
+                &[(
+                    "recovery_targets_met",
+                    Cells::Number(Some(f64::from(is_met))),
+                )],
+            );
+        }
+    }
     let Some(candidate) = candidate(rows, terms) else {
         return;
     };
@@ -144,6 +156,7 @@ pub(super) fn candidate(rows: &[Row], terms: &Terms) -> Option<Candidate> {
             .map(|row| row.extra_estimate("judged_share"))
             .collect::<Option<_>>()?,
         lost_writes: LostWrites::most_frequent(losses),
+        proven_rpo_s: first.extra("rpo_s_high"),
         utilisation: first
             .extra("utilisation_in_planning_year")
             .or(first.extra("utilisation")),

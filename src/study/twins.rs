@@ -1,6 +1,7 @@
 //! Twins: points that differ only in prices and targets, and so share one simulation.
 
 use super::points::Points;
+use super::store::Plan;
 use quorate_core::scenario::study::axis;
 use std::collections::HashMap;
 
@@ -12,7 +13,17 @@ pub(crate) struct Twins {
 }
 
 impl Twins {
+    /// Before the scenarios are read: all points that may turn out to be twins.
     pub fn of(points: &dyn Points) -> Twins {
+        Twins::new(points, |_| true)
+    }
+
+    /// Rows hold only the worst RPO, so they can be judged again only against a target for all data.
+    pub fn of_plans(points: &dyn Points, plans: &[Plan]) -> Twins {
+        Twins::new(points, |point| plans[point].terms.rpo_s.is_some())
+    }
+
+    fn new(points: &dyn Points, has_common_rpo: impl Fn(usize) -> bool) -> Twins {
         let (paths, all) = (points.paths(), 0..points.count());
         if !paths.iter().any(|path| axis::only_judges(path)) {
             return Twins {
@@ -26,7 +37,9 @@ impl Twins {
                 .point(index)
                 .into_iter()
                 .zip(&paths)
-                .filter(|(_, path)| !axis::only_judges(path));
+                .filter(|(_, path)| {
+                    !axis::only_judges(path) || *path == axis::RPO && !has_common_rpo(index)
+                });
             *numbers
                 .entry(Vec::from_iter(simulated.map(|(value, _)| value)))
                 .or_insert_with(|| {

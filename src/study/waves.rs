@@ -8,7 +8,7 @@ use quorate_analysis::report::files::sweep::Row;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_runner::runner::request::EngineName;
 use quorate_runner::runner::share::Shares;
-use quorate_runner::runner::{Failure, RunOutcome, parallel};
+use quorate_runner::runner::{Failure, RunOutcome, disaster, parallel};
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
@@ -30,7 +30,7 @@ impl Batch<'_> {
         mut show: Option<&mut Show<'_>>,
     ) -> Result<(), Failure> {
         remarks::show(chosen.iter().map(|i| &*store.plans[*i].remarks), host);
-        let twins = Twins::of(self.points);
+        let twins = Twins::of_plans(self.points, &store.plans);
         // A finished point of each simulation, and its run while a later twin is to be shown.
         let mut finished: HashMap<usize, usize> = store
             .finished()
@@ -144,6 +144,9 @@ impl Batch<'_> {
         let mut run = run.cloned().map(Box::new);
         if let Some(run) = &mut run {
             run.fingerprint.clone_from(&plan.making.fingerprint);
+            if plan.terms.rpo_s != store.plans[twin].terms.rpo_s {
+                disaster::set_common_rpo(run, &self.scenario(index)?);
+            }
         }
         Ok(Point { rows, run })
     }

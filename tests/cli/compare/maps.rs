@@ -98,6 +98,27 @@ fn a_new_price_reuses_the_stored_simulation() {
 }
 
 #[test]
+fn a_second_rpo_is_judged_as_if_it_were_simulated() {
+    let place = Workspace::new("rpo-twins", &[]);
+    let line = "sweep redis-sentinel --profile none --nodes 1,3 --replications 4 --rpo";
+    let (both, alone) = (format!("{line} 1us,30d"), format!("{line} 30d"));
+    let rows = place.rows(&both);
+    assert_eq!(
+        Vec::from_iter(
+            rows.iter()
+                .filter(|row| row["nodes"] == "3" && row["service"] == "write")
+                .map(|row| &row["targets_met"])
+        ),
+        ["0", "1"]
+    );
+    assert_eq!(rows.last(), place.rows(&alone).last());
+    assert_eq!(
+        place.json(&both)["points"].get(3),
+        Some(&place.json(&alone)["points"][1])
+    );
+}
+
+#[test]
 fn shards_and_resumed_runs_give_the_same_rows_and_map() {
     let place = Workspace::new("map-shards", &[("web", WEB)]);
     place.write("study", "schema = 1\nscenarios = ['web.toml']\nreplications = 4\n[vary]

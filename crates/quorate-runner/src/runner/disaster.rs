@@ -3,12 +3,12 @@
 //! Rates and restores are calculated by [`crate::scenario::data_set`]. The loss of a site that leaves
 //! a replica is simulated here. See docs/explanation/methods.md#disaster-recovery.
 
+use super::RunOutcome;
 use super::data_loss::systems_of;
 use super::failover_loss::{self, Losses};
 use super::without_causes;
 use crate::automaton::{Distribution, Nanos};
-use crate::diagnostic::Diagnostic;
-use crate::diagnostic::message;
+use crate::diagnostic::{Diagnosed, Diagnostic, message};
 use crate::engine::simulate::Simulator;
 use crate::estimate::sample_quantile;
 use crate::model::{Model, build, with_width};
@@ -338,6 +338,32 @@ pub fn cautions(scenario: &Scenario, all: &[DisasterRecovery]) -> Vec<Diagnostic
         )
     };
     scenario.protocols.iter().filter_map(assumed_lag).collect()
+}
+
+/// The RPO that applies to all data of a scenario, if that is its only recovery target.
+pub fn common_rpo_s(scenario: &Scenario) -> Option<f64> {
+    let targets_s = &scenario.rpo_targets_s;
+    let first = targets_s.values().next()?;
+    let inherits = |data: &DataSet| {
+        data.rpo_target_s.or(data.rto_target_s).is_none()
+            && data
+                .services
+                .iter()
+                .any(|name| targets_s.contains_key(name))
+    };
+    (targets_s.values().all(|target_s| target_s == first)
+        && scenario.data_sets.iter().all(inherits))
+    .then_some(*first)
+}
+
+/// Adapts a record to a scenario that differs only in that RPO.
+pub fn set_common_rpo(record: &mut RunOutcome, scenario: &Scenario) {
+    let outdated = cautions(scenario, &record.disaster_recovery);
+    record.edit_diagnostics(|all| all.retain(|diagnostic| !outdated.contains(diagnostic)));
+    for data in &mut record.disaster_recovery {
+        data.rpo_target_s = common_rpo_s(scenario);
+    }
+    record.diagnose(cautions(scenario, &record.disaster_recovery));
 }
 
 /// Says what the RPO of a service without a data set leaves out.

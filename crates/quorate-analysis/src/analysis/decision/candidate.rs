@@ -19,7 +19,17 @@ pub struct Terms {
     pub targets: Vec<Option<f64>>,
     pub main_service: Option<usize>,
     pub has_rpo: bool,
+    /// The RPO that applies to all data, if that is the only recovery target.
+    pub rpo_s: Option<f64>,
     pub data_risks: Arc<[DataRisk]>,
+}
+
+impl Terms {
+    /// None without a common RPO.
+    pub fn meets_rpo(&self, proven_rpo_s: Option<f64>) -> Option<bool> {
+        self.rpo_s
+            .map(|target_s| proven_rpo_s.is_some_and(|proven_s| proven_s <= target_s))
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -28,6 +38,8 @@ pub struct Candidate {
     /// The expected unavailability of each service; with a demand, its share of failed requests.
     pub shares: Vec<Estimate>,
     pub lost_writes: Option<LostWrites>,
+    /// The shortest RPO that it is shown to meet.
+    pub proven_rpo_s: Option<f64>,
     /// In the planning year, with all nodes up.
     pub utilisation: Option<f64>,
     /// See [`super::limits_status`].
@@ -89,13 +101,18 @@ impl Candidate {
         let statuses =
             services.filter_map(|(share, target)| Some(TargetStatus::of(share, (*target)?)));
         statuses
-            .chain(self.meets_limits.map(|is_met| {
-                if is_met {
-                    TargetStatus::Met
-                } else {
-                    TargetStatus::Missed
-                }
-            }))
+            .chain(
+                self.meets_limits
+                    .into_iter()
+                    .chain(self.terms.meets_rpo(self.proven_rpo_s))
+                    .map(|is_met| {
+                        if is_met {
+                            TargetStatus::Met
+                        } else {
+                            TargetStatus::Missed
+                        }
+                    }),
+            )
             .max()
     }
 
@@ -119,6 +136,7 @@ impl Candidate {
         terms.cost.per_year = stated(from.cost.per_year, to.cost.per_year);
         terms.downtime_cost_per_hour =
             optional(from.downtime_cost_per_hour, to.downtime_cost_per_hour);
+        terms.rpo_s = optional(from.rpo_s, to.rpo_s);
         terms.targets = from
             .targets
             .iter()
@@ -141,7 +159,12 @@ impl Candidate {
                     lost_seconds: estimate(&from.lost_seconds, &to.lost_seconds),
                 }),
             utilisation: nearer.utilisation,
-            meets_limits: nearer.meets_limits,
+            // These can jump anywhere between two points, so the worse one holds.
+            proven_rpo_s: self
+                .proven_rpo_s
+                .zip(next.proven_rpo_s)
+                .map(|(from, to)| from.max(to)),
+            meets_limits: self.meets_limits.min(next.meets_limits),
             failures_tolerated: nearer.failures_tolerated,
         }
     }

@@ -34,13 +34,9 @@ pub struct Input {
 
 impl Input {
     fn new(path: &str, values: &[String], changes_load: bool) -> Input {
-        let unit = axis::unit_of(&values[0]);
         let is_count = |value: &String| value.parse::<u64>().is_ok_and(|count| count <= MAX_COUNT);
-        let numbers: Option<Vec<f64>> = values
-            .iter()
-            .map(|value| axis::number_in(unit, value).filter(|number| number.is_finite()))
-            .collect();
-        let numbers = numbers.filter(|_| !changes_load && !values.iter().all(is_count));
+        let numbers =
+            axis::numbers(values).filter(|_| !changes_load && !values.iter().all(is_count));
         let is_continuous = numbers.is_some();
         let coordinates =
             numbers.unwrap_or_else(|| (0..values.len()).map(|index| index as f64).collect());
@@ -48,7 +44,10 @@ impl Input {
         order.order_by(|a, b| coordinates[*a].total_cmp(&coordinates[*b]));
         Input {
             path: path.to_owned(),
-            values: values.to_vec(),
+            values: values
+                .iter()
+                .map(|value| axis::unquoted(value).to_owned())
+                .collect(),
             is_availability: coordinates
                 .iter()
                 .all(|share| (LEAST_AVAILABILITY..1.0).contains(share)),
@@ -137,6 +136,7 @@ struct Cell {
     points: Vec<usize>,
     /// Those that are finished, each with the index of its size.
     candidates: Vec<(usize, Candidate)>,
+    choice: Option<Choice>,
 }
 
 impl Cell {
@@ -198,6 +198,9 @@ impl Survey {
             cell.points.push(index);
             cell.candidates
                 .extend(candidate.map(|candidate| (size, candidate)));
+        }
+        for cell in cells.values_mut() {
+            cell.choice = cell.complete().and_then(choose);
         }
         let mut sizes = Vec::from_iter(sizes);
         sizes.order_by_key(|(_, size)| *size);
@@ -282,7 +285,7 @@ impl Survey {
         let decided = self
             .cells
             .values()
-            .filter_map(|cell| Some((cell, choose(cell.complete()?)?)));
+            .filter_map(|cell| Some((cell, cell.choice?)));
         decided.flat_map(|(cell, choice)| {
             cell.points
                 .iter()
@@ -297,15 +300,23 @@ impl Survey {
     pub(crate) fn choices(&self) -> impl Iterator<Item = (&[usize], Choice)> {
         self.cells
             .iter()
-            .filter_map(|(key, cell)| Some((&key[..], choose(cell.complete()?)?)))
+            .filter_map(|(key, cell)| Some((&key[..], cell.choice?)))
     }
 
     /// Only the cases in which these inputs have the values with these indices.
     pub(crate) fn restricted(&self, fixed: &[(usize, usize)]) -> Survey {
-        let mut part = self.clone();
-        part.cells
-            .retain(|key, _| fixed.iter().all(|(input, value)| key[*input] == *value));
-        part
+        let kept = self
+            .cells
+            .iter()
+            .filter(|(key, _)| fixed.iter().all(|(input, value)| key[*input] == *value));
+        Survey {
+            sizes: self.sizes.clone(),
+            inputs: self.inputs.clone(),
+            currency: self.currency.clone(),
+            cells: kept
+                .map(|(key, cell)| (key.clone(), cell.clone()))
+                .collect(),
+        }
     }
 
     /// The first size that puts data at risk anywhere.

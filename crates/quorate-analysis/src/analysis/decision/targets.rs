@@ -6,6 +6,7 @@ use crate::analysis::load::year::YearLoad;
 use crate::analysis::planning_year;
 use crate::runner::RunOutcome;
 use crate::runner::description::Description;
+use crate::runner::disaster;
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::Scenario;
 
@@ -97,6 +98,7 @@ pub(super) fn in_planning_year(
 }
 
 /// The status of all that a scenario asks for besides availability: latency, RPO, RTO and utilisation.
+/// A [common RPO](disaster::common_rpo_s) is left out, because it can change without a simulation.
 pub fn limits_status(
     scenario: &Scenario,
     outcome: &RunOutcome,
@@ -107,11 +109,16 @@ pub fn limits_status(
         .iter()
         .filter_map(|(_, service)| statuses(service, None)[1])
         .max();
-    // A design that its demand outgrows cannot be shown to meet an availability target either.
-    let growth = (!scenario.targets.is_empty() && year.is_some()).then_some(TargetStatus::Met);
+    // A design that its demand outgrows cannot be shown to meet any other target either.
+    let growth = ((!scenario.targets.is_empty() || scenario.has_recovery_targets())
+        && year.is_some())
+    .then_some(TargetStatus::Met);
     in_planning_year(
         latency
-            .max(of_data_sets(outcome, std::slice::from_ref(outcome)))
+            .max(
+                of_data_sets(outcome, std::slice::from_ref(outcome))
+                    .filter(|_| disaster::common_rpo_s(scenario).is_none()),
+            )
             .max(growth),
         scenario,
         year,

@@ -3,7 +3,7 @@
 mod view;
 
 pub use super::measures::described;
-use super::sweep::{axis_numbers, banded, labels};
+use super::sweep::{banded, labels};
 use crate::analysis::decision::screening::RuledOut;
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language};
@@ -337,7 +337,7 @@ impl<'a> Samples<'a> {
     /// Where each value of a path lies on an axis.
     fn axis(&self, path: usize) -> (Vec<f64>, Unit) {
         let values = &self.values[path];
-        let Some(amounts) = axis_numbers(values) else {
+        let Some(amounts) = axis::numbers(values) else {
             let (places, names) = (0..values.len())
                 .map(|place| (place as f64, self.value(path, place).to_owned()))
                 .unzip();

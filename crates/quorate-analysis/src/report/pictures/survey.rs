@@ -143,7 +143,8 @@ impl Figures<'_> {
 
     /// Says below a figure what else decides in the cases that it shows.
     fn with_reasons(&self, chart: Chart, fixed: &[(usize, usize)]) -> Chart {
-        let reasons = reasons(&self.survey.restricted(fixed));
+        let shown = self.survey.restricted(fixed);
+        let reasons = reasons(&shown, &shown.all_choices());
         let chart = chart.in_language(self.language);
         if reasons.is_empty() {
             chart

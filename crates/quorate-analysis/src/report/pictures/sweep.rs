@@ -11,7 +11,7 @@ use crate::report::settings;
 use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
 use crate::runner::outcome::ServiceOutcome;
-use crate::scenario::study::axis;
+use crate::scenario::study::axis::{self, unquoted};
 use crate::scenario::units;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,7 +66,7 @@ pub fn with_scope(
 }
 
 pub(super) fn swept(path: &str, values: &[String], language: Language) -> Swept {
-    let all = |read: fn(&str) -> Option<f64>| values.iter().map(|v| read(plain(v))).collect();
+    let all = |read: fn(&str) -> Option<f64>| values.iter().map(|v| read(unquoted(v))).collect();
     let numbers: Option<Vec<f64>> = all(|text| text.parse().ok().filter(|n: &f64| n.is_finite()));
     let times: Option<Vec<f64>> = all(|text| units::mean_s(text).ok());
     let shares: Option<Vec<f64>> =
@@ -77,32 +77,20 @@ pub(super) fn swept(path: &str, values: &[String], language: Language) -> Swept 
         numbers: numbers
             .or(times)
             .or(shares)
-            .or_else(|| axis_numbers(values)),
+            .or_else(|| axis::numbers(values)),
     }
-}
-
-/// In the unit of the first.
-pub(super) fn axis_numbers(values: &[String]) -> Option<Vec<f64>> {
-    let unit = axis::unit_of(plain(values.first()?));
-    values
-        .iter()
-        .map(|value| axis::number_in(unit, plain(value)))
-        .collect()
 }
 
 /// Values for people; as they were written if rounding would make two of them the same.
 pub(super) fn labels(values: &[String]) -> Vec<String> {
-    let rounded: Vec<String> = values.iter().map(|v| settings::value(plain(v))).collect();
+    let rounded: Vec<String> = values
+        .iter()
+        .map(|v| settings::value(unquoted(v)))
+        .collect();
     match rounded.iter().collect::<BTreeSet<_>>().len() == values.len() {
         true => rounded,
-        false => values.iter().map(|v| plain(v).to_owned()).collect(),
+        false => values.iter().map(|v| unquoted(v).to_owned()).collect(),
     }
-}
-
-/// A text without its quotes.
-fn plain(value: &str) -> &str {
-    let bare = |quote| value.strip_prefix(quote)?.strip_suffix(quote);
-    bare('"').or(bare('\'')).unwrap_or(value)
 }
 
 pub(crate) fn caption(title: String, first: &Row, language: Language) -> Caption {
@@ -136,7 +124,13 @@ fn by_service(
 ) -> Vec<(String, ServiceLine)> {
     let places: Vec<BTreeMap<&str, usize>> = values
         .iter()
-        .map(|values| values.iter().zip(0..).map(|(v, i)| (plain(v), i)).collect())
+        .map(|values| {
+            values
+                .iter()
+                .zip(0..)
+                .map(|(v, i)| (unquoted(v), i))
+                .collect()
+        })
         .collect();
     // Where time availability hides failed requests, these get a line of their own.
     let mut overloaded: Vec<&str> = Vec::new();
@@ -154,7 +148,7 @@ fn by_service(
             .zip(&places)
             .zip(values)
             .try_fold(0, |index, ((value, places), all)| {
-                Some(index * all.len() + places.get(plain(value))?)
+                Some(index * all.len() + places.get(unquoted(value))?)
             });
         let Some(value) = index else {
             continue;

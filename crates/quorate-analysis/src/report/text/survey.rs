@@ -93,13 +93,12 @@ pub fn sentences(survey: &Survey) -> Vec<Diagnostic> {
     if survey.choices().any(|(_, choice)| choice.is_close) {
         sentences.push(message("survey-close-call").value("count", choices.len()));
     }
-    sentences.extend(reasons(survey));
+    sentences.extend(reasons(survey, &choices));
     sentences
 }
 
 /// What decides besides cost and downtime, and the weaknesses of the winners.
-pub(crate) fn reasons(survey: &Survey) -> Vec<Diagnostic> {
-    let choices = survey.all_choices();
+pub(crate) fn reasons(survey: &Survey, choices: &[Choice]) -> Vec<Diagnostic> {
     let fragile = BTreeSet::from_iter(
         choices
             .iter()

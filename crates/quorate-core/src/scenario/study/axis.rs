@@ -5,6 +5,7 @@ use crate::scenario::overrides::WITNESS;
 use crate::scenario::units;
 
 pub const DOWNTIME_COST: &str = "downtime_cost";
+pub const RPO: &str = "rpo";
 
 /// Whether its values are sizes, among which one is recommended.
 pub fn is_size(path: &str) -> bool {
@@ -24,7 +25,22 @@ pub fn is_target(path: &str) -> bool {
 
 /// Whether it changes a cost or a verdict, but nothing that is simulated.
 pub fn only_judges(path: &str) -> bool {
-    path == DOWNTIME_COST || path.ends_with(".price") || is_target(path)
+    [DOWNTIME_COST, RPO].contains(&path) || path.ends_with(".price") || is_target(path)
+}
+
+/// A value without its quotes.
+pub fn unquoted(value: &str) -> &str {
+    let bare = |quote| value.strip_prefix(quote)?.strip_suffix(quote);
+    bare('"').or(bare('\'')).unwrap_or(value)
+}
+
+/// All values in the unit of the first, if they are finite numbers.
+pub fn numbers(values: &[String]) -> Option<Vec<f64>> {
+    let unit = unit_of(unquoted(values.first()?));
+    values
+        .iter()
+        .map(|value| number_in(unit, unquoted(value)).filter(|number| number.is_finite()))
+        .collect()
 }
 
 /// The unit of a rate, a price or an amount of data: `/s`, `/h`, `GiB`, `MB/s`. Empty for other values.
