@@ -30,7 +30,7 @@ impl Batch<'_> {
         mut show: Option<&mut Show<'_>>,
     ) -> Result<(), Failure> {
         remarks::show(chosen.iter().map(|i| &*store.plans[*i].remarks), host);
-        let twins = Twins::of_plans(self.points, &store.plans);
+        let twins = Twins::of_plans(self.points, store.plans);
         // A finished point of each simulation, and its run while a later twin is to be shown.
         let mut finished: HashMap<usize, usize> = store
             .finished()
