@@ -13,10 +13,10 @@ use super::{SimulationOptions, design::find_service, ineffective, quantity, run,
 pub(super) use names::named_scenarios;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::analysis::decision::{self, Decision, Entrant, Question, remedy};
+use quorate_analysis::report::document::Document;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::text::decision::Document;
+use quorate_analysis::report::text::decision::DecisionText;
 use quorate_analysis::report::text::summary::{Summary, compare as summary};
-use quorate_analysis::report::text::table;
 use quorate_core::diagnostic::{Diagnosed, Wording};
 use quorate_core::scenario::Scenario;
 use quorate_core::scenario::advice::Costs;
@@ -162,7 +162,7 @@ impl Serialize for Compared {
         }
         result["decision"] = json!(self.decision);
         if let Some(decision) = &self.decision {
-            let verdict = Document::of(decision, Wording::NEUTRAL).verdict;
+            let verdict = DecisionText::of(decision, Wording::NEUTRAL).verdict;
             result["decision"]["verdict"] = json!(verdict);
             result["decision"]["cautions"] =
                 json!(Vec::from_iter(self.summary(Wording::NEUTRAL).cautions()));
@@ -175,11 +175,13 @@ impl Serialize for Compared {
 /// The text that the command line prints.
 impl fmt::Display for Compared {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(decision) = &self.decision {
-            f.write_str(&Document::of(decision, Wording::NEUTRAL).plain(Wording::NEUTRAL))?;
-        }
-        f.write_str(&table::comparison(&self.comparison))?;
-        write!(f, "{}", self.assumed)
+        let document = Document::of(&self.decision, Wording::NEUTRAL);
+        f.write_str(
+            &document
+                .with(&self.comparison)
+                .with(&self.assumed)
+                .terminal(),
+        )
     }
 }
 

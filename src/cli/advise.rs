@@ -4,7 +4,6 @@ use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::say::FLAGS;
 use super::{Ending, Failure, Outcome};
 use super::{downtime_cost, presentation};
 use crate::api::{self, AdviceReport, AdviseOptions};
@@ -65,15 +64,15 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     let report = api::advise(&design, &options, &progress)?;
     progress.finish(arguments.effort.level_in_force());
     output::print(&match arguments.output.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.output.format,
+            &[&report],
             &report.assumed,
             |wording| summary::of(&report, wording),
             Some(next(arguments, &report)),
-            |wording| text::human_worded(&report, wording),
         ),
         Format::Json => output::json(&report),
         Format::Csv => text::csv(&report),
-        Format::Md => text::markdown_worded(&report, FLAGS),
     })?;
     if let Some(output) = output {
         output.text("advise.json", &output::json(&report))?;

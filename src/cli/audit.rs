@@ -12,6 +12,7 @@ use crate::cli::say;
 use crate::render::audit as report;
 use crate::render::audit_summary;
 use clap::{Args, ValueEnum};
+use quorate_analysis::report::document::Verbatim;
 
 /// How findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -94,11 +95,12 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
     let has_costs = audit.report.findings.iter().any(|one| one.cost.is_some());
     progress.finish(arguments.effort.level_in_force().filter(|_| has_costs));
     output::print(&match arguments.format {
-        AuditFormat::Human => presentation::human_assuming(
+        AuditFormat::Human => presentation::text(
+            super::options::Format::Human,
+            &[&Verbatim(report::human(&audit.report))],
             &audit.assumed,
             |wording| audit_summary::of(&audit.report, &audit.diagnostics, wording),
             next(&audit, arguments),
-            |_| report::human(&audit.report),
         ),
         AuditFormat::Json => output::json(&audit),
         // Without settings: SARIF allows no other key at the top.

@@ -82,15 +82,15 @@ pub fn backtest(arguments: &BacktestArguments) -> Outcome {
 
     let json = output::json(&result);
     output::print(&match arguments.output.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.output.format,
+            &[&result],
             &result.assumed,
             |wording| summary::backtest::of(&result, design.scenario(), wording),
             Some(next(arguments, &result)),
-            |wording| text::human(&result, wording),
         ),
         Format::Json => json.clone(),
         Format::Csv => text::csv(&result),
-        Format::Md => text::markdown(&result, presentation::wording()),
     })?;
     if arguments.output.format == Format::Csv {
         let diagnostics = result.diagnostics.iter();

@@ -75,15 +75,15 @@ pub fn capacity(arguments: &CapacityArguments) -> Outcome {
     let plan = api::capacity(&design, &options, &Progress::new(design.name(), true))?;
 
     output::print(&match arguments.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.format,
+            &[&plan],
             &plan.assumed,
             |wording| summary::of(&plan, wording),
             Some(next(arguments, &plan).without_superseded(design.scenario())),
-            |wording| text::human(&plan, wording.in_language(api::Language::English)),
         ),
         Format::Json => output::json(&plan),
         Format::Csv => text::csv(&plan),
-        Format::Md => text::markdown(&plan),
     })?;
     if let Some(output) = output {
         output.text("capacity.json", &output::json(&plan))?;

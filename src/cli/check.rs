@@ -9,7 +9,8 @@ use super::{Ending, Outcome, output, presentation, say};
 use crate::api::{self, Check, CheckOptions, Diagnostic, Source};
 use crate::render::{check::human, check_summary};
 use clap::Args;
-use quorate_analysis::report::files::{json, markdown};
+use quorate_analysis::report::document::Verbatim;
+use quorate_analysis::report::files::json;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `quorate check`.
@@ -59,8 +60,10 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
             let checked = exercise::check::check(&file, &options)?;
             match arguments.format {
                 Format::Json => exercises.push(checked),
-                Format::Md => output::print(&markdown::code_block(&checked.human()))?,
-                Format::Human | Format::Csv => output::print(&checked.human())?,
+                format => output::print(&presentation::in_full(
+                    format,
+                    &[&Verbatim(checked.human())],
+                ))?,
             }
             continue;
         }
@@ -68,17 +71,19 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
         let check = api::check(&design, &options, &Progress::new(design.name(), true))?;
         match arguments.format {
             Format::Json => checks.push(check),
-            Format::Md => output::print(&markdown::code_block(&human(&check)))?,
+
             Format::Human if !options.signals && !options.parameters => {
-                let text = presentation::human(
+                let text = presentation::text(
+                    arguments.format,
+                    &[&Verbatim(human(&check))],
+                    &api::Assumed::default(),
                     |wording| check_summary::of(&check, wording),
                     arguments.next(path, &check),
-                    |_| human(&check),
                 );
                 // Without blank lines, the findings stay with their file in a list of many.
                 output::print(&text.replace("\n\n", "\n"))?;
             }
-            Format::Human | Format::Csv => output::print(&human(&check))?,
+            format => output::print(&presentation::in_full(format, &[&Verbatim(human(&check))]))?,
         }
     }
     if arguments.format == Format::Json {

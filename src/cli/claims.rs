@@ -6,7 +6,6 @@ use super::options::{Format, OutputOptions};
 use super::output::{self, Output};
 use super::presentation;
 use super::progress::Progress;
-use super::say::FLAGS;
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, say};
 use crate::api::options::REPLICATIONS;
@@ -14,6 +13,7 @@ use crate::api::{self, ClaimReport, ClaimVerdict, ClaimsOptions, ClaimsReport};
 use clap::Args;
 use quorate_analysis::report::escape::shell_word;
 use quorate_analysis::report::text::claims as text;
+use quorate_analysis::report::text::details::WithTimelines;
 use quorate_analysis::report::text::summary::claims as summary;
 use std::path::{Path, PathBuf};
 
@@ -71,17 +71,17 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
     }
     output::print(&match arguments.output.format {
         Format::Human if arguments.timelines => {
-            text::human_worded(&report, true, presentation::wording())
+            presentation::in_full(Format::Human, &[&WithTimelines(&report)])
         }
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.output.format,
+            &[&report],
             &report.assumed,
             |wording| summary::of(&report, wording),
             next(arguments, &report),
-            |wording| text::human_worded(&report, false, wording),
         ),
         Format::Json => output::json(&report),
         Format::Csv => text::csv(&report),
-        Format::Md => text::markdown_worded(&report, FLAGS),
     })?;
     if let (Some(output), Some(folder)) = (output, &arguments.output.out) {
         let earlier = folder.join(RESULT);

@@ -8,11 +8,10 @@ use super::run::ending_of;
 use super::{Outcome, designs, downtime_cost, invocation, presentation, report, say};
 use crate::api::{self, CompareOptions, Comparison, Design};
 use clap::{Arg, Args};
-use quorate_analysis::report::files::{csv, json, markdown};
+use quorate_analysis::report::files::{csv, json};
 use quorate_analysis::report::pictures;
-use quorate_analysis::report::text::decision::Document;
+
 use quorate_analysis::report::text::summary::compare as summary;
-use quorate_analysis::report::text::table;
 
 use std::path::PathBuf;
 
@@ -96,7 +95,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let compared = api::compare(&designs, &options, &progress);
     progress.finish(arguments.effort.level_in_force());
     let compared = compared?;
-    if matches!(format, Format::Csv | Format::Md) {
+    if format == Format::Csv {
         // Only the other formats have room for warnings.
         let diagnostics = compared.diagnostics();
         (diagnostics.filter(|one| one.is("compare-interrupted"))).for_each(say::diagnostic);
@@ -107,31 +106,22 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     };
     let rows = || csv::replications(&compared.comparison.designs);
     let decision = compared.decision.as_ref();
-    let document = |wording| decision.map(|decision| Document::of(decision, wording));
     output::print(&match format {
-        Format::Human => {
+        Format::Human | Format::Md => {
             let shown = summary::Compared {
                 designs: &comparison.designs,
                 decision,
             };
-            presentation::human_assuming(
+            presentation::text(
+                format,
+                &[&compared.decision, &comparison],
                 &compared.assumed,
                 |wording| compared.summary(wording),
                 next(arguments, &designs, &shown),
-                |wording| {
-                    let decision = document(wording).map(|one| one.plain(wording));
-                    decision.unwrap_or_default() + &table::comparison_worded(&comparison, wording)
-                },
             )
         }
         Format::Json => arguments.json(&compared),
         Format::Csv => rows(),
-        Format::Md => {
-            let wording = presentation::wording();
-            let cautions = compared.summary(wording).parts().cautions;
-            let decision = document(wording).map(|one| one.markdown(&cautions, wording));
-            decision.unwrap_or_default() + &markdown::designs_worded(&comparison.designs, wording)
-        }
     })?;
     if let Some(output) = output {
         let json = arguments.json(&compared);

@@ -9,7 +9,7 @@ use super::threads::ThreadOptions;
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, Design, ExplainOptions, Explanation, Nanos, OutageOptions};
 use clap::Args;
-use quorate_analysis::report::files::markdown::code_block;
+use quorate_analysis::report::document::Verbatim;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::text::{self, summary};
 use quorate_core::diagnostic::Diagnosed;
@@ -86,17 +86,17 @@ fn all_downtime(arguments: &ExplainArguments, design: &Design, output: Option<Ou
     progress.finish(arguments.replications.is_none().then_some(arguments.level));
 
     let json = output::json(&explanation);
-    explanation.reword(say::FLAGS);
+    explanation.reword(presentation::wording());
     output::print(&match arguments.output.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.output.format,
+            &[&explanation],
             &explanation.assumed,
             |wording| summary::explain::of(&explanation, wording),
             Some(next(arguments, &explanation)),
-            |_| text::explain::human(&explanation),
         ),
         Format::Json => json.clone(),
         Format::Csv => text::explain::csv(&explanation),
-        Format::Md => text::explain::markdown(&explanation),
     })?;
     if let Some(output) = output {
         output.text("reasons.json", &json)?;
@@ -143,13 +143,13 @@ fn one_outage(
     output::print(&match arguments.output.format {
         // The summary shows no signals.
         Format::Human if arguments.all => full(),
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.output.format,
+            &[&Verbatim(full())],
             &report.assumed,
             |wording| summary::outage::of(&report, &labels, wording),
             Some(next.option("service", &report.service).keeping(&["lang"])),
-            |_| full(),
         ),
-        Format::Md => code_block(&full()),
         Format::Json => output::json(&report),
         Format::Csv => text::replay::csv(std::slice::from_ref(&report.timeline)),
     })?;

@@ -67,23 +67,20 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
     progress.clear();
 
     let json = output::json(&found);
-    found.exploration.reword(say::FLAGS);
+    found.exploration.reword(presentation::wording());
     let exploration = &found.exploration;
     let language = presentation::wording().language();
     let labels = |service: &str| design.label(service, language).to_owned();
     output::print(&match arguments.output.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.output.format,
+            &[&found],
             &exploration.assumed,
             |wording| summary::explore::of(exploration, found.harm.as_ref(), &labels, wording),
             Some(next(&found, arguments)),
-            |_| {
-                report::human_with_hint(exploration, "--format json")
-                    + &harm::details(&found, say::FLAGS)
-            },
         ),
         Format::Json => json.clone(),
         Format::Csv => report::csv(exploration),
-        Format::Md => report::markdown(exploration) + &harm::markdown(&found, say::FLAGS),
     })?;
     if let Some(output) = output {
         output.text("explore.json", &json)?;

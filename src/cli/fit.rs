@@ -8,7 +8,6 @@ use super::record_options::{self, RecordArguments};
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, Fit, FitOptions};
 use clap::Args;
-use quorate_analysis::report::files::markdown::code_block;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::fit as text;
@@ -79,14 +78,15 @@ pub fn fit(arguments: &FitArguments) -> Outcome {
     }
     output::print(&match arguments.format {
         _ if prints_profile => fit.profile.clone(),
-        Format::Human => presentation::human(
+        Format::Human | Format::Md => presentation::text(
+            arguments.format,
+            &[&fit],
+            &api::Assumed::default(),
             |wording| summary::of(&fit, wording),
             next(&fit, file),
-            |_| text::human(&fit),
         ),
         Format::Json => json.clone(),
         Format::Csv => text::csv(&fit),
-        Format::Md => code_block(&text::human(&fit)),
     })?;
     if let Some(folder) = folder {
         folder.text("fit.json", &json)?;

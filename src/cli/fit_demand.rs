@@ -7,7 +7,6 @@ use super::record_options::{self, RecordArguments};
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, DemandFit, DemandOptions};
 use clap::Args;
-use quorate_analysis::report::files::markdown::code_block;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::fit_demand as text;
@@ -108,17 +107,18 @@ pub(super) fn fit(
     let series = series(&fit, options, file);
     output::print(&match format {
         _ if prints_fit => fit.toml.clone(),
-        Format::Human => presentation::human(
+        Format::Human | Format::Md => presentation::text(
+            format,
+            &[&fit],
+            &api::Assumed::default(),
             |wording| summary::of(&fit, series.as_deref(), wording),
             series
                 .is_none()
                 .then(|| Next::writing("fit", "demand"))
                 .flatten(),
-            |_| text::human(&fit),
         ),
         Format::Json => json.clone(),
         Format::Csv => text::csv(&fit),
-        Format::Md => code_block(&text::human(&fit)),
     })?;
     if let Some(folder) = folder {
         folder.text("demand.json", &json)?;

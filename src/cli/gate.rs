@@ -129,11 +129,12 @@ pub fn gate(arguments: &GateArguments) -> Outcome {
     let json = output::json(&report);
     let (markdown, junit) = (report.markdown(wording), report.junit(wording));
     output::print(&match arguments.format {
-        GateFormat::Human => presentation::human_assuming(
+        GateFormat::Human => presentation::text(
+            super::options::Format::Human,
+            &[&report],
             &report.assumed,
             |wording| summary::of(&report, wording),
             arguments.next(&report),
-            |wording| report.details(wording),
         ),
         GateFormat::Json => json.clone(),
         GateFormat::Md => markdown.clone(),

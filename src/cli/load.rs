@@ -76,15 +76,15 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
     let capacity = api::load(design, &options, &Progress::new(design.name(), true))?;
 
     output::print(&match arguments.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.format,
+            &[&capacity],
             &capacity.assumed,
             |wording| summary::of(&capacity, wording),
             Some(next(arguments, &capacity, design.scenario())),
-            |_| text::human(&capacity),
         ),
         Format::Json => output::json(&capacity),
         Format::Csv => text::csv(&capacity),
-        Format::Md => text::markdown(&capacity),
     })?;
     if let Some(output) = output {
         output.text("load.json", &output::json(&capacity))?;
@@ -104,15 +104,14 @@ fn side_by_side(
 ) -> Outcome {
     let analyses = api::load_side_by_side(designs, options, &Progress::new("load", true))?;
     let json = || output::json(&serde_json::json!({ "schema": SCHEMA, "designs": analyses }));
-    let each = |text: fn(&CapacityAnalysis) -> String| {
-        Vec::from_iter(analyses.iter().map(text)).join("\n")
-    };
     output::print(&match arguments.format {
-        Format::Human => {
+        Format::Human | Format::Md => {
             let assumed = analyses
                 .iter()
                 .map(|one| (one.scenario.clone(), one.assumed.clone()));
-            presentation::human_assuming(
+            presentation::text(
+                arguments.format,
+                &[&analyses],
                 &Assumed::merged(&Vec::from_iter(assumed)),
                 |wording| loads::of(&analyses, wording),
                 arguments.scenarios.split_last().map(|(last, others)| {
@@ -121,12 +120,10 @@ fn side_by_side(
                         .fold(Next::new("compare"), |next, path| next.path(path));
                     next.scenario(last, &arguments.change).keeping(&["lang"])
                 }),
-                |_| each(text::human),
             )
         }
         Format::Json => json(),
         Format::Csv => text::csv_of_all(&analyses),
-        Format::Md => each(text::markdown),
     })?;
     if let Some(output) = output {
         output.text("load.json", &json())?;

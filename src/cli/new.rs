@@ -8,8 +8,8 @@ use crate::api::import::profile_in_scenario;
 use crate::api::new::{availability, mean_time as time};
 use crate::api::{self, Diagnostic, NewOptions, StackLayout};
 use clap::Args;
+use quorate_analysis::report::document::Verbatim;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::files::markdown::code_block;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::text::layout;
 use quorate_core::scenario::library;
@@ -72,8 +72,7 @@ pub fn new(arguments: &NewArguments) -> Outcome {
         let text = || family.and_then(list_family).unwrap_or_else(list);
         output::print(&match arguments.format {
             Format::Json => json::indented(&api::templates()),
-            Format::Md => code_block(&text()),
-            _ => text(),
+            format => super::presentation::in_full(format, &[&Verbatim(text())]),
         })?;
         return Ok(Ending::Ok);
     }

@@ -4,7 +4,6 @@ use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::say::FLAGS;
 use super::targets::{self, Target};
 use super::{Ending, Failure, Outcome};
 use super::{downtime_cost, presentation};
@@ -107,15 +106,15 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     let report = api::plan(&design, &options, &progress)?;
     progress.finish(arguments.effort.level_in_force());
     output::print(&match arguments.output.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.output.format,
+            &[&report],
             &report.assumed,
             |wording| summary::of(&report, wording),
             next(arguments, &report).map(|next| next.without_superseded(design.scenario())),
-            |wording| text::human_worded(&report, wording),
         ),
         Format::Json => output::json(&report),
         Format::Csv => text::csv(&report),
-        Format::Md => text::markdown_worded(&report, FLAGS),
     })?;
     if let Some(output) = output {
         output.text("plan.json", &output::json(&report))?;

@@ -1,12 +1,13 @@
 //! How results are shown to people: summary or details, language, colour.
 
 use super::next::Next;
+use super::options::Format;
 use super::{invocation, say};
 use crate::api::Assumed;
 use anstream::stream::RawStream;
 use anstream::{AutoStream, ColorChoice};
 use clap::{Arg, ArgAction};
-use quorate_analysis::report::text::assumptions;
+use quorate_analysis::report::document::{Details, Document};
 use quorate_analysis::report::text::summary::Summary;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording};
 
@@ -46,31 +47,35 @@ pub(super) fn has_colour(stream: &impl RawStream) -> bool {
     AutoStream::choice(stream) != ColorChoice::Never
 }
 
-/// The text for people: the details if they were asked for, else the summary and the next command.
-pub(super) fn human(
-    summary: impl FnOnce(Wording) -> Summary,
-    next: Option<Next>,
-    details: impl FnOnce(Wording) -> String,
-) -> String {
-    if wants_details() {
-        return details(wording());
-    }
-    let next = next.map(|next| next.to_string());
-    summary(wording()).render(next.as_deref(), has_colour(&std::io::stdout()))
-}
-
-/// The same for a result about a design: both forms end with what it assumes.
-pub(super) fn human_assuming(
+/// The text for people. Markdown and `--details` give the `details` in full; otherwise it is the summary
+/// and the next command. Each ends with what the result assumes.
+pub(super) fn text(
+    format: Format,
+    details: &[&dyn Details],
     assumed: &Assumed,
     summary: impl FnOnce(Wording) -> Summary,
     next: Option<Next>,
-    details: impl FnOnce(Wording) -> String,
 ) -> String {
-    human(
-        |wording| summary(wording).assuming(assumed),
-        next,
-        |wording| details(wording) + &assumptions::details(assumed, wording),
-    )
+    if format == Format::Md || wants_details() {
+        return in_full(format, &[details, &[assumed]].concat());
+    }
+    let next = next.map(|next| next.to_string());
+    summary(wording())
+        .assuming(assumed)
+        .render(next.as_deref(), has_colour(&std::io::stdout()))
+}
+
+/// Lays out the sections as Markdown if that is the format, and otherwise for a terminal.
+pub(super) fn in_full(format: Format, sections: &[&dyn Details]) -> String {
+    let document = sections
+        .iter()
+        .copied()
+        .fold(Document::new(wording()), Document::with);
+    if format == Format::Md {
+        document.markdown()
+    } else {
+        document.terminal()
+    }
 }
 
 /// Says where `--details` or `--lang` does less than the user may expect.

@@ -10,7 +10,7 @@ use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, presentation, say};
 use crate::api::{self, Replay, ReplayOptions, Source};
 use clap::Args;
-use quorate_analysis::report::files::markdown::code_block;
+use quorate_analysis::report::document::Verbatim;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::pictures;
@@ -96,13 +96,13 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
     output::print(&match arguments.format {
         // The summary shows no signals.
         Format::Human if arguments.all => full(),
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.format,
+            &[&Verbatim(full())],
             &replay.assumed,
             |wording| summary::replay::of(&replay, &labels, has_operators, wording),
             Some(next.keeping(&["lang"])),
-            |_| full(),
         ),
-        Format::Md => code_block(&full()),
         Format::Json => output::json(&replay),
         Format::Csv => text::csv(&replay.timelines),
     })?;

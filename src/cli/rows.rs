@@ -5,10 +5,10 @@ use super::progress::Progress;
 use super::sweep_json::JsonStream;
 use super::{Ending, Failure, Outcome, output, presentation, say};
 use crate::api::{Columns, Error, FinishedRows, PointSink, Sweep, SweepPoint};
-use crate::render::{sweep_summary, sweep_table};
+use crate::render::sweep_summary;
 use clap::{Args, ValueEnum};
+use quorate_analysis::report::document::Document;
 use quorate_analysis::report::files::sweep_extras::Extra;
-use quorate_analysis::report::text::assumptions;
 use quorate_analysis::report::text::summary::scores::{Scores, Space};
 use quorate_core::diagnostic::message;
 use std::io::{IsTerminal, stdout};
@@ -147,11 +147,12 @@ impl Printer<'_> {
             }
             summary
         };
-        Ok(presentation::human_assuming(
+        Ok(presentation::text(
+            super::options::Format::Human,
+            &[],
             &rows.assumed(),
             summary,
             next,
-            |_| String::new(),
         ))
     }
 }
@@ -198,13 +199,6 @@ impl PointSink for Printer<'_> {
 
     fn end(&mut self, rows: &FinishedRows<'_>) -> Result<(), Error> {
         self.progress.clear();
-        // Saved text must say so too, not only stderr.
-        let caution = rows
-            .earlier_model_warning()
-            .map_or_else(String::new, |warning| {
-                let warning = message("sweep-caution").value("caution", warning);
-                format!("\n{}.\n", warning.text(presentation::wording()))
-            });
         let text = match (self.options.format, &self.options.out) {
             (Format::Parquet, None) => {
                 let written = rows.write_parquet(&mut stdout());
@@ -215,13 +209,22 @@ impl PointSink for Printer<'_> {
             }
             (Format::Csv | Format::Json | Format::Parquet, _) => return Ok(()),
             (Format::Human, _) if !presentation::wants_details() => self.summary(rows)?,
-            (Format::Human, out) => {
-                let table = rows.table(out.as_ref().map_or(usize::MAX, |_| self.limit))?;
-                sweep_table::human(&table)
-                    + &caution
-                    + &assumptions::details(&rows.assumed(), presentation::wording())
+            (format, out) => {
+                let is_cut = format == Format::Human && out.is_some();
+                let table = rows.table(if is_cut { self.limit } else { usize::MAX })?;
+                let mut document = Document::of(&table, presentation::wording());
+                // Saved text must say so too, not only stderr.
+                document.sentences(
+                    rows.earlier_model_warning()
+                        .map(|warning| message("sweep-caution").value("caution", warning)),
+                );
+                let document = document.with(&rows.assumed());
+                if format == Format::Md {
+                    document.markdown()
+                } else {
+                    document.terminal()
+                }
             }
-            (Format::Md, _) => sweep_table::markdown(&rows.table(usize::MAX)?) + &caution,
         };
         Ok(output::print(&text)?)
     }

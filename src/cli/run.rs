@@ -7,9 +7,8 @@ use super::progress::Progress;
 use super::{Ending, Failure, Outcome, presentation, say};
 use crate::api::{self, RunOptions};
 use clap::Args;
-use quorate_analysis::report::files::{csv, markdown};
+use quorate_analysis::report::files::csv;
 use quorate_analysis::report::text::summary::{self, claim};
-use quorate_analysis::report::text::table;
 use quorate_runner::runner::RunOutcome;
 use std::path::{Path, PathBuf};
 use std::slice;
@@ -56,15 +55,15 @@ pub fn run(arguments: &RunArguments) -> Outcome {
     let shown = arguments.services.shown(&run.outcome);
     let rows = || csv::replications(slice::from_ref(&run.outcome));
     output::print(&match format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            format,
+            &[&shown],
             &run.assumed,
             |wording| summary::run::of(&shown, wording),
             next(arguments, &shown),
-            |wording| table::run_worded(&shown, wording),
         ),
         Format::Json => output::json(&run),
         Format::Csv => rows(),
-        Format::Md => markdown::designs_worded(slice::from_ref(&shown), presentation::wording()),
     })?;
     if let Some(output) = output {
         output.text("run.json", &output::json(&run))?;

@@ -70,15 +70,15 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
     let lines = text::by_risk(&report);
     let next = lines.first().map(|line| next(arguments, &report, line));
     output::print(&match arguments.output.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.output.format,
+            &[&report],
             &report.assumed,
             |wording| summary::of(&report, wording),
             next,
-            |_| text::human(&report),
         ),
         Format::Json => json.clone(),
         Format::Csv => text::csv(&report),
-        Format::Md => text::markdown(&report),
     })?;
     if let Some(output) = output {
         output.text("slo.json", &json)?;

@@ -70,18 +70,18 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
         None => date::in_days(days as u64).ok(),
     });
     output::print(&match arguments.output.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.output.format,
+            &[&report],
             &report.assumed,
             |wording| summary::of(&report, date.as_deref(), wording),
             Some(
                 next(arguments, &report, options.latency.as_deref())
                     .without_superseded(design.scenario()),
             ),
-            |_| text::human(&report),
         ),
         Format::Json => json.clone(),
         Format::Csv => text::csv(&report),
-        Format::Md => text::markdown(&report),
     })?;
     if let Some(output) = output {
         output.text("solve-for.json", &json)?;

@@ -13,7 +13,7 @@ use super::{
 use crate::api::{
     self, MergeOptions, Nanos, ReproduceOptions, SimulationOptions, Source, StudyOptions,
 };
-use crate::render::{sweep_summary, sweep_table};
+use crate::render::sweep_summary;
 use clap::{Args, Parser, Subcommand};
 use quorate_analysis::report::files::json;
 use std::path::{Path, PathBuf};
@@ -175,7 +175,9 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
         None => service.to_owned(),
     };
     output::print(&match arguments.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.format,
+            &[table],
             &result.assumed,
             |wording| {
                 sweep_summary::reproduced(
@@ -187,11 +189,9 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
                 )
             },
             None,
-            |_| sweep_table::human(table),
         ),
         Format::Json => json::indented(&result),
         Format::Csv => table.columns.csv(table.rows.iter()),
-        Format::Md => sweep_table::markdown(table),
     })?;
     // The diagnostics before the verdict were printed as they arose.
     let is_summarised = arguments.format == Format::Human && !presentation::wants_details();

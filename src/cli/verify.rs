@@ -66,15 +66,15 @@ pub fn verify(arguments: &VerifyArguments) -> Outcome {
         engine.reword(presentation::wording());
     }
     output::print(&match arguments.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.format,
+            &[&verification],
             &verification.assumed,
             |wording| summary::verify::of(&verification, wording),
             Some(next(arguments, &verification)),
-            |_| text::human(&verification),
         ),
         Format::Json => json.clone(),
         Format::Csv => text::csv(&verification),
-        Format::Md => text::markdown(&verification),
     })?;
     if let Some(output) = output {
         output.text("verify.json", &json)?;

@@ -13,6 +13,7 @@ mod lab;
 pub mod model;
 pub mod protocol;
 mod renamed;
+mod renderers;
 pub mod report;
 pub mod runner;
 pub mod scenario;

@@ -205,51 +205,6 @@ pub mod report_text_replay {
     }
 }
 
-pub mod report_text_advise {
-    use crate::diagnostic::Wording;
-    use quorate_analysis::report::text::advise::{AdviceReport, human_worded, markdown_worded};
-
-    /// The text for people.
-    pub fn human(report: &AdviceReport) -> String {
-        human_worded(report, Wording::NEUTRAL)
-    }
-
-    /// The report as Markdown.
-    pub fn markdown(report: &AdviceReport) -> String {
-        markdown_worded(report, Wording::NEUTRAL)
-    }
-}
-
-pub mod report_text_claims {
-    use crate::diagnostic::Wording;
-    use quorate_analysis::report::text::claims::{ClaimsReport, human_worded, markdown_worded};
-
-    /// The text for people.
-    pub fn human(report: &ClaimsReport, examples: bool) -> String {
-        human_worded(report, examples, Wording::NEUTRAL)
-    }
-
-    /// The report as Markdown.
-    pub fn markdown(report: &ClaimsReport) -> String {
-        markdown_worded(report, Wording::NEUTRAL)
-    }
-}
-
-pub mod report_text_plan {
-    use crate::diagnostic::Wording;
-    use quorate_analysis::report::text::plan::{PlanReport, human_worded, markdown_worded};
-
-    /// The text for people.
-    pub fn human(report: &PlanReport) -> String {
-        human_worded(report, Wording::NEUTRAL)
-    }
-
-    /// The report as Markdown.
-    pub fn markdown(report: &PlanReport) -> String {
-        markdown_worded(report, Wording::NEUTRAL)
-    }
-}
-
 pub mod runner {
     pub use crate::runner::analysis::explain::{importance, sensitivity, waits};
     pub use crate::runner::analysis::{

@@ -17,7 +17,7 @@ pub mod files {
         pub use quorate_analysis::report::files::lock::{Lock, NoLock};
     }
     pub mod markdown {
-        pub use quorate_analysis::report::files::markdown::designs;
+        pub use crate::compat::renderers::markdown_of_designs as designs;
     }
     #[cfg(feature = "parquet")]
     pub mod parquet {
@@ -79,7 +79,7 @@ pub mod pictures {
 }
 pub mod text {
     pub mod advise {
-        pub use crate::compat::renamed::report_text_advise::*;
+        pub use crate::compat::renderers::advise::*;
         pub use quorate_analysis::report::text::advise::{
             AdviceReport, ChangeReport, Now, ServiceChange, csv,
         };
@@ -91,7 +91,7 @@ pub mod text {
         };
     }
     pub mod claims {
-        pub use crate::compat::renamed::report_text_claims::*;
+        pub use crate::compat::renderers::claims::*;
         pub use quorate_analysis::report::text::claims::{
             CaseReport, ClaimReport, ClaimsReport, ExampleReport, MeasuredReport, NearestReport,
             VariantReport, csv,
@@ -100,21 +100,22 @@ pub mod text {
     pub mod comparison {
         pub use quorate_analysis::report::text::comparison::{Comparison, Difference, is_claim};
     }
-    pub mod data_loss {
-        pub use quorate_analysis::report::text::data_loss::{cells, table};
-    }
+    pub use crate::compat::renderers::data_loss;
     pub mod explain {
         pub use crate::compat::renamed::report_text_explain::*;
-        pub use quorate_analysis::report::text::explain::{csv, human, markdown};
+        pub use crate::compat::renderers::explain::*;
+        pub use quorate_analysis::report::text::explain::csv;
         pub mod outage {
             pub use quorate_analysis::report::text::explain::outage::human;
         }
     }
     pub mod explore {
-        pub use quorate_analysis::report::text::explore::{csv, human, markdown, scripts};
+        pub use crate::compat::renderers::explore::*;
+        pub use quorate_analysis::report::text::explore::{csv, scripts};
     }
     pub mod load {
-        pub use quorate_analysis::report::text::load::{csv, human, markdown, of_run};
+        pub use crate::compat::renderers::{load::*, load_of_run as of_run};
+        pub use quorate_analysis::report::text::load::csv;
     }
     pub mod numbers {
         pub use quorate_analysis::report::text::numbers::{
@@ -123,16 +124,14 @@ pub mod text {
         };
     }
     pub mod plan {
-        pub use crate::compat::renamed::report_text_plan::*;
+        pub use crate::compat::renderers::plan::*;
         #[cfg(feature = "pictures")]
         pub use quorate_analysis::report::text::plan::front;
         pub use quorate_analysis::report::text::plan::{
             DesignReport, Making, Meaning, PlanReport, TargetReport, Verdict, csv,
         };
     }
-    pub mod planned {
-        pub use quorate_analysis::report::text::planned::tables;
-    }
+    pub use crate::compat::renderers::planned;
     pub mod protocols {
         pub use quorate_analysis::report::text::protocols::{
             Basis, Default, Entry, Later, Protocol, all, csv, detail, list, markdown, named,
@@ -142,26 +141,21 @@ pub mod text {
         pub use crate::compat::renamed::report_text_replay::*;
         pub use quorate_analysis::report::text::replay::{csv, human, report};
     }
-    pub mod sentence {
-        pub use quorate_analysis::report::text::sentence::{
-            arithmetic, more_is_worse, one_year, what_costs_most,
-        };
-    }
+    pub use crate::compat::renderers::sentence;
     pub mod slo {
-        pub use quorate_analysis::report::text::slo::{csv, human, markdown};
+        pub use crate::compat::renderers::slo::*;
+        pub use quorate_analysis::report::text::slo::csv;
     }
     pub mod solve_for {
+        pub use crate::compat::renderers::solve_for::*;
         pub use quorate_analysis::report::text::solve_for::{
-            About, SolveForReport, TriedReport, Turned, csv, human, markdown,
+            About, SolveForReport, TriedReport, Turned, csv,
         };
     }
-    pub mod sweep {
-        pub use quorate_analysis::report::text::sweep::{human, markdown, measured, title};
-    }
-    pub mod table {
-        pub use quorate_analysis::report::text::table::{comparison, run};
-    }
+    pub use crate::compat::renderers::sweep;
+    pub use crate::compat::renderers::table;
     pub mod verify {
-        pub use quorate_analysis::report::text::verify::{csv, human, markdown};
+        pub use crate::compat::renderers::verify::*;
+        pub use quorate_analysis::report::text::verify::csv;
     }
 }

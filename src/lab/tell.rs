@@ -3,10 +3,11 @@
 use super::answer::Answer;
 use super::exercise::Task;
 use super::results::Results;
-use quorate_analysis::report::escape::table_row;
+use quorate_analysis::report::document::Document;
 use quorate_analysis::report::escape::{csv_cell, terminal};
 use quorate_analysis::report::files::csv::Rows;
-use quorate_analysis::report::text::layout::{folded, plain_table};
+use quorate_analysis::report::text::layout::folded;
+use quorate_core::diagnostic::Wording;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_runner::experiment::replay::text::{node_list, said, state};
 use std::collections::BTreeSet;
@@ -178,17 +179,19 @@ fn header<'a>(asked: &BTreeSet<&'a str>) -> Vec<&'a str> {
 
 /// A row for each student, a column for each exercise; the first answer counts.
 pub fn class(class: &[Results]) -> String {
-    let asked = asked(class);
-    let mut table = plain_table();
-    table.set_header(header(&asked).into_iter().map(terminal));
-    for one in class {
-        table.add_row(
-            cells(one, &asked, &[])
-                .iter()
-                .map(|cell| terminal(cell).into_owned()),
-        );
-    }
-    format!("{table}\n(only the first answer counts; in parentheses: the number of attempts)\n")
+    class_table(class, &[]).terminal()
+        + "(only the first answer counts; in parentheses: the number of attempts)\n"
+}
+
+fn class_table(class: &[Results], ungraded: &[String]) -> Document {
+    let (exercises, mut document) = (asked(class), Document::new(Wording::NEUTRAL));
+    document.table(
+        header(&exercises),
+        class
+            .iter()
+            .map(|student| cells(student, &exercises, ungraded)),
+    );
+    document
 }
 
 /// The same for a spreadsheet.
@@ -230,12 +233,5 @@ pub fn class_as_markdown(class: &[Results]) -> String {
 
 /// The same where the exercises named in `ungraded` could not be graded.
 pub(crate) fn graded_markdown(class: &[Results], ungraded: &[String]) -> String {
-    let asked = asked(class);
-    let header = header(&asked);
-    let mut text = table_row(&header);
-    text += &format!("|{}\n", " --- |".repeat(header.len()));
-    class
-        .iter()
-        .for_each(|one| text += &table_row(cells(one, &asked, ungraded)));
-    text
+    class_table(class, ungraded).markdown()
 }

@@ -1,9 +1,11 @@
 //! The findings of an audit and their costs: in the style of compiler messages, and as JSON, CSV
 //! and Markdown.
 
-use quorate_analysis::report::escape::{csv_cell, markdown_cell, terminal};
+use quorate_analysis::report::document::{Document, headings};
+use quorate_analysis::report::escape::{csv_cell, terminal};
 use quorate_analysis::report::files::csv::Rows;
 use quorate_analysis::report::text::numbers;
+use quorate_core::diagnostic::{Wording, message};
 use quorate_core::sort::Sort;
 use quorate_engine::estimate::Estimate;
 use quorate_import::configuration::audit::{Finding, Severity, model_rules};
@@ -387,9 +389,7 @@ pub fn csv(report: &AuditReport) -> String {
 
 /// A table in Markdown.
 pub fn markdown(report: &AuditReport) -> String {
-    let mut text =
-        "| code | severity | location | finding | downtime (minutes per year) |\n| --- | --- | --- | --- | --- |\n"
-            .to_owned();
+    let mut rows = Vec::new();
     let mut seen = BTreeSet::new();
     for one in (report.findings.iter()).filter(|one| seen.insert((&one.code, &one.message))) {
         let minutes = one.cost.as_ref().map_or(String::new(), |cost| {
@@ -398,16 +398,29 @@ pub fn markdown(report: &AuditReport) -> String {
         let repeats = (report.findings.iter())
             .filter(|other| (&other.code, &other.message) == (&one.code, &one.message));
         let places = Vec::from_iter(repeats.map(|one| format!("{}:{}", one.file, one.line)));
-        let place = markdown_cell(&places.join(", "));
-        let _ = writeln!(
-            text,
-            "| {} | {} | {place} | {} | {minutes} |",
-            one.code,
-            one.severity,
-            markdown_cell(&one.message)
-        );
+        rows.push(vec![
+            one.code.clone(),
+            one.severity.to_owned(),
+            places.join(", "),
+            one.message.clone(),
+            minutes,
+        ]);
     }
-    text
+    let mut document = Document::new(Wording::NEUTRAL);
+    if rows.is_empty() {
+        document.sentence(message("details-audit-no-findings"));
+    }
+    document.table(
+        headings([
+            "heading-code",
+            "heading-severity",
+            "heading-location",
+            "heading-finding",
+            "heading-downtime-minutes-per-year",
+        ]),
+        rows,
+    );
+    document.markdown()
 }
 
 /// A scenario that was imported, with the settings that it was made from.

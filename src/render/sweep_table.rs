@@ -1,7 +1,9 @@
 //! Finished points of a sweep or study as a whole table: title, downtime and requests.
 
+use quorate_analysis::report::document::{Details, Document};
 use quorate_analysis::report::files::sweep::{Columns, Row};
-use quorate_analysis::report::text::{forecast_table, load, numbers, sweep};
+use quorate_analysis::report::text::details::sweep;
+use quorate_core::diagnostic::{Wording, message};
 use std::fmt;
 
 /// The rows of some finished points.
@@ -23,40 +25,28 @@ pub struct SweepTable {
     pub points: usize,
 }
 
-/// The text for a terminal.
-pub(crate) fn human(table: &SweepTable) -> String {
-    let rows: Vec<&Row> = table.rows.iter().collect();
-    let title = match rows.first() {
-        Some(row) => sweep::title(row, table.finished, table.points),
-        None => format!("0 of {} finished", numbers::counted(table.points, "point")),
-    };
-    let mut text = sweep::human(&title, &table.columns, &rows) + &requests(table, false);
-    text += &forecast_table::points(table.columns.paths(), &table.rows).text();
-    if table.finished > table.shown {
-        text += &format!("(the first {} points; sweep.csv has all)\n", table.shown);
+impl Details for SweepTable {
+    fn add_to(&self, document: &mut Document) {
+        document.line(match self.rows.first() {
+            Some(row) => sweep::title(row, self.finished, self.points),
+            None => message("details-sweep-none").value("total", self.points),
+        });
+        sweep::add_measures(document, &self.columns, &Vec::from_iter(&self.rows));
+        let demands = self
+            .demands
+            .iter()
+            .map(|(row, peak)| (&self.rows[*row], *peak));
+        sweep::add_requests(document, &self.columns, &Vec::from_iter(demands));
+        sweep::add_forecasts(document, &self.columns, &self.rows);
+        if self.finished > self.shown {
+            document.line(message("details-sweep-first").value("count", self.shown));
+        }
     }
-    text
-}
-
-/// The same in Markdown, without the title.
-pub(crate) fn markdown(table: &SweepTable) -> String {
-    let rows: Vec<&Row> = table.rows.iter().collect();
-    let text = sweep::markdown(&table.columns, &rows) + &requests(table, true);
-    match forecast_table::points(table.columns.paths(), &table.rows).markdown() {
-        forecasts if forecasts.is_empty() => text,
-        forecasts => format!("{text}\n{}\n", forecasts.trim_end()),
-    }
-}
-
-fn requests(table: &SweepTable, as_markdown: bool) -> String {
-    let demands = table.demands.iter();
-    let rows: Vec<_> = (demands.map(|(row, peak)| (&table.rows[*row], *peak))).collect();
-    load::sweep::table(&table.columns, &rows, as_markdown)
 }
 
 /// The text that the command line prints.
 impl fmt::Display for SweepTable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human(self))
+        f.write_str(&Document::of(self, Wording::NEUTRAL).terminal())
     }
 }

@@ -8,7 +8,6 @@ use crate::cli::progress::Progress;
 use crate::cli::record_options::date_order;
 use crate::cli::{Ending, Outcome, presentation, say};
 use clap::Args;
-use quorate_analysis::report::files::markdown::code_block;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{measured as text, summary};
 use std::path::{Path, PathBuf};
@@ -80,15 +79,15 @@ pub(super) fn compare(
     let result = api::replay_measured(design, script, &log, &options, &progress)?;
 
     let service = design.label(&result.service, presentation::wording().language());
-    let details = |wording| summary::measured::details(&result, service, wording);
+    let details = summary::measured::details(&result, service, presentation::wording());
     output::print(&match arguments.format {
-        Format::Human => presentation::human_assuming(
+        Format::Human | Format::Md => presentation::text(
+            arguments.format,
+            &[&details],
             &result.assumed,
             |wording| summary::measured::of(&result, service, wording),
             None,
-            details,
         ),
-        Format::Md => code_block(&details(presentation::wording())),
         Format::Json => output::json(&result),
         Format::Csv => text::csv(&result),
     })?;

@@ -3,6 +3,7 @@
 use crate::data::words::{Text, phrase};
 use crate::diagnostic::Language;
 use crate::diagnostic::numbers::percent;
+use crate::diagnostic::{Diagnostic, message};
 use crate::runner::causes::MechanismShare;
 use crate::runner::causes::{Causes, RootCause, UNKNOWN};
 use crate::runner::conditions;
@@ -60,21 +61,22 @@ pub fn with_share_of_wait(root: &RootCause, language: Language) -> String {
     phrase("share_waiting", &values).get(language).to_owned()
 }
 
-/// The largest root causes with their mechanisms, as a sentence; none without downtime.
-pub(crate) fn sentence(causes: &Causes) -> Option<String> {
+/// The largest root causes with their mechanisms; none without downtime.
+pub(crate) fn sentence(causes: &Causes, language: Language) -> Option<Diagnostic> {
     let (first, others) = causes.root_causes.split_first()?;
     if first.kind == UNKNOWN && others.is_empty() {
-        return Some("Its root cause is not known.".to_owned());
+        return Some(message("details-root-unknown"));
     }
     let notable = others.iter().take_while(|root| root.share >= NOTABLE);
-    let told: Vec<String> = (std::iter::once(first).chain(notable).take(NAMED))
-        .map(|root| format!("{} {}", percent(root.share), with_mechanism(root)))
+    let roots = std::iter::once(first).chain(notable).take(NAMED);
+    let roots: Vec<_> = roots
+        .map(|root| {
+            format!(
+                "{} {}",
+                percent(root.share),
+                with_share_of_wait(root, language)
+            )
+        })
         .collect();
-    let plural = if told.len() > 1 { "s" } else { "" };
-    Some(format!("Root cause{plural}: {}.", told.join("; ")))
-}
-
-/// A root cause, and what its outages mostly wait for.
-pub(crate) fn with_mechanism(root: &RootCause) -> String {
-    with_share_of_wait(root, Language::English)
+    Some(message("details-root-causes").value("roots", roots))
 }

@@ -1,10 +1,12 @@
 //! Results for people and for scripts. Knows results, not how they came about.
 //!
-//! `text` has what people read in a terminal, `files` what programs read, `pictures` the figures, and
+//! `text` has what people read, `document` its layout,
+//! `files` what programs read, `pictures` the figures, and
 //! `page` everything in one file that can be mailed.
 
 pub mod causes;
 pub mod changes;
+pub mod document;
 pub mod escape;
 pub mod failovers;
 pub mod files;

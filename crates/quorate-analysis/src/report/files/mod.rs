@@ -5,7 +5,7 @@ pub mod json;
 pub(crate) mod junit;
 #[cfg(feature = "files")]
 pub mod lock;
-pub mod markdown;
+
 #[cfg(feature = "parquet")]
 pub mod parquet;
 #[cfg(feature = "files")]

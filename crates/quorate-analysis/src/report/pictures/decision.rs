@@ -4,7 +4,7 @@ use super::plot::{Caption, Chart, Panel, Reading, Scale, SideBySide, Unit, confi
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::diagnostic::{Language, Wording};
 use crate::estimate::Estimate;
-use crate::report::text::decision::{Document, sentences, table};
+use crate::report::text::decision::{DecisionText, sentences, table};
 use crate::report::text::{digits, forecast};
 
 /// The name of its files.
@@ -15,7 +15,7 @@ type Reader<'a> = &'a dyn Fn(&DesignFigures, Language) -> Reading;
 /// None unless several designs are ranked.
 pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
     let wording = Wording::neutral(language);
-    let document = Document::of(decision, wording);
+    let document = DecisionText::of(decision, wording);
     let named = decision.designs.iter().zip(&document.designs);
     let (designs, names): (Vec<_>, Vec<_>) = named.filter(|(one, _)| one.is_ranked).unzip();
     let confidence = designs.get(1)?.downtime_s_per_year?.confidence;

@@ -13,7 +13,7 @@ use crate::report::pictures::plot::{
 };
 use crate::report::ranking::Experienced;
 use crate::report::text::comparison::is_claim;
-use crate::report::text::decision::{Document, table::failover_time};
+use crate::report::text::decision::{DecisionText, table::failover_time};
 use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
 use crate::report::text::numbers::trimmed_percent;
@@ -63,7 +63,7 @@ pub fn all_in(
 impl<'a> Figures<'a> {
     fn new(designs: &'a [RunOutcome], decision: Option<&'a Decision>, language: Language) -> Self {
         let names = decision.into_iter().flat_map(|decision| {
-            let names = Document::of(decision, Wording::neutral(language)).designs;
+            let names = DecisionText::of(decision, Wording::neutral(language)).designs;
             decision.designs.iter().map(|one| &one.name).zip(names)
         });
         let mut figures = Figures {

@@ -1,4 +1,4 @@
-//! The benefit and cost of single changes of a design: as text, JSON, CSV and Markdown.
+//! The result of `advise`, which is the benefit and cost of single changes, and its CSV.
 
 pub mod over_ranges;
 mod prices;
@@ -10,17 +10,12 @@ use crate::analysis::advise::{Advice, Tried, Worth, worst};
 use crate::analysis::assumptions::Assumed;
 use crate::analysis::uncertain::DesignForecast;
 use crate::automaton::Nanos;
-use crate::diagnostic::{Diagnosed, Diagnostic, Language, Wording, diagnosed};
+use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
 use crate::estimate::Estimate;
-use crate::report::changes;
-use crate::report::escape::table_row;
-use crate::report::escape::{csv_cell, markdown_cell, shell_word};
+use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
-use crate::report::text::layout::{folded, plain_table};
-use crate::report::text::numbers;
 use crate::report::text::target::{self, Meaning};
-use crate::report::text::{layout, summary};
 use crate::runner::causes::Causes;
 use crate::runner::description::Description;
 use crate::runner::outcome::{CauseShare, SCHEMA, in_order};
@@ -30,7 +25,7 @@ use crate::scenario::advice::assignments;
 use crate::scenario::safety::DataRisk;
 use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
-use std::fmt::{self, Write};
+use std::fmt::Write;
 
 const MINUTES: f64 = Nanos::SECONDS_PER_YEAR / 60.0;
 
@@ -172,7 +167,7 @@ pub struct ChangeReport {
     pub(crate) gain: Option<Estimate>,
     /// `because` as data, where it names an option.
     #[serde(skip)]
-    rejection: Option<Diagnostic>,
+    pub(super) rejection: Option<Diagnostic>,
 }
 
 /// What a change does to one service.
@@ -315,13 +310,6 @@ impl AdviceReport {
     }
 }
 
-impl fmt::Display for AdviceReport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human_worded(self, Wording::NEUTRAL))?;
-        write!(f, "{}", self.assumed)
-    }
-}
-
 /// What a change is ranked by, in minutes a year.
 pub(crate) fn gain(
     ranked_by: Meaning,
@@ -405,211 +393,6 @@ impl ChangeReport {
             .map(|(name, _)| name.as_str())
             .collect()
     }
-}
-
-/// Sentences and a table for people.
-pub fn human_worded(report: &AdviceReport, wording: Wording) -> String {
-    let mut text = folded(&lead(report));
-    let forecasts = over_ranges::table(report);
-    if !forecasts.is_empty() {
-        let _ = writeln!(text, "{forecasts}With every input at its central value:");
-    }
-    let mut table = plain_table();
-    let money = format!("cost\n{}/year", report.currency);
-    let per = format!("{} per\nmin saved", report.currency);
-    table.set_header(["change", left(report), "saving\nper year", &money, &per]);
-    let told = |change: &&ChangeReport| change.helps() || change.hurts();
-    for change in report.changes.iter().filter(told) {
-        table.add_row(row(change, report.ranked_by));
-    }
-    for column in table.column_iter_mut() {
-        column.set_padding((0, 1));
-    }
-    layout::fit(&mut table, 100);
-    let _ = writeln!(text, "{table}");
-    text.push_str(&folded(&remarks(report, wording)));
-    // The options are not folded, so that they can be copied.
-    let helpful = report.changes.iter().filter(|change| change.helps());
-    let shown = helpful.enumerate().filter(|(rank, change)| {
-        !change.set.is_empty() && (*rank == 0 || report.ranked_by == Meaning::Requests)
-    });
-    for (_, change) in shown {
-        let set = |one: &String| wording.option("set", Some(&shell_word(one)));
-        let options = Vec::from_iter(change.set.iter().map(set)).join(" ");
-        let _ = writeln!(text, "To run the design with {}: {options}", change.id);
-    }
-    text
-}
-
-/// The downtime, its root causes, and the verdict.
-fn lead(report: &AdviceReport) -> String {
-    let name = &report.service;
-    let mut text = format!("{}: ", report.scenario);
-    if report.forecast.is_some() {
-        text.push_str("At the central values, ");
-    }
-    if let Some((_, now)) = report.baseline.iter().find(|(service, _)| service == name) {
-        let down = minutes(now.downtime_minutes_per_year.estimate);
-        let _ = write!(text, "{name} is down {down} per year.");
-        if let Some(sentence) = crate::report::causes::sentence(&now.causes) {
-            let _ = write!(text, " {sentence}");
-        }
-    }
-    if let Some(failed) = &report.failed_share {
-        let _ = write!(
-            text,
-            " Its request availability is {}",
-            numbers::availability(failed).0
-        );
-        text.push_str(match report.ranked_by {
-            Meaning::Time => "; changes are ranked by downtime.",
-            Meaning::Requests => {
-                ". Downtime does not show all failed requests, so changes are ranked by those, \
-                 expressed as the equivalent time of full outage."
-            }
-        });
-    }
-    let summary = summary::advise::of(report, Wording::NEUTRAL);
-    format!("{text} {}\n", summary.lead())
-}
-
-/// The heading of what is left with a change.
-fn left(report: &AdviceReport) -> &'static str {
-    match report.ranked_by {
-        Meaning::Time => "downtime",
-        Meaning::Requests => "request availability",
-    }
-}
-
-fn row(change: &ChangeReport, ranked_by: Meaning) -> Vec<String> {
-    let left = match ranked_by {
-        Meaning::Time => change
-            .downtime_minutes_per_year
-            .map(|down| minutes(down.estimate)),
-        Meaning::Requests => change
-            .failed_share
-            .map(|failed| numbers::availability(&failed).0),
-    };
-    let saved = change.gain.map_or(String::new(), |saved| {
-        let (value, interval) = numbers::signed_duration(&saved.scaled(60.0));
-        format!("{value}\n({interval})")
-    });
-    let money =
-        |value: Option<f64>| value.map_or("?".to_owned(), |value| numbers::significant(value, 3));
-    vec![
-        format!("{}: {}", change.id, change.text),
-        left.unwrap_or_default(),
-        saved,
-        money(change.cost_per_year),
-        change
-            .cost_per_minute
-            .map_or(String::new(), |value| numbers::significant(value, 2)),
-    ]
-}
-
-fn minutes(value: f64) -> String {
-    numbers::length(60.0 * value)
-}
-
-fn remarks(report: &AdviceReport, wording: Wording) -> String {
-    let mut text = String::new();
-    let none: Vec<&str> = report
-        .changes
-        .iter()
-        .filter(|change| change.applies && !change.helps() && !change.hurts())
-        .map(|change| change.id.as_str())
-        .collect();
-    if !none.is_empty() {
-        let _ = writeln!(
-            text,
-            "no statistically significant effect on {}{}: {}",
-            report.service,
-            (report.forecast.as_ref()).map_or("", |_| " at the central values"),
-            none.join(", ")
-        );
-    }
-    for change in &report.changes {
-        if let Some(reason) = &change.because {
-            let worded = change.rejection.as_ref().map(|one| one.text(wording));
-            let reason = worded.as_ref().unwrap_or(reason);
-            let _ = writeln!(text, "{} was not evaluated: {reason}", change.id);
-            continue;
-        }
-        for sentence in &change.placement {
-            let _ = writeln!(text, "{}: {sentence}", change.id);
-        }
-        let fails_more = change
-            .saved_failed_share
-            .is_some_and(|saved| saved.high < 0.0);
-        if let (Some(failed), true, Meaning::Time) =
-            (&change.failed_share, fails_more, report.ranked_by)
-        {
-            let left = numbers::availability(failed).0;
-            let _ = writeln!(text, "{} lowers request availability to {left}", change.id);
-        }
-        let worse = change.names(|saved| saved.high < 0.0);
-        if !worse.is_empty() {
-            let _ = writeln!(text, "{} adds downtime to: {}", change.id, worse.join(", "));
-        }
-        let risk = changes::risk(&change.id, Language::English);
-        if let Some(risk) = risk.filter(|_| change.helps() && change.cost_per_year.is_some()) {
-            let _ = writeln!(text, "{} {risk}", change.id);
-        }
-        let better = change.names(|saved| saved.low > 0.0);
-        if !better.is_empty() {
-            let _ = writeln!(text, "{} also helps: {}", change.id, better.join(", "));
-        }
-    }
-    for note in report
-        .diagnostics
-        .iter()
-        .filter(|one| AdviceReport::is_listed(one))
-    {
-        let _ = writeln!(text, "note: {}", note.text(wording));
-    }
-    // A change that affects no service has no replications.
-    let counts = report.changes.iter().map(|change| change.replications);
-    let fewest = counts.filter(|replications| *replications > 0).min();
-    let most = numbers::grouped(report.replications);
-    let is_sampled = (report.diagnostics.iter()).any(|one| one.is("refined-by-incidents"));
-    let sample = match fewest.filter(|fewest| *fewest < report.replications) {
-        _ if is_sampled => "the same incidents".to_owned(),
-        Some(fewest) => format!("{} to {most} simulation runs", numbers::grouped(fewest)),
-        None => format!("{most} simulation runs"),
-    };
-    let _ = writeln!(
-        text,
-        "(each change is compared alone with the unchanged design, in {sample} with common \
-         random numbers; the built-in prices are assumptions, see {})",
-        wording.option("cost", None)
-    );
-    if report.interrupted {
-        text.push_str("interrupted: not every change was evaluated\n");
-    }
-    text
-}
-
-/// The table for documents.
-pub fn markdown_worded(report: &AdviceReport, wording: Wording) -> String {
-    let mut text = format!(
-        "| change | {} | saving per year | cost per year | cost per minute saved |\n| --- | --- | --- | --- | --- |\n",
-        left(report)
-    );
-    for change in report.changes.iter().filter(|change| change.applies) {
-        text += &table_row(row(change, report.ranked_by));
-    }
-    let forecasts = over_ranges::rows(report);
-    if !forecasts.is_empty() {
-        let header = table_row(over_ranges::HEADER.map(str::to_owned).to_vec());
-        let rows: String = forecasts.into_iter().map(table_row).collect();
-        text = format!(
-            "{header}| --- | --- | --- |\n{rows}\nWith every input at its central value:\n\n{text}"
-        );
-    }
-    for line in lead(report).lines().chain(remarks(report, wording).lines()) {
-        let _ = writeln!(text, "\n{}", markdown_cell(line));
-    }
-    text
 }
 
 /// A row for each change and service, in minutes a year.

@@ -1,8 +1,8 @@
 //! The assumptions of a result in words: in brief for a summary, and in full.
 
-use super::layout::folded;
 use crate::analysis::assumptions::{Assumed, DESIGNS, abridged, readable};
 use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::report::document::{Details, Document};
 use crate::report::escape;
 use serde_json::Value;
 use std::fmt;
@@ -10,26 +10,28 @@ use std::fmt;
 /// The lists, as they follow the details of a result.
 impl fmt::Display for Assumed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&details(self, Wording::NEUTRAL))
+        let text = Document::of(self, Wording::NEUTRAL).terminal();
+        if text.is_empty() {
+            return Ok(());
+        }
+        write!(f, "\n{text}")
     }
 }
 
-/// Both lists, after an empty line.
-pub fn details(assumed: &Assumed, wording: Wording) -> String {
-    let text = |text: &Diagnostic| escape::terminal(&text.text(wording)).into_owned();
-    let mut lines = Vec::new();
-    if !assumed.assumptions.is_empty() {
-        lines.extend([String::new(), text(&message("assumptions-title"))]);
-        let entries = grouped(&assumed.assumptions);
-        lines.extend((entries.iter()).map(|one| format!("- {}", text(&readable(one)))));
+impl Details for Assumed {
+    fn add_to(&self, document: &mut Document) {
+        if !self.assumptions.is_empty() {
+            document.heading(message("assumptions-title"));
+        }
+        for assumption in grouped(&self.assumptions) {
+            document.list_item(readable(&assumption));
+        }
+        if !self.not_modelled.is_empty() {
+            let causes = Vec::from_iter(self.not_modelled.iter().map(readable));
+            document.sentence(message("assumptions-all-omitted").value("causes", causes));
+            document.sentences(effects(self));
+        }
     }
-    if !assumed.not_modelled.is_empty() {
-        let causes = Vec::from_iter(assumed.not_modelled.iter().map(readable));
-        let sentence = message("assumptions-all-omitted").value("causes", causes);
-        lines.extend([String::new(), text(&sentence) + "."]);
-        lines.extend(effects(assumed).iter().map(|one| text(one) + "."));
-    }
-    folded(&lines.join("\n"))
 }
 
 /// What each omission that can change the answer does to it.

@@ -1,8 +1,6 @@
-//! A capacity plan as text: the phrases and tables that its summary shares with the details, CSV
-//! and Markdown.
+//! The phrases and the schedule that the summary of a capacity plan shares with its details, and its CSV.
 
-use super::layout::{folded, plain_table};
-use super::numbers::{grouped, length, significant, trimmed_percent};
+use super::numbers::{grouped, trimmed_percent};
 use super::{digits, forecast};
 use crate::analysis::capacity::result::{
     Bottleneck, CapacityPlan, DayRange, Expansion, ExpansionKind, Headroom, LimitedResource,
@@ -10,11 +8,10 @@ use crate::analysis::capacity::result::{
 };
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::experiment::lost::Lost;
-use crate::report::escape::{self, csv_cell, markdown_cell};
+use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
 use crate::sort::sort_numbers;
 use serde_json::Value;
-use std::fmt;
 
 const NONE: &str = "-";
 /// A longer list of nodes is given as a count.
@@ -24,16 +21,16 @@ const MOST_NAMED: usize = 4;
 pub(crate) type Cells = (Vec<String>, Vec<Vec<String>>);
 
 /// A date, rounded towards today.
-fn day(days: f64) -> f64 {
+pub(crate) fn day(days: f64) -> f64 {
     (days + 1e-6).floor()
 }
 
-fn whole(value: f64) -> String {
+pub(crate) fn whole(value: f64) -> String {
     grouped(value.round() as u64)
 }
 
 /// A headroom in whole percent, rounded down.
-fn percent(headroom: f64) -> f64 {
+pub(crate) fn percent(headroom: f64) -> f64 {
     (100.0 * headroom + 1e-6).floor()
 }
 
@@ -47,7 +44,7 @@ pub(crate) fn loss(lost: Lost) -> Diagnostic {
 }
 
 /// `N+1`.
-fn loss_label(lost: Lost) -> Diagnostic {
+pub(crate) fn loss_label(lost: Lost) -> Diagnostic {
     match lost {
         Lost::Nodes(0) => message("capacity-label-all-up"),
         Lost::Nodes(count) => message("capacity-label-nodes").value("count", count),
@@ -308,7 +305,7 @@ pub(crate) fn legend(plan: &CapacityPlan) -> Vec<Diagnostic> {
     all
 }
 
-fn is_in_legend(note: &Diagnostic) -> bool {
+pub(crate) fn is_in_legend(note: &Diagnostic) -> bool {
     note.is("capacity-price-of-larger") || note.is("capacity-quorum-pairs")
 }
 
@@ -326,144 +323,6 @@ pub(crate) fn basis(plan: &CapacityPlan) -> Diagnostic {
             .value("under", one.under_s)
     }));
     (basis.value("demand", rate(plan.peak_per_s))).value("limits", limits)
-}
-
-/// Each tier and latency objective after each loss.
-fn headrooms(plan: &CapacityPlan) -> Cells {
-    let header = [
-        "loss",
-        "service",
-        "limit",
-        "today",
-        "headroom",
-        "reached on day",
-    ];
-    let mut rows = Vec::new();
-    for row in &plan.losses {
-        let label = loss_label(row.lost).to_string();
-        let mut add =
-            |service: &str, limit: String, today: String, room: Option<(f64, Option<f64>)>| {
-                let headroom = room.map_or(NONE.to_owned(), |one| format!("{:+}%", percent(one.0)));
-                let days = room.and_then(|one| one.1);
-                let days = days.map_or(NONE.to_owned(), |days| whole(day(days)));
-                rows.push(vec![
-                    label.clone(),
-                    service.to_owned(),
-                    limit,
-                    today,
-                    headroom,
-                    days,
-                ]);
-            };
-        for service in &row.down {
-            add(service, NONE.to_owned(), "down".to_owned(), None);
-        }
-        for one in &row.tiers {
-            let resource = match one.resource {
-                LimitedResource::Memory => "memory",
-                _ => "CPU",
-            };
-            let limit = format!("{} tier: {resource} of {}", one.tier, one.node);
-            let today = format!("{}%", significant(100.0 * one.utilisation, 3));
-            add(
-                &one.service,
-                limit,
-                today,
-                Some((one.headroom, one.shortfall_days)),
-            );
-        }
-        for one in &row.latency {
-            let limit = format!(
-                "p{} under {}",
-                trimmed_percent(one.share),
-                length(one.under_s)
-            );
-            let today = one.latency_s.map_or("unbounded".to_owned(), length);
-            add(
-                &one.service,
-                limit,
-                today,
-                Some((one.headroom, one.shortfall_days)),
-            );
-        }
-    }
-    (header.map(str::to_owned).to_vec(), rows)
-}
-
-/// The first shortfall at the ends of each range.
-fn inputs(plan: &CapacityPlan) -> Cells {
-    let header = [
-        "uncertain input",
-        "low",
-        "shortfall on day",
-        "high",
-        "shortfall on day",
-    ];
-    let rows = plan.inputs.iter().map(|one| {
-        let [low, high] = one.between.clone();
-        let [a, b] = (one.shortfall_days).map(|days| days.map_or(NONE.into(), |d| whole(day(d))));
-        vec![one.input.clone(), low, a, high, b]
-    });
-    (header.map(str::to_owned).to_vec(), rows.collect())
-}
-
-/// Sentences and tables in turn, each written by the given function.
-fn document(
-    plan: &CapacityPlan,
-    wording: Wording,
-    paragraph: fn(Vec<String>) -> String,
-    table: fn(Cells) -> String,
-) -> String {
-    let sentences = |all: Vec<Diagnostic>| {
-        let sentence = |one: &Diagnostic| format!("{}.", one.text(wording).trim_end_matches('.'));
-        (!all.is_empty()).then(|| paragraph(all.iter().map(sentence).collect()))
-    };
-    let table = |cells: Cells| (!cells.1.is_empty()).then(|| table(cells));
-    let remarks = (plan.diagnostics.iter()).filter(|one| !one.is_about_input());
-    let remarks = remarks.filter(|one| !is_in_legend(one));
-    let remarks = remarks.map(|one| message("capacity-legend-note").value("text", one));
-    let blocks = [
-        sentences([answer(plan), vec![basis(plan)]].concat()),
-        table(headrooms(plan)),
-        sentences(findings(plan)),
-        table(schedule(plan, wording)),
-        sentences(legend(plan)),
-        table(inputs(plan)),
-        sentences(remarks.collect()),
-    ];
-    let blocks = blocks.iter().flatten().map(|block| block.trim_end());
-    Vec::from_iter(blocks).join("\n\n") + "\n"
-}
-
-/// All tables and remarks, for a terminal.
-pub fn human(plan: &CapacityPlan, wording: Wording) -> String {
-    fn safe(texts: Vec<String>) -> Vec<String> {
-        let safe = |text: &String| escape::terminal(text).into_owned();
-        texts.iter().map(safe).collect()
-    }
-    let table = |(header, rows): Cells| {
-        let mut table = plain_table();
-        table.set_header(safe(header));
-        table.add_rows(rows.into_iter().map(safe));
-        table.to_string()
-    };
-    document(plan, wording, |all| folded(&safe(all).join("\n")), table)
-}
-
-pub fn markdown(plan: &CapacityPlan) -> String {
-    let list = |all: Vec<String>| {
-        let items = all.iter().map(|one| format!("- {}\n", markdown_cell(one)));
-        items.collect()
-    };
-    let table = |(header, rows): Cells| {
-        let line = |cells: &Vec<String>| {
-            let cells = Vec::from_iter(cells.iter().map(|cell| markdown_cell(cell).to_string()));
-            format!("| {} |\n", cells.join(" | "))
-        };
-        let rule = format!("|{}\n", " --- |".repeat(header.len()));
-        line(&header) + &rule + &rows.iter().map(line).collect::<String>()
-    };
-    document(plan, Wording::NEUTRAL, list, table)
 }
 
 /// One row for each purchase.
@@ -497,10 +356,4 @@ pub fn csv(plan: &CapacityPlan) -> String {
         }));
     }
     rows.text()
-}
-
-impl fmt::Display for CapacityPlan {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", human(self, Wording::NEUTRAL), self.assumed)
-    }
 }

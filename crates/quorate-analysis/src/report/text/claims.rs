@@ -1,4 +1,4 @@
-//! The verdicts on claims: as text, Markdown, CSV and JSON.
+//! The result of `claims`, which is a verdict on each claim, and its CSV.
 
 mod quantities;
 mod reasons;
@@ -8,16 +8,15 @@ use crate::analysis::claims::{About, Answer, Fact, Measured, Nearest, Truth, Ver
 use crate::diagnostic::{Diagnostic, Language, Wording};
 use crate::estimate::Estimate;
 use crate::experiment::replay::Timeline;
-use crate::report::escape::{csv_cell, markdown_cell, terminal};
+use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
-use crate::report::text::numbers::counted;
 use crate::runner::outcome::SCHEMA;
 use crate::scenario::claims::Binding;
 use reasons::{because, condition, decided_by};
 use serde::Serialize;
 use std::collections::BTreeMap;
-use std::fmt::{self, Write};
+use std::fmt::Write;
 
 /// The file name prefix of the script of a counter-example.
 const COUNTEREXAMPLE: &str = "counterexample";
@@ -267,13 +266,6 @@ impl ClaimsReport {
     }
 }
 
-impl fmt::Display for ClaimsReport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human_worded(self, false, Wording::NEUTRAL))?;
-        write!(f, "{}", self.assumed)
-    }
-}
-
 impl ClaimReport {
     /// What became of a claim of a document, with an example where there is one.
     pub fn new(
@@ -383,38 +375,6 @@ impl ClaimReport {
         own.chain(nearest.map(|nearest| (NEAREST, nearest)))
             .chain(gray.map(|gray| (GRAY, gray)))
     }
-
-    /// What is told after the reason.
-    fn details(&self, wording: Wording) -> impl Iterator<Item = String> {
-        let holds = self.verdict == Verdict::Supported;
-        let nearest = self.nearest_change.as_ref().filter(|_| holds);
-        let nearest = nearest.map(|nearest| format!("it no longer holds if {}", nearest.words));
-        let tried = self.withstands.len();
-        let none = holds && nearest.is_none() && tried > 0;
-        let none = none.then(|| match &self.withstands[..] {
-            [one] => format!("it also holds if {one}"),
-            [first, ..] => format!(
-                "it also holds if {first}, and under {}",
-                counted(tried - 1, "other variation")
-            ),
-            [] => String::new(),
-        });
-        [
-            self.condition.clone(),
-            (self.what_decides.as_ref()).map(|one| format!("to decide it: {}", one.text(wording))),
-            nearest,
-            none,
-            (self.gray_failure.as_ref()).map(|one| format!("it does not hold if {}", one.words)),
-            (!self.unknown_if.is_empty()).then(|| {
-                format!(
-                    "not modelled: whether it holds if {}",
-                    self.unknown_if.join(", or if ")
-                )
-            }),
-        ]
-        .into_iter()
-        .flatten()
-    }
 }
 
 impl NearestReport {
@@ -452,113 +412,6 @@ fn measured(fact: &Fact) -> &[Measured] {
         About::Values(comparison) => &comparison.measured,
         _ => &[],
     }
-}
-
-/// Verdicts with their reasons for people.
-pub fn human_worded(report: &ClaimsReport, examples: bool, wording: Wording) -> String {
-    let mut text = String::new();
-    let mut document = "";
-    for claim in &report.claims {
-        if claim.document != document {
-            document = &claim.document;
-            let line = format!("{document}: {}", summary(report, document));
-            let _ = writeln!(text, "{}", terminal(&line));
-        }
-        let line = format!(
-            "{:<6} {:<9}  {}",
-            claim.id,
-            claim.verdict.word(),
-            claim.text
-        );
-        text.push_str(&hanging(&line));
-        text.push_str(&indented(&claim.because));
-        for detail in claim.details(wording) {
-            text.push_str(&indented(&detail));
-        }
-        if let Some(example) = claim.counterexample.as_ref().filter(|_| examples) {
-            for line in example.lines.lines() {
-                let _ = writeln!(text, "{}", terminal(line));
-            }
-            text.push('\n');
-        }
-    }
-    if report.interrupted {
-        text.push_str("interrupted: the remaining claims were not checked\n");
-    }
-    text
-}
-
-/// Where the words of a claim begin, and of what is said of it.
-const INDENT: usize = 18;
-const WIDTH: usize = 100;
-
-fn indented(detail: &str) -> String {
-    hanging(&format!("{:INDENT$}{detail}", ""))
-}
-
-/// A line that is broken between words; what is continued is indented.
-fn hanging(line: &str) -> String {
-    let line = terminal(line);
-    let mut text = String::new();
-    let mut length = 0;
-    for (index, word) in line.split(' ').enumerate() {
-        let long = word.chars().count();
-        if index > 0 && length > INDENT && length + 1 + long > WIDTH {
-            let _ = write!(text, "\n{:INDENT$}", "");
-            length = INDENT;
-        } else if index > 0 {
-            text.push(' ');
-            length += 1;
-        }
-        text.push_str(word);
-        length += long;
-    }
-    text.push('\n');
-    text
-}
-
-fn summary(report: &ClaimsReport, document: &str) -> String {
-    let claims = || {
-        report
-            .claims
-            .iter()
-            .filter(|claim| claim.document == document)
-    };
-    let counts: Vec<String> = Verdict::ALL
-        .into_iter()
-        .map(|verdict| {
-            (
-                verdict,
-                claims().filter(|claim| claim.verdict == verdict).count(),
-            )
-        })
-        .filter(|(_, count)| *count > 0)
-        .map(|(verdict, count)| format!("{count} {}", verdict.word()))
-        .collect();
-    format!(
-        "{}: {}",
-        counted(claims().count(), "claim"),
-        counts.join(", ")
-    )
-}
-
-/// A row for each claim.
-pub fn markdown_worded(report: &ClaimsReport, wording: Wording) -> String {
-    let mut text = String::from("| id | claim | verdict | reason |\n| --- | --- | --- | --- |\n");
-    for claim in &report.claims {
-        let because: Vec<String> = std::iter::once(claim.because.clone())
-            .chain(claim.details(wording))
-            .collect();
-        let _ = writeln!(
-            text,
-            "| {} | {} | {} | {} |",
-            markdown_cell(&claim.id),
-            markdown_cell(&claim.text),
-            claim.verdict.word(),
-            markdown_cell(&because.join("; "))
-        );
-    }
-    text
 }
 
 /// A row for each claim.

@@ -5,11 +5,10 @@ mod safety;
 pub(crate) mod table;
 mod verdict;
 
-use super::layout::{WIDTH, fit, folded, plain_table};
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::data::words::Text;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
-use crate::report::escape;
+use crate::report::document::{Details, Document};
 use std::fmt::Write;
 
 /// More designs do not fit side by side in plain text.
@@ -78,7 +77,7 @@ impl Row {
 }
 
 #[derive(Clone, Debug)]
-pub struct Document {
+pub struct DecisionText {
     pub standing: Standing,
     /// Sentences, the recommendation first.
     pub verdict: Vec<Diagnostic>,
@@ -93,12 +92,12 @@ pub struct Document {
     pub legend: Vec<Diagnostic>,
 }
 
-impl Document {
-    pub fn of(decision: &Decision, wording: Wording) -> Document {
+impl DecisionText {
+    pub fn of(decision: &Decision, wording: Wording) -> DecisionText {
         let is_chosen = |one: &DesignFigures| Some(&one.name) == decision.recommended.as_ref();
         let (standing, verdict) = verdict::of(decision, wording.language());
         let names = decision.designs.iter().map(|one| name(one).text(wording));
-        Document {
+        DecisionText {
             standing,
             verdict,
             service: label(&decision.service, &decision.label, wording.language()),
@@ -109,43 +108,21 @@ impl Document {
             legend: table::legend(decision),
         }
     }
+}
 
-    /// The text above the details of a comparison.
-    pub fn plain(&self, wording: Wording) -> String {
-        let line = |title: &String, cells: &[String]| {
-            let cells = [title].into_iter().chain(cells);
-            Vec::from_iter(cells.map(|cell| escape::terminal(cell).into_owned()))
-        };
-        let mut table = plain_table();
-        table.set_header(line(&self.service, &self.designs));
-        table.add_rows(self.rows.iter().map(|row| line(&row.title, &row.cells)));
-        fit(&mut table, WIDTH);
-        let paragraph = |all| folded(&escape::terminal(&sentences(all, wording)));
-        let table = (self.designs.len() <= MAX_COLUMNS).then(|| format!("{table}\n"));
-        let parts = [
-            paragraph(&self.verdict),
-            table.unwrap_or_default(),
-            paragraph(&self.legend),
-        ];
-        parts.concat() + "\n"
-    }
-
-    pub fn markdown(&self, cautions: &[String], wording: Wording) -> String {
-        let line = |title: &str, cells: &[String]| {
-            escape::table_row([title].into_iter().chain(cells.iter().map(String::as_str)))
-        };
-        let paragraph = |all| escape::markdown_cell(&sentences(all, wording));
-        let mut text = format!("{}\n\n", paragraph(&self.verdict));
-        text += &line(&self.service, &self.designs);
-        let _ = writeln!(text, "|{}", " --- |".repeat(1 + self.designs.len()));
-        text.extend(self.rows.iter().map(|row| line(&row.title, &row.cells)));
-        let _ = writeln!(text, "\n{}\n", paragraph(&self.legend));
-        text.extend(
-            cautions
-                .iter()
-                .map(|one| format!("{}\n\n", escape::markdown_cell(one))),
-        );
-        text
+impl Details for Decision {
+    fn add_to(&self, document: &mut Document) {
+        let wording = document.wording();
+        let text = DecisionText::of(self, wording);
+        document.line(sentences(&text.verdict, wording));
+        for (part, designs) in text.designs.chunks(MAX_COLUMNS).enumerate() {
+            let rows = text.rows.iter().map(|row| {
+                let cells = row.cells.iter().skip(part * MAX_COLUMNS).take(MAX_COLUMNS);
+                [&row.title].into_iter().chain(cells).collect()
+            });
+            document.table([&text.service].into_iter().chain(designs), rows);
+        }
+        document.line(sentences(&text.legend, wording));
     }
 }
 

@@ -1,8 +1,8 @@
 //! Disaster recovery in words: a sentence for each data set, and a table of its causes.
 
-use super::layout::{WIDTH, fit, folded, plain_table};
 use super::{digits, forecast, numbers};
 use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::report::document::Document;
 use crate::runner::RunOutcome;
 use crate::runner::disaster::cause_name;
 use crate::runner::disaster::{DisasterCause, DisasterKind, DisasterRecovery, Objective};
@@ -86,8 +86,8 @@ pub(crate) fn sentences(found: &DisasterRecovery, wording: Wording) -> Vec<Diagn
 }
 
 /// A row for each cause of each data set.
-pub(super) fn table(designs: &[RunOutcome], wording: Wording) -> String {
-    let mut table = plain_table();
+pub(super) fn add_table(document: &mut Document, designs: &[RunOutcome]) {
+    let (mut rows, wording) = (Vec::new(), document.wording());
     let header = [
         message("disaster-column-cause"),
         message("disaster-column-rate"),
@@ -96,15 +96,15 @@ pub(super) fn table(designs: &[RunOutcome], wording: Wording) -> String {
         message("disaster-column-mean-loss"),
         message("disaster-column-permanent"),
     ];
-    table.set_header(header.map(|title| title.text(wording)));
+
     for design in designs {
         for found in &design.disaster_recovery {
-            table.add_row([match designs.len() {
+            rows.push(vec![match designs.len() {
                 1 => found.data.clone(),
                 _ => format!("{}: {}", design.scenario, found.data),
             }]);
-            table.add_rows(found.causes.iter().map(|cause| {
-                [
+            rows.extend(found.causes.iter().map(|cause| {
+                vec![
                     format!(" {}", cause_name(cause).text(wording)),
                     numbers::significant(cause.per_year, 2),
                     value(cause, Objective::Rpo, wording),
@@ -115,10 +115,8 @@ pub(super) fn table(designs: &[RunOutcome], wording: Wording) -> String {
             }));
         }
     }
-    if table.is_empty() {
-        return String::new();
+    if !rows.is_empty() {
+        document.table(header, rows);
+        document.line(message("disaster-legend"));
     }
-    fit(&mut table, WIDTH);
-    let legend = folded(&message("disaster-legend").text(wording));
-    format!("{table}\n{legend}")
 }

@@ -1,19 +1,16 @@
-//! A fitted series of demand as text.
+//! The phrases and the table that the summary of a fitted demand shares with its details, and its CSV.
 
 use super::digits::range;
-use super::layout::{folded, plain_table};
 use super::numbers::grouped;
 use crate::analysis::fit::{Bounds, Ranged};
 use crate::analysis::fit_demand::DemandFit;
 use crate::diagnostic::numbers::length;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
-use crate::report::escape;
+use crate::report::document::Document;
 use crate::scenario::range::rounded;
 use std::fmt;
 
 pub(crate) const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
-/// The most one-off peaks that are listed.
-const LISTED_PEAKS: usize = 20;
 
 /// Three significant digits: `4,120/s`.
 pub(crate) fn rate(per_s: f64) -> String {
@@ -117,78 +114,10 @@ pub(crate) fn shape(fit: &DemandFit) -> Option<Diagnostic> {
     (!parts.is_empty()).then(|| message("demand-shape").value("parts", parts))
 }
 
-/// Everything, in English.
-pub fn human(fit: &DemandFit) -> String {
-    let wording = Wording::NEUTRAL;
-    let files = escape::terminal(&fit.files.join(", ")).into_owned();
-    let title = format!(
-        "Demand in {files}, {} to {} ({})",
-        fit.from, fit.to, fit.time_zone
-    );
-    let mut estimates = plain_table();
-    estimates.set_header(header().map(|label| label.text(wording)));
-    estimates.add_rows(rows(fit, wording));
-    let sentences = [
-        Some(source(fit)),
-        shape(fit),
-        Some(message("demand-legend")),
-    ];
-    let sentences = sentences.iter().flatten().map(|one| one.text(wording));
-    let sentences = sentences.map(|text| format!("{}.", text.trim_end_matches('.')));
-    let mut blocks = vec![folded(&title), estimates.to_string()];
-    blocks.push(folded(&Vec::from_iter(sentences).join("\n")));
-    blocks.extend(shape_table(fit).into_iter().chain(peak_table(fit)));
-    let notes = fit.notes.iter().map(|note| format!("note: {note}"));
-    let remarks = notes.chain(fit.warnings.iter().map(|one| format!("warning: {one}")));
-    let remarks = Vec::from_iter(remarks.map(|line| escape::terminal(&line).into_owned()));
-    blocks.push(folded(&remarks.join("\n")));
-    let blocks = blocks
-        .iter()
-        .map(|block| block.trim_end())
-        .filter(|block| !block.is_empty());
-    Vec::from_iter(blocks).join("\n\n") + "\n"
-}
-
 impl fmt::Display for DemandFit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human(self))
+        f.write_str(&Document::of(self, Wording::NEUTRAL).terminal())
     }
-}
-
-fn shape_table(fit: &DemandFit) -> Option<String> {
-    let of_day = Some(24 / fit.shape_step_hours).filter(|_| fit.shape.len() > 1)?;
-    let days: &[&str] = if fit.shape.len() > of_day {
-        &DAYS
-    } else {
-        &["Any day"]
-    };
-    let mut table = plain_table();
-    table.set_header(["From"].iter().chain(days));
-    for slot in 0..of_day {
-        let factors = fit.shape.iter().skip(slot).step_by(of_day);
-        let cells = factors.map(|factor| format!("{:.2}", factor.estimate));
-        let time = format!("{:02}:00", slot * fit.shape_step_hours);
-        table.add_row([time].into_iter().chain(cells));
-    }
-    Some(format!("Demand as a multiple of the mean\n{table}"))
-}
-
-fn peak_table(fit: &DemandFit) -> Option<String> {
-    let count = fit.one_off_peaks.len();
-    let mut table = plain_table();
-    table.set_header([
-        "Start",
-        "Length",
-        "Highest",
-        "Times the usual",
-        "Times today's peak",
-    ]);
-    for peak in fit.one_off_peaks.iter().take(LISTED_PEAKS) {
-        let [factor, times] = [peak.factor, peak.times_peak].map(|one| format!("{one:.1}"));
-        let (length, highest) = (round_length(peak.length_s), rate(peak.highest_per_s));
-        table.add_row([peak.start.clone(), length, highest, factor, times]);
-    }
-    (count > 0).then(|| format!("One-off peaks ({count}), the highest first\n{table}"))
 }
 
 /// One row for each estimate.

@@ -1,19 +1,18 @@
 //! The result of `gate` in words: the sentences and cells that the summary, the details, Markdown
 //! and JUnit share.
 
-use super::layout::{WIDTH, fit, folded, plain_table};
+use super::decision::sentences;
 use super::numbers::trimmed_percent;
-use super::{assumptions, digits, forecast, target};
+use super::{digits, forecast, target};
 use crate::analysis::gate::result::{
     GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateVerdict,
 };
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
-use crate::report::escape;
+use crate::report::document::{Details, Document};
 use crate::report::files::junit::{self, Case, Outcome};
 use crate::sort::Sort;
-use std::fmt;
 
 /// Stands for a figure that does not exist.
 const NONE: &str = "-";
@@ -28,34 +27,31 @@ impl GateReport {
     /// A short summary for a pull request, in Markdown.
     pub fn markdown(&self, wording: Wording) -> String {
         let words = Words::new(self, wording);
-        let line = |text: &Diagnostic| escape::markdown_cell(&words.text(text));
-        let mut blocks = vec![format!("### {}", line(&words.headline()))];
-        let findings = words.ranked().into_iter();
-        let findings = findings.filter(|check| check.verdict == self.verdict);
-        let findings = findings.filter(|_| self.verdict != GateVerdict::Pass);
-        let sentences = findings.map(|check| words.sentence(check));
-        let sentences = Vec::from_iter(sentences.chain(words.advice()));
-        let items = |all: &[Diagnostic]| {
-            let items = all.iter().map(|one| format!("- {}.", line(one)));
-            items.collect::<Vec<_>>().join("\n")
-        };
-        blocks.push(items(&sentences));
+        let mut document = Document::new(wording);
+        document.heading(words.headline());
+        let findings = words
+            .ranked()
+            .into_iter()
+            .filter(|check| check.verdict == self.verdict && self.verdict != GateVerdict::Pass);
+        for finding in findings
+            .map(|check| words.sentence(check))
+            .chain(words.advice())
+        {
+            document.list_item(sentences(&[finding], wording));
+        }
         let (header, rows) = words.table(false);
-        let rule = format!("|{}\n", " --- |".repeat(header.len()));
-        let rows: String = rows.iter().map(escape::table_row).collect();
-        blocks.push(
-            (escape::table_row(header) + &rule + &rows)
-                .trim_end()
-                .to_owned(),
-        );
-        let cautions = words.cautions().into_iter();
-        let cautions = cautions.map(|one| message("summary-caution").value("text", one));
-        blocks.push(items(&Vec::from_iter(cautions)));
-        let legend = [words.subject()].into_iter().chain(words.legend());
-        let legend = Vec::from_iter(legend.map(|one| line(&one) + "."));
-        blocks.push(legend.join(" "));
-        blocks.retain(|block| !block.is_empty());
-        blocks.join("\n\n") + "\n"
+        document.table(header, rows);
+        for caution in words.cautions() {
+            document.list_item(sentences(
+                &[message("summary-caution").value("text", caution)],
+                wording,
+            ));
+        }
+        document.line(sentences(
+            &[vec![words.subject()], words.legend()].concat(),
+            wording,
+        ));
+        document.markdown()
     }
 
     /// JUnit XML with a test case for each check. An undecided check is an error there, because CI
@@ -91,34 +87,25 @@ impl GateReport {
 
     /// All checks with their intervals, and all remarks.
     pub fn details(&self, wording: Wording) -> String {
-        let words = Words::new(self, wording);
-        let line = |text: Diagnostic| format!("{}.\n", escape::terminal(&words.text(&text)));
-        let cells = |row: Vec<String>| {
-            Vec::from_iter(row.iter().map(|cell| escape::terminal(cell).into_owned()))
-        };
-        let (header, rows) = words.table(true);
-        let mut table = plain_table();
-        table.set_header(cells(header));
-        table.add_rows(rows.into_iter().map(cells));
-        fit(&mut table, WIDTH);
-        let head: String = [words.headline(), words.subject()].map(line).concat();
-        let sentences = words
-            .ranked()
-            .into_iter()
-            .map(|check| words.sentence(check));
-        let foot = (sentences.chain(words.advice()).chain(words.legend()))
-            .chain([words.budget()])
-            .chain(self.diagnostics.iter().cloned());
-        let foot: String = foot.map(line).collect();
-        format!("{}{}\n{}", folded(&head), table.trim_fmt(), folded(&foot))
+        Document::of(self, wording).terminal()
     }
 }
 
-/// The text that the command line prints with all details.
-impl fmt::Display for GateReport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.details(Wording::NEUTRAL))?;
-        f.write_str(&assumptions::details(&self.assumed, Wording::NEUTRAL))
+impl Details for GateReport {
+    fn add_to(&self, document: &mut Document) {
+        let words = Words::new(self, document.wording());
+        document.sentences([words.headline(), words.subject()]);
+        let (header, rows) = words.table(true);
+        document.table(header, rows);
+        document.sentences(
+            words
+                .ranked()
+                .into_iter()
+                .map(|check| words.sentence(check)),
+        );
+        document.sentences(words.advice().into_iter().chain(words.legend()));
+        document.sentence(words.budget());
+        document.sentences(self.diagnostics.clone());
     }
 }
 
@@ -127,17 +114,16 @@ const SUITE: &str = "quorate gate";
 /// The Markdown and the JUnit XML of a gate that could not run.
 #[cfg(feature = "terminal")]
 pub fn of_error(reason: &str, wording: Wording) -> (String, String) {
-    let title = message("gate-error").text(wording);
-    let detail = message("gate-error-reason").value("reason", reason);
-    let detail = escape::markdown_cell(&detail.text(wording));
+    let mut document = Document::new(wording);
+    document.heading(message("gate-error"));
+    document.line(message("gate-error-reason").value("reason", reason));
     let case = Case {
         class: "quorate".to_owned(),
         name: "gate".to_owned(),
         outcome: Outcome::Error("error".to_owned()),
         lines: vec![reason.to_owned()],
     };
-    let markdown = format!("### {title}\n\n{detail}\n");
-    (markdown, junit::suite(SUITE, &[case], &[]))
+    (document.markdown(), junit::suite(SUITE, &[case], &[]))
 }
 
 /// A duration as it is typed in an option, rounded up to a whole number of its unit.

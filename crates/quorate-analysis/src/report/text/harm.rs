@@ -1,12 +1,10 @@
 //! The harm that `quorate explore` found, and the extent of its search, as text.
 
-use super::explore::{fold, human};
 use crate::analysis::explore::harm::{
     FaultCoverage, FullExploration, HarmFinding, HarmKind, HarmSearch,
 };
 use crate::diagnostic::{Diagnostic, Wording, message};
-#[cfg(feature = "terminal")]
-use crate::report::escape::table_row;
+use crate::report::document::{Details, Document};
 use std::fmt;
 
 /// One finding, whose subjects have these display names.
@@ -94,59 +92,43 @@ pub fn scripts(found: &FullExploration) -> impl Iterator<Item = (String, &HarmFi
         })
 }
 
-fn remarks(found: &FullExploration, wording: Wording) -> String {
-    let nodes = found.exploration.nodes.len();
-    let sentences = found.harm.iter().flat_map(|harm| {
-        (no_lost_writes(harm).into_iter()).chain(extent(harm, nodes, &<[String]>::to_vec))
-    });
-    sentences.map(|one| one.text(wording) + ".\n").collect()
-}
-
-/// A finding with its number of similar cases and its simulation run.
-fn in_full(one: &HarmFinding) -> String {
-    let mut text = finding(one, std::slice::from_ref(&one.subject)).to_string();
-    if one.similar > 0 {
-        text += &format!(" (and {} similar)", one.similar);
+impl Details for FullExploration {
+    fn add_to(&self, document: &mut Document) {
+        self.exploration.add_to(document);
+        let Some(harm) = &self.harm else {
+            return;
+        };
+        let wording = document.wording();
+        document.heading(message("details-harm-title"));
+        for (file, case) in scripts(self) {
+            let mut text = finding(case, std::slice::from_ref(&case.subject));
+            if case.similar > 0 {
+                text = message("details-harm-similar")
+                    .value("text", text)
+                    .value("count", case.similar);
+            }
+            if case.replication > 0 {
+                text = message("details-harm-timing")
+                    .value("text", text)
+                    .value("count", case.replication + 1);
+            }
+            document.line(format!("[{file}] {}", text.text(wording)));
+        }
+        document.sentences(no_lost_writes(harm));
+        document.sentences(extent(
+            harm,
+            self.exploration.nodes.len(),
+            &<[String]>::to_vec,
+        ));
     }
-    if one.replication > 0 {
-        text += &format!(
-            " (depends on timing: replay it {} times)",
-            one.replication + 1
-        );
-    }
-    text
-}
-
-/// All findings, then the extent of the search.
-pub fn details(found: &FullExploration, wording: Wording) -> String {
-    if found.harm.is_none() {
-        return String::new();
-    }
-    let mut text = String::from("harm from other faults, without operators:\n");
-    for (file, one) in scripts(found) {
-        text += &format!("[{file}] {}\n", in_full(one));
-    }
-    fold(&(text + &remarks(found, wording)))
-}
-
-/// [`details`] for documents.
-#[cfg(feature = "terminal")]
-pub fn markdown(found: &FullExploration, wording: Wording) -> String {
-    let rows = scripts(found).map(|(file, one)| table_row(vec![in_full(one), file]));
-    let mut text: String = rows.collect();
-    if !text.is_empty() {
-        text.insert_str(0, "\n| harm | script |\n| --- | --- |\n");
-    }
-    if found.harm.is_some() {
-        text += &format!("\n{}", remarks(found, wording));
-    }
-    text
 }
 
 impl fmt::Display for FullExploration {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human(&self.exploration))?;
-        f.write_str(&details(self, Wording::NEUTRAL))?;
-        write!(f, "{}", self.exploration.assumed)
+        f.write_str(
+            &Document::of(self, Wording::NEUTRAL)
+                .with(&self.exploration.assumed)
+                .terminal(),
+        )
     }
 }

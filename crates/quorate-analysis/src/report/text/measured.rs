@@ -3,6 +3,7 @@
 use super::summary;
 use crate::analysis::measured::MeasuredReplay;
 use crate::diagnostic::Wording;
+use crate::report::document::Document;
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
 use std::fmt;
@@ -10,7 +11,11 @@ use std::fmt;
 impl fmt::Display for MeasuredReplay {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let details = summary::measured::details(self, &self.service, Wording::NEUTRAL);
-        write!(f, "{details}{}", self.assumed)
+        f.write_str(
+            &Document::of(&details, Wording::NEUTRAL)
+                .with(&self.assumed)
+                .terminal(),
+        )
     }
 }
 

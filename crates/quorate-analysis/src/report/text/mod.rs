@@ -5,12 +5,11 @@ pub mod assumptions;
 #[cfg(feature = "history")]
 #[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub mod backtest;
-mod by_cause;
 pub mod capacity;
 pub mod claims;
 pub mod comparison;
-pub mod data_loss;
 pub mod decision;
+pub mod details;
 #[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub mod digits;
 mod disaster;
@@ -23,7 +22,6 @@ pub mod fit;
 pub mod fit_demand;
 #[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub mod forecast;
-pub mod forecast_table;
 pub mod gate;
 pub mod harm;
 pub mod layout;
@@ -32,19 +30,16 @@ pub mod load;
 pub mod measured;
 pub mod numbers;
 pub mod plan;
-pub mod planned;
 pub mod protocols;
 pub(crate) mod recovery;
 pub mod replay;
 pub mod replay_load;
 pub(crate) mod risks;
-pub mod sentence;
 pub mod slo;
 pub mod solve_for;
 pub mod summary;
 #[cfg(feature = "studies")]
 pub mod survey;
 pub mod sweep;
-pub mod table;
 pub mod target;
 pub mod verify;

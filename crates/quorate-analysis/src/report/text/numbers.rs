@@ -4,6 +4,7 @@
 pub(crate) use crate::diagnostic::numbers::percent_up;
 use crate::diagnostic::numbers::{ALLOWANCE, LEAST, missing_units, unit_for};
 pub use crate::diagnostic::numbers::{grouped, length, percent, significant};
+use crate::diagnostic::{Diagnostic, message};
 use crate::estimate::{Estimate, Quantiles};
 
 /// A value and its interval, as two short lines.
@@ -157,11 +158,7 @@ pub fn signed_duration(seconds: &Estimate) -> TwoLines {
         0.0 => unit_for(widest),
         difference => unit_for(difference.abs()),
     };
-    let one = |value: f64| {
-        let value = told(value);
-        let sign = if value > 0.0 { "+" } else { "" };
-        format!("{sign}{}", significant(value / unit, 3))
-    };
+    let one = |value: f64| signed(told(value) / unit);
     (
         format!("{} {name}", one(seconds.estimate)),
         format!(
@@ -191,13 +188,50 @@ pub fn counted(count: usize, thing: &str) -> String {
     format!("{} {thing}{ending}", grouped(count as u64))
 }
 
+/// A share in percent with its interval.
+pub(crate) fn share(share: &Estimate) -> TwoLines {
+    let [value, low, high] =
+        [share.estimate, share.low, share.high].map(|share| percent(share.max(0.0)));
+    (value, format!("{low}..{high}"))
+}
+
+/// A share of failed requests in percent, or its upper bound if none was seen.
+pub(crate) fn failed_share(share: &Estimate) -> String {
+    match share.estimate {
+        0.0 => format!("< {}", percent(share.high)),
+        // Such a share is the tail of a formula, and was not observed.
+        share if share < 1e-9 => "< 0.0000001%".to_owned(),
+        share => percent(share),
+    }
+}
+
+/// A difference of two shares with its interval, in percent.
+pub(crate) fn signed_percent(share: &Estimate) -> TwoLines {
+    let [value, low, high] =
+        [share.estimate, share.low, share.high].map(|share| signed(100.0 * share));
+    (format!("{value}%"), format!("{low}..{high}"))
+}
+
+fn signed(value: f64) -> String {
+    format!(
+        "{}{}",
+        if value > 0.0 { "+" } else { "" },
+        significant(value, 3)
+    )
+}
+
+/// The length of a simulation run: `10 years`, `24 h`.
+pub(crate) fn horizon(years: f64) -> Diagnostic {
+    if years >= 1.0 {
+        message("details-years").value("count", years.round())
+    } else {
+        message("details-time").value("time", years * crate::automaton::Nanos::SECONDS_PER_YEAR)
+    }
+}
+
 /// Years in words: `10 years`, `24 h`.
 pub fn years(years: f64) -> String {
-    if years >= 1.0 {
-        counted(years.round() as usize, "year")
-    } else {
-        length(years * crate::automaton::Nanos::SECONDS_PER_YEAR)
-    }
+    horizon(years).to_string()
 }
 
 #[cfg(test)]

@@ -3,10 +3,9 @@
 mod capacity;
 mod forecasts;
 mod prices;
-mod table;
+pub(super) mod shortlist;
 
 pub use super::target::Meaning;
-pub use table::{human_worded, markdown_worded};
 
 use super::target::{self, LatencyGoal};
 use crate::analysis::assumptions::Assumed;
@@ -15,7 +14,7 @@ use crate::analysis::plan::probability::CentralRun;
 use crate::analysis::plan::{Assessed, NEGLIGIBLE, Planned, TargetKind, Targets, Unknown};
 use crate::analysis::planning_year::BusiestDay;
 use crate::analysis::uncertain::TargetForecast;
-use crate::diagnostic::{Diagnosed, Diagnostic, Wording};
+use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::estimate::Estimate;
 use crate::experiment::loss_scope::LossScope;
 use crate::experiment::lost::Lost;
@@ -31,11 +30,10 @@ use crate::runner::saved::{self, Word};
 use crate::scenario::advice::assignments;
 use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::sync::Arc;
 
 /// The code of the note that `why_service` holds instead of `notes`.
-const DEFAULT_SERVICE: &str = "plan-default-service";
+pub(crate) const DEFAULT_SERVICE: &str = "plan-default-service";
 /// The code of the warning that repeats the `unknown` entries of undecided designs.
 const TARGET_UNKNOWN: &str = "plan-target-unknown";
 
@@ -215,7 +213,7 @@ pub struct DesignReport {
     pub pareto: bool,
     /// The targets that it does not meet, without reasons.
     #[serde(skip)]
-    brief_misses: Vec<String>,
+    pub(super) brief_misses: Vec<String>,
     /// The targets that it is known to miss.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[serde(default)]
@@ -249,7 +247,7 @@ impl Verdict {
         }
     }
 
-    fn word(self) -> &'static str {
+    pub(crate) fn word(self) -> &'static str {
         match self {
             Verdict::Met => "met",
             Verdict::Missed => "missed",
@@ -385,7 +383,7 @@ impl PlanReport {
 
     /// The designs worth comparing, the cheapest first.
     pub(crate) fn shown(&self) -> Vec<&DesignReport> {
-        table::shown(self)
+        shortlist::of(self)
     }
 
     fn find_failure(&self) -> Option<Diagnostic> {
@@ -399,7 +397,7 @@ impl PlanReport {
 }
 
 /// Says why a target could not be evaluated.
-fn warning_of(unknown: &Unknown) -> Diagnostic {
+pub(crate) fn warning_of(unknown: &Unknown) -> Diagnostic {
     Diagnostic::warning(TARGET_UNKNOWN)
         .value("target", unknown.target.to_string())
         .value("reason", &unknown.diagnostic)
@@ -420,13 +418,6 @@ impl Diagnosed for PlanReport {
         !diagnostic.is_about_input()
             && !diagnostic.is(DEFAULT_SERVICE)
             && !diagnostic.is(TARGET_UNKNOWN)
-    }
-}
-
-impl fmt::Display for PlanReport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human_worded(self, Wording::NEUTRAL))?;
-        write!(f, "{}", self.assumed)
     }
 }
 

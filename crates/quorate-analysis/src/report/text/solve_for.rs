@@ -1,4 +1,4 @@
-//! The value that just reaches a target: for people, as a table, and as JSON.
+//! The result of `solve-for`, which is the value that just reaches a target, and its CSV.
 
 use crate::analysis::assumptions::Assumed;
 use crate::analysis::latency_target::{self, Missed};
@@ -6,13 +6,11 @@ use crate::analysis::plan::TargetKind;
 use crate::analysis::solve_for::answer::{Answer, Trial};
 use crate::analysis::solve_for::demand::HighestDemand;
 use crate::analysis::solve_for::{Solved, Tried, meets};
-use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed, message};
 use crate::estimate::Estimate;
-use crate::report::escape::{csv_cell, markdown_cell};
+use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
-use crate::report::text::layout::{folded, plain_table};
 use crate::report::text::target::{self, LatencyGoal, Meaning};
 use crate::report::text::{digits, numbers};
 use crate::runner::description::Description;
@@ -22,7 +20,7 @@ use crate::scenario::advice::assignments;
 use crate::sort::Sort;
 use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
-use std::fmt::{self, Write};
+use std::fmt::Write;
 
 /// What was asked, and how it was answered.
 pub struct About<'a> {
@@ -338,13 +336,6 @@ impl SolveForReport {
     }
 }
 
-impl fmt::Display for SolveForReport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human(self))?;
-        write!(f, "{}", self.assumed)
-    }
-}
-
 impl TriedReport {
     /// The unavailability that the target is about.
     pub(crate) fn judged(&self) -> Estimate {
@@ -443,108 +434,6 @@ fn why_not(solved: &Solved, about: &About<'_>) -> Diagnostic {
     reason.service(about.service).value("what", about.what)
 }
 
-/// The answer in a sentence, and what was tried.
-pub fn human(report: &SolveForReport) -> String {
-    let mut text = folded(&lead(report));
-    let mut table = plain_table();
-    let first = match report.is_count() {
-        true => report.what.clone(),
-        false => format!("factor on {}", report.what),
-    };
-    let mut header = Vec::from(match report.target_means {
-        Meaning::Time => [first.as_str(), "availability", "downtime/year"],
-        Meaning::Requests => [first.as_str(), "request availability", "time availability"],
-    });
-    header.extend(report.latency.map(|_| "requests in time"));
-    table.set_header(header);
-    for (tried, missed) in report.trials() {
-        let time = numbers::one_line(numbers::availability(&tried.unavailability));
-        let seconds = tried.unavailability.scaled(Nanos::SECONDS_PER_YEAR);
-        let value = match (report.is_count(), report.turned.len()) {
-            (true, 1) => tried.at.to_string(),
-            (true, _) if tried.set.is_empty() => "unchanged".to_owned(),
-            (true, _) => tried.set.join("\n"),
-            (false, _) => numbers::significant(tried.at, 3),
-        };
-        let cells = match &tried.failed_share {
-            Some(failed) => [
-                value,
-                numbers::one_line(numbers::availability(failed)),
-                time,
-            ],
-            None => [value, time, numbers::one_line(numbers::duration(&seconds))],
-        };
-        let in_time = missed.map(|missed| numbers::availability(&missed).0);
-        table.add_row(Vec::from_iter(cells.into_iter().chain(in_time)));
-    }
-    for column in table.column_iter_mut() {
-        column.set_padding((0, 2));
-    }
-    let _ = writeln!(text, "{table}");
-    for note in &report.notes {
-        text.push_str(&folded(&format!("Note: {}.", note.trim_end_matches('.'))));
-    }
-    if report.interrupted {
-        text.push_str("interrupted: the search is incomplete\n");
-    }
-    text
-}
-
-fn asked(report: &SolveForReport) -> String {
-    let target = target::sentence(
-        &report.service,
-        (report.target, report.target_means),
-        report.latency,
-    );
-    format!("{}: {target}.", report.scenario)
-}
-
-fn lead(report: &SolveForReport) -> String {
-    let (asked, what) = (asked(report), &report.what);
-    let Some(at) = report.at else {
-        return format!("{asked} No break-even value of {what} was found.\n");
-    };
-    let mut text = format!("{asked} It is met with:\n");
-    for one in &report.turned {
-        if let Some(then) = &one.then {
-            let _ = writeln!(text, "  {} = {then} (now {})", one.path, one.now);
-        }
-    }
-    let reached = |down: &Estimate| target::availability(down, report.target);
-    let _ = match (&report.failed_share, &report.unavailability) {
-        (Some(failed), Some(down)) => writeln!(
-            text,
-            "That gives {} of requests, and {} of the time.",
-            reached(failed),
-            numbers::availability(down).0
-        ),
-        (_, Some(down)) => writeln!(text, "That gives {}.", reached(down)),
-        (_, None) => Ok(()),
-    };
-    if let Some((goal, missed)) = report.latency.zip(report.missed_share) {
-        let in_time = target::availability(&missed, goal.objective.share);
-        let _ = writeln!(text, "{in_time} of requests succeed in time.");
-    }
-    if let Some(demand) = &report.demand {
-        let _ = writeln!(text, "The highest demand is {}.", demand_in_words(demand));
-        text.extend(demand.days.map(|days| {
-            format!(
-                "{}.\n",
-                when_reached(days, None, report.series_end.as_deref())
-            )
-        }));
-    }
-    if !report.is_count() {
-        let [at, low, high] = [at.estimate, at.low, at.high].map(|x| numbers::significant(x, 3));
-        let _ = writeln!(
-            text,
-            "The break-even point is {at} times the current value (confidence interval {low} to \
-             {high}); the answer lies on its safe side."
-        );
-    }
-    text
-}
-
 /// A row for each value that was tried.
 pub fn csv(report: &SolveForReport) -> String {
     let mut header = vec![
@@ -569,24 +458,4 @@ pub fn csv(report: &SolveForReport) -> String {
         rows.add(row);
     }
     rows.text()
-}
-
-/// The settings that reach the target, for documents.
-pub fn markdown(report: &SolveForReport) -> String {
-    let mut text =
-        String::from("| setting | current value | required value |\n| --- | --- | --- |\n");
-    for one in &report.turned {
-        let then = one.then.as_deref().unwrap_or("not reached");
-        let cells = [&one.path, &one.now, then].map(markdown_cell);
-        let _ = writeln!(text, "| {} |", cells.join(" | "));
-    }
-    let demand =
-        (report.demand).map(|one| format!("The highest demand is {}.", demand_in_words(&one)));
-    for line in std::iter::once(&asked(report))
-        .chain(&demand)
-        .chain(&report.notes)
-    {
-        let _ = writeln!(text, "\n{}", markdown_cell(line));
-    }
-    text
 }

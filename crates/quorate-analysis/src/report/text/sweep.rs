@@ -1,137 +1,14 @@
-//! A sweep for people: one line for each point and service.
+//! The measures and varied values of a sweep, as people read them.
 
 use crate::estimate::Estimate;
-use crate::report::escape::table_row;
-use crate::report::files::sweep::{Columns, Row};
-use crate::report::text::layout;
+use crate::report::files::sweep::Row;
 use crate::report::text::numbers;
+use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::study::is_time;
-use comfy_table::{CellAlignment, ColumnConstraint, Width};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Longer paths are broken at their dots, longer values are cut where they are alike.
+/// Longer values are shortened, so that a few of them fit beside the results.
 const LONGEST: usize = 24;
-/// Columns after the swept values.
-const FOUND: [&str; 5] = ["service", "nines", "interval", "downtime/year", "interval"];
-/// The widest table that is printed.
-const WIDTH: u16 = 100;
-
-/// What was computed, and how, from one of the rows.
-pub fn title(row: &Row, done: usize, of: usize) -> String {
-    let number = |name: &str| row.made(name).parse::<f64>().unwrap_or(f64::NAN);
-    let points = match done == of {
-        true => numbers::counted(of, "point"),
-        false => format!("{done} of {of} points"),
-    };
-    let (scenario, seed) = (row.scenario(), row.made("seed"));
-    match (row.made("engine"), row.made("replications")) {
-        ("solve", _) => return format!("{scenario}: {points}, each solved"),
-        ("replay", times) => {
-            return format!("{scenario}: {points}, each replayed {times} times, seed {seed}");
-        }
-        _ => {}
-    }
-    format!(
-        "{}: {points}, each with {} of {}, seed {}, {} confidence intervals",
-        row.scenario(),
-        match row.made("rel_err") {
-            "" => numbers::counted(number("replications") as usize, "simulation run"),
-            _ => "as many runs as needed".to_owned(),
-        },
-        numbers::years(number("horizon_years")),
-        row.made("seed"),
-        numbers::percent(number("confidence")),
-    )
-}
-
-/// The rows under each other.
-pub fn human(title: &str, columns: &Columns, rows: &[&Row]) -> String {
-    let wide = laid_out(columns, rows, false);
-    let fits = wide.find('\n').is_none_or(|border| border <= WIDTH.into());
-    let table = if fits {
-        wide
-    } else {
-        laid_out(columns, rows, true)
-    };
-    format!("{}{table}\n", layout::folded(title))
-}
-
-/// `is_narrow` puts each interval below its figure, and lets values break after `=`.
-fn laid_out(columns: &Columns, rows: &[&Row], is_narrow: bool) -> String {
-    let swept = columns.paths().len();
-    let arranged = |mut cells: Vec<String>| {
-        if is_narrow {
-            let figures = cells.split_off(swept + 1);
-            cells.extend(figures.chunks(2).map(|pair| pair.join("\n")));
-        }
-        cells
-    };
-    let mut table = layout::plain_table();
-    let paths = columns.paths().iter().map(|path| broken(path));
-    table.set_header(arranged(paths.chain(heads(columns)).collect()));
-    let shown = shown(columns, rows);
-    for row in rows {
-        table.add_row(arranged(cells(columns, row, |column, value| {
-            let value = &shown[column][value];
-            value.replace('=', if is_narrow { "= " } else { "=" })
-        })));
-    }
-    // Numbers stay whole; values share what is left.
-    let share = (52 / swept.max(1)).clamp(6, LONGEST) as u16;
-    table.set_constraints(
-        std::iter::repeat_n(ColumnConstraint::UpperBoundary(Width::Fixed(share)), swept)
-            .chain([ColumnConstraint::UpperBoundary(Width::Fixed(20))])
-            .chain([ColumnConstraint::ContentWidth; 4]),
-    );
-    for (index, column) in table.column_iter_mut().enumerate() {
-        column.set_padding((0, 2));
-        if index != swept {
-            column.set_cell_alignment(CellAlignment::Right);
-        }
-    }
-    if let Some(last) = table.column_iter_mut().last() {
-        last.set_padding((0, 0));
-    }
-    layout::fit(&mut table, WIDTH);
-    table.to_string()
-}
-
-/// The rows as a Markdown table.
-pub fn markdown(columns: &Columns, rows: &[&Row]) -> String {
-    let mut text = String::new();
-    let header: Vec<String> = columns
-        .paths()
-        .iter()
-        .cloned()
-        .chain(heads(columns))
-        .collect();
-    let mut line = |cells: &[String]| text += &table_row(cells);
-    line(&header);
-    line(&vec!["---".to_owned(); header.len()]);
-    let whole = |_, value: &str| value.to_owned();
-    rows.iter()
-        .for_each(|row| line(&cells(columns, row, whole)));
-    text
-}
-
-/// The measures that stand in place of nines and downtime, where a study has not kept these.
-fn other_measures(columns: &Columns) -> Option<&[&'static str]> {
-    let all = columns.measures();
-    let is_usual = all.contains(&"unavailability") && all.contains(&"downtime_s_per_year");
-    (!is_usual).then(|| &all[..all.len().min(2)])
-}
-
-fn heads(columns: &Columns) -> Vec<String> {
-    let Some(measures) = other_measures(columns) else {
-        return FOUND.map(str::to_owned).into();
-    };
-    let pairs = measures.iter().flat_map(|name| [*name, "interval"]);
-    ["service"]
-        .into_iter()
-        .chain(pairs)
-        .map(str::to_owned)
-        .collect()
-}
 
 /// A measure of a study and its interval, as people read them.
 pub fn measured(measure: &str, found: &Estimate) -> (String, String) {
@@ -143,48 +20,6 @@ pub fn measured(measure: &str, found: &Estimate) -> (String, String) {
         }
         _ if is_time(measure) => numbers::duration(found),
         _ => numbers::plain(found),
-    }
-}
-
-/// The cells of a row; `value` says how a swept value is shown in its column.
-fn cells(columns: &Columns, row: &Row, value: impl Fn(usize, &str) -> String) -> Vec<String> {
-    let found = match other_measures(columns) {
-        None => vec![
-            numbers::nines(&row.headline("unavailability")),
-            numbers::duration(&row.headline("downtime_s_per_year")),
-        ],
-        Some(all) => all
-            .iter()
-            .map(|name| measured(name, &row.headline(name)))
-            .collect(),
-    };
-    row.values()
-        .enumerate()
-        .map(|(column, text)| value(column, text))
-        .chain([row.service().to_owned()])
-        .chain(found.into_iter().flat_map(<[String; 2]>::from))
-        .collect()
-}
-
-/// For each column how its values are shown.
-fn shown<'r>(columns: &Columns, rows: &[&'r Row]) -> Vec<BTreeMap<&'r str, String>> {
-    let of = |column| {
-        let values = rows.iter().filter_map(|row| row.values().nth(column));
-        let values: BTreeSet<&str> = values.collect();
-        told_apart(&values.into_iter().collect::<Vec<_>>())
-    };
-    (0..columns.paths().len()).map(of).collect()
-}
-
-/// A long path over several lines, each as long as it may be.
-fn broken(path: &str) -> String {
-    if path.chars().count() <= LONGEST / 2 {
-        return path.to_owned();
-    }
-    let last = path.rfind('.').map_or(0, |at| at + 1);
-    match last {
-        0 => path.to_owned(),
-        at => format!("{}\n{}", &path[..at], &path[at..]),
     }
 }
 
@@ -236,6 +71,16 @@ fn clipped(value: &str) -> String {
     match value.chars().count() > LONGEST {
         true => value.chars().take(LONGEST - 1).chain(['…']).collect(),
         false => value.to_owned(),
+    }
+}
+
+impl Row {
+    /// The share of failed requests, where it is clearly more than downtime explains.
+    #[doc(hidden)]
+    pub fn failures_beyond_downtime(&self) -> Option<Estimate> {
+        let failed = self.headline("request_availability").complement();
+        ServiceOutcome::exceeds_downtime(&failed, &self.headline("unavailability"))
+            .then_some(failed)
     }
 }
 

@@ -27,13 +27,6 @@ impl Meaning {
             false => Meaning::Time,
         }
     }
-
-    pub(crate) fn name(self) -> &'static str {
-        match self {
-            Meaning::Time => "time availability",
-            Meaning::Requests => "request availability",
-        }
-    }
 }
 
 /// The latency objective among the targets of a search.
@@ -78,21 +71,6 @@ pub(crate) fn latency(seconds: Option<f64>) -> String {
     }
 }
 
-/// E.g. `target for api: 99.99% request availability`.
-pub(crate) fn sentence(
-    service: &str,
-    (target, means): (f64, Meaning),
-    latency: Option<LatencyGoal>,
-) -> String {
-    let availability = format!("{}% {}", numbers::trimmed_percent(target), means.name());
-    let targets = match latency {
-        None => availability,
-        Some(goal) if goal.is_only_target => goal.objective.phrase().to_string(),
-        Some(goal) => format!("{availability} and {}", goal.objective.phrase()),
-    };
-    format!("target for {service}: {targets}")
-}
-
 /// An availability that meets a target, with enough digits to show that.
 pub(crate) fn availability(down: &Estimate, target: f64) -> String {
     let (value, interval) = numbers::availability(down);
@@ -111,13 +89,6 @@ pub(crate) fn not_below(shown: String, down: &Estimate, target: f64) -> String {
     }
     let decimals = target.split_once('.').map_or(0, |(_, digits)| digits.len());
     format!("{}%", numbers::percent_up(down.estimate, decimals))
-}
-
-/// An availability with its interval below it, for a table.
-pub(crate) fn two_lines(down: Option<Estimate>) -> String {
-    down.map_or("-".to_owned(), |down| {
-        numbers::one_line(numbers::availability(&down)).replace(" (", "\n(")
-    })
 }
 
 /// The estimate and the ends of its interval, for CSV.

@@ -6,7 +6,7 @@ use crate::analysis::decision::Decision;
 use crate::diagnostic::message;
 use crate::report::page::sheet::{Cell, List, Panel, Sheet, Table, Tone};
 use crate::report::page::uncertain;
-use crate::report::text::decision::{Document, Row, Weight, name};
+use crate::report::text::decision::{DecisionText, Row, Weight, name};
 use crate::report::text::summary::compare::{self, Compared};
 
 /// Rows of the table that fit on the first page.
@@ -52,7 +52,7 @@ pub fn add_verdict(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>
 
 pub fn table(page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) -> Table {
     let words = page.words;
-    let document = Document::of(decision, words.0);
+    let document = DecisionText::of(decision, words.0);
     let shown = &designs.shown;
     let line = |title: &str, cells: &[String]| {
         let tone = |design| {
@@ -103,7 +103,7 @@ pub fn table(page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) ->
 
 /// Downtime, failover time, load and cost as bars, with the texts of the table.
 pub fn panels(page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) -> Vec<Panel> {
-    let rows = Document::of(decision, page.words.0).rows;
+    let rows = DecisionText::of(decision, page.words.0).rows;
     let drawn = rows.into_iter().filter_map(|row| {
         let length = row.length?;
         let texts = if row.narrow.is_empty() {

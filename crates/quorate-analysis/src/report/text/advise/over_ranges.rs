@@ -1,12 +1,11 @@
 //! What changes do over the ranges of the inputs, in words.
 
-use super::{AdviceReport, MINUTES, Meaning};
+use super::{MINUTES, Meaning};
 use crate::analysis::advise::over_ranges::{ChangeForecast, Helps, SavingRange};
-use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::settings;
 use crate::report::text::digits::range;
 use crate::report::text::forecast::{self, Spread};
-use crate::report::text::layout::{self, plain_table};
 use crate::runner::forecast::{BreakEven, Forecast};
 
 /// A forecast as downtime per year, or as the share of requests that fail.
@@ -57,38 +56,4 @@ pub(crate) fn when_it_helps(effect: &ChangeForecast, language: Language) -> Diag
         "probability",
         forecast::probability(effect.probability_helps),
     )
-}
-
-pub(super) const HEADER: [&str; 3] = ["change", "saving (90% range)", "over the ranges"];
-
-/// A row for each change that has a forecast.
-pub(super) fn rows(report: &AdviceReport) -> Vec<Vec<String>> {
-    let rows = report.changes.iter().filter_map(|change| {
-        let effect = change.over_ranges.as_ref()?;
-        Some(vec![
-            change.id.clone(),
-            saving(
-                effect.saved_minutes_per_year,
-                report.ranked_by,
-                Language::English,
-            ),
-            when_it_helps(effect, Language::English).text(Wording::NEUTRAL),
-        ])
-    });
-    rows.collect()
-}
-
-/// Those rows as a table; empty without any.
-pub(super) fn table(report: &AdviceReport) -> String {
-    let rows = rows(report);
-    if rows.is_empty() {
-        return String::new();
-    }
-    let mut table = plain_table();
-    table.set_header(HEADER).add_rows(rows);
-    for column in table.column_iter_mut() {
-        column.set_padding((0, 1));
-    }
-    layout::fit(&mut table, 100);
-    format!("{table}\n")
 }

@@ -9,7 +9,6 @@ use crate::report::text::forecast::{self, Spread};
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::target::Meaning;
 use crate::runner::forecast::InputShare;
-use crate::runner::main_cause::whole_percent;
 
 /// Inputs after the first that a sentence names, at most.
 const OTHER_INPUTS: usize = 3;
@@ -101,34 +100,4 @@ fn alternative(one: &Alternative, language: Language) -> Diagnostic {
         .value("group", &one.group)
         .value("nodes", one.nodes)
         .value("effect", when_it_helps(&one.effect, language))
-}
-
-pub(super) const HEADER: [&str; 5] = [
-    "uncertain input",
-    "range",
-    "share of the\nuncertainty",
-    "result at\nits two ends",
-    "decision\nflips",
-];
-
-/// A row for each input that contributes to the range.
-pub(super) fn rows(explanation: &Explanation) -> Vec<Vec<String>> {
-    let Some(all) = &explanation.uncertainty else {
-        return Vec::new();
-    };
-    let row = |one: &InputShare| {
-        let ends = one.unavailability.map(match all.counts_requests() {
-            true => forecast::percent,
-            false => forecast::downtime,
-        });
-        let mut break_evens = all.decision.break_evens.iter();
-        let flips = break_evens.find(|found| found.input == one.input);
-        let flips = flips.map_or("-".to_owned(), |found| {
-            let side = if found.above { "above" } else { "below" };
-            format!("{side} {}", found.value)
-        });
-        let (range, share) = (one.between.join(" to "), whole_percent(one.share));
-        vec![one.input.clone(), range, share, ends.join(", "), flips]
-    };
-    all.inputs.iter().map(row).collect()
 }

@@ -1,6 +1,6 @@
 //! The forecasts in a plan: which designs get one, and how they are shown.
 
-use super::{DesignReport, Meaning, PlanReport, table};
+use super::{DesignReport, Meaning, PlanReport, shortlist};
 use crate::analysis::modification::group_sizes;
 use crate::analysis::plan::probability::CentralRun;
 use crate::analysis::uncertain::{Forecasted, TargetForecast};
@@ -15,7 +15,7 @@ impl PlanReport {
     /// ranges but no forecast. If any is slow to simulate, only the featured design.
     #[doc(hidden)]
     pub fn to_forecast(&self, scenario: &Scenario) -> Vec<(usize, Arc<CentralRun>)> {
-        let (shown, sizes) = (table::shown(self), group_sizes(scenario));
+        let (shown, sizes) = (shortlist::of(self), group_sizes(scenario));
         let is_slow = |one: &DesignReport| one.central.as_ref().is_some_and(|run| run.is_slow());
         let only = self.featured().filter(|_| self.designs.iter().any(is_slow));
         let is_wanted = |(_, one): &(usize, &DesignReport)| {

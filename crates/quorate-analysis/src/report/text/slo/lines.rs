@@ -61,7 +61,7 @@ impl Line<'_> {
     }
 }
 
-pub(super) fn all(report: &SloReport) -> Vec<Line<'_>> {
+pub(crate) fn all(report: &SloReport) -> Vec<Line<'_>> {
     let mut lines = Vec::new();
     for (service, objective) in &report.services {
         let forecast = report.forecast(service);

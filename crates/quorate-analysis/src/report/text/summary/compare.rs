@@ -9,7 +9,7 @@ use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::causes;
 use crate::report::ranking::ClaimStatus;
 use crate::report::text::decision::table::has_step_row;
-use crate::report::text::decision::{Document, Row, Standing, Weight, name, sentences};
+use crate::report::text::decision::{DecisionText, Row, Standing, Weight, name, sentences};
 use crate::report::text::layout::{all_services, listed};
 use crate::runner::RunOutcome;
 use crate::runner::main_service::MAIN;
@@ -165,7 +165,7 @@ pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
 pub fn brief(compared: &Compared<'_>, wording: Wording) -> Summary {
     let mut summary = of(compared, wording);
     if let Some((decision, table)) = compared.decision.zip(summary.table.as_ref()) {
-        let mut spare = Document::of(decision, wording).rows;
+        let mut spare = DecisionText::of(decision, wording).rows;
         // The verdict states the lost writes and the risks that decide.
         spare.retain(|row| row.weight > Weight::Plain || row.weight == Weight::Safety);
         spare.order_by_key(|row| (row.weight, !row.is_cost));
@@ -203,13 +203,13 @@ pub fn for_page(compared: &Compared<'_>, wording: Wording) -> Summary {
 fn with_table(
     compared: &Compared<'_>,
     wording: Wording,
-    table: fn(&Summary, &Document) -> SummaryTable,
+    table: fn(&Summary, &DecisionText) -> SummaryTable,
 ) -> Summary {
     let (designs, language) = (compared.designs, wording.language());
     let Some(decision) = compared.decision.filter(|_| designs.len() > 1) else {
         return super::run::of(&designs[0], wording);
     };
-    let document = Document::of(decision, wording);
+    let document = DecisionText::of(decision, wording);
     let mut summary = Summary::new(wording, MAX_LINES).with_brief_assumptions();
     let claims = compared.claims();
     if let Some((_, claim)) = claims.first().filter(|_| !decision.interrupted) {
@@ -282,7 +282,7 @@ fn indented(row: &Row, title: &str) -> Vec<String> {
     line(format!("{indent}{title}"), &row.cells)
 }
 
-fn whole_table(document: &Document) -> SummaryTable {
+fn whole_table(document: &DecisionText) -> SummaryTable {
     SummaryTable {
         header: line(document.service.clone(), &document.designs),
         rows: Vec::from_iter(document.rows.iter().map(|row| indented(row, &row.title))),
@@ -292,7 +292,7 @@ fn whole_table(document: &Document) -> SummaryTable {
 }
 
 /// A column for each design, with ever shorter titles until they fit; or else a row for each.
-fn fitted_table(summary: &Summary, document: &Document) -> SummaryTable {
+fn fitted_table(summary: &Summary, document: &DecisionText) -> SummaryTable {
     let names = design::shortened_together(&document.designs);
     let lines = |rows: &[&Row], is_brief: bool| {
         let titled = |row: &&Row| {

@@ -26,7 +26,7 @@ pub fn of(result: &MeasuredReplay, service: &str, wording: Wording) -> Summary {
 }
 
 /// Every row in the order of time, and every warning.
-pub fn details(result: &MeasuredReplay, service: &str, wording: Wording) -> String {
+pub fn details(result: &MeasuredReplay, service: &str, wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, usize::MAX);
     add_answer(&mut summary, result, service);
     let rows = Vec::from_iter(&result.comparison.rows);
@@ -34,7 +34,7 @@ pub fn details(result: &MeasuredReplay, service: &str, wording: Wording) -> Stri
     for warning in warnings(result) {
         summary.finding(&message("summary-caution").value("text", warning));
     }
-    summary.render(None, false)
+    summary
 }
 
 fn warnings(result: &MeasuredReplay) -> impl Iterator<Item = &Diagnostic> {

@@ -2,12 +2,13 @@
 
 use crate::analysis::assumptions::Assumed;
 use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::report::document::{Details, Document, terminal};
 use crate::report::escape;
 use crate::report::text::assumptions;
 use crate::report::text::decision::sentences;
-use crate::report::text::layout::{WIDTH, fit, folded};
+use crate::report::text::layout::folded;
 use anstyle::{AnsiColor, Style};
-use comfy_table::{CellAlignment, Table, TableStyle};
+use comfy_table::TableStyle;
 use serde::Serialize;
 
 /// Lines for cautions, including one for the count of those left out.
@@ -15,6 +16,7 @@ const CAUTION_LINES: usize = 3;
 const GRAVE_CAUTIONS: usize = 3;
 /// The height of a small terminal.
 const FIRST_LOOK_LINES: usize = 25;
+const COLUMN_GAP: u16 = 3;
 
 /// What a verdict means for the user. It chooses the colour, so the words must say the same.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -79,21 +81,9 @@ impl SummaryTable {
                 .map(|cell| escape::terminal(cell).into())
                 .collect()
         };
-        let mut table = Table::new();
-        table.load_style(TableStyle::new());
-        table.set_header(cells(&self.header));
-        let shown = SummaryTable::first_rows(count, kept);
-        table.add_rows(shown.map(|row| cells(&self.rows[row])));
-        let last = self.header.len().saturating_sub(1);
-        for (index, column) in table.column_iter_mut().enumerate() {
-            column.set_padding((0, if index == last { 0 } else { 3 }));
-            if self.numeric.contains(&index) {
-                column.set_cell_alignment(CellAlignment::Right);
-            }
-        }
-        fit(&mut table, WIDTH);
-        let lines = table.lines();
-        lines.map(|line| line.trim_end().to_owned()).collect()
+        let shown = SummaryTable::first_rows(count, kept).map(|row| &self.rows[row]);
+        let rows: Vec<_> = [&self.header].into_iter().chain(shown).map(cells).collect();
+        terminal::table_lines(&rows, TableStyle::new(), COLUMN_GAP, &self.numeric)
     }
 }
 
@@ -369,6 +359,19 @@ impl Summary {
             *last = format!("{last} {more}");
         }
         styled(yellow, &shown)
+    }
+}
+
+/// A summary as a section of a document, with nothing cut.
+impl Details for Summary {
+    fn add_to(&self, document: &mut Document) {
+        let parts = self.parts();
+        document.sentences(parts.verdict);
+        if let Some(table) = parts.table {
+            document.table(table.header, table.rows);
+            document.sentences(table.legend);
+        }
+        document.sentences(parts.findings.into_iter().chain(parts.cautions));
     }
 }
 

@@ -1,0 +1,54 @@
+//! Lays a document out as Markdown.
+
+use super::{Block, Cell, Document, Table};
+use crate::report::escape::{markdown_cell, table_row, without_controls};
+
+impl Document {
+    pub fn markdown(&self) -> String {
+        let block = |block: &Block| match block {
+            Block::Heading(text) => format!("### {}\n", markdown_cell(text)),
+            Block::Paragraph(text) => paragraph(text),
+            Block::ListItem(text) => format!("- {}", paragraph(text)),
+            Block::Table(table) | Block::Records(table) => self.markdown_table(table),
+            Block::Verbatim(text) => code_block(&without_controls(text)),
+        };
+        let groups = self
+            .blocks
+            .chunk_by(|a, b| matches!((a, b), (Block::ListItem(_), Block::ListItem(_))));
+        groups
+            .map(|group| group.iter().map(block).collect())
+            .collect::<Vec<String>>()
+            .join("\n")
+    }
+
+    fn markdown_table(&self, table: &Table) -> String {
+        let columns = table.header.len();
+        let line = |cells: &Vec<Cell>| {
+            let mut texts: Vec<_> = cells.iter().map(|cell| cell.text(self.wording)).collect();
+            texts.resize(texts.len().max(columns), String::new());
+            let last = texts.split_off(columns - 1).join("; ");
+            table_row(texts.iter().chain([&last]).map(|text| text.trim()))
+        };
+        let mut text = line(&table.header) + &table_row(vec!["---"; columns]);
+        text.extend(table.rows.iter().map(line));
+        text
+    }
+}
+
+/// Escapes a first character that would begin a heading, a quotation or a list.
+fn paragraph(text: &str) -> String {
+    let text = markdown_cell(text.trim());
+    let escape = if text.starts_with(['#', '>', '-', '+']) {
+        "\\"
+    } else {
+        ""
+    };
+    format!("{escape}{text}\n")
+}
+
+/// Text for a terminal, in a fence that is longer than any run of backticks in it.
+fn code_block(text: &str) -> String {
+    let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
+    let fence = "`".repeat(longest.max(2) + 1);
+    format!("{fence}text\n{}\n{fence}\n", text.trim_end())
+}

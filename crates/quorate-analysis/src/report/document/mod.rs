@@ -1,0 +1,226 @@
+//! A result as typed blocks of text and tables. Commands say what it contains; [`Document::terminal`]
+//! and [`Document::markdown`] lay it out and escape the user's text.
+
+mod cell;
+mod markdown;
+pub(crate) mod terminal;
+
+pub(crate) use cell::cells;
+pub use cell::{Cell, headings};
+
+use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
+use crate::report::escape::shell_word;
+
+/// A result, or a part of one, that can be written out in full.
+pub trait Details {
+    fn add_to(&self, document: &mut Document);
+}
+
+/// Text that is laid out already, such as a timeline.
+pub struct Verbatim(pub String);
+
+impl Details for Verbatim {
+    fn add_to(&self, document: &mut Document) {
+        document.verbatim(&self.0);
+    }
+}
+
+impl<T: Details> Details for Vec<T> {
+    fn add_to(&self, document: &mut Document) {
+        self.iter().for_each(|part| part.add_to(document));
+    }
+}
+
+impl<T: Details> Details for Option<T> {
+    fn add_to(&self, document: &mut Document) {
+        self.iter().for_each(|part| part.add_to(document));
+    }
+}
+
+pub struct Document {
+    wording: Wording,
+    blocks: Vec<Block>,
+}
+
+enum Block {
+    Heading(String),
+    Paragraph(String),
+    ListItem(String),
+    Table(Table),
+    /// A table whose last cells are too long for columns in a terminal.
+    Records(Table),
+    /// Lines that are never wrapped, such as a command to copy.
+    Verbatim(String),
+}
+
+struct Table {
+    header: Vec<Cell>,
+    rows: Vec<Vec<Cell>>,
+}
+
+impl Document {
+    pub fn new(wording: Wording) -> Document {
+        Document {
+            wording,
+            blocks: Vec::new(),
+        }
+    }
+
+    pub fn of(result: &dyn Details, wording: Wording) -> Document {
+        Document::new(wording).with(result)
+    }
+
+    #[must_use]
+    pub fn with(mut self, part: &dyn Details) -> Document {
+        part.add_to(&mut self);
+        self
+    }
+
+    pub fn wording(&self) -> Wording {
+        self.wording
+    }
+
+    pub fn language(&self) -> Language {
+        self.wording.language()
+    }
+
+    pub fn heading(&mut self, text: impl Into<Cell>) {
+        self.blocks
+            .push(Block::Heading(text.into().text(self.wording)));
+    }
+
+    /// Adds a paragraph as it is, unless it is empty.
+    pub fn line(&mut self, text: impl Into<Cell>) {
+        let text = text.into().text(self.wording);
+        self.blocks
+            .extend((!text.is_empty()).then_some(Block::Paragraph(text)));
+    }
+
+    /// Adds a paragraph that ends with a full stop.
+    pub fn sentence(&mut self, text: impl Into<Cell>) {
+        self.line(format!(
+            "{}.",
+            text.into().text(self.wording).trim_end_matches('.')
+        ));
+    }
+
+    pub fn sentences(&mut self, all: impl IntoIterator<Item = impl Into<Cell>>) {
+        all.into_iter().for_each(|text| self.sentence(text));
+    }
+
+    pub fn list_item(&mut self, text: impl Into<Cell>) {
+        self.blocks
+            .push(Block::ListItem(text.into().text(self.wording)));
+    }
+
+    pub fn notes(&mut self, all: impl IntoIterator<Item = impl serde::Serialize>) {
+        for text in all {
+            self.line(message("details-note").value("text", text));
+        }
+    }
+
+    /// Adds each as a note or a warning.
+    pub fn diagnostics<'a>(&mut self, all: impl IntoIterator<Item = &'a Diagnostic>) {
+        for diagnostic in all {
+            match diagnostic.severity {
+                Severity::Note => self.notes([diagnostic]),
+                _ => self.line(message("details-warning").value("text", diagnostic)),
+            }
+        }
+    }
+
+    /// Adds a table, unless it has no rows. A row may be shorter than the header.
+    pub fn table<C: Into<Cell>>(
+        &mut self,
+        header: impl IntoIterator<Item = impl Into<Cell>>,
+        rows: impl IntoIterator<Item = Vec<C>>,
+    ) {
+        let header = header.into_iter().map(Into::into).collect();
+        let rows: Vec<Vec<Cell>> = rows
+            .into_iter()
+            .map(|row| row.into_iter().map(Into::into).collect())
+            .collect();
+        if !rows.is_empty() {
+            self.blocks.push(Block::Table(Table { header, rows }));
+        }
+    }
+
+    /// Adds a table with a title, or neither if it has no rows.
+    pub fn titled_table(
+        &mut self,
+        title: Diagnostic,
+        header: Vec<Cell>,
+        rows: impl IntoIterator<Item = Vec<Cell>>,
+    ) {
+        let mut rows = rows.into_iter().peekable();
+        if rows.peek().is_some() {
+            self.line(title);
+            self.table(header, rows);
+        }
+    }
+
+    /// Adds rows whose last column has any number of cells. A terminal indents those below the others.
+    pub fn records(&mut self, header: Vec<Cell>, rows: Vec<Vec<Cell>>) {
+        self.blocks.push(Block::Records(Table { header, rows }));
+    }
+
+    pub fn verbatim(&mut self, text: impl Into<String>) {
+        self.blocks.push(Block::Verbatim(text.into()));
+    }
+
+    /// Adds the options that apply these `PATH=VALUE` overrides, if there are any.
+    pub fn overrides(&mut self, purpose: &Diagnostic, overrides: &[String]) {
+        let options: Vec<_> = overrides
+            .iter()
+            .map(|text| self.wording.option("set", Some(&shell_word(text))))
+            .collect();
+        if !options.is_empty() {
+            self.verbatim(format!(
+                "{}: {}",
+                purpose.text(self.wording),
+                options.join(" ")
+            ));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn table_with(name: &str) -> Document {
+        let mut document = Document::new(Wording::NEUTRAL);
+        document.table(
+            ["name", "time"],
+            [cells![name, ("5 s".to_owned(), "4..6".to_owned())]],
+        );
+        document
+    }
+
+    #[test]
+    fn an_interval_moves_below_its_value_only_if_the_table_is_too_wide() {
+        assert_eq!(
+            table_with("a").terminal(),
+            "name  time\n----------------\na     5 s (4..6)\n"
+        );
+        assert!(table_with(&"a".repeat(90)).terminal().contains("a  5 s\n"));
+        assert_eq!(
+            table_with("a").markdown(),
+            "| name | time |\n| --- | --- |\n| a | 5 s (4..6) |\n"
+        );
+    }
+
+    #[test]
+    fn user_text_stays_text_in_every_kind_of_block() {
+        let hostile = "# a|b\u{1b}[2J```";
+        let mut document = table_with(hostile);
+        document.heading(hostile);
+        document.line(hostile);
+        document.list_item(hostile);
+        document.records(cells!["id", "reason"], vec![cells![hostile, hostile]]);
+        assert!(!document.markdown().contains("a|b") && !document.markdown().contains("\n# "));
+        document.verbatim(hostile);
+        assert!(document.markdown().ends_with("\n````\n"));
+        assert!(!(document.terminal() + &document.markdown()).contains('\u{1b}'));
+    }
+}

@@ -1,0 +1,69 @@
+//! How many acknowledged writes replicated systems lose, and how often.
+
+use super::row_label;
+use crate::diagnostic::message;
+use crate::estimate::Estimate;
+use crate::report::document::{Document, cells, headings};
+use crate::report::text::numbers;
+use crate::runner::RunOutcome;
+use crate::runner::data_loss::DataLossOutcome;
+
+/// Adds a row for each system that has lost writes, and a sentence about the others.
+pub fn add(document: &mut Document, designs: &[RunOutcome]) {
+    let (mut rows, mut lossless, mut bound) = (Vec::new(), Vec::new(), 0.0);
+    for design in designs {
+        for (name, loss) in &design.data_loss {
+            let label = row_label(designs, design, name);
+            if loss.rpo_s.is_some() {
+                let [events, total, rpo, rto] = figures(loss);
+                rows.push(cells![label, events, total, rpo, rto]);
+            } else {
+                lossless.push(label);
+                bound = loss.per_year.data_loss_events.high.max(bound);
+            }
+        }
+    }
+    document.table(
+        headings([
+            "heading-acknowledged-writes-lost",
+            "heading-events-per-year",
+            "heading-total-lost-per-year",
+            "heading-rpo-p50-p99",
+            "heading-rto-p50-p99",
+        ]),
+        rows,
+    );
+    if !lossless.is_empty() {
+        document.sentence(
+            message("details-data-loss-none")
+                .value("bound", numbers::significant(bound, 2))
+                .value("systems", lossless),
+        );
+    }
+}
+
+/// How often, how much in a year, RPO and RTO.
+pub fn figures(loss: &DataLossOutcome) -> [numbers::TwoLines; 4] {
+    [
+        numbers::plain(&loss.per_year.data_loss_events),
+        lost(&loss.per_year.lost_seconds),
+        numbers::quantiles(loss.rpo_s.as_ref()),
+        numbers::quantiles(loss.rto_s.as_ref()),
+    ]
+}
+
+/// The interval allows for one loss of hours beside many of milliseconds: then each end has its unit.
+fn lost(seconds: &Estimate) -> numbers::TwoLines {
+    let (value, interval) = numbers::duration(seconds);
+    match seconds.high > 100.0 * seconds.estimate {
+        true => (
+            value,
+            format!(
+                "{}..{}",
+                numbers::length(seconds.low),
+                numbers::length(seconds.high)
+            ),
+        ),
+        false => (value, interval),
+    }
+}

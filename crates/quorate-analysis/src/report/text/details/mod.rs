@@ -1,0 +1,90 @@
+//! Each result in full, for `--details`, Markdown and `Display`. A file implements
+//! [`Details`](crate::report::document::Details) for one command, or adds one section of a run.
+//! The texts are in `assets/diagnostics/details.toml` and `headings.toml`.
+
+mod advise;
+#[cfg(feature = "history")]
+mod backtest;
+mod by_cause;
+mod capacity;
+mod claims;
+pub mod conclusions;
+mod cut_sequences;
+pub mod data_loss;
+mod explain;
+mod explore;
+#[cfg(feature = "history")]
+mod fit;
+#[cfg(feature = "history")]
+mod fit_demand;
+mod forecasts;
+mod load;
+pub mod maintenance;
+mod plan;
+pub mod requests;
+pub mod run;
+mod slo;
+mod solve_for;
+pub mod sweep;
+mod verify;
+
+pub use claims::WithTimelines;
+
+use super::layout::all_services;
+use crate::analysis;
+use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::report::document::{Cell, Document};
+use crate::runner::RunOutcome;
+use crate::runner::outcome::ServiceOutcome;
+
+/// Implements `Display` as the details followed by the assumptions.
+macro_rules! display_details {
+    ($($result:ty),+) => {$(
+        impl std::fmt::Display for $result {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str(&Document::of(self, Wording::NEUTRAL).with(&self.assumed).terminal())
+            }
+        }
+    )+};
+}
+
+display_details!(
+    analysis::capacity::result::CapacityPlan,
+    analysis::explain::Explanation,
+    analysis::explore::Exploration,
+    analysis::gate::result::GateReport,
+    analysis::load::CapacityAnalysis,
+    analysis::slo::SloReport,
+    analysis::verify::Verification,
+    super::advise::AdviceReport,
+    super::claims::ClaimsReport,
+    super::plan::PlanReport,
+    super::solve_for::SolveForReport
+);
+#[cfg(feature = "history")]
+display_details!(analysis::backtest::Backtest);
+
+/// Each service of each design with its row label, grouped by service.
+fn labelled_services(designs: &[RunOutcome]) -> impl Iterator<Item = (String, &ServiceOutcome)> {
+    all_services(designs).into_iter().flat_map(move |name| {
+        designs.iter().filter_map(move |design| {
+            Some((row_label(designs, design, name), design.service(name)?))
+        })
+    })
+}
+
+/// Puts the design before a name if there are several.
+fn row_label(designs: &[RunOutcome], design: &RunOutcome, name: &str) -> String {
+    match designs {
+        [_] => name.to_owned(),
+        _ => format!("{}: {name}", design.scenario),
+    }
+}
+
+fn at_central_values() -> Diagnostic {
+    message("details-central-values")
+}
+
+fn unknown() -> Cell {
+    message("decision-unknown").into()
+}

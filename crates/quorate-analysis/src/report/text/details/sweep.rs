@@ -1,0 +1,125 @@
+//! The details of a sweep or study: a row for each point and service.
+
+use super::{forecasts, unknown};
+use crate::diagnostic::{Diagnostic, message};
+use crate::report::document::{Cell, Document, cells, headings};
+use crate::report::files::sweep::{Columns, Row};
+use crate::report::text::forecast::Spread;
+use crate::report::text::numbers;
+use crate::report::text::sweep::measured;
+
+/// What was computed and how, from one of the rows.
+pub fn title(row: &Row, done: usize, total: usize) -> Diagnostic {
+    let number = |name: &str| row.made(name).parse::<f64>().unwrap_or(f64::NAN);
+    let points = if done == total {
+        message("details-sweep-points")
+    } else {
+        message("details-sweep-some-points").value("done", done)
+    };
+    let title = match (row.made("engine"), row.made("rel_err")) {
+        ("solve", _) => message("details-sweep-solved"),
+        ("replay", _) => message("details-sweep-replayed"),
+        (_, "") => message("details-sweep-simulated"),
+        _ => message("details-sweep-to-precision"),
+    };
+    title
+        .value("design", row.scenario())
+        .value("points", points.value("total", total))
+        .value("runs", number("replications"))
+        .value("horizon", numbers::horizon(number("horizon_years")))
+        .value("seed", row.made("seed"))
+        .value("level", number("confidence"))
+}
+
+fn after_paths(columns: &Columns, cells: Vec<Cell>) -> Vec<Cell> {
+    columns
+        .paths()
+        .iter()
+        .map(Cell::from)
+        .chain(cells)
+        .collect()
+}
+
+fn after_values(row: &Row, cells: Vec<Cell>) -> Vec<Cell> {
+    row.values().map(Cell::from).chain(cells).collect()
+}
+
+/// Adds nines and downtime, or the first two measures of a study that has not kept those.
+pub fn add_measures(document: &mut Document, columns: &Columns, rows: &[&Row]) {
+    let measures = columns.measures();
+    if measures.contains(&"unavailability") && measures.contains(&"downtime_s_per_year") {
+        let figures = |row: &Row| {
+            cells![
+                row.service(),
+                numbers::nines(&row.headline("unavailability")),
+                numbers::duration(&row.headline("downtime_s_per_year"))
+            ]
+        };
+        return document.table(
+            after_paths(
+                columns,
+                headings(["heading-service", "heading-nines", "heading-downtime-year"]),
+            ),
+            rows.iter().map(|row| after_values(row, figures(row))),
+        );
+    }
+    let shown = || measures.iter().copied().take(2);
+    let rows = rows.iter().map(|row| {
+        let mut cells = after_values(row, cells![row.service()]);
+        cells.extend(shown().map(|name| measured(name, &row.headline(name)).into()));
+        cells
+    });
+    document.table(
+        after_paths(columns, headings(["heading-service"]))
+            .into_iter()
+            .chain(shown().map(Cell::from)),
+        rows,
+    );
+}
+
+/// Adds the rows whose service has a demand, each with the peak utilisation at its point.
+pub fn add_requests(document: &mut Document, columns: &Columns, rows: &[(&Row, Option<f64>)]) {
+    let cells = |(row, utilisation): &(&Row, Option<f64>)| {
+        let failed = row.headline("request_availability").complement();
+        let mut cells = if failed.estimate.is_nan() {
+            cells![row.service(), message("details-sweep-not-stored"), ""]
+        } else {
+            cells![
+                row.service(),
+                numbers::availability(&failed),
+                numbers::failed_share(&failed)
+            ]
+        };
+        cells.push(utilisation.map_or_else(unknown, |share| numbers::percent(share).into()));
+        after_values(row, cells)
+    };
+    document.titled_table(
+        message("details-sweep-requests"),
+        after_paths(
+            columns,
+            headings([
+                "heading-service",
+                "heading-request-availability",
+                "heading-failed",
+                "heading-utilisation",
+            ]),
+        ),
+        rows.iter().map(cells),
+    );
+}
+
+pub fn add_forecasts(document: &mut Document, columns: &Columns, rows: &[Row]) {
+    let mut table = Vec::new();
+    for row in rows {
+        let Some(time) = row.forecast(false).map(Spread::from) else {
+            continue;
+        };
+        let failed = row
+            .forecast(true)
+            .map(Spread::from)
+            .filter(|failed| *failed != time);
+        let ranges = forecasts::range_rows(row.service(), time, failed, document.language());
+        table.extend(ranges.into_iter().map(|cells| after_values(row, cells)));
+    }
+    forecasts::add_ranges(document, after_paths(columns, Vec::new()), table);
+}
