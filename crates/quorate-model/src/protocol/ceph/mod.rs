@@ -108,7 +108,7 @@ variables! {
         stale: SetId,
         /// Failed hosts that are marked down as soon as the monitors can.
         reported: SetId,
-        /// The same for marking out.
+        /// Down hosts that are marked out as soon as the monitors can.
         overdue: SetId,
         in_maintenance: SetId,
         grace: Waits,
@@ -120,7 +120,7 @@ variables! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub(crate) const ABOUT: About = About {
     system: "Ceph",
     version: "16",
@@ -138,9 +138,9 @@ pub(crate) const ABOUT: About = About {
 impl<const W: usize> Ceph<W> {
     /// Reads the parameters, and registers signals and timers.
     pub(crate) fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name, all) = (site.parameters, site.name, blueprint.all_nodes());
+        let (params, name, all) = (site.parameters, site.name, blueprint.all_nodes());
         let tiebreakers = site.nodes_or("tiebreaker", NodeSet::EMPTY, blueprint)?;
-        let mut count = p.integer("monitors", 0, 1024)? as usize;
+        let mut count = params.integer("monitors", 0, 1024)? as usize;
         if count > site.nodes.len() {
             // An even number of monitors tolerates no more failures than one fewer.
             count = site.nodes.len() - (site.nodes.len() + tiebreakers.len() + 1) % 2;
@@ -152,32 +152,35 @@ impl<const W: usize> Ceph<W> {
         };
         let running = blueprint.set_info(monitors.process.works).domain;
         if monitors.members.is_empty() || !monitors.members.is_subset(running) {
-            let message = format!("`{}` must run on every monitor", p.text("monitor_process")?);
+            let message = format!(
+                "`{}` must run on every monitor",
+                params.text("monitor_process")?
+            );
             let help = "the monitors are the first `monitors` members and the `tiebreaker`";
-            return Err(p.error("monitors", message).help(help));
+            return Err(params.error("monitors", message).help(help));
         }
         let signals = Signals::register(name, site.members(), blueprint);
         blueprint.set_domain(signals.available, all);
         blueprint.set_domain(signals.quorum, monitors.members);
-        let report_timeout = p.positive_duration("mon_osd_report_timeout")?;
-        let beacon_interval = p.positive_duration("osd_beacon_report_interval")?;
+        let report_timeout = params.positive_duration("mon_osd_report_timeout")?;
+        let beacon_interval = params.positive_duration("osd_beacon_report_interval")?;
         Ok(Ceph {
             name: name.to_owned(),
             all,
             osds: Daemons::of(site, "process")?,
             monitors,
             pool: Pool::read(site, blueprint)?,
-            noout: p.word("noout", &NOOUT)?,
-            min_down_reporters: p.integer("mon_osd_min_down_reporters", 1, 1024)? as usize,
-            min_up_ratio: p.share("mon_osd_min_up_ratio")?,
-            min_in_ratio: p.share("mon_osd_min_in_ratio")?,
+            noout: params.word("noout", &NOOUT)?,
+            min_down_reporters: params.integer("mon_osd_min_down_reporters", 1, 1024)? as usize,
+            min_up_ratio: params.share("mon_osd_min_up_ratio")?,
+            min_in_ratio: params.share("mon_osd_min_in_ratio")?,
             times: Times {
                 election: site.delay("election", blueprint)?,
                 grace: (site.delay("report", blueprint)?)
-                    .plus(p.positive_duration("osd_heartbeat_grace")?),
+                    .plus(params.positive_duration("osd_heartbeat_grace")?),
                 beacon: Delay::after(report_timeout.since(beacon_interval), beacon_interval),
                 peering: site.delay("peering", blueprint)?,
-                down_out: p.duration("mon_osd_down_out_interval")?,
+                down_out: params.duration("mon_osd_down_out_interval")?,
                 read_lease: site.delay("read_lease", blueprint)?,
             },
             signals,
@@ -212,34 +215,34 @@ impl<const W: usize> Ceph<W> {
     }
 
     fn begin_backfill(&self, to: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (own, holders) = (&self.own, step.get(self.own.holders));
+        let (vars, holders) = (&self.own, step.get(self.own.holders));
         // An OSD that went silent may still serve reads, for all that the others know.
-        let wait = match (holders - to).intersects(step.get(own.reported)) {
+        let wait = match (holders - to).intersects(step.get(vars.reported)) {
             true => self.times.read_lease,
             false => self.times.peering,
         };
         if !holders.is_subset(to) {
-            step.arm(own.peering, wait);
+            step.arm(vars.peering, wait);
         }
-        step.arm(own.backfill, wait.plus(self.pool.transfer(holders, to)));
+        step.arm(vars.backfill, wait.plus(self.pool.transfer(holders, to)));
     }
 
     fn follow_data(&self, step: &mut Step<'_, W>) {
-        let (own, down) = (&self.own, self.down(step));
+        let (vars, down) = (&self.own, self.down(step));
         let has_source = self.has_latest_writes(step);
         let target = (self.new_layout(step)).filter(|to| has_source && !self.pool.overfills(*to));
         if target.unwrap_or_default() != step.get(self.signals.backfilling) {
             step.put(self.signals.backfilling, target.unwrap_or_default());
             match target {
                 Some(to) => self.begin_backfill(to, step),
-                None => step.cancel(own.backfill),
+                None => step.cancel(vars.backfill),
             }
         }
         if has_source {
             let is_written = self.fewest_copies(step) >= self.pool.min_size;
             step.put_private(
-                own.stale,
-                (step.get(own.stale) & down) | down.when(is_written),
+                vars.stale,
+                (step.get(vars.stale) & down) | down.when(is_written),
             );
         }
     }

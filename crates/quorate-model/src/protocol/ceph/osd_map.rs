@@ -1,4 +1,4 @@
-//! What the monitors decide: their quorum, and which OSDs are up and in.
+//! Decisions of the monitors: their quorum, and which OSDs are up and in.
 
 use super::{Ceph, Noout};
 use crate::automaton::{Delay, Nanos, NodeSet, Step, Timer};
@@ -11,7 +11,8 @@ impl<const W: usize> Ceph<W> {
     /// The working monitors that reach each other, if they are a majority.
     pub(super) fn majority(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let monitors = &self.monitors;
-        let mut sides = (monitors.live(step).iter()).map(|one| monitors.answering(one, step));
+        let mut sides =
+            (monitors.live(step).iter()).map(|monitor| monitors.answering(monitor, step));
         let majority = sides.find(|side| 2 * side.len() > monitors.members.len());
         majority.unwrap_or_default()
     }
@@ -39,8 +40,8 @@ impl<const W: usize> Ceph<W> {
 
     /// The share of the OSDs that is left just before the last one of a further host is marked.
     fn share_before_last(&self, hosts: NodeSet<W>) -> f64 {
-        let each = self.pool.osds_per_host;
-        ((hosts.len() - 1) * each + 1) as f64 / (self.osds.members.len() * each) as f64
+        let per_host = self.pool.osds_per_host;
+        ((hosts.len() - 1) * per_host + 1) as f64 / (self.osds.members.len() * per_host) as f64
     }
 
     pub(super) fn mark_down(&self, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -54,12 +55,12 @@ impl<const W: usize> Ceph<W> {
 
     /// Marks OSDs down whose failure has been reported, and up and in when they work again.
     pub(super) fn follow_osds(&self, step: &mut Step<'_, W>) {
-        let (own, healthy) = (&self.own, self.healthy(step));
+        let (vars, healthy) = (&self.own, self.healthy(step));
         let booted = (healthy - step.get(self.signals.up)).when(self.has_quorum(step));
         step.insert_all(self.signals.up, booted);
         step.remove_all(self.signals.out, booted);
-        step.remove_all(own.in_maintenance, booted);
-        step.remove_all(own.reported, healthy);
+        step.remove_all(vars.in_maintenance, booted);
+        step.remove_all(vars.reported, healthy);
 
         let reporters = healthy & step.get(self.signals.up);
         let failed = step.get(self.signals.up) - healthy;
@@ -69,18 +70,18 @@ impl<const W: usize> Ceph<W> {
                 .any(|by| !self.osds.silent(by, step).contains(host))
         };
         let refusing = (failed & self.osds.ended(step)).filter(refuses);
-        self.mark_down(refusing | (failed & step.get(own.reported)), step);
+        self.mark_down(refusing | (failed & step.get(vars.reported)), step);
 
-        let silent = step.get(self.signals.up) - healthy - step.get(own.reported);
+        let silent = step.get(self.signals.up) - healthy - step.get(vars.reported);
         let is_watched = reporters.len() >= self.min_down_reporters;
-        (own.grace).keep(silent.when(is_watched), self.times.grace, step);
+        (vars.grace).keep(silent.when(is_watched), self.times.grace, step);
         let is_left_to_monitors = !is_watched && !self.majority(step).is_empty();
-        (own.beacon).keep(silent.when(is_left_to_monitors), self.times.beacon, step);
+        (vars.beacon).keep(silent.when(is_left_to_monitors), self.times.beacon, step);
     }
 
     /// Marks OSDs out that have been down for long enough.
     pub(super) fn follow_down_out(&self, step: &mut Step<'_, W>) {
-        let own = &self.own;
+        let vars = &self.own;
         // `mon_osd_down_out_subtree_limit` keeps a whole rack or zone in.
         let lost_zones = self
             .pool
@@ -90,14 +91,14 @@ impl<const W: usize> Ceph<W> {
             self.down(step) - step.get(self.signals.out),
             |down, zone| down - zone,
         );
-        step.retain(own.overdue, down);
+        step.retain(vars.overdue, down);
         let is_held = match self.noout {
             Noout::Never => false,
-            Noout::Maintenance => !step.get(own.in_maintenance).is_empty(),
+            Noout::Maintenance => !step.get(vars.in_maintenance).is_empty(),
             Noout::Always => true,
         };
         for host in step
-            .get(own.overdue)
+            .get(vars.overdue)
             .when(!is_held && self.has_quorum(step))
         {
             let inside = self.osds.members - step.get(self.signals.out);
@@ -108,18 +109,19 @@ impl<const W: usize> Ceph<W> {
             );
         }
         let interval = self.times.down_out;
-        step.remove_all(own.overdue, step.get(self.signals.out));
+        step.remove_all(vars.overdue, step.get(self.signals.out));
         let down = down - step.get(self.signals.out);
-        let waiting = (down - step.get(own.overdue)).when(interval > Nanos::ZERO);
-        (own.down_out).keep(waiting, Delay::after(interval, MONITOR_TICK), step);
+        let waiting = (down - step.get(vars.overdue)).when(interval > Nanos::ZERO);
+        (vars.down_out).keep(waiting, Delay::after(interval, MONITOR_TICK), step);
     }
 
     pub(super) fn map_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        if let Some(host) = (own.grace.over(timer, step)).or_else(|| own.beacon.over(timer, step)) {
-            step.insert_private(own.reported, host);
-        } else if let Some(host) = own.down_out.over(timer, step) {
-            step.insert_private(own.overdue, host);
+        let vars = &self.own;
+        if let Some(host) = (vars.grace.over(timer, step)).or_else(|| vars.beacon.over(timer, step))
+        {
+            step.insert_private(vars.reported, host);
+        } else if let Some(host) = vars.down_out.over(timer, step) {
+            step.insert_private(vars.overdue, host);
         }
     }
 }

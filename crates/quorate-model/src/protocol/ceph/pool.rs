@@ -38,11 +38,11 @@ pub(super) struct Pool<const W: usize> {
 
 impl<const W: usize> Pool<W> {
     pub fn read(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let (p, members) = (site.parameters, site.members::<W>());
-        let size = p.integer("size", 1, 10)? as usize;
-        let osds_per_host = p.integer("osds_per_host", 1, 1000)? as usize;
+        let (params, members) = (site.parameters, site.members::<W>());
+        let size = params.integer("size", 1, 10)? as usize;
+        let osds_per_host = params.integer("osds_per_host", 1, 1000)? as usize;
         let hosts = || members.iter().map(NodeSet::single).collect();
-        let domain = p.word("failure_domain", &DOMAINS)?;
+        let domain = params.word("failure_domain", &DOMAINS)?;
         let (domains, per_domain, per_host) = match domain {
             Domain::Osd => (hosts(), size, osds_per_host),
             Domain::Host => (hosts(), 1, 1),
@@ -52,18 +52,18 @@ impl<const W: usize> Pool<W> {
                 (zones, per_zone, 1)
             }
         };
-        let rate = p.text("recovery_rate")?;
+        let rate = params.text("recovery_rate")?;
         let bytes_per_s = (rate
             .strip_suffix("/s")
             .and_then(|amount| units::bytes(amount).ok()))
         .filter(|bytes| *bytes > 0.0)
         .ok_or_else(|| {
-            let error = p.error("recovery_rate", format!("`{rate}` is not a data rate"));
+            let error = params.error("recovery_rate", format!("`{rate}` is not a data rate"));
             error.help("write e.g. \"200MiB/s\"")
         })?;
         let pool = Pool {
             size,
-            min_size: match p.integer("min_size", 0, size as i64)? {
+            min_size: match params.integer("min_size", 0, size as i64)? {
                 0 => size - size / 2,
                 stated => stated as usize,
             },
@@ -72,9 +72,9 @@ impl<const W: usize> Pool<W> {
             is_by_zone: matches!(domain, Domain::Zone),
             per_domain,
             per_host,
-            data: p.bytes("data")?,
-            capacity: p.bytes("capacity")?,
-            backfillfull_ratio: p.share("backfillfull_ratio")?,
+            data: params.bytes("data")?,
+            capacity: params.bytes("capacity")?,
+            backfillfull_ratio: params.share("backfillfull_ratio")?,
             bytes_per_s,
         };
         pool.check(site).map(|()| pool)
@@ -82,17 +82,17 @@ impl<const W: usize> Pool<W> {
 
     /// Refuses a pool that takes no writes with all hosts up.
     fn check(&self, site: &Site<'_>) -> Result<()> {
-        let (p, members) = (site.parameters, site.members());
+        let (params, members) = (site.parameters, site.members());
         let (copies, min_size) = (self.copies(members), self.min_size);
         if copies < min_size {
             let message = format!(
                 "the hosts can hold {copies} of the {min_size} copies that `min_size` needs"
             );
-            return Err(p
+            return Err(params
                 .error("min_size", message)
                 .help("add hosts, or lower `size` and `min_size`"));
         }
-        let (raw, full_ratio) = (self.data * copies as f64, p.share("full_ratio")?);
+        let (raw, full_ratio) = (self.data * copies as f64, params.share("full_ratio")?);
         let usable = full_ratio * self.capacity * members.len() as f64;
         if raw >= usable {
             let message = format!(
@@ -101,7 +101,7 @@ impl<const W: usize> Pool<W> {
                 members.len(),
                 usable / TIB,
             );
-            return Err(p
+            return Err(params
                 .error("data", message)
                 .help("add hosts, or raise `capacity`"));
         }
@@ -111,7 +111,7 @@ impl<const W: usize> Pool<W> {
                 self.fullest(members) / TIB,
                 full_ratio * self.capacity / TIB
             );
-            return Err(p
+            return Err(params
                 .error("data", message)
                 .help("give all zones as many hosts, or raise `capacity`"));
         }
@@ -120,12 +120,12 @@ impl<const W: usize> Pool<W> {
 
     /// The most copies of one placement group that these hosts can have.
     pub fn copies(&self, hosts: NodeSet<W>) -> usize {
-        let places = |domain: &NodeSet<W>| (*domain & hosts).len() * self.per_host;
-        let each = self
+        let slots = |domain: &NodeSet<W>| (*domain & hosts).len() * self.per_host;
+        let per_domain = self
             .domains
             .iter()
-            .map(|one| places(one).min(self.per_domain));
-        each.sum::<usize>().min(self.size)
+            .map(|domain| slots(domain).min(self.per_domain));
+        per_domain.sum::<usize>().min(self.size)
     }
 
     /// The fewest copies that a placement group has left of data that was spread over `holders`.
@@ -138,15 +138,16 @@ impl<const W: usize> Pool<W> {
         self.data * self.copies(hosts) as f64 / hosts.len().max(1) as f64
     }
 
-    /// The bytes on the fullest of them. A large zone takes no more than its copies, so the small ones get the rest.
+    /// The bytes on the fullest of `hosts`. A large zone takes no more than its copies, so the
+    /// small ones get the rest.
     fn fullest(&self, hosts: NodeSet<W>) -> f64 {
         let mut sizes = Vec::from_iter(self.zones().map(|zone| (zone & hosts).len()));
         sizes.sort_unstable();
         let (mut copies, mut left) = (self.copies(hosts), hosts.len());
         for size in sizes.into_iter().rev() {
-            let most = size.min(self.per_domain);
-            if copies * size > most * left {
-                (copies, left) = (copies - most, left - size);
+            let max_copies = size.min(self.per_domain);
+            if copies * size > max_copies * left {
+                (copies, left) = (copies - max_copies, left - size);
             }
         }
         self.data * copies as f64 / left.max(1) as f64
@@ -162,7 +163,7 @@ impl<const W: usize> Pool<W> {
         self.fullest(hosts) > self.backfillfull_ratio * self.capacity
     }
 
-    /// The time to copy what changes its place between two layouts.
+    /// The time to copy the data that moves between two layouts.
     pub fn transfer(&self, from: NodeSet<W>, to: NodeSet<W>) -> Nanos {
         let kept = self.share(from) * (from & to).len() as f64;
         let missing = self.share(to) * to.len() as f64 - kept;
