@@ -41,7 +41,7 @@ impl<const W: usize> Client<W> {
 
     fn listed_hosts(&self) -> NodeSet<W> {
         let leg = &self.first;
-        let balancers = leg.balancers.as_ref().map(|all| all.members);
+        let balancers = leg.balancers.as_ref().map(|tier| tier.members);
         balancers
             .or(leg.listed_daemons().map(|daemons| daemons.hosts))
             .unwrap_or(leg.domain)
@@ -58,7 +58,7 @@ impl<const W: usize> Client<W> {
         }
     }
 
-    /// The silent hosts before that one.
+    /// The silent hosts that precede the answering host in the list.
     pub(super) fn hosts_ahead(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let answering = self.answering_host(step);
         self.silent_hosts(step)
@@ -91,7 +91,7 @@ impl<const W: usize> Client<W> {
         }
     }
 
-    /// The ARP entry of a dead host expires.
+    /// Runs the expiry timers of the ARP entries of dead hosts.
     pub(super) fn watch_hosts(&self, step: &mut Step<'_, W>) {
         if let Some((expiry, delay)) = self.arp {
             let dead = self.listed_hosts() - self.first.reached(None, step);

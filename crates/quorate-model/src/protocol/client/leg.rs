@@ -13,7 +13,7 @@ use crate::scenario::path::{self, Entrance};
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
 
-/// Who opens a connection: a node, or the clients.
+/// The origin of a connection: a node, or `None` for the clients.
 pub type Caller = Option<Node>;
 
 /// How a caller finds the first node.
@@ -58,7 +58,7 @@ pub struct Written {
     pub receivers: SetId,
     /// Its replaced primaries that still acknowledge writes.
     pub stale: Option<SetId>,
-    /// Those of them to which pooled connections are still open.
+    /// Stale primaries to which pooled connections are still open.
     pub kept: SetId,
 }
 
@@ -121,8 +121,8 @@ impl<const W: usize> Leg<W> {
             }
         };
         let process = |name: Option<&str>| {
-            let found = site.processes.iter().find(|one| Some(one.0) == name);
-            found.map(|(_, signals)| *signals)
+            let entry = site.processes.iter().find(|entry| Some(entry.0) == name);
+            entry.map(|(_, signals)| *signals)
         };
         let listener = process(leg.listener(site.protocols));
         let spec = leg.balancer.map(|(spec, _)| spec);
@@ -130,16 +130,16 @@ impl<const W: usize> Leg<W> {
         let systems = leg.written(site.protocols);
         let is_direct = spec.is_none() && matches!(door, Door::Any | Door::Hosts);
         let discovery = systems.iter().filter(|_| is_direct).find_map(|system| {
-            let known = operations::of(&system.kind).discovery.as_ref()?;
-            let process = process(system.parameters.text_if_any(&known.process))?;
+            let names = operations::of(&system.kind).discovery.as_ref()?;
+            let process = process(system.parameters.text_if_any(&names.process))?;
             let signal = |name| blueprint.signal_named(&format!("{}.{name}", system.name));
             Some(Discovery {
                 process,
                 hosts: blueprint.set_info(process.works).domain
                     & NodeSet::of_indices(&system.nodes),
-                announced: signal(&known.signal)?,
-                outdated: signal(&known.outdated)?,
-                replaced: signal(&known.replaced)?,
+                announced: signal(&names.signal)?,
+                outdated: signal(&names.outdated)?,
+                replaced: signal(&names.replaced)?,
             })
         });
         Leg {
@@ -165,7 +165,7 @@ impl<const W: usize> Leg<W> {
             domain: listener.map_or(blueprint.all_nodes(), |process| {
                 blueprint.set_info(process.works).domain
             }),
-            refusing: [listener, balancing].map(|one| blueprint.gray.refusing(one?.works)),
+            refusing: [listener, balancing].map(|daemon| blueprint.gray.refusing(daemon?.works)),
             world: site.signals,
             gray: blueprint.gray.wired.map(|_| blueprint.gray.clone()),
         }
@@ -186,10 +186,10 @@ impl<const W: usize> Leg<W> {
             if let Members::Servers {
                 routes, forwarding, ..
             } = &pool.members
-                && let Some(own) = &mut self.balancers
-                && own.forwarding.name == forwarding.name
+                && let Some(balancers) = &mut self.balancers
+                && balancers.forwarding.name == forwarding.name
             {
-                (own.routes, own.forwarding) = (routes.clone(), forwarding.clone());
+                (balancers.routes, balancers.forwarding) = (routes.clone(), forwarding.clone());
             }
         }
     }
@@ -208,8 +208,8 @@ impl<const W: usize> Leg<W> {
                 .iter()
                 .flat_map(|daemons| [daemons.announced, daemons.outdated, daemons.replaced]),
         );
-        let asked = self.listed_daemons().map(|daemons| daemons.process);
-        for process in self.listener.iter().chain(&self.front()).chain(&asked) {
+        let discovery = self.listed_daemons().map(|daemons| daemons.process);
+        for process in self.listener.iter().chain(&self.front()).chain(&discovery) {
             reads.extend([
                 process.works,
                 process.active,
@@ -217,7 +217,7 @@ impl<const W: usize> Leg<W> {
                 process.stopped,
             ]);
         }
-        let routes = || self.balancers.iter().flat_map(|all| &all.routes);
+        let routes = || self.balancers.iter().flat_map(|tier| &tier.routes);
         for set in routes().flat_map(|route| [&route.used, &route.unusable, &route.kept]) {
             set.signals(reads);
         }
@@ -232,7 +232,7 @@ impl<const W: usize> Leg<W> {
 
     /// The process that a caller connects to.
     pub fn front(&self) -> Option<ProcessSignals> {
-        (self.balancers.as_ref()).map_or(self.listener, |all| all.forwarding.process)
+        (self.balancers.as_ref()).map_or(self.listener, |tier| tier.forwarding.process)
     }
 
     /// The nodes to which a caller has a path, running or not.
@@ -283,12 +283,13 @@ impl<const W: usize> Leg<W> {
 
     /// The load balancers that forward a new connection from a caller.
     pub fn forwarding(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
-        let Some(all) = &self.balancers else {
+        let Some(tier) = &self.balancers else {
             return NodeSet::EMPTY;
         };
-        let works = (all.forwarding.process).map_or(all.members, |one| step.get(one.works));
+        let works =
+            (tier.forwarding.process).map_or(tier.members, |process| step.get(process.works));
         let refusing = self.refusing[1].map_or(NodeSet::EMPTY, |set| step.get(set));
-        (all.members & works & self.reached(caller, step)) - refusing
+        (tier.members & works & self.reached(caller, step)) - refusing
     }
 
     /// The first nodes that pass a health check of a caller: working load balancers, or else servers.
@@ -301,7 +302,11 @@ impl<const W: usize> Leg<W> {
 
     /// The nodes at which the new connections of a caller arrive, unless it keeps a list or a name.
     pub fn entries(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
-        let is_local = |node: &Node| self.balancers.iter().any(|all| all.members.contains(*node));
+        let is_local = |node: &Node| {
+            self.balancers
+                .iter()
+                .any(|tier| tier.members.contains(*node))
+        };
         match (self.door, caller.filter(is_local)) {
             (Door::Address, _) => self.receiver(step) & self.reached(caller, step),
             (_, Some(node)) => NodeSet::single(node),
@@ -315,15 +320,15 @@ impl<const W: usize> Leg<W> {
 
     /// Where the new connections go that arrive at `entry`.
     pub fn spread(&self, caller: Caller, entry: Node, step: &Step<'_, W>) -> Spread<W> {
-        let own = NodeSet::single(entry);
-        let Some(all) = &self.balancers else {
+        let server = NodeSet::single(entry);
+        let Some(tier) = &self.balancers else {
             return Spread {
-                used: own,
-                open: own & self.open(caller, step),
+                used: server,
+                open: server & self.open(caller, step),
                 vanished: NodeSet::EMPTY,
             };
         };
-        let route = all.route(entry);
+        let route = tier.route(entry);
         let Some(route) = route.filter(|_| self.forwarding(caller, step).contains(entry)) else {
             return Spread::default();
         };
@@ -337,7 +342,7 @@ impl<const W: usize> Leg<W> {
 
     /// The servers that give no answer to the requests that `entry` forwards.
     pub fn unusable(&self, entry: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let route = self.balancers.as_ref().and_then(|all| all.route(entry));
+        let route = self.balancers.as_ref().and_then(|tier| tier.route(entry));
         let unusable = route.map_or(NodeSet::EMPTY, |route| step.value(&route.unusable));
         unusable | frozen(self.listener, step)
     }
@@ -349,7 +354,7 @@ impl<const W: usize> Leg<W> {
         if let Some(detour) = self
             .balancers
             .as_ref()
-            .and_then(|all| all.forwarding.detour)
+            .and_then(|tier| tier.forwarding.detour)
         {
             placed |= spread.vanished.when(detour < timeout);
             placed |= spread.used - spread.vanished;
@@ -357,7 +362,7 @@ impl<const W: usize> Leg<W> {
         placed.len() as f64 / spread.used.len().max(1) as f64
     }
 
-    /// The probability that packet loss between two places does not make a new connection's request late.
+    /// The probability that a new connection's request meets `timeout` despite packet loss.
     pub fn in_time(&self, (from, to): (Caller, Node), timeout: Nanos, step: &Step<'_, W>) -> f64 {
         let path = (self.gray.as_ref()).map(|gray| gray.path(from, Some(to), step));
         let lossy = path.filter(|path| !path.is_healthy());
@@ -369,7 +374,7 @@ impl<const W: usize> Leg<W> {
 #[derive(Clone, Copy)]
 pub struct Spread<const W: usize> {
     pub used: NodeSet<W>,
-    /// Those that accept a connection, and those whose packets are lost. The others refuse.
+    /// Servers that accept a connection, and servers whose packets are lost. The others refuse.
     pub open: NodeSet<W>,
     pub vanished: NodeSet<W>,
 }

@@ -13,7 +13,7 @@ use quorate_core::variables;
 pub struct Loss<const W: usize> {
     gray: Gray<W>,
     detector: Detector,
-    /// An exponential second, which is scaled to the rate of stalls.
+    /// An exponential delay with a mean of 1 s, which is scaled to the rate of stalls.
     unit: Delay,
     own: Own,
 }
@@ -42,7 +42,7 @@ impl<const W: usize> Loss<W> {
         })
     }
 
-    /// Of the paths before and behind the entry, the one that loses more.
+    /// The lossier of the paths before and behind the entry.
     fn worse_hop(&self, (entry, server): (Node, Node), step: &Step<'_, W>) -> Path {
         let [before, behind] = [(None, entry), (Some(entry), server)]
             .map(|(from, to)| self.gray.path(from, Some(to), step));
@@ -58,7 +58,7 @@ impl<const W: usize> Loss<W> {
     }
 
     fn is_calm(&self, step: &Step<'_, W>) -> bool {
-        (self.gray.impairments.iter()).all(|one| step.get(one.nodes).is_empty())
+        (self.gray.impairments.iter()).all(|impairment| step.get(impairment.nodes).is_empty())
     }
 
     pub fn forget(&self, step: &mut Step<'_, W>) {

@@ -82,7 +82,7 @@ pub struct Client<const W: usize> {
 }
 
 signals! {
-    /// Those of a path that begins with "dns".
+    /// Signals of a path that begins with "dns".
     struct DnsSignals {
         /// With `"dns"`: the node to which the clients resolve the name.
         resolved,
@@ -92,7 +92,7 @@ signals! {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Nodes at which requests arrive first: load balancers, or else servers.
         entry,
@@ -115,7 +115,7 @@ variables! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "The clients of a service with a path",
     version: "",
@@ -159,7 +159,7 @@ fn keep<const W: usize>(timer: Timer, delay: Option<Delay>, step: &mut Step<'_, 
 }
 
 impl<const W: usize> Client<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let name = site.name;
         let path = Path::read(site.parameters.item(path::KEY), site.protocols)?;
@@ -176,7 +176,7 @@ impl<const W: usize> Client<W> {
         let fronts = first
             .balancers
             .as_ref()
-            .map_or(first.domain, |all| all.members);
+            .map_or(first.domain, |tier| tier.members);
         let expiry = settings
             .unreachable_after
             .filter(|_| first.door == Door::Hosts);
@@ -207,33 +207,33 @@ impl<const W: usize> Client<W> {
             self.tend(step);
         }
         let (phase, (entry, server)) = (self.phase(step), self.ends(step));
-        let own = NodeSet::from_iter(entry);
+        let current = NodeSet::from_iter(entry);
         let (entries, outcome) = match (phase, entry.zip(server)) {
             (Phase::Closed, _) => {
                 let entries = self.entries(step);
                 self.follow_retries(entries, step);
                 (entries, self.of_new(entries, step))
             }
-            (Phase::Open, Some((_, server))) => (own, self.of_open(server, step)),
+            (Phase::Open, Some((_, server))) => (current, self.of_open(server, step)),
             // A server that cannot commit still answers reads.
             (Phase::Unanswered, Some((entry, server))) if self.can_reply(entry, step) => {
                 let target = NodeSet::single(server) & self.first.stalling(step);
                 (
-                    own,
+                    current,
                     Outcome {
                         target,
                         ..Outcome::NONE
                     },
                 )
             }
-            _ => (own & self.first.reached(None, step), Outcome::NONE),
+            _ => (current & self.first.reached(None, step), Outcome::NONE),
         };
         let hangs = matches!(phase, Phase::Unacknowledged | Phase::Unanswered);
         self.publish_receivers(outcome.target, step);
         step.put(self.signals.entry, entries);
         step.put(self.signals.target, outcome.target);
         step.put(self.signals.served, outcome.served);
-        step.put(self.signals.hanging, own.when(hangs));
+        step.put(self.signals.hanging, current.when(hangs));
         // The level counts only while the service is up; leaving it whole saves states.
         let success = match outcome.served.is_empty() {
             true => WHOLE,

@@ -4,7 +4,7 @@ use super::Client;
 use super::leg::{Caller, Leg};
 use crate::automaton::{Node, NodeSet, Step};
 
-/// What becomes of the requests.
+/// The outcome of the requests.
 #[derive(Clone, Copy)]
 pub struct Outcome<const W: usize> {
     /// The servers that answer, and those on which some requests succeed.
@@ -48,12 +48,12 @@ impl<const W: usize> Client<W> {
         self.calls.iter().map(of_call).product()
     }
 
-    /// `rest`: the probability that what a server does with a request succeeds.
+    /// Routes requests along `leg`. `downstream` is the success probability of a server's calls.
     fn follow(
         &self,
         leg: &Leg<W>,
         (caller, entries): (Caller, NodeSet<W>),
-        rest: &dyn Fn(Node) -> f64,
+        downstream: &dyn Fn(Node) -> f64,
         step: &Step<'_, W>,
     ) -> Outcome<W> {
         let timeout = self.settings.timeout;
@@ -67,7 +67,8 @@ impl<const W: usize> Client<W> {
             outcome.target |= answering;
             let mut sum = 0.0;
             for server in answering & ok {
-                let success = leg.in_time((Some(entry), server), timeout, step) * rest(server);
+                let success =
+                    leg.in_time((Some(entry), server), timeout, step) * downstream(server);
                 outcome.served |= NodeSet::single(server).when(success > 0.0);
                 sum += success;
             }

@@ -10,10 +10,10 @@ variables! {
 pub struct Retries {
     /// Servers in the pool that refuse, where no retry goes elsewhere at once.
     refusing: SetId,
-    /// Those on which no request has used up its retries yet, and the others.
+    /// Servers on which no request has used up its retries yet; `exhausted` has the others.
     first_retries: Waits,
     exhausted: SetId,
-    /// Those that have left the pool, while retries still go to them.
+    /// Servers that have left the pool, while retries still go to them.
     last_retries: Waits,
 }
 }
@@ -37,7 +37,7 @@ impl Retries {
 
 impl<const W: usize> Client<W> {
     pub(super) fn follow_retries(&self, entries: NodeSet<W>, step: &mut Step<'_, W>) {
-        let Some((own, balancers)) = self.retries.as_ref().zip(self.first.balancers.as_ref())
+        let Some((retries, balancers)) = self.retries.as_ref().zip(self.first.balancers.as_ref())
         else {
             return;
         };
@@ -59,14 +59,16 @@ impl<const W: usize> Client<W> {
                 .when(forwarding.detour.is_none() || spread.open.is_empty());
             open |= self.first.open(Some(entry), step);
         }
-        let left = ((step.get(own.refusing) | own.last_retries.nodes(step)) - refusing - open)
-            .when(!forwarding.redispatches);
+        let left =
+            ((step.get(retries.refusing) | retries.last_retries.nodes(step)) - refusing - open)
+                .when(!forwarding.redispatches);
         let delay = Delay::Fixed(Nanos(pause.0 * in_time));
-        step.put_private(own.refusing, refusing);
-        step.retain(own.exhausted, refusing | left);
-        own.last_retries.keep(left, delay, step);
-        own.first_retries
-            .keep((refusing | left) - step.get(own.exhausted), delay, step);
+        step.put_private(retries.refusing, refusing);
+        step.retain(retries.exhausted, refusing | left);
+        retries.last_retries.keep(left, delay, step);
+        retries
+            .first_retries
+            .keep((refusing | left) - step.get(retries.exhausted), delay, step);
     }
 
     /// The servers on which the requests that complete now have had their last attempt.
@@ -76,15 +78,20 @@ impl<const W: usize> Client<W> {
         mut spread: Spread<W>,
         step: &Step<'_, W>,
     ) -> Spread<W> {
-        let Some(own) = self.retries.as_ref().filter(|_| !spread.used.is_empty()) else {
+        let Some(retries) = self.retries.as_ref().filter(|_| !spread.used.is_empty()) else {
             return spread;
         };
-        let failing = own.last_retries.nodes(step) & step.get(own.exhausted);
-        spread.used = ((spread.used - own.first_retries.nodes(step)) | spread.open) | failing;
+        let failing = retries.last_retries.nodes(step) & step.get(retries.exhausted);
+        spread.used = ((spread.used - retries.first_retries.nodes(step)) | spread.open) | failing;
         let leg = &self.first;
-        if spread.used.is_empty() && leg.balancers.iter().any(|all| all.forwarding.redispatches) {
-            let backups = leg.balancers.as_ref().map_or(NodeSet::EMPTY, |all| {
-                NodeSet::from_iter(all.forwarding.backups.iter().copied())
+        if spread.used.is_empty()
+            && leg
+                .balancers
+                .iter()
+                .any(|tier| tier.forwarding.redispatches)
+        {
+            let backups = leg.balancers.as_ref().map_or(NodeSet::EMPTY, |tier| {
+                NodeSet::from_iter(tier.forwarding.backups.iter().copied())
             });
             spread.open = (backups & leg.open(Some(entry), step) & leg.ok(step)).at_most(1);
             spread.used = spread.open;

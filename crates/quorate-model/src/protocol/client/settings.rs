@@ -18,7 +18,7 @@ pub struct Settings {
     pub read_timeout: Option<Delay>,
     /// Until the kernel gives up on data that are not acknowledged.
     pub tcp_timeout: Delay,
-    /// The same without `tcp_user_timeout`, as on a load balancer.
+    /// `tcp_timeout` without `tcp_user_timeout`, as on a load balancer.
     pub default_tcp_timeout: Delay,
     pub keepalive: Option<Delay>,
     /// The remaining life of a connection of unknown age.
@@ -37,19 +37,20 @@ pub struct Settings {
 
 impl Settings {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let unless_off = |key| Ok(Some(p.duration(key)?).filter(|time| *time > Nanos::ZERO));
+        let params = site.parameters;
+        let unless_off = |key| Ok(Some(params.duration(key)?).filter(|time| *time > Nanos::ZERO));
         let limit: Result<Option<Nanos>> = unless_off("tcp_user_timeout");
         let default_tcp_timeout = site.delay("tcp_retransmission_timeout", blueprint)?;
-        let connect_timeout = p.positive_duration("connect_timeout")?;
+        let connect_timeout = params.positive_duration("connect_timeout")?;
         let discovery = unless_off("discovery_timeout")?;
         let kernel = Nanos::from_seconds(
-            p.distribution("tcp_retransmission_timeout", site.files)?
+            params
+                .distribution("tcp_retransmission_timeout", site.files)?
                 .mean(),
         );
         Ok(Settings {
-            ttl: p.duration("dns.ttl")?,
-            is_slow: p.duration("request_time")? > DELAYED_ACK,
+            ttl: params.duration("dns.ttl")?,
+            is_slow: params.duration("request_time")? > DELAYED_ACK,
             unreachable_after: unless_off("unreachable_after")?
                 .filter(|_| connect_timeout > ARP_FAILURE)
                 .map(Delay::Fixed),
@@ -58,15 +59,18 @@ impl Settings {
                 .or(unless_off("read_timeout")?)
                 .or(unless_off("tcp_user_timeout")?)
                 .unwrap_or(kernel),
-            is_pooled: p.word("connections", &[("new", false), ("pooled", true)])?,
-            timeout: path::request_timeout(p, blueprint.gray.client_timeout)?,
+            is_pooled: params.word("connections", &[("new", false), ("pooled", true)])?,
+            timeout: path::request_timeout(params, blueprint.gray.client_timeout)?,
             connect_timeout,
             read_timeout: unless_off("read_timeout")?.map(Delay::Fixed),
             tcp_timeout: limit?.map_or(default_tcp_timeout, Delay::Fixed),
             default_tcp_timeout,
             keepalive: unless_off("tcp_keepalive")?.map(Delay::Fixed),
             lifetime: unless_off("max_lifetime")?.map(Delay::phase),
-            dns: Delay::after(p.duration("dns.detection")?, p.duration("dns.ttl")?),
+            dns: Delay::after(
+                params.duration("dns.detection")?,
+                params.duration("dns.ttl")?,
+            ),
         })
     }
 }

@@ -1,4 +1,4 @@
-//! What becomes of an attempt to open a pooled connection.
+//! The outcome of an attempt to open a pooled connection.
 
 use super::{Client, Door, Ends, Phase, frozen};
 use crate::automaton::{Nanos, Node, NodeSet, Step};
@@ -17,7 +17,7 @@ impl<const W: usize> Client<W> {
     pub(super) fn useful(&self, entry: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let leg = &self.first;
         let answering = leg.spread(None, entry, step).open - leg.unusable(entry, step);
-        let ok = (answering & leg.ok(step)).filter(|one| self.calls_succeed(one, step) > 0.0);
+        let ok = (answering & leg.ok(step)).filter(|server| self.calls_succeed(server, step) > 0.0);
         match ok.is_empty() {
             // Without a login, a connection to a hung server succeeds, and its request waits.
             true if leg.listed_daemons().is_some() => self.unresponsive(entry, step),
@@ -62,9 +62,9 @@ impl<const W: usize> Client<W> {
                 )
             }
             Door::Hosts => {
-                let (silent, found) = (self.silent_hosts(step), leg.entries(None, step));
-                let skipped = step.get(self.pooled.skipped).when(!found.is_empty());
-                ((silent - skipped) | found).at_most(1)
+                let (silent, healthy) = (self.silent_hosts(step), leg.entries(None, step));
+                let skipped = step.get(self.pooled.skipped).when(!healthy.is_empty());
+                ((silent - skipped) | healthy).at_most(1)
             }
             _ => self.entries(step),
         };
@@ -108,16 +108,16 @@ impl<const W: usize> Client<W> {
         if !(leg.reached(None, step) - frozen(leg.front(), step)).contains(entry) {
             return Some(self.wait_on_host(entry, step));
         }
-        let (server, all) = server.zip(leg.balancers.as_ref())?;
-        let forwarding = &all.forwarding;
-        let own = match leg.reached(Some(entry), step).contains(server) {
+        let (server, tier) = server.zip(leg.balancers.as_ref())?;
+        let forwarding = &tier.forwarding;
+        let limit = match leg.reached(Some(entry), step).contains(server) {
             false => forwarding.connect_timeout,
             true if leg.unusable(entry, step).contains(server) => forwarding.server_timeout,
             true => return None,
         };
         let forwards = leg.forwarding(None, step).contains(entry);
         (forwards && self.is_kept(entry, server, step))
-            .then(|| own.map_or(timeout, |own| own.min(timeout)))
+            .then(|| limit.map_or(timeout, |limit| limit.min(timeout)))
     }
 
     pub(in crate::protocol::client) fn is_kept(
@@ -126,7 +126,7 @@ impl<const W: usize> Client<W> {
         server: Node,
         step: &Step<'_, W>,
     ) -> bool {
-        let route = (self.first.balancers.as_ref()).and_then(|all| all.route(entry));
+        let route = (self.first.balancers.as_ref()).and_then(|tier| tier.route(entry));
         route.is_none_or(|route| step.value(&route.kept).contains(server))
     }
 

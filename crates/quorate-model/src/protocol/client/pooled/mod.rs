@@ -26,7 +26,7 @@ pub enum Phase {
     Unanswered,
 }
 
-/// So many attempts in a row are simulated one by one: most failovers end during these.
+/// Consecutive attempts that are simulated individually. Most failovers end within them.
 const TIMED_ATTEMPTS: u64 = 3;
 
 const PHASES: [Phase; 7] = [
@@ -80,8 +80,11 @@ impl<const W: usize> Client<W> {
     }
 
     pub(super) fn ends(&self, step: &Step<'_, W>) -> Ends {
-        let own = &self.pooled;
-        (step.get(own.entry).first(), step.get(own.server).first())
+        let pooled = &self.pooled;
+        (
+            step.get(pooled.entry).first(),
+            step.get(pooled.server).first(),
+        )
     }
 
     fn enter(&self, phase: Phase, step: &mut Step<'_, W>) {
@@ -90,7 +93,7 @@ impl<const W: usize> Client<W> {
 
     /// Drops the connection, and makes a new attempt.
     pub(super) fn reconnect(&self, step: &mut Step<'_, W>) {
-        let own = &self.pooled;
+        let pooled = &self.pooled;
         let (phase, entry, servers) = match self.draw_attempt(step) {
             Attempt::Succeeds(entry) => (Phase::Open, Some(entry), self.useful(entry, step)),
             Attempt::Waits((entry, server)) => {
@@ -102,23 +105,23 @@ impl<const W: usize> Client<W> {
             },
         };
         self.enter(phase, step);
-        step.put_private(own.entry, NodeSet::from_iter(entry));
-        step.put_private(own.server, servers);
+        step.put_private(pooled.entry, NodeSet::from_iter(entry));
+        step.put_private(pooled.server, servers);
         self.loss.iter().for_each(|loss| loss.forget(step));
-        step.put_private(own.dropped, NodeSet::EMPTY);
-        step.put_private(own.unacknowledged, NodeSet::EMPTY);
+        step.put_private(pooled.dropped, NodeSet::EMPTY);
+        step.put_private(pooled.unacknowledged, NodeSet::EMPTY);
         // A client asks first the daemon that answered last.
         let is_searching = phase == Phase::Closed && self.first.listed_daemons().is_some();
         if phase != Phase::Connecting && !is_searching {
-            step.put_private(own.skipped, NodeSet::EMPTY);
+            step.put_private(pooled.skipped, NodeSet::EMPTY);
         }
         self.keep_timers(step);
-        step.cancel(own.connect);
-        step.set_count(own.timeouts, 0);
+        step.cancel(pooled.connect);
+        step.set_count(pooled.timeouts, 0);
         if phase == Phase::Connecting
             && let Some(wait) = self.wait(self.ends(step), step)
         {
-            step.arm(own.connect, Delay::Fixed(wait));
+            step.arm(pooled.connect, Delay::Fixed(wait));
         }
     }
 
@@ -129,7 +132,7 @@ impl<const W: usize> Client<W> {
             && (leg.door != Door::Address || leg.receiver(step).contains(entry))
     }
 
-    /// Whether they arrive at a node that does not know the connection.
+    /// Whether the client's packets arrive at a node that does not know the connection.
     fn is_reset(&self, entry: Node, step: &Step<'_, W>) -> bool {
         match self.arrives(entry, step) {
             true => step.has(self.pooled.dropped, entry),
@@ -162,11 +165,11 @@ impl<const W: usize> Client<W> {
     /// Whether the far side has closed the connection, or lost it.
     fn has_ended(&self, entry: Node, server: Node, step: &Step<'_, W>) -> bool {
         let leg = &self.first;
-        let heard =
+        let audible =
             leg.behind(entry, step) & (leg.running(step) | self.shut_down(leg.listener, step));
-        let heard = heard - step.get(self.pooled.unacknowledged);
+        let audible = audible - step.get(self.pooled.unacknowledged);
         !(step.get(self.up) & listening(leg.front(), step)).contains(entry)
-            || (heard - listening(leg.listener, step)).contains(server)
+            || (audible - listening(leg.listener, step)).contains(server)
             || !self.is_kept(entry, server, step)
     }
 
@@ -179,16 +182,19 @@ impl<const W: usize> Client<W> {
     fn close(&self, entry: Node, step: &mut Step<'_, W>) -> bool {
         let leg = &self.first;
         let parting = leg.wired(None, step) & self.shut_down(leg.front(), step);
-        let is_news = !step.has(self.pooled.dropped, entry);
+        let is_new = !step.has(self.pooled.dropped, entry);
         step.insert_private(self.pooled.dropped, entry);
         step.put_private(self.pooled.unacknowledged, NodeSet::EMPTY);
-        let is_told = is_news && (self.can_reply(entry, step) || parting.contains(entry));
+        let is_notified = is_new && (self.can_reply(entry, step) || parting.contains(entry));
         // A host that is shutting down still refuses the next attempt.
-        step.put_private(self.pooled.skipped, NodeSet::single(entry).when(is_told));
-        is_told
+        step.put_private(
+            self.pooled.skipped,
+            NodeSet::single(entry).when(is_notified),
+        );
+        is_notified
     }
 
-    /// Draws the connection's server, as far as it has begun to matter.
+    /// Draws the connection's server lazily, once one of the candidates has a problem.
     fn locate(&self, step: &mut Step<'_, W>) {
         let servers = step.get(self.pooled.server);
         let Some(entry) = self.ends(step).0.filter(|_| servers.len() > 1) else {
@@ -271,13 +277,13 @@ impl<const W: usize> Client<W> {
     }
 
     fn keep_timers(&self, step: &mut Step<'_, W>) {
-        let (own, settings, leg) = (&self.pooled, &self.settings, &self.first);
+        let (pooled, settings, leg) = (&self.pooled, &self.settings, &self.first);
         let phase = self.phase(step);
         let [is_open, is_unacknowledged, is_unanswered] =
-            [Phase::Open, Phase::Unacknowledged, Phase::Unanswered].map(|one| phase == one);
+            [Phase::Open, Phase::Unacknowledged, Phase::Unanswered].map(|other| phase == other);
         let (mut is_held, mut is_probed_in_vain, mut is_misplaced) = (false, false, false);
         if let (Some(entry), Some(server)) = self.ends(step) {
-            let is_dropped = step.has(own.dropped, entry);
+            let is_dropped = step.has(pooled.dropped, entry);
             is_held = is_unanswered && !is_dropped && self.stalls(entry, server, step);
             is_probed_in_vain = is_unanswered && (is_dropped || !self.arrives(entry, step));
             is_misplaced = is_open
@@ -285,69 +291,73 @@ impl<const W: usize> Client<W> {
                 && !(self.entries(step).contains(entry)
                     && self.useful(entry, step).contains(server));
         }
-        let forwarding = leg.balancers.as_ref().map(|all| &all.forwarding);
-        let server_timeout = forwarding.and_then(|one| one.server_timeout);
-        let retry_pause = forwarding.and_then(|one| one.retry_pause);
+        let forwarding = leg.balancers.as_ref().map(|tier| &tier.forwarding);
+        let server_timeout = forwarding.and_then(|config| config.server_timeout);
+        let retry_pause = forwarding.and_then(|config| config.retry_pause);
         for (timer, delay, runs) in [
             (
-                own.read_timeout,
+                pooled.read_timeout,
                 settings.read_timeout,
                 is_unacknowledged || is_unanswered,
             ),
             (
-                own.tcp_timeout,
+                pooled.tcp_timeout,
                 Some(settings.tcp_timeout),
                 is_unacknowledged,
             ),
             (
-                own.server_timeout,
+                pooled.server_timeout,
                 server_timeout.map(Delay::Fixed),
                 is_held,
             ),
             (
-                own.server_tcp_timeout,
+                pooled.server_tcp_timeout,
                 Some(settings.default_tcp_timeout),
-                !step.get(own.unacknowledged).is_empty(),
+                !step.get(pooled.unacknowledged).is_empty(),
             ),
             (
-                own.retry_pause,
+                pooled.retry_pause,
                 retry_pause.map(Delay::Fixed),
                 phase == Phase::Refused,
             ),
-            (own.keepalive, settings.keepalive, is_probed_in_vain),
-            (own.lifetime, settings.lifetime, is_misplaced),
+            (pooled.keepalive, settings.keepalive, is_probed_in_vain),
+            (pooled.lifetime, settings.lifetime, is_misplaced),
         ] {
             keep(timer, delay.filter(|_| runs), step);
         }
-        let silent = step.get(own.entry).when(is_unacknowledged) | step.get(own.unacknowledged);
+        let silent =
+            step.get(pooled.entry).when(is_unacknowledged) | step.get(pooled.unacknowledged);
         self.retransmissions.keep(silent, step);
     }
 
     /// One of the connection's timers has expired.
     pub(super) fn time_out(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let (own, ends) = (&self.pooled, self.ends(step));
+        let (pooled, ends) = (&self.pooled, self.ends(step));
         if let Some((node, entry)) = self.retransmissions.fire(timer, step).zip(ends.0) {
             if node != entry {
                 if self.acknowledges(entry, node, step) {
-                    step.remove_private(own.unacknowledged, node);
+                    step.remove_private(pooled.unacknowledged, node);
                 }
             } else if self.is_reset(entry, step) {
                 self.reconnect(step);
             } else if self.arrives(entry, step) && !self.is_losing(step) {
                 self.enter(Phase::Open, step);
             }
-        } else if timer == own.server_timeout || timer == own.server_tcp_timeout {
+        } else if timer == pooled.server_timeout || timer == pooled.server_tcp_timeout {
             if ends.0.is_some_and(|entry| self.close(entry, step)) {
                 self.reconnect(step);
             }
-        } else if timer == own.connect {
-            step.put_private(own.skipped, step.get(own.skipped) | step.get(own.entry));
-            let timeouts = step.count(own.timeouts) + 1;
+        } else if timer == pooled.connect {
+            step.put_private(
+                pooled.skipped,
+                step.get(pooled.skipped) | step.get(pooled.entry),
+            );
+            let timeouts = step.count(pooled.timeouts) + 1;
             if self.attempt(step) != Attempt::Waits(ends) {
                 self.reconnect(step);
             } else if timeouts < TIMED_ATTEMPTS {
                 self.reconnect(step);
-                step.set_count(own.timeouts, timeouts);
+                step.set_count(pooled.timeouts, timeouts);
             } else {
                 self.enter(Phase::Retrying, step);
             }
