@@ -1,10 +1,10 @@
-//! What management does about a host that is silent.
+//! Investigation, recovery and fencing of unresponsive hosts by the management server.
 
 use super::Cloudstack;
 use crate::automaton::{Command, Node, NodeCommand, NodeSet, Step};
 
 impl<const W: usize> Cloudstack<W> {
-    /// Hosts that have become silent, or speak again.
+    /// Handles hosts that have become silent or have reconnected.
     pub(super) fn follow_hosts(&self, step: &mut Step<'_, W>) {
         let reachable = self.reachable(step);
         for host in self.hosts - reachable {
@@ -32,25 +32,29 @@ impl<const W: usize> Cloudstack<W> {
         }
     }
 
-    /// Can another host read the storage heartbeat of a silent one?
+    /// Whether another host can read the storage heartbeat of a silent one.
     fn has_neighbour(&self, step: &Step<'_, W>) -> bool {
         !self.reachable(step).is_empty()
     }
 
     /// Continues with hosts whose checks could not change anything for a while.
     fn resume(&self, step: &mut Step<'_, W>) {
-        let (own, s) = (&self.own, &self.settings);
+        let (vars, settings) = (&self.own, &self.settings);
         if !self.is_managed(step) {
             return;
         }
         let waiting = [
-            (own.unmanaged, self.hosts, s.poll),
+            (vars.unmanaged, self.hosts, settings.poll),
             (
-                own.ineligible,
+                vars.ineligible,
                 self.hosts.when(self.has_neighbour(step)),
-                s.health,
+                settings.health,
             ),
-            (own.degraded, self.hosts - self.sound(step), s.recheck),
+            (
+                vars.degraded,
+                self.hosts - self.sound(step),
+                settings.recheck,
+            ),
         ];
         for (set, able, delay) in waiting {
             for host in step.get(set) & able {
@@ -60,7 +64,7 @@ impl<const W: usize> Cloudstack<W> {
         }
     }
 
-    /// Is management past the point of return with a host?
+    /// Whether the host has been reset or fencing has begun; a reconnect cancels neither.
     fn is_taken(&self, host: Node, step: &Step<'_, W>) -> bool {
         [
             self.signals.fencing,
@@ -94,7 +98,7 @@ impl<const W: usize> Cloudstack<W> {
         self.schedule(host, step);
     }
 
-    /// The next thing that management does about a host; without management it waits.
+    /// Advances the HA state machine of a host, which pauses without a management server.
     pub(super) fn advance(&self, host: Node, step: &mut Step<'_, W>) {
         if !self.is_managed(step) {
             // `follow_hosts` resumes fencing.
@@ -114,7 +118,7 @@ impl<const W: usize> Cloudstack<W> {
         }
     }
 
-    /// Behind on pings, and then: do the neighbours see its heartbeat on storage?
+    /// After the ping timeout, asks the neighbours whether they see the host's storage heartbeat.
     fn investigate(&self, host: Node, step: &mut Step<'_, W>) {
         if !step.has(self.own.investigating, host) {
             step.insert_private(self.own.investigating, host);

@@ -36,7 +36,7 @@ impl<const W: usize> Cloudstack<W> {
 
     /// Hosts that run without their storage cannot write their heartbeat.
     fn follow_heartbeats(&self, without: NodeSet<W>, step: &mut Step<'_, W>) {
-        let Some(patience) = self
+        let Some(timeout) = self
             .settings
             .heartbeat
             .filter(|_| self.settings.storage == Storage::Nfs)
@@ -50,23 +50,23 @@ impl<const W: usize> Cloudstack<W> {
             if !hangs {
                 step.cancel(timer);
             } else if !step.is_armed(timer) {
-                step.arm(timer, patience);
+                step.arm(timer, timeout);
             }
         }
     }
 
     /// A host is switched off and on again, by its agent or its BMC.
     pub(super) fn reboots(&self, host: Node, step: &mut Step<'_, W>) {
-        let one = NodeSet::single(host);
+        let nodes = NodeSet::single(host);
         step.act_by_itself();
-        step.order(Command::Nodes(NodeCommand::SwitchOff, one));
-        step.order(Command::Nodes(NodeCommand::Release, one));
+        step.order(Command::Nodes(NodeCommand::SwitchOff, nodes));
+        step.order(Command::Nodes(NodeCommand::Release, nodes));
     }
 
-    /// All machines of a host are gone.
+    /// Marks all VMs of a host as down.
     fn end(&self, host: Node, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        for (running, down) in [(own.ha, own.ha_down), (own.plain, own.plain_down)] {
+        let vars = &self.own;
+        for (running, down) in [(vars.ha, vars.ha_down), (vars.plain, vars.plain_down)] {
             let ended = step.count(running.at(host));
             if ended > 0 {
                 step.set_count(running.at(host), 0);
@@ -76,7 +76,7 @@ impl<const W: usize> Cloudstack<W> {
         step.cancel(self.timers.owner.at(host));
     }
 
-    /// A host is off by order of management: its machines are somebody else's.
+    /// Releases the VMs of a host that management has declared down, for a restart elsewhere.
     pub(super) fn give_away(&self, host: Node, step: &mut Step<'_, W>) {
         self.end(host, step);
         self.schedule(host, step);
@@ -97,7 +97,7 @@ impl<const W: usize> Cloudstack<W> {
         keep(self.timers.restart_vms, is_due, self.settings.restart, step);
     }
 
-    /// The machines of a host that have HA are given to the workers.
+    /// Queues the HA-enabled VMs of a host for the HA workers.
     pub(super) fn schedule(&self, host: Node, step: &mut Step<'_, W>) {
         if self.settings.storage == Storage::Local {
             // Only their own host can run them.
@@ -112,7 +112,7 @@ impl<const W: usize> Cloudstack<W> {
             }
             return;
         }
-        // An agent that speaks again reports only the VMs that have ended.
+        // An agent that reconnects reports only the VMs that have ended.
         let has_ended =
             |vms: &ManagedVms| !self.sound(step).contains(host) && step.has(vms.occupied, host);
         if let Some(vms) = self.vms.filter(has_ended) {

@@ -95,7 +95,7 @@ const STORAGE: [(&str, Storage); 3] = [
     ("local", Storage::Local),
 ];
 
-/// Everything that the automaton does not change.
+/// The validated parameters.
 struct Settings<const W: usize> {
     storage: Storage,
     ha_vms: u64,
@@ -126,7 +126,7 @@ struct Settings<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Hosts that the management server considers Up.
         agents,
@@ -151,7 +151,7 @@ struct Levels {
     waiting: Level,
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "CloudStack (Mold)",
     version: "4.19 to 4.22",
@@ -187,7 +187,7 @@ pub const ABOUT: About = About {
 };
 
 variables! {
-    /// Where machines are and what management is doing about each host.
+    /// The placement of VMs and the HA state of each host.
     struct Own {
         /// Hosts that were up with storage last time.
         sound: SetId,
@@ -200,7 +200,7 @@ variables! {
         degraded: SetId,
         /// Reset once already, and still silent.
         tried: SetId,
-        /// Shut down in good order.
+        /// Shut down gracefully.
         shut: SetId,
         /// Management has noticed that the host is silent.
         investigating: SetId,
@@ -210,88 +210,90 @@ variables! {
         /// By host: machines that are down and belong there.
         ha_down: Counters,
         plain_down: Counters,
-        /// Machines given to the workers.
+        /// VMs queued for the HA workers.
         queue: Counter,
-        /// How often they have found no room.
+        /// Restart attempts that found no capacity.
         tries: Counter,
     }
 }
 
 variables! {
     struct CloudTimers {
-        /// What comes next for a host that is silent.
+        /// The next transition of a silent host.
         host: Timers = "host_ha",
         owner: Timers,
         heartbeat: Timers = "storage_heartbeat",
         restart: Timer,
-        /// The same for nodes that are VMs.
+        /// The restart of nodes that are VMs.
         restart_vms: Timer,
     }
 }
 
 impl<const W: usize> Settings<W> {
     fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let most = 1_000_000;
-        let vms = p.integer("vms_per_host", 0, most)? as u64;
-        let ha_vms = p.integer("ha_vms_per_host", 0, most)? as u64;
-        let capacity = p.integer("capacity", 0, most)? as u64;
+        let params = site.parameters;
+        let max_vms = 1_000_000;
+        let vms = params.integer("vms_per_host", 0, max_vms)? as u64;
+        let ha_vms = params.integer("ha_vms_per_host", 0, max_vms)? as u64;
+        let capacity = params.integer("capacity", 0, max_vms)? as u64;
         if ha_vms > vms {
-            return Err(p.error("ha_vms_per_host", "there are more VMs with HA than VMs"));
+            return Err(params.error("ha_vms_per_host", "there are more VMs with HA than VMs"));
         }
         if capacity < vms {
-            return Err(p.error("capacity", "a host has more VMs than it can run"));
+            return Err(params.error("capacity", "a host has more VMs than it can run"));
         }
-        let targets = match (p.flag("ha_tag")?, p.set("ha_tag_hosts")?) {
+        let targets = match (params.flag("ha_tag")?, params.set("ha_tag_hosts")?) {
             (false, _) => site.members(),
             (true, None) => NodeSet::EMPTY,
             (true, Some(_)) => site.fixed_nodes("ha_tag_hosts", blueprint)?,
         };
-        let poll = p.positive_duration("health.poll")?;
+        let poll = params.positive_duration("health.poll")?;
         let (interval, factor) = (
-            p.positive_duration("ping.interval")?,
-            p.number("ping.timeout")?,
+            params.positive_duration("ping.interval")?,
+            params.number("ping.timeout")?,
         );
         let behind = Nanos::from_seconds(interval.seconds() * factor.max(0.0));
-        let pause = p.positive_duration("activity.interval")?;
-        let gaps = p.integer("activity.attempts", 1, 1000)? as u64 - 1;
+        let pause = params.positive_duration("activity.interval")?;
+        let gaps = params.integer("activity.attempts", 1, 1000)? as u64 - 1;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         Ok(Settings {
-            storage: p.word("storage_kind", &STORAGE)?,
+            storage: params.word("storage_kind", &STORAGE)?,
             ha_vms,
             plain_vms: vms - ha_vms,
             capacity,
-            empty: if p.flag("ha_tag")? {
+            empty: if params.flag("ha_tag")? {
                 targets
             } else {
                 NodeSet::EMPTY
             },
             targets,
-            host_ha: p.flag("host_ha")?,
+            host_ha: params.flag("host_ha")?,
             ping: Delay::Uniform {
                 low: behind,
                 high: behind + interval,
             },
             investigation: delay("ping.investigation")?,
             health: Delay::Uniform {
-                low: p.duration("health.check_timeout")?,
-                high: p.duration("health.check_timeout")? + poll,
+                low: params.duration("health.check_timeout")?,
+                high: params.duration("health.check_timeout")? + poll,
             },
             checks: Delay::Uniform {
                 low: pause.times(gaps),
                 high: (pause + poll).times(gaps),
             },
-            recheck: Delay::phase(p.positive_duration("activity.degraded")? + pause.times(gaps)),
+            recheck: Delay::phase(
+                params.positive_duration("activity.degraded")? + pause.times(gaps),
+            ),
             reset: delay("recovery.reset")?,
-            wait: Delay::Fixed(p.positive_duration("recovery.wait")?),
+            wait: Delay::Fixed(params.positive_duration("recovery.wait")?),
             fence: delay("recovery.fence")?,
             poll: Delay::phase(poll),
             restart: delay("restart.time")?,
-            retry: Delay::Fixed(p.positive_duration("restart.retry")?),
-            tries: p.integer("restart.tries", 1, 1_000_000)? as u64,
-            heartbeat: match p.flag("reboot_on_heartbeat_timeout")? {
+            retry: Delay::Fixed(params.positive_duration("restart.retry")?),
+            tries: params.integer("restart.tries", 1, 1_000_000)? as u64,
+            heartbeat: match params.flag("reboot_on_heartbeat_timeout")? {
                 true => Some(delay("heartbeat_timeout")?),
                 false => None,
             },
@@ -301,7 +303,7 @@ impl<const W: usize> Settings<W> {
 }
 
 impl<const W: usize> Cloudstack<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let (name, hosts) = (site.name, site.members());
         let settings = Settings::read(site, blueprint)?;
@@ -395,8 +397,8 @@ impl<const W: usize> Protocol<W> for Cloudstack<W> {
 impl<const W: usize> Narrator<W> for Cloudstack<W> {
     fn fencing(&self, timer: Timer, before: &State<W>, after: &State<W>) -> Option<Remark<'_, W>> {
         if let Some(host) = self.timers.heartbeat.node(timer) {
-            let own = NodeSet::single(host);
-            return Some(Remark::new("host-fences-itself", own).by(own));
+            let nodes = NodeSet::single(host);
+            return Some(Remark::new("host-fences-itself", nodes).by(nodes));
         }
         let host = self.timers.host.node(timer)?;
         let has_become = |set| after.has(set, host) && !before.has(set, host);
@@ -447,7 +449,7 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
         self.lay_out(step);
     }
 
-    // What management and storage depend on may itself still be finding its state.
+    // The dependencies of management and storage may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
         self.lay_out(step);
     }
@@ -487,8 +489,8 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
         if let Command::Nodes(order @ (NodeCommand::Stop | NodeCommand::Hold), nodes) = command {
             // Host HA spares a host only in maintenance mode, which planned maintenance uses.
             let spared = *order == NodeCommand::Hold || !self.settings.host_ha;
-            let heard = *nodes & step.get(self.signals.agents);
-            let shut = step.get(self.own.shut) | heard.when(spared);
+            let connected = *nodes & step.get(self.signals.agents);
+            let shut = step.get(self.own.shut) | connected.when(spared);
             return step.put_private(self.own.shut, shut);
         }
         let Some((action, nodes)) = command.action_for(&self.name) else {

@@ -1,21 +1,21 @@
-//! Why machines do not run, in words.
+//! Explains why VMs do not run.
 
 use super::{Cloudstack, Storage};
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Cloudstack<W> {
     pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let mut found = Vec::new();
+        let mut reasons = Vec::new();
         let mute = step.get(self.signals.fencing) - self.answers(step);
         if !mute.is_empty() {
-            found.push(Reason::keyed("cloudstack.cannot_fence", mute));
+            reasons.push(Reason::keyed("cloudstack.cannot_fence", mute));
         }
         let waiting = step.count(self.own.queue) as usize;
         let stranded = step.get(self.signals.stranded);
         if (waiting > 0 || !stranded.is_empty()) && !self.is_managed(step) {
-            found.push(Reason::keyed("cloudstack.no_management", stranded));
+            reasons.push(Reason::keyed("cloudstack.no_management", stranded));
         } else if waiting > 0 {
-            found.extend(self.no_room(waiting, step));
+            reasons.extend(self.no_room(waiting, step));
         }
         let (alert, sound) = (step.get(self.signals.alert), self.sound(step));
         let stuck = [
@@ -24,7 +24,7 @@ impl<const W: usize> Cloudstack<W> {
             ("cloudstack.shut_down", step.get(self.own.shut) & stranded),
         ];
         let stuck = stuck.into_iter().filter(|(_, hosts)| !hosts.is_empty());
-        found.extend(stuck.map(|(key, hosts)| Reason::keyed(key, hosts)));
+        reasons.extend(stuck.map(|(key, hosts)| Reason::keyed(key, hosts)));
         let down = |host: &_| step.count(self.own.plain_down.at(*host)) > 0;
         let plain: NodeSet<W> = (self.hosts - self.sound(step))
             .iter()
@@ -34,15 +34,15 @@ impl<const W: usize> Cloudstack<W> {
             let machines = plain
                 .iter()
                 .map(|host| step.count(self.own.plain_down.at(host)));
-            found.push(
+            reasons.push(
                 Reason::keyed("cloudstack.machines_without_ha", plain)
                     .with([machines.sum::<u64>() as usize]),
             );
         }
-        found
+        reasons
     }
 
-    /// Machines that are given to the workers, and no host takes them.
+    /// The reason why no host takes the queued VMs.
     fn no_room(&self, waiting: usize, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         if self.settings.targets.is_empty() {
             return Some(
