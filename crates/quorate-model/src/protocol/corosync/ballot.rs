@@ -11,21 +11,21 @@ impl<const W: usize> Voting<W> for Corosync<W> {
 
     fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
         let (ring, answering) = (self.votes.ring(node, step), self.observers(step));
-        let here = (ring & answering & step.get(self.seen.reach.at(node))).with(node);
+        let present = (ring & answering & step.get(self.seen.reach.at(node))).with(node);
         let server = self.device.as_ref().map(|device| &device.server);
         let served = server.map_or(NodeSet::EMPTY, |server| server.value(step));
-        let is_forming = here != ring || step.has(self.signals.forming, node);
+        let is_forming = present != ring || step.has(self.signals.forming, node);
         let cast = step.get(self.votes.known.cast) & answering;
         // Both sides of a new partition still hold the device's votes, and one will lose them.
-        let is_contested = is_forming && cast.contains(node) && (cast - here).intersects(served);
+        let is_contested = is_forming && cast.contains(node) && (cast - present).intersects(served);
         let has_device = cast.contains(node) && !is_contested;
         let host = server.and_then(|server| server.host).map(|(host, _)| host);
         let ballot = self
             .votes
-            .ballot(node, (here, self.members), (host, has_device), step);
-        let told = step.has(self.signals.quorate, node);
-        let (quorate, rule) = match (is_forming, told) {
-            (true, _) => (told && ballot.quorate, "forming"),
+            .ballot(node, (present, self.members), (host, has_device), step);
+        let reported = step.has(self.signals.quorate, node);
+        let (quorate, rule) = match (is_forming, reported) {
+            (true, _) => (reported && ballot.quorate, "forming"),
             (false, true) => (true, "tie_breaker"),
             (false, false) => (false, "wait_for_all"),
         };
@@ -36,7 +36,7 @@ impl<const W: usize> Voting<W> for Corosync<W> {
         }
         .decided(quorate, rule)
         .noting(is_contested && served.contains(node), "contested")
-        .noting(told && !quorate, "forming")
+        .noting(reported && !quorate, "forming")
         .noting(has_device && !served.contains(node), "device_silent");
         ballot.note = ballot.note.or(standing_rule);
         ballot

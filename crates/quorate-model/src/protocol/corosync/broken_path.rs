@@ -53,11 +53,11 @@ impl BrokenPath {
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
         const SYNCHRONIZED: &str = "broken_path.synchronized";
-        let p = site.parameters;
-        let synchronized = p.share(SYNCHRONIZED)?;
+        let params = site.parameters;
+        let synchronized = params.share(SYNCHRONIZED)?;
         if synchronized < 0.001 {
             let message = format!("`{SYNCHRONIZED}` must be at least 0.1%");
-            return Err(p.error(SYNCHRONIZED, message));
+            return Err(params.error(SYNCHRONIZED, message));
         }
         let quantile = |index: u32| {
             let share = (f64::from(index) + 0.5) / f64::from(QUANTILES);
@@ -66,7 +66,7 @@ impl BrokenPath {
         };
         let sorted = (0..QUANTILES).map(quantile).collect();
         Ok(BrokenPath {
-            lowest_left_out: p.share("broken_path.lowest_left_out")?,
+            lowest_left_out: params.share("broken_path.lowest_left_out")?,
             at_lowest: Cycle {
                 stall: blueprint.delay(&Distribution::Empirical { sorted }),
                 window: Delay::Fixed(consensus),
@@ -98,8 +98,8 @@ impl BrokenPath {
         })
     }
 
-    /// Those of `ring` that stay together and all reach each other. Between equals, the choice
-    /// falls on those that were `left_out` before, so that it is drawn only once.
+    /// The members of `ring` that stay together and all reach each other. A tie excludes the
+    /// members that were `left_out` before, so that the choice is drawn only once.
     pub fn survivors<const W: usize>(
         &self,
         ring: NodeSet<W>,
@@ -110,8 +110,8 @@ impl BrokenPath {
         let mut kept = ring;
         loop {
             let broken = |node| (kept - passing(node, step)).len();
-            let most = kept.iter().map(broken).max().unwrap_or(0);
-            let worst = kept.filter(|node| most > 0 && broken(node) == most);
+            let max_broken = kept.iter().map(broken).max().unwrap_or(0);
+            let worst = kept.filter(|node| max_broken > 0 && broken(node) == max_broken);
             let Some(lower) = worst.first() else {
                 return kept;
             };

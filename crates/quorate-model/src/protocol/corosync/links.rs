@@ -1,4 +1,4 @@
-//! knet: between each two members a link, which each of them judges for itself.
+//! knet links between each pair of members. Each end tracks the link's state independently.
 //!
 //! A link is up after `pong_count` answered pings and at the next answer after them,
 //! and down when no answer has come for `ping_timeout` (kronosnet 1.25
@@ -16,7 +16,7 @@ pub struct Links {
     members: Vec<Node>,
     /// The peers to which each member calls its link up.
     up: Sets,
-    /// A change of one link, by pair of places.
+    /// A change of one link, by pair of member indices.
     change: Timers,
     /// The transpose of `up`.
     up_at_peer: Sets,
@@ -38,7 +38,7 @@ impl Links {
         }
     }
 
-    /// All links between these are up.
+    /// Marks the links from `node` to `peers` as up.
     pub fn begin<const W: usize>(&self, node: Node, peers: NodeSet<W>, step: &mut Step<'_, W>) {
         self.set(node, peers.without(node), true, step);
     }
@@ -56,19 +56,19 @@ impl Links {
         }
     }
 
-    /// The process of a member is gone.
+    /// Resets the links of a member whose process has ended.
     pub fn forget<const W: usize>(&self, node: Node, step: &mut Step<'_, W>) {
         self.set(node, step.get(self.up.at(node)), false, step);
-        for (place, member) in self.members.iter().enumerate() {
+        for (row, member) in self.members.iter().enumerate() {
             if *member == node {
                 for peer in 0..self.members.len() {
-                    step.cancel(self.change.nth(place * self.members.len() + peer));
+                    step.cancel(self.change.nth(row * self.members.len() + peer));
                 }
             }
         }
     }
 
-    /// Starts and stops the clocks of the links after a change of who answers whom:
+    /// Arms and cancels the link timers after a change of connectivity:
     /// `answering` run, `reach` says where packets go, `fresh` has just started.
     pub fn watch<const W: usize>(
         &self,
@@ -79,7 +79,7 @@ impl Links {
         step: &mut Step<'_, W>,
     ) {
         for (row, node) in self.members.iter().enumerate() {
-            let heard = if answering.contains(*node) {
+            let reachable = if answering.contains(*node) {
                 step.get(reach.at(*node)) & answering
             } else {
                 NodeSet::EMPTY
@@ -87,7 +87,7 @@ impl Links {
             let up = step.get(self.up.at(*node));
             for (column, peer) in self.members.iter().enumerate() {
                 let timer = self.change.nth(row * self.members.len() + column);
-                let (is_up, answers) = (up.contains(*peer), heard.contains(*peer));
+                let (is_up, answers) = (up.contains(*peer), reachable.contains(*peer));
                 if node == peer || is_up == answers {
                     step.cancel(timer);
                 } else if !step.is_armed(timer) && (is_up || answering.contains(*node)) {
@@ -106,7 +106,7 @@ impl Links {
         }
     }
 
-    /// One link changes, if the timer is of one. Returns whether that changes where packets pass.
+    /// Toggles the link that owns `timer`, if any. Returns whether that changes where packets pass.
     pub fn fire<const W: usize>(
         &self,
         timer: Timer,

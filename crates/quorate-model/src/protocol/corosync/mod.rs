@@ -1,25 +1,24 @@
-//! Corosync: who is in the cluster (totem over knet), and is that enough (votequorum,
-//! with or without a quorum device).
+//! Corosync: membership (totem over knet) and quorum (votequorum, with or without a quorum device).
 //!
 //! # Specification
 //!
 //! Sources: corosync.conf(5), votequorum(5), corosync-qdevice(8); the source of corosync
 //! 3.1.7 (`exec/totemsrp.c`, `exec/votequorum.c`), of kronosnet 1.25 and of
 //! corosync-qdevice 3.0.3; this project's measurements of 3.1.7 on Debian 12
-//! (`crates/quorate-model/tests/protocols/corosync/`). The numbers stand in `models/corosync/parameters.toml`. The node ids
+//! (`crates/quorate-model/tests/protocols/corosync/`). The defaults are in `models/corosync/parameters.toml`. The node ids
 //! follow the order in which the scenario lists its nodes.
 //!
 //! **Rings** (`totem`). Each member has a ring: the members that it delivers messages
 //! with. A crash, a kill, a freeze and a cut are the same to the others: the token is
 //! lost, `T = U(token - hold, token) + consensus`, and all survivors have their new ring
 //! together. With the defaults that is 6.0 to 6.6 s with two nodes and 8.7 to 9.5 s with
-//! four. A member that is stopped says good-bye, which takes 0.2 to 0.4 s.
+//! four. A member that is stopped leaves gracefully, which takes 0.2 to 0.4 s.
 //!
 //! **A broken path** (`broken_path`) between neighbours in the ring leaves one of them out. While that
 //! one runs, the others keep their quorum but stand still most of the time.
 //!
-//! **Links** (`links`). Who comes back, after a start or a cut, is in the joint ring when
-//! all links are up and the rings have heard of each other; no time-out is waited for.
+//! **Links** (`links`). A member that returns after a start or a cut joins the merged ring when all
+//! links are up and the rings have detected each other, without waiting for a timeout.
 //!
 //! **Quorum** (`votes`). quorum = floor(expected votes / 2) + 1, and the expected votes
 //! never fall by themselves. two_node needs one vote only and waits for all at the first
@@ -97,7 +96,7 @@ pub struct Corosync<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Nodes on which Corosync is running and has formed a ring.
         member,
@@ -116,7 +115,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Corosync, votequorum, qdevice",
     version: "3.1.7",
@@ -168,19 +167,19 @@ variables! {
 impl<const W: usize> Corosync<W> {
     /// Sets up an instance and its signals.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (name, p) = (site.name, site.parameters);
+        let (name, params) = (site.name, site.parameters);
         let process = site.process("process")?;
         let members = site.members::<W>();
         if let Some(node) = (members - blueprint.set_info(process.works).domain).first() {
             let node = blueprint.node_name(node);
             let message =
                 format!("`{name}` has the member `{node}`, which does not run its process");
-            return Err(p.error("process", message));
+            return Err(params.error("process", message));
         }
         let order: Vec<Node> = site.nodes.clone();
         if order.len() > MAX_MEMBERS {
             let message = format!("`{name}` has {} members", order.len());
-            return Err(p.error("process", message).help(format!(
+            return Err(params.error("process", message).help(format!(
                 "the limit is {MAX_MEMBERS}; select the members with on = [...]"
             )));
         }
@@ -216,7 +215,7 @@ impl<const W: usize> Corosync<W> {
         }
     }
 
-    /// Members whose last end was a good-bye.
+    /// Members that left gracefully.
     fn left(&self, step: &Step<'_, W>) -> NodeSet<W> {
         (step.get(self.process.stopped) - step.get(self.process.present)) & self.members
     }
@@ -229,21 +228,21 @@ impl<const W: usize> Corosync<W> {
         }
     }
 
-    /// Has the world changed since the last reaction? Remembers it as it is now.
+    /// Records the inputs, and returns whether they have changed since the last reaction.
     fn anything_new(&self, step: &mut Step<'_, W>) -> bool {
         let seen = &self.seen;
-        let p = &self.process;
-        let mut news = false;
+        let process = &self.process;
+        let mut changed = false;
         let mut compare = |id: SetId, now: NodeSet<W>, step: &mut Step<'_, W>| {
-            news |= step.get(id) != now;
+            changed |= step.get(id) != now;
             step.put_private(id, now);
         };
-        for (id, source) in [
-            (seen.present, p.present),
-            (seen.works, p.works),
-            (seen.stopped, p.stopped),
+        for (id, signal) in [
+            (seen.present, process.present),
+            (seen.works, process.works),
+            (seen.stopped, process.stopped),
         ] {
-            compare(id, step.get(source) & self.members, step);
+            compare(id, step.get(signal) & self.members, step);
         }
         let linked = self.second_link.value(step);
         for node in self.members {
@@ -256,10 +255,10 @@ impl<const W: usize> Corosync<W> {
         if let Some(device) = &self.device {
             compare(seen.qnetd, device.server.value(step), step);
         }
-        news
+        changed
     }
 
-    /// Everything has been running for long: one ring for each side of the network.
+    /// Sets up the steady state: one ring for each network partition.
     fn lay_out(&self, step: &mut Step<'_, W>) {
         for node in self.members {
             self.forget(node, step);
@@ -290,7 +289,7 @@ impl<const W: usize> Corosync<W> {
         self.publish(step);
     }
 
-    /// A process is gone, with all that it knew.
+    /// Clears the state of a process that has ended.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
         self.totem.drop_out(node, step);
         self.links.forget(node, step);
@@ -299,7 +298,7 @@ impl<const W: usize> Corosync<W> {
         step.cancel(self.processes.start.at(node));
     }
 
-    /// Takes in what the world has done to the processes.
+    /// Handles processes that have started, ended or frozen.
     fn follow_processes(&self, step: &mut Step<'_, W>) {
         let present = step.get(self.process.present) & self.members;
         let works = step.get(self.process.works) & self.members;
@@ -349,7 +348,7 @@ impl<const W: usize> Corosync<W> {
         self.votes.form(ring, step);
     }
 
-    /// Everything that follows from a change.
+    /// Updates the rings, the device and the signals after a change.
     fn follow_up(&self, step: &mut Step<'_, W>) {
         let around = self.around(step);
         self.totem.regroup(&around, step);
@@ -361,16 +360,16 @@ impl<const W: usize> Corosync<W> {
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
-        let s = &self.signals;
+        let signals = &self.signals;
         let answering = step.get(self.totem.answering);
         let (mut complete, mut alone) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        let mut told = NodeSet::EMPTY;
+        let mut quorate = NodeSet::EMPTY;
         let waiting = self
             .device
             .as_ref()
             .map_or(NodeSet::EMPTY, |device| step.get(device.known.waiting));
         let started = step.get(self.processes.started);
-        let before = step.get(s.quorate) & started;
+        let before = step.get(signals.quorate) & started;
         let mut forming = self.totem.standing_still(step);
         for node in self.members - started {
             step.put(self.processes.told.at(node), NodeSet::EMPTY);
@@ -378,15 +377,15 @@ impl<const W: usize> Corosync<W> {
         for node in started {
             let ring = self.votes.ring(node, step);
             // A ring that waits for its device has not been told yet.
-            let source = if ring.intersects(waiting) {
+            let is_quorate = if ring.intersects(waiting) {
                 forming.insert(node);
                 before.contains(node)
             } else {
                 step.put(self.processes.told.at(node), ring);
                 step.has(self.votes.known.quorate, node)
             };
-            if source {
-                told.insert(node);
+            if is_quorate {
+                quorate.insert(node);
             }
             if answering.contains(node) && ring == self.members {
                 complete.insert(node);
@@ -395,39 +394,39 @@ impl<const W: usize> Corosync<W> {
                 alone.insert(node);
             }
         }
-        step.put(s.member, answering);
-        step.put(s.quorate, told);
-        step.put(s.complete, complete);
-        step.put(s.alone, alone);
-        step.put(s.forming, forming);
-        step.put(s.left, self.left(step));
+        step.put(signals.member, answering);
+        step.put(signals.quorate, quorate);
+        step.put(signals.complete, complete);
+        step.put(signals.alone, alone);
+        step.put(signals.forming, forming);
+        step.put(signals.left, self.left(step));
     }
 
-    /// Rings that are told that they have no quorum.
+    /// Explains why rings have no quorum.
     fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let mut found = Vec::new();
+        let mut reasons = Vec::new();
         let mut rest = step.get(self.processes.started) - step.get(self.signals.quorate);
         while let Some(first) = rest.first() {
             let ring = self.votes.ring(first, step).with(first);
             rest -= ring;
-            // Who can be heard is about to join.
-            let heard = step.get(self.processes.started) & step.get(self.seen.reach.at(first));
-            if heard.is_subset(ring) {
-                found.extend(self.votes.reason(ring, step));
+            // Reachable members are about to join.
+            let reachable = step.get(self.processes.started) & step.get(self.seen.reach.at(first));
+            if reachable.is_subset(ring) {
+                reasons.extend(self.votes.reason(ring, step));
             }
         }
-        found
+        reasons
     }
 
-    /// The nodes that a person acts on: one of each ring of those that are named, or of
-    /// the ring with most members.
+    /// The targets of an operator action: one of `nodes` from each ring, or by default a member of
+    /// the largest ring.
     fn chosen(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let answering = step.get(self.totem.answering);
         let mut chosen = NodeSet::EMPTY;
         if nodes.is_empty() {
             let size = |node: &Node| self.votes.ring(*node, step).len();
-            let most = answering.iter().map(|node| size(&node)).max();
-            let first = answering.iter().find(|node| Some(size(node)) == most);
+            let max_size = answering.iter().map(|node| size(&node)).max();
+            let first = answering.iter().find(|node| Some(size(node)) == max_size);
             return first.map_or(chosen, NodeSet::single);
         }
         for node in nodes & answering {
@@ -449,8 +448,13 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let p = &self.process;
-        let mut reads = vec![p.works, p.present, p.stopped, self.world.up];
+        let process = &self.process;
+        let mut reads = vec![
+            process.works,
+            process.present,
+            process.stopped,
+            self.world.up,
+        ];
         reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
         self.second_link.signals(&mut reads);
         if let Some(device) = &self.device {
@@ -463,7 +467,7 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
         self.lay_out(step);
     }
 
-    // What qnetd needs may itself still be finding its initial state.
+    // The dependencies of qnetd may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
         self.lay_out(step);
     }
@@ -503,7 +507,7 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
             .as_ref()
             .is_some_and(|device| device.fire(timer, &self.votes, step))
         {
-            // All that follows is said below.
+            // The device has handled its timer.
         } else if let Fired::Agreed(leader) = self.totem.fire(timer, &around, step) {
             self.ring_formed(leader, step);
         }

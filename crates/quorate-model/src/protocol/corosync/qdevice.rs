@@ -21,7 +21,7 @@
 //!   it asks again after a quarter of a heartbeat (2 s): so both sides of a split can be
 //!   quorate for that long. If all reports agree, it votes; else for the ring with most
 //!   connected members, and at a tie for that of the tie-breaker; of a tie-breaker that is
-//!   named by its node only that node gets the vote. Who has just connected
+//!   named by its node only that node gets the vote. A member that has just connected
 //!   does not take the vote from another ring that has it.
 //!
 //! Not modelled: heuristics, 2nodelms, test; a qnetd
@@ -57,12 +57,12 @@ pub struct DeviceSettings {
     pub lost: Delay,
     pub dropped: Delay,
     pub again: Delay,
-    /// Does a half that has the votes of ffsplit keep them at a tie?
+    /// Whether the half that has the votes of ffsplit keeps them at a tie.
     pub keeps_active: bool,
     pub sync: Delay,
     pub answer: Delay,
     pub connect: Delay,
-    /// Is wait_for_all on by name?
+    /// Whether `wait_for_all` is set explicitly.
     pub wait_for_all: bool,
 }
 
@@ -88,10 +88,10 @@ impl<const W: usize> Server<W> {
     }
 
     /// The signals that this depends on.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        self.reach.signals(found);
+    pub fn signals(&self, signals: &mut Vec<SetId>) {
+        self.reach.signals(signals);
         if let Some((host, works)) = self.host {
-            found.extend([works, self.paths.at(host)]);
+            signals.extend([works, self.paths.at(host)]);
         }
     }
 }
@@ -107,12 +107,12 @@ pub struct Device<const W: usize> {
 
 variables! {
     pub struct Known {
-        /// Members that qnetd takes for connected, and those that take themselves for it.
+        /// Members that qnetd considers connected; then members that consider themselves connected.
         held: SetId,
         trusting: SetId,
         /// Members whose new ring waits for the device.
         pub waiting: SetId,
-        /// Members that have been given or denied votes since they connected; given.
+        /// Members with a verdict since they connected; `given` has those that got the votes.
         judged: SetId,
         given: SetId,
         reported: Sets,
@@ -130,7 +130,7 @@ variables! {
     }
 }
 
-/// What is known of the members at a change.
+/// The liveness of the members at a change.
 #[derive(Clone, Copy)]
 pub struct Scene<const W: usize> {
     /// Run and answer.
@@ -159,8 +159,8 @@ impl<const W: usize> Device<W> {
         }
     }
 
-    /// All that reach qnetd have long been connected, in these rings, and have its votes
-    /// if they get them.
+    /// Sets up the steady state: members that reach qnetd are connected, have reported `rings` and
+    /// have their verdict.
     pub fn begin(
         &self,
         answering: NodeSet<W>,
@@ -211,12 +211,12 @@ impl<const W: usize> Device<W> {
         step.put_private(id, next);
     }
 
-    /// Starts and stops the clocks after a change of who runs and who reaches qnetd.
+    /// Arms and cancels the timers after a change in which members run and reach qnetd.
     pub fn follow(&self, scene: Scene<W>, step: &mut Step<'_, W>) {
         let reach = self.server.value(step);
         for node in self.members {
-            let there = scene.answering.contains(node);
-            let reaches = there && reach.contains(node);
+            let is_running = scene.answering.contains(node);
+            let reaches = is_running && reach.contains(node);
             let (held, trusts) = (
                 step.has(self.known.held, node),
                 step.has(self.known.trusting, node),
@@ -231,7 +231,7 @@ impl<const W: usize> Device<W> {
             if held && !reaches && step.has(self.known.held, node) {
                 self.start(self.timers.dropped.at(node), self.settings.dropped, step);
             }
-            if there && trusts && !reaches {
+            if is_running && trusts && !reaches {
                 self.start(self.timers.lost.at(node), self.settings.lost, step);
             }
             if !reaches {
@@ -298,7 +298,7 @@ impl<const W: usize> Device<W> {
         }
     }
 
-    /// A timer has run out; false if it was none of the device.
+    /// Handles a timer. Returns whether it belongs to the device.
     pub fn fire(&self, timer: Timer, votes: &Votes<W>, step: &mut Step<'_, W>) -> bool {
         if let Some(node) = self.timers.connect.node(timer) {
             self.drop_session(node, step);
@@ -334,15 +334,17 @@ impl<const W: usize> Device<W> {
         true
     }
 
-    /// qnetd decides after news of a member: for it, or for all.
+    /// Lets qnetd decide after a change of `node`: for it alone (lms) or for all (ffsplit).
     fn decide(&self, node: Node, votes: &Votes<W>, step: &mut Step<'_, W>) {
-        let asked = match self.settings.algorithm {
+        let clients = match self.settings.algorithm {
             Algorithm::FiftyFifty => step.get(self.known.held),
             Algorithm::LastManStanding => NodeSet::single(node),
         };
-        // No is said before yes, so that never two sides have the vote of ffsplit.
-        let mut verdicts: Vec<(Node, Option<bool>)> =
-            asked.iter().map(|n| (n, self.verdict(n, step))).collect();
+        // Denials go before grants, so that two sides never hold the vote of ffsplit at once.
+        let mut verdicts: Vec<(Node, Option<bool>)> = clients
+            .iter()
+            .map(|member| (member, self.verdict(member, step)))
+            .collect();
         verdicts.sort_by_key(|(_, verdict)| *verdict);
         for (node, verdict) in verdicts {
             match verdict {
@@ -350,36 +352,37 @@ impl<const W: usize> Device<W> {
                     step.arm(self.timers.again.at(node), self.settings.again);
                 }
                 None => {}
-                Some(yes) => self.give(node, yes, votes, step),
+                Some(granted) => self.give(node, granted, votes, step),
             }
         }
     }
 
-    fn give(&self, node: Node, yes: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
+    fn give(&self, node: Node, granted: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
         step.cancel(self.timers.again.at(node));
         let newcomer = !step.has(self.known.judged, node);
-        // A newcomer's first no is not kept.
-        if yes || !newcomer || self.settings.algorithm == Algorithm::FiftyFifty {
+        // A newcomer's first denial is not recorded.
+        if granted || !newcomer || self.settings.algorithm == Algorithm::FiftyFifty {
             self.note(self.known.judged, node, true, step);
-            self.note(self.known.given, node, yes, step);
+            self.note(self.known.given, node, granted, step);
         }
-        let hears = self.server.value(step).contains(node) && step.has(self.known.trusting, node);
-        if hears && step.get(self.known.reported.at(node)) == votes.ring(node, step) {
-            self.tell(node, yes, votes, step);
+        let is_connected =
+            self.server.value(step).contains(node) && step.has(self.known.trusting, node);
+        if is_connected && step.get(self.known.reported.at(node)) == votes.ring(node, step) {
+            self.tell(node, granted, votes, step);
         }
     }
 
     /// A member gets an answer, or gives up waiting for one.
-    fn tell(&self, node: Node, yes: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
+    fn tell(&self, node: Node, granted: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
         self.note(self.known.waiting, node, false, step);
         step.cancel(self.timers.sync.at(node));
-        if step.has(votes.known.cast, node) != yes {
-            step.assign(votes.known.cast, node, yes);
+        if step.has(votes.known.cast, node) != granted {
+            step.assign(votes.known.cast, node, granted);
             votes.announce(node, step);
         }
     }
 
-    /// Does a connected member get the votes? `None`: not yet known.
+    /// Whether a connected member gets the votes; `None` while undecided.
     fn verdict(&self, node: Node, step: &Step<'_, W>) -> Option<bool> {
         let held = step.get(self.known.held);
         match self.settings.algorithm {
@@ -432,8 +435,8 @@ impl<const W: usize> Device<W> {
         if ring.is_empty() || held.without(node).iter().any(differs) {
             return None;
         }
-        let known = |n: &Node| !self.report_of(*n, step).is_empty();
-        let others = held.iter().filter(known);
+        let has_reported = |member: &Node| !self.report_of(*member, step).is_empty();
+        let others = held.iter().filter(has_reported);
         let elsewhere: NodeSet<W> = others
             .filter(|other| self.report_of(*other, step) != ring)
             .collect();
@@ -449,10 +452,10 @@ impl<const W: usize> Device<W> {
             return Some(size(node) > largest);
         }
         let first = match self.settings.tie_breaker {
-            Preferred::Lowest => held.iter().find(known),
-            Preferred::Highest => held.iter().filter(known).last(),
+            Preferred::Lowest => held.iter().find(has_reported),
+            Preferred::Highest => held.iter().filter(has_reported).last(),
             Preferred::Member(first) => return Some(node == first),
         };
-        Some(first.is_some_and(|n| ring.contains(n)))
+        Some(first.is_some_and(|member| ring.contains(member)))
     }
 }

@@ -16,14 +16,14 @@ const MAX_VOTES: u64 = 255;
 /// The interval that corosync adds for rounding: 1000 / HZ (totemconfig.c).
 const ROUNDING_MILLISECONDS: f64 = 10.0;
 
-/// How long things take.
+/// The delays of totem and knet.
 pub struct Timing {
     /// From the last sign of a member to the loss of the token.
     pub token_loss: Delay,
     pub consensus: Delay,
     pub token_retransmit: Nanos,
-    /// Links of a process that has just started, of another one to it, and those of
-    /// processes that were both there before.
+    /// The time until a link is up: from a process that has just started, to such a process, and
+    /// between two running processes after a cut.
     pub link_up_fresh: Delay,
     pub link_up: Delay,
     pub link_healed: Delay,
@@ -42,48 +42,48 @@ fn milliseconds(count: f64) -> Nanos {
     Nanos::from_seconds(count / 1000.0)
 }
 
-/// The value of a parameter, or what follows from others where it is zero.
+/// The value of a parameter, or `derived` if it is zero.
 fn or_derived(site: &Site<'_>, path: &str, derived: Nanos) -> Result<Nanos> {
     let given = site.parameters.duration(path)?;
     Ok(if given == Nanos::ZERO { derived } else { given })
 }
 
 impl Timing {
-    /// Reads the times of a cluster of so many members.
+    /// Reads the timing of a cluster with `members` nodes.
     pub fn read<const W: usize>(
         site: &Site<'_>,
         blueprint: &mut Blueprint<W>,
         members: usize,
     ) -> Result<Timing> {
-        let p = site.parameters;
+        let params = site.parameters;
         // With one or two nodes the coefficient does not apply.
-        let extra = p
+        let extra = params
             .duration("token_coefficient")?
             .times(members.saturating_sub(2) as u64);
-        let token = p.positive_duration("token")? + extra;
-        let retransmits = p.integer("token_retransmits_before_loss_const", 1, 1000)? as f64;
+        let token = params.positive_duration("token")? + extra;
+        let retransmits = params.integer("token_retransmits_before_loss_const", 1, 1000)? as f64;
         let token_ms = token.seconds() * 1000.0;
         // Whole milliseconds, as in the source.
         let retransmit_ms = (token_ms / (retransmits + 0.2)).floor();
-        let rest_ms = (retransmit_ms * 0.8 - ROUNDING_MILLISECONDS)
+        let hold_ms = (retransmit_ms * 0.8 - ROUNDING_MILLISECONDS)
             .floor()
             .max(1.0);
-        let hold = or_derived(site, "hold", milliseconds(rest_ms))?;
+        let hold = or_derived(site, "hold", milliseconds(hold_ms))?;
         if hold >= token {
-            return Err(p.error("hold", "hold must be shorter than the token timeout"));
+            return Err(params.error("hold", "hold must be shorter than the token timeout"));
         }
         let consensus = or_derived(site, "consensus", milliseconds(1.2 * token_ms))?;
-        let pongs = p.integer("knet.pong_count", 1, 255)? as u64;
+        let pongs = params.integer("knet.pong_count", 1, 255)? as u64;
         let interval = Nanos(token.0 / (2 * pongs));
         let interval = or_derived(site, "knet.ping_interval", interval)?;
-        let tick = p.positive_duration("knet.tick")?;
+        let tick = params.positive_duration("knet.tick")?;
         let period = tick.times(interval.0.div_ceil(tick.0));
-        let known = period.times(pongs);
+        let pong_time = period.times(pongs);
         let timeout = or_derived(site, "knet.ping_timeout", Nanos(token.0 / pongs))?;
-        let healed = known + p.duration("overhead.heal")?;
+        let healed = pong_time + params.duration("overhead.heal")?;
         let broken_path = BrokenPath::read(site, token, consensus, blueprint)?;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         Ok(Timing {
             token_loss: Delay::Uniform {
@@ -92,10 +92,10 @@ impl Timing {
             },
             consensus: Delay::Fixed(consensus),
             token_retransmit: milliseconds(retransmit_ms),
-            link_up_fresh: Delay::Fixed(known),
+            link_up_fresh: Delay::Fixed(pong_time),
             link_up: Delay::Uniform {
-                low: known,
-                high: known + period,
+                low: pong_time,
+                high: pong_time + period,
             },
             link_healed: Delay::Uniform {
                 low: healed,
@@ -111,7 +111,7 @@ impl Timing {
             form: delay("overhead.form")?,
             leave: delay("overhead.leave")?,
             merge: delay("overhead.merge")?,
-            lost_commits: p.weights("overhead.lost_commits")?,
+            lost_commits: params.weights("overhead.lost_commits")?,
             broken_path,
         })
     }
@@ -124,31 +124,33 @@ pub fn rules<const W: usize>(
     members: &[Node],
     device: Option<&DeviceSettings>,
 ) -> Result<Rules> {
-    let p = site.parameters;
+    let params = site.parameters;
     let votes = by_node::numbers(site, blueprint, "quorum.votes", members, MAX_VOTES as i64)?;
     let sum: u64 = members.iter().map(|node| votes[node.index()]).sum();
     let device_votes = device.map_or(0, |device| device.votes);
-    let expected = match p.integer("quorum.expected_votes", 0, MAX_VOTES as i64)? as u64 {
+    let expected = match params.integer("quorum.expected_votes", 0, MAX_VOTES as i64)? as u64 {
         0 => sum + device_votes,
         given => given,
     };
     if sum == 0 || sum + device_votes > MAX_VOTES {
         let message = format!("{} votes in all", sum + device_votes);
-        return Err(p
+        return Err(params
             .error("quorum.votes", message)
             .help(format!("there must be 1 to {MAX_VOTES}")));
     }
-    let two_node = p.flag("quorum.two_node")?;
+    let two_node = params.flag("quorum.two_node")?;
     let wait = [("auto", None), ("on", Some(true)), ("off", Some(false))];
-    let wait_for_all = p.word("quorum.wait_for_all", &wait)?.unwrap_or(two_node);
+    let wait_for_all = params
+        .word("quorum.wait_for_all", &wait)?
+        .unwrap_or(two_node);
     let rules = Rules {
         votes,
         expected,
         device_votes,
         two_node,
         wait_for_all,
-        last_man_standing: p.flag("quorum.last_man_standing")?,
-        window: Delay::Fixed(p.positive_duration("quorum.last_man_standing_window")?),
+        last_man_standing: params.flag("quorum.last_man_standing")?,
+        window: Delay::Fixed(params.positive_duration("quorum.last_man_standing_window")?),
         tie_breaker: tie_breaker(site, blueprint, members)?,
     };
     check(site, &rules, members.len(), sum, device.is_some())?;
@@ -156,9 +158,10 @@ pub fn rules<const W: usize>(
 }
 
 fn check(site: &Site<'_>, rules: &Rules, members: usize, sum: u64, device: bool) -> Result<()> {
-    let p = site.parameters;
+    let params = site.parameters;
     let tie_breaker = rules.tie_breaker.is_some();
-    let refuse = |path: &str, message: &str, help: &str| Err(p.error(path, message).help(help));
+    let refuse =
+        |path: &str, message: &str, help: &str| Err(params.error(path, message).help(help));
     if rules.two_node && members != 2 {
         let message = format!("two_node with {members} members");
         return refuse(
@@ -233,8 +236,8 @@ fn member<const W: usize>(
     path: &str,
     name: &str,
 ) -> Result<Node> {
-    let found = blueprint.node_named(name);
-    found.filter(|node| members.contains(node)).ok_or_else(|| {
+    let named = blueprint.node_named(name);
+    named.filter(|node| members.contains(node)).ok_or_else(|| {
         let message = format!("`{}` has no member `{name}`", site.name);
         site.parameters
             .error(path, message)
@@ -248,43 +251,44 @@ pub fn device<const W: usize>(
     blueprint: &mut Blueprint<W>,
     members: &[Node],
 ) -> Result<Option<DeviceSettings>> {
-    let p = site.parameters;
+    let params = site.parameters;
     let algorithms = [
         ("", None),
         ("ffsplit", Some(Algorithm::FiftyFifty)),
         ("lms", Some(Algorithm::LastManStanding)),
     ];
-    let Some(algorithm) = p.word("qdevice.algorithm", &algorithms)? else {
+    let Some(algorithm) = params.word("qdevice.algorithm", &algorithms)? else {
         return Ok(None);
     };
     let one_each = by_node::numbers(site, blueprint, "quorum.votes", members, MAX_VOTES as i64)?
         .iter()
         .all(|votes| *votes == 1);
-    let votes = match (p.integer("qdevice.votes", 0, 255)? as u64, algorithm) {
+    let votes = match (params.integer("qdevice.votes", 0, 255)? as u64, algorithm) {
         (0, Algorithm::FiftyFifty) => 1,
         (0, Algorithm::LastManStanding) => members.len().saturating_sub(1) as u64,
         (given, _) => given,
     };
     if algorithm == Algorithm::FiftyFifty && (votes != 1 || !one_each) {
         let message = "ffsplit works only if the device and every member have exactly one vote";
-        return Err(p.error("qdevice.votes", message));
+        return Err(params.error("qdevice.votes", message));
     }
     const TIE: &str = "qdevice.tie_breaker";
-    let tie_breaker = match p.text(TIE)? {
+    let tie_breaker = match params.text(TIE)? {
         "lowest" => Preferred::Lowest,
         "highest" => Preferred::Highest,
         name => Preferred::Member(member(site, blueprint, members, TIE, name)?),
     };
-    let timeout = p.positive_duration("qdevice.timeout")?;
-    let mut delay =
-        |path: &str| -> Result<Delay> { Ok(blueprint.delay(&p.distribution(path, site.files)?)) };
+    let timeout = params.positive_duration("qdevice.timeout")?;
+    let mut delay = |path: &str| -> Result<Delay> {
+        Ok(blueprint.delay(&params.distribution(path, site.files)?))
+    };
     Ok(Some(DeviceSettings {
         algorithm,
         votes,
         tie_breaker,
-        // qdevice-net-instance.c, qnet-config.h: a heartbeat every 0.8 * timeout; who
-        // has not sent one for 1.5 of them is dropped by qnetd; who asks too early asks
-        // again after a quarter of it.
+        // qdevice-net-instance.c, qnet-config.h: the heartbeat interval is 0.8 * timeout. qnetd
+        // drops a client after 1.5 intervals of silence. A client that asks too early retries after
+        // a quarter of an interval.
         lost: Delay::Uniform {
             low: Nanos(timeout.0 / 10 * 8),
             high: Nanos(timeout.0 / 10 * 16),
@@ -294,11 +298,11 @@ pub fn device<const W: usize>(
             high: Nanos(timeout.0 / 10 * 12),
         },
         again: Delay::Fixed(Nanos(timeout.0 / 10 * 2)),
-        keeps_active: p.flag("qdevice.keep_active_partition_tie_breaker")?,
-        sync: Delay::Fixed(p.positive_duration("qdevice.sync_timeout")?),
+        keeps_active: params.flag("qdevice.keep_active_partition_tie_breaker")?,
+        sync: Delay::Fixed(params.positive_duration("qdevice.sync_timeout")?),
         answer: delay("qdevice.answer")?,
         connect: delay("qdevice.connect")?,
-        wait_for_all: p.text("quorum.wait_for_all")? == "on",
+        wait_for_all: params.text("quorum.wait_for_all")? == "on",
     }))
 }
 
@@ -308,19 +312,19 @@ pub fn server<const W: usize>(
     blueprint: &Blueprint<W>,
     members: NodeSet<W>,
 ) -> Result<Server<W>> {
-    let p = site.parameters;
-    let name = p.text("qdevice.host")?;
+    let params = site.parameters;
+    let name = params.text("qdevice.host")?;
     let host = match (name, blueprint.node_named(name)) {
         ("", _) => None,
         (_, Some(node)) => Some(node),
         _ => {
             let message = format!("there is no node `{name}` for qnetd");
-            return Err(p.error("qdevice.host", message).help(
+            return Err(params.error("qdevice.host", message).help(
                 "add a [[node]] that is not a member, or list the nodes that reach it in qdevice.reach",
             ));
         }
     };
-    let works = match p.text("qdevice.host_process")? {
+    let works = match params.text("qdevice.host_process")? {
         "" => site.signals.running,
         _ => site.process("qdevice.host_process")?.works,
     };

@@ -1,9 +1,9 @@
-//! totemsrp: who forms a ring with whom, and when.
+//! totemsrp: the membership protocol, which forms rings.
 //!
-//! * **operational**: the token goes round. Who is silent (crashed, killed, frozen, cut
+//! * **operational**: the token goes round. A member that is silent (crashed, killed, frozen, cut
 //!   off) takes it along; all members of the ring miss it together, `token` after each
 //!   has seen it last, and an idle ring holds it for up to `hold`
-//!   (`timer_function_orf_token_timeout`). A member that says good-bye, and a stranger
+//!   (`timer_function_orf_token_timeout`). A member that leaves gracefully, and a stranger
 //!   whose links are up, end this state at once.
 //! * **gather**: everybody who is reached has joined and is waited for; the ring is
 //!   agreed on as soon as nobody is missing, or `consensus` after the last news. Then
@@ -32,7 +32,8 @@ variables! {
     pub struct Totem(slots: usize) {
         /// Members that run and answer, whose process has come up.
         pub answering: SetId,
-        /// Those that this one shares a ring with, and those that it could form one with.
+        /// For each member: the peers that it shares a ring with; then those it could form one
+        /// with.
         unit: Sets,
         group: Sets,
         /// Rings that miss the token, each in some slot, with their members.
@@ -40,7 +41,7 @@ variables! {
         halted: Sets,
         busy: SetId = "token_lost",
         gathering: SetId,
-        /// Who has joined, who is waited for, and who has fallen silent after joining.
+        /// For each member: the peers that have joined, are awaited, and fell silent after joining.
         joined: Sets,
         awaited: Sets,
         late: Sets,
@@ -55,13 +56,13 @@ variables! {
     }
 }
 
-/// What totem needs to know of the rest.
+/// The parts of Corosync that totem reads.
 pub struct Around<'a, const W: usize> {
     pub links: &'a Links,
     pub votes: &'a Votes<W>,
     pub timing: &'a Timing,
     pub reach: Sets,
-    /// Members whose process has ended in good order.
+    /// Members whose process has ended gracefully.
     pub left: NodeSet<W>,
 }
 
@@ -73,11 +74,11 @@ enum GatherCause {
     Merge,
 }
 
-/// What a timer of totem has come to.
+/// The outcome of a timer.
 pub enum Fired {
-    /// It was none of its timers.
+    /// The timer does not belong to totem.
     NotMine,
-    /// Something to follow up, but no new ring.
+    /// The gather state has changed, but there is no new ring.
     Gathered,
     /// The ring of this member may form.
     Agreed(Node),
@@ -110,7 +111,7 @@ impl Totem {
         }
     }
 
-    /// These no longer wait for a token.
+    /// Ends the wait of `nodes` for a lost token.
     fn resume<const W: usize>(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for slot in step.get(self.busy) {
             let left = step.get(self.halted.at(slot)) - nodes;
@@ -134,12 +135,12 @@ impl Totem {
         self.halted(step) | step.get(self.gathering)
     }
 
-    /// Those that a member could form a ring with.
+    /// The members with which `node` could form a ring.
     pub fn group_of<const W: usize>(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.group.at(node))
     }
 
-    /// The members of the rings of these that they miss.
+    /// The members that are missing from the rings of `nodes`.
     fn lost<const W: usize>(
         &self,
         nodes: NodeSet<W>,
@@ -219,7 +220,7 @@ impl Totem {
         }
     }
 
-    /// Everything that follows from a change of groups or rings.
+    /// Starts gather phases and token timeouts after a change of groups or rings.
     pub fn tend<const W: usize>(&self, around: &Around<'_, W>, step: &mut Step<'_, W>) {
         let (mut rest, mut disturbed) = (step.get(self.answering), NodeSet::EMPTY);
         let has_broken_path = rest
@@ -257,7 +258,7 @@ impl Totem {
         self.interruption.keep_each(disturbed, &window, step);
     }
 
-    /// The token does not come back; all who have lost it together miss it together.
+    /// Starts the token timeout. Members that lost the same token share one timer.
     fn miss_token<const W: usize>(
         &self,
         group: NodeSet<W>,
@@ -298,7 +299,7 @@ impl Totem {
     fn gather<const W: usize>(
         &self,
         group: NodeSet<W>,
-        why: GatherCause,
+        cause: GatherCause,
         around: &Around<'_, W>,
         step: &mut Step<'_, W>,
     ) {
@@ -310,7 +311,7 @@ impl Totem {
             step.cancel(self.form.at(node));
         }
         if awaited.is_empty() {
-            self.agree(group, why, around, step);
+            self.agree(group, cause, around, step);
         } else {
             self.start_consensus(group, around, step);
         }
@@ -345,7 +346,7 @@ impl Totem {
     fn agree<const W: usize>(
         &self,
         group: NodeSet<W>,
-        why: GatherCause,
+        cause: GatherCause,
         around: &Around<'_, W>,
         step: &mut Step<'_, W>,
     ) {
@@ -359,7 +360,7 @@ impl Totem {
         }
         step.put_private(self.delayed, step.get(self.delayed) - group);
         let timing = around.timing;
-        let delay = match why {
+        let delay = match cause {
             GatherCause::Loss => timing.form,
             GatherCause::Leave => timing.leave,
             GatherCause::Merge => {
@@ -370,7 +371,7 @@ impl Totem {
         step.arm(self.form.at(leader), delay);
     }
 
-    /// Somebody of a gathering group has come, gone, or come back.
+    /// Updates a gathering group after a member has joined, left or returned.
     fn tend_gather<const W: usize>(
         &self,
         group: NodeSet<W>,
@@ -401,18 +402,18 @@ impl Totem {
             .iter()
             .any(|node| step.is_armed(self.consensus.at(node)));
         if awaited.is_empty() && late.is_empty() {
-            let why = if waiting {
+            let cause = if waiting {
                 GatherCause::Loss
             } else {
                 GatherCause::Merge
             };
-            self.agree(group, why, around, step);
+            self.agree(group, cause, around, step);
         } else if !waiting || !newcomers.is_empty() {
             self.start_consensus(group, around, step);
         }
     }
 
-    /// A timer has run out.
+    /// Handles an expired timer.
     pub fn fire<const W: usize>(
         &self,
         timer: Timer,

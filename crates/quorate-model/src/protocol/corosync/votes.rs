@@ -1,13 +1,12 @@
-//! votequorum: what each member makes of its ring.
+//! votequorum: how each member derives quorum from its ring.
 //!
-//! The functions follow `exec/votequorum.c` step by step, message by message, because
-//! much of what it does hangs on the order: a quorum never falls by itself, who is not
-//! quorate believes the expected votes of somebody who is, and wait_for_all comes back
-//! with every loss of quorum. `crates/quorate-model/tests/protocols/corosync/vqsim.rs` plays the same scripts to the
-//! original. Where wait_for_all, last_man_standing or auto_tie_breaker is on and a member has
-//! lost its quorum, what becomes of it in its next ring depends in the original on the order in
-//! which the members speak: they speak of what they were before. Here they speak in the order
-//! of their ids.
+//! The functions follow `exec/votequorum.c` message by message, because its result depends on the
+//! order: a quorum never decreases by itself, an inquorate member adopts the expected votes of a
+//! quorate one, and every loss of quorum re-enables wait_for_all.
+//! `crates/quorate-model/tests/protocols/corosync/vqsim.rs` runs the same scripts against the
+//! original. With wait_for_all, last_man_standing or auto_tie_breaker, the outcome for an inquorate
+//! member in its next ring depends, in the original, on the order in which the members send their
+//! previous state. Here they send in the order of their ids.
 //!
 //! Not modelled: allow_downscale and expected_votes_tracking (off by default, and
 //! allow_downscale is marked as dangerous), changes of the configuration at run time,
@@ -19,7 +18,7 @@ use crate::automaton::{
 };
 use quorate_core::variables;
 
-/// Whom a tie goes to.
+/// The member that wins a tie.
 pub enum TieBreaker {
     Lowest,
     Highest,
@@ -57,9 +56,9 @@ variables! {
         before: Sets = "view_before",
         /// Members that count themselves quorate.
         pub quorate: SetId = "has_quorum",
-        /// Those that wait for all.
+        /// Members for which `wait_for_all` is in effect.
         waiting: SetId = "waits_for_all",
-        /// Those to which the device gives its votes.
+        /// Members to which the device gives its votes.
         pub cast: SetId = "device_votes",
         quorum: Counters,
         /// The lowest and the highest member when there last was a quorum, plus one.
@@ -69,14 +68,14 @@ variables! {
     }
 }
 
-/// May a quorum fall?
+/// Whether the quorum may decrease.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fall {
     Never,
     Allowed,
 }
 
-/// What a member says of itself when a ring forms or its device changes its mind.
+/// The state that a member broadcasts when a ring forms or its device's vote changes.
 #[derive(Clone, Copy)]
 struct NodeInfo {
     quorate: bool,
@@ -88,8 +87,8 @@ impl<const W: usize> Votes<W> {
     /// Registers the state of these members.
     pub fn new(name: &str, rules: Rules, members: &[Node], blueprint: &mut Blueprint<W>) -> Self {
         let mut places = vec![0; blueprint.nodes()];
-        for (place, node) in members.iter().enumerate() {
-            places[node.index()] = place;
+        for (index, node) in members.iter().enumerate() {
+            places[node.index()] = index;
         }
         Votes {
             rules,
@@ -105,7 +104,7 @@ impl<const W: usize> Votes<W> {
         step.get(self.known.view.at(node))
     }
 
-    /// The member whose timer this is, if it is one of these.
+    /// The member whose `last_man_standing_window` this timer is, if any.
     pub fn window_of(&self, timer: Timer) -> Option<Node> {
         self.known.window.node(timer)
     }
@@ -115,16 +114,16 @@ impl<const W: usize> Votes<W> {
         self.expected.nth(row + self.places[of.index()])
     }
 
-    /// The process is gone, and all that it knew.
+    /// Clears the state of a process that has ended.
     pub fn forget(&self, node: Node, step: &mut Step<'_, W>) {
         for id in [self.known.quorate, self.known.waiting, self.known.cast] {
             step.remove(id, node);
         }
         step.put(self.known.view.at(node), NodeSet::EMPTY);
         step.put_private(self.known.before.at(node), NodeSet::EMPTY);
-        for place in 0..self.members {
+        for index in 0..self.members {
             let row = self.places[node.index()] * self.members;
-            step.set_count(self.expected.nth(row + place), 0);
+            step.set_count(self.expected.nth(row + index), 0);
         }
         for counters in [self.known.quorum, self.known.lowest, self.known.highest] {
             step.set_count(counters.at(node), 0);
@@ -150,12 +149,15 @@ impl<const W: usize> Votes<W> {
         for node in ring {
             stayed.push(self.sync(node, ring, step));
         }
-        let said: Vec<(Node, NodeInfo)> = ring.iter().map(|n| (n, self.info(n, step))).collect();
+        let messages: Vec<(Node, NodeInfo)> = ring
+            .iter()
+            .map(|member| (member, self.info(member, step)))
+            .collect();
         let mut heard = NodeSet::EMPTY;
-        for (speaker, info) in said {
-            heard.insert(speaker);
+        for (sender, info) in messages {
+            heard.insert(sender);
             for (node, stayed) in ring.iter().zip(&stayed) {
-                self.hear(node, (speaker, info), *stayed | heard, step);
+                self.hear(node, (sender, info), *stayed | heard, step);
             }
         }
         for node in ring {
@@ -174,8 +176,8 @@ impl<const W: usize> Votes<W> {
             let (size, quorum) = (ring.len() as u64, step.count(self.known.quorum.at(node)));
             let lowest = self.lowest_is_here(node, stayed, step);
             let tie = self.rules.tie_breaker.is_some() && lowest;
-            let somebody_left = !old.is_subset(ring);
-            if (size >= quorum && somebody_left) || (size <= quorum && tie) {
+            let has_shrunk = !old.is_subset(ring);
+            if (size >= quorum && has_shrunk) || (size <= quorum && tie) {
                 step.arm(self.known.window.at(node), self.rules.window);
             }
         }
@@ -199,13 +201,13 @@ impl<const W: usize> Votes<W> {
     fn hear(
         &self,
         node: Node,
-        (speaker, info): (Node, NodeInfo),
+        (sender, info): (Node, NodeInfo),
         here: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) {
-        let mut fall = Fall::Never;
+        let mut decrease = Fall::Never;
         if info.quorate && !step.has(self.known.quorate, node) {
-            fall = Fall::Allowed;
+            decrease = Fall::Allowed;
             step.set_count(self.expected(node, node), info.expected);
         }
         let expected = if info.quorate {
@@ -213,14 +215,14 @@ impl<const W: usize> Votes<W> {
         } else {
             step.count(self.expected(node, node))
         };
-        step.set_count(self.expected(node, speaker), expected);
-        self.recalculate(node, here, fall, false, step);
+        step.set_count(self.expected(node, sender), expected);
+        self.recalculate(node, here, decrease, false, step);
         if self.rules.wait_for_all && info.quorate && !info.waiting {
             step.remove(self.known.waiting, node);
         }
     }
 
-    /// A member tells its ring how it is, e.g. that its device votes.
+    /// Broadcasts a member's state to its ring, e.g. after its device's vote has changed.
     pub fn announce(&self, node: Node, step: &mut Step<'_, W>) {
         let info = self.info(node, step);
         let ring = self.ring(node, step);
@@ -237,17 +239,17 @@ impl<const W: usize> Votes<W> {
         &self,
         node: Node,
         here: NodeSet<W>,
-        fall: Fall,
+        decrease: Fall,
         by_nodes: bool,
         step: &mut Step<'_, W>,
     ) {
-        let own = self.expected(node, node);
-        let most = self.votes(here) + self.rules.device_votes;
-        if most > step.count(own) {
-            step.set_count(own, most);
+        let expected = self.expected(node, node);
+        let max_votes = self.votes(here) + self.rules.device_votes;
+        if max_votes > step.count(expected) {
+            step.set_count(expected, max_votes);
         }
         let counted = by_nodes.then(|| here.len() as u64 + u64::from(self.rules.device_votes > 0));
-        let (quorum, total) = self.calculate(node, here, fall, counted, step);
+        let (quorum, total) = self.calculate(node, here, decrease, counted, step);
         step.set_count(self.known.quorum.at(node), quorum);
         if let Some(counted) = counted {
             for member in here {
@@ -324,7 +326,7 @@ impl<const W: usize> Votes<W> {
         &self,
         node: Node,
         here: NodeSet<W>,
-        fall: Fall,
+        decrease: Fall,
         expected: Option<u64>,
         step: &Step<'_, W>,
     ) -> (u64, u64) {
@@ -332,14 +334,14 @@ impl<const W: usize> Votes<W> {
         let device = if casts { self.rules.device_votes } else { 0 };
         let total = self.votes(here) + device;
         let highest = || {
-            let each = here
+            let expectations = here
                 .iter()
                 .map(|member| step.count(self.expected(node, member)));
-            each.max().unwrap_or(0)
+            expectations.max().unwrap_or(0)
         };
         let expected = expected.unwrap_or_else(highest);
         let mut quorum = (expected.max(total) + 2) / 2;
-        if fall == Fall::Never {
+        if decrease == Fall::Never {
             quorum = quorum.max(step.count(self.known.quorum.at(node)));
         }
         if self.rules.two_node && here.len() + usize::from(casts) <= 2 {
@@ -365,7 +367,7 @@ impl<const W: usize> Votes<W> {
                 (self.known.highest, last(here)),
             ];
             for (counters, end) in ends {
-                let id = end.map_or(0, |n| u64::from(n.0) + 1);
+                let id = end.map_or(0, |member| u64::from(member.0) + 1);
                 step.set_count(counters.at(node), id);
             }
         }
@@ -399,8 +401,8 @@ impl<const W: usize> Votes<W> {
             TieBreaker::List(list) => {
                 let first = list
                     .iter()
-                    .find(|n| ring.contains(**n) || before.contains(**n));
-                first.is_some_and(|n| ring.contains(*n))
+                    .find(|member| ring.contains(**member) || before.contains(**member));
+                first.is_some_and(|member| ring.contains(*member))
             }
         }
     }
@@ -409,7 +411,7 @@ impl<const W: usize> Votes<W> {
         is_here(step.count(self.known.lowest.at(node)), here)
     }
 
-    /// The window of last_man_standing is over: who is here is all that is expected.
+    /// Ends the last_man_standing window: the expected votes drop to the members present.
     pub fn window_is_over(&self, node: Node, step: &mut Step<'_, W>) {
         if step.has(self.known.quorate, node) {
             let here = self.ring(node, step);
@@ -450,7 +452,7 @@ impl<const W: usize> Votes<W> {
     }
 }
 
-/// Is the member with this number, plus one, among these?
+/// Whether `here` contains the member `id - 1`. An `id` of 0 means none.
 fn is_here<const W: usize>(id: u64, here: NodeSet<W>) -> bool {
     id > 0 && here.contains(Node((id - 1) as u16))
 }
