@@ -1,4 +1,4 @@
-//! How much has changed while a peer was away, without a clock.
+//! The amount of data that changed while a peer was away, estimated without a clock.
 //!
 //! The time since the loss of a peer is known in steps: each is a quarter longer than the
 //! one before. The amount is what is written in the middle of a step, so it is right

@@ -5,7 +5,7 @@ use super::settings::{Fencing, Quorum};
 use crate::automaton::{Delay, Node, NodeSet, Step};
 
 impl<const W: usize> Drbd<W> {
-    /// Can two nodes exchange packets with each other?
+    /// Whether two nodes can exchange packets.
     fn can_talk(&self, a: Node, b: Node, step: &Step<'_, W>) -> bool {
         let running = step.get(self.world.running);
         running.contains(a)
@@ -35,17 +35,17 @@ impl<const W: usize> Drbd<W> {
     }
 
     fn goes_down(&self, node: Node, step: &mut Step<'_, W>) {
-        let orderly = step.has(self.world.up, node) || self.stopped.value(step).contains(node);
+        let is_graceful = step.has(self.world.up, node) || self.stopped.value(step).contains(node);
         let peers = step.get(self.own.linked.at(node));
         let mut survivors = step.get(self.own.survivors).without(node);
-        if step.has(self.signals.primary, node) && !orderly {
+        if step.has(self.signals.primary, node) && !is_graceful {
             step.insert_private(self.own.hot, node);
             survivors |= peers & self.up(step);
             self.crashed(node, step);
         }
         step.put_private(self.own.survivors, survivors);
         // Only the last member keeps its quorum. A graceful shutdown disconnects the others first.
-        if peers.intersects(if orderly { self.data } else { self.members }) {
+        if peers.intersects(if is_graceful { self.data } else { self.members }) {
             step.put_private(self.own.quorumless.at(node), NodeSet::EMPTY);
         }
         step.put_private(self.own.linked.at(node), NodeSet::EMPTY);
@@ -58,7 +58,7 @@ impl<const W: usize> Drbd<W> {
         for peer in self.members.without(node) {
             step.cancel(self.pairs.loss.nth(self.pair(node, peer)));
         }
-        if orderly {
+        if is_graceful {
             for peer in peers {
                 self.says_goodbye(node, peer, step);
             }
@@ -68,10 +68,10 @@ impl<const W: usize> Drbd<W> {
     /// With a fencing policy or quorum, a secondary that leaves a primary outdates itself (DS
     /// outdate_on_disconnect).
     fn says_goodbye(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
-        let hears = step.has(self.world.running, peer)
+        let is_notified = step.has(self.world.running, peer)
             && step.has(self.world.reach.at(node), peer)
             && step.has(self.own.linked.at(peer), node);
-        if !hears {
+        if !is_notified {
             return;
         }
         let leaves_primary = step.has(self.signals.primary, peer)
@@ -97,8 +97,8 @@ impl<const W: usize> Drbd<W> {
         }
     }
 
-    /// A node that has just come up knows how old its data are once it has met those that
-    /// answer: nobody promotes it before.
+    /// A node that has just come up learns the age of its data from the handshakes with its
+    /// reachable peers. It cannot be promoted until then.
     fn follow_joining(&self, fresh: NodeSet<W>, step: &mut Step<'_, W>) {
         let joining = (step.get(self.own.joining) | fresh) & step.get(self.own.up);
         let meets = |node: Node, peer: Node, step: &Step<'_, W>| {
@@ -109,12 +109,12 @@ impl<const W: usize> Drbd<W> {
             };
             step.is_armed(self.pairs.connect.nth(self.pair(a, b)))
         };
-        let still = |node: &Node| {
+        let is_joining = |node: &Node| {
             let peers = self.data.without(*node);
             peers.iter().any(|peer| meets(*node, peer, step))
         };
-        let still: NodeSet<W> = joining.iter().filter(still).collect();
-        step.put_private(self.own.joining, still);
+        let still_joining: NodeSet<W> = joining.iter().filter(is_joining).collect();
+        step.put_private(self.own.joining, still_joining);
     }
 
     /// The init script waits no longer once all peers are there.
@@ -144,10 +144,11 @@ impl<const W: usize> Drbd<W> {
             }
         }
         let connect = self.pairs.connect.nth(self.pair(a, b));
-        let apart = !step.has(self.own.linked.at(a), b) && !step.has(self.own.linked.at(b), a);
+        let disconnected =
+            !step.has(self.own.linked.at(a), b) && !step.has(self.own.linked.at(b), a);
         let refused = step.has(self.own.refused.at(a), b);
         let stuck = self.stuck(step);
-        if !talk || !apart || refused || stuck.contains(a) || stuck.contains(b) {
+        if !talk || !disconnected || refused || stuck.contains(a) || stuck.contains(b) {
             step.cancel(connect);
         } else if !step.is_armed(connect) {
             let new = fresh.contains(a) || fresh.contains(b);
@@ -175,8 +176,8 @@ impl<const W: usize> Drbd<W> {
 
     /// A promotion also calls the handler, for peers that are up but not connected.
     pub(super) fn fence_at_promotion(&self, node: Node, step: &mut Step<'_, W>) {
-        let apart = self.up_to_date(step) - step.get(self.own.linked.at(node)).with(node);
-        if self.settings.fencing != Fencing::DontCare && !apart.is_empty() {
+        let disconnected = self.up_to_date(step) - step.get(self.own.linked.at(node)).with(node);
+        if self.settings.fencing != Fencing::DontCare && !disconnected.is_empty() {
             step.arm(self.timers.fence_peer.at(node), self.settings.fence_peer);
         }
     }
@@ -195,7 +196,7 @@ impl<const W: usize> Drbd<W> {
         }
     }
 
-    /// The handler has done what it can: a peer that it reaches is outdated.
+    /// Completes the fence-peer handler, which outdates the peers that it reaches.
     pub(super) fn peers_outdated(&self, node: Node, step: &mut Step<'_, W>) {
         let lost = (self.data.without(node)) - step.get(self.own.linked.at(node));
         for peer in lost & step.get(self.world.running) {

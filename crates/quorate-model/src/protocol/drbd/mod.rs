@@ -16,7 +16,7 @@
 //!
 //! **Loss of a peer** is noticed when `ping_int` and `ping_timeout` have passed since its last
 //! acknowledgement or ping; `timeout` counts only while the send buffer is full (DS
-//! drbd_receiver.c). Meanwhile writes freeze (B, C). A peer that says good-bye (`stopped`, or the
+//! drbd_receiver.c). Meanwhile writes freeze (B, C). A peer that leaves gracefully (`stopped`, or the
 //! resource taken down on a node that runs) freezes nothing.
 //!
 //! **Return**: the side that has changes which the other lacks is the source; the target is
@@ -28,7 +28,7 @@
 //! `quorum.minimum_redundancy` prevents those writes.
 //!
 //! **Split brain**: both sides have changes that the other lacks. It is found when they
-//! meet, and by default both stay alone until somebody discards one side; the automatic
+//! meet, and by default both stay alone until an operator discards one side; the automatic
 //! policies throw one side's writes away (DM after-sb). With quorum, a side that lacks it gives
 //! way to one that has it.
 //!
@@ -79,14 +79,14 @@ use quorate_core::{signals, variables};
 use settings::{Fencing, Settings};
 
 const ACTIONS: [&str; 2] = names(ABOUT.actions);
-/// DRBD 9 connects a node with so many others at most (UG).
+/// The most nodes that DRBD 9 connects (UG).
 const MAX_MEMBERS: usize = 32;
 
 /// One mirrored device.
 pub struct Drbd<const W: usize> {
     name: String,
     order: Vec<Node>,
-    /// The place of each node in `order`, by node.
+    /// The index of each node in `order`, by node.
     place: Vec<usize>,
     members: NodeSet<W>,
     /// Members with a disk.
@@ -105,7 +105,7 @@ pub struct Drbd<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Nodes in the Primary role.
         primary,
@@ -133,7 +133,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "DRBD",
     version: "8.4, 9",
@@ -165,7 +165,7 @@ variables! {
     struct Own {
         /// Nodes on which the resource was up last time.
         up: SetId,
-        /// Connected peers of each node; peers with which it will have nothing to do.
+        /// The connected peers of each node; then the peers that it refuses after a split brain.
         linked: Sets,
         refused: Sets,
         /// Peers that lack changes of this node.
@@ -173,17 +173,17 @@ variables! {
         inconsistent: SetId,
         /// Disks that have failed.
         failed: SetId,
-        /// Crashed as primary, and has met nobody since.
+        /// Nodes that crashed as primary and have not connected since.
         hot: SetId,
         /// Peers of a crashed primary that have been running since.
         survivors: SetId,
-        /// Has come up and is shaking hands with a peer that answers.
+        /// Nodes that have come up and are in a handshake with a reachable peer.
         joining: SetId,
         /// The init script waits for peers.
         waiting: SetId,
-        /// Give up their changes after a split brain.
+        /// Nodes that will discard their changes after a split brain.
         yielding: SetId,
-        /// The last one that was made primary.
+        /// The most recently promoted node.
         youngest: SetId,
         /// Nodes that have all acknowledged writes.
         newest: SetId,
@@ -194,20 +194,20 @@ variables! {
         quorumless: Sets,
         /// Primaries whose file system has had errors.
         errors: SetId,
-        /// A primary's handler has not outdated all that it has lost.
+        /// Primaries whose fence-peer handler has not outdated all lost peers.
         unfenced: SetId,
         /// The source of each target, plus one.
         source: Counters,
     }
 }
 
-/// What exists once for each pair of nodes.
+/// Timers and counters for each ordered pair of nodes.
 struct Pairs {
     /// Until a node notices that a peer is silent.
     loss: Timers,
     /// Until two sides meet.
     connect: Timers,
-    /// How long they have been apart, in steps, and the next step.
+    /// The time since they diverged, in steps, and the timer of the next step.
     steps_apart: Counters,
     apart: Timers,
 }
@@ -233,15 +233,15 @@ variables! {
 }
 
 impl<const W: usize> Drbd<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name, members) = (site.parameters, site.name, site.members());
+        let (params, name, members) = (site.parameters, site.name, site.members());
         if members.len() > MAX_MEMBERS {
             let message = format!("DRBD connects at most {MAX_MEMBERS} nodes");
-            return Err(p.error("protocol", message));
+            return Err(params.error("protocol", message));
         }
-        if p.set("primary")?.is_none() {
-            return Err(p
+        if params.set("primary")?.is_none() {
+            return Err(params
                 .error(
                     "primary",
                     format!("nothing promotes a node of `{name}` to primary"),
@@ -279,16 +279,16 @@ impl<const W: usize> Drbd<W> {
             pairs,
             timers,
             disk,
-            slow_disks: SlowDisks::new(name, p.duration("net.timeout")?, blueprint),
+            slow_disks: SlowDisks::new(name, params.duration("net.timeout")?, blueprint),
         })
     }
 
-    /// The place of a pair in a row of all pairs.
+    /// The index of an ordered pair of nodes.
     fn pair(&self, of: Node, with: Node) -> usize {
         self.place[of.index()] * self.order.len() + self.place[with.index()]
     }
 
-    /// The pair at a place in the row.
+    /// The inverse of `pair`.
     fn ends(&self, pair: usize) -> (Node, Node) {
         let count = self.order.len();
         (self.order[pair / count], self.order[pair % count])
@@ -311,7 +311,7 @@ impl<const W: usize> Drbd<W> {
             - step.get(self.signals.outdated)
     }
 
-    /// Does a primary wait before it goes on writing?
+    /// Whether a primary's writes are blocked.
     fn is_frozen(&self, node: Node, step: &Step<'_, W>) -> bool {
         let silent = self.silent(node, step);
         let waits = self.settings.protocol != settings::Protocol::A && self.data.intersects(silent);
@@ -324,7 +324,7 @@ impl<const W: usize> Drbd<W> {
             || (!silent.is_empty() && self.confirms_quorum(node, step))
     }
 
-    /// Can a primary read and write anything at all?
+    /// Whether a node has UpToDate data, locally or through a peer.
     fn has_data(&self, node: Node, step: &Step<'_, W>) -> bool {
         let current = self.up_to_date(step);
         let remote = step.get(self.own.linked.at(node)).intersects(current);
@@ -485,7 +485,7 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
         self.lay_out(step);
     }
 
-    // Who is up and who is primary may themselves still be finding their state.
+    // The inputs `alive` and `primary` may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
         self.lay_out(step);
     }
@@ -508,7 +508,7 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let t = &self.timers;
+        let timers = &self.timers;
         if let Some(pair) = self.pairs.loss.position(timer) {
             let (node, peer) = self.ends(pair);
             self.lost(node, peer, step);
@@ -517,13 +517,13 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
             self.meet(a, b, step);
         } else if let Some(pair) = self.pairs.apart.position(timer) {
             self.drift(pair, step);
-        } else if let Some(node) = t.sync.node(timer) {
+        } else if let Some(node) = timers.sync.node(timer) {
             self.synced(node, step);
-        } else if let Some(node) = t.fence_peer.node(timer) {
+        } else if let Some(node) = timers.fence_peer.node(timer) {
             self.peers_outdated(node, step);
-        } else if let Some(node) = t.wait.node(timer) {
+        } else if let Some(node) = timers.wait.node(timer) {
             step.remove_private(self.own.waiting, node);
-        } else if let Some(node) = self.disk.and_then(|timers| timers.node(timer)) {
+        } else if let Some(node) = self.disk.and_then(|disk| disk.node(timer)) {
             self.disk_event(node, step);
         } else {
             self.drop_overdue(timer, step);

@@ -10,7 +10,7 @@ impl<const W: usize> Drbd<W> {
         step.get(self.own.linked.at(node)) - self.silent(node, step)
     }
 
-    /// Does a node have a newer data generation than a peer?
+    /// Whether a node has a newer data generation than a peer.
     pub(super) fn is_newer(&self, node: Node, peer: Node, step: &Step<'_, W>) -> bool {
         step.has(self.own.behind.at(node), peer) && !step.has(self.own.behind.at(peer), node)
     }
@@ -24,13 +24,13 @@ impl<const W: usize> Drbd<W> {
             if direct == self.members {
                 continue;
             }
-            let (mut found, mut edge) = (NodeSet::single(primary), NodeSet::single(primary));
-            while let Some(node) = edge.first() {
-                let next = self.answering(node, step) - found;
-                found |= next;
-                edge = edge.without(node) | next;
+            let (mut visited, mut frontier) = (NodeSet::single(primary), NodeSet::single(primary));
+            while let Some(node) = frontier.first() {
+                let next = self.answering(node, step) - visited;
+                visited |= next;
+                frontier = frontier.without(node) | next;
             }
-            weak |= found - direct;
+            weak |= visited - direct;
         }
         weak - primaries
     }

@@ -35,7 +35,7 @@ impl<const W: usize> Drbd<W> {
         }
     }
 
-    /// Are enough disks connected, whatever their state?
+    /// Whether enough disks are connected, whatever their state.
     pub(super) fn has_votes(&self, node: Node, linked: NodeSet<W>, step: &Step<'_, W>) -> bool {
         let here = linked.with(node);
         let present = (here & self.data).len();
@@ -55,7 +55,7 @@ impl<const W: usize> Drbd<W> {
         (((here & self.disks(step)) - stale).len(), needed)
     }
 
-    /// May a node that is connected with these go on, or begin, to write?
+    /// Whether a node that is connected to `linked` may start or continue to write.
     pub(super) fn suffices(&self, node: Node, linked: NodeSet<W>, step: &Step<'_, W>) -> bool {
         if self.settings.quorum == Quorum::Off {
             return true;
@@ -114,15 +114,15 @@ impl<const W: usize> Drbd<W> {
         self.members.without(node).iter().filter(silent).collect()
     }
 
-    /// A node knows that the data of these are old.
+    /// Records that `node` knows `peers` to be outdated.
     pub(super) fn knows_outdated(&self, node: Node, peers: NodeSet<W>, step: &mut Step<'_, W>) {
         if self.settings.quorum != Quorum::Off {
-            let known = self.own.known_outdated.at(node);
-            step.put_private(known, step.get(known) | (peers & self.data));
+            let outdated = self.own.known_outdated.at(node);
+            step.put_private(outdated, step.get(outdated) | (peers & self.data));
         }
     }
 
-    /// Does a node see as many as the quorum wants?
+    /// Whether a node has quorum, or needs none.
     pub(super) fn has_quorum(&self, node: Node, step: &Step<'_, W>) -> bool {
         self.settings.quorum == Quorum::Off || step.has(self.own.quorate, node)
     }

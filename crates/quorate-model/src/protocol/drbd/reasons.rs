@@ -1,4 +1,4 @@
-//! Why nothing can be written, or nobody promoted, in words.
+//! Explains why writes or promotions are impossible.
 
 use super::Drbd;
 use super::settings::Quorum;
@@ -23,39 +23,44 @@ impl<const W: usize> Drbd<W> {
         };
         let awaited = (step.get(self.signals.primary).iter())
             .flat_map(|primary| self.awaited_disks(primary, step));
-        let told = [
+        let reasons = [
             Reason::keyed("drbd.slow_disk", awaited.collect()),
             Reason::keyed("drbd.peer_not_fenced", up & step.get(self.own.unfenced)),
             Reason::keyed("drbd.no_current_copy", stale),
             Reason::keyed("drbd.waiting_for_peers", waiting),
             Reason::keyed("drbd.split_brain", step.get(self.signals.split)).until_somebody_acts(),
         ];
-        let told = told.into_iter().filter(|reason| !reason.nodes.is_empty());
-        self.no_quorum(up, step).into_iter().chain(told).collect()
+        let reasons = reasons
+            .into_iter()
+            .filter(|reason| !reason.nodes.is_empty());
+        self.no_quorum(up, step)
+            .into_iter()
+            .chain(reasons)
+            .collect()
     }
 
-    /// Those without quorum, with what the best of them sees.
+    /// Names the nodes without quorum, and the most disks that any of them sees.
     fn no_quorum(&self, up: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        // Peers that can be heard are about to connect, unless both have changes.
+        // Reachable peers are about to connect, unless both have changes.
         let could_see = |node: Node| {
-            let heard = step.get(self.world.reach.at(node)) & step.get(self.world.running) & up;
-            step.get(self.own.linked.at(node)) | (heard - step.get(self.own.refused.at(node)))
+            let reachable = step.get(self.world.reach.at(node)) & step.get(self.world.running) & up;
+            step.get(self.own.linked.at(node)) | (reachable - step.get(self.own.refused.at(node)))
         };
         let suffices = |node: Node| self.suffices(node, could_see(node), step);
-        let without = up
+        let inquorate = up
             .iter()
             .filter(|node| !self.has_quorum(*node, step) && !suffices(*node));
-        let without: NodeSet<W> = without.collect();
+        let inquorate: NodeSet<W> = inquorate.collect();
         // Diskless nodes only follow the others.
-        let without = without & self.data;
-        let voted = without.filter(|node| self.has_votes(node, could_see(node), step));
+        let inquorate = inquorate & self.data;
+        let voted = inquorate.filter(|node| self.has_votes(node, could_see(node), step));
         if let Some(node) = voted.first() {
             let (current, required) = self.redundancy(node, could_see(node), step);
             return Some(
                 Reason::keyed("drbd.too_little_redundancy", voted).with([current, required]),
             );
         }
-        let seen = without
+        let seen = inquorate
             .iter()
             .map(|node| (step.get(self.own.linked.at(node)).with(node) & self.data).len());
         let key = match self.settings.quorum {
@@ -63,6 +68,6 @@ impl<const W: usize> Drbd<W> {
             Quorum::Count(_) => "drbd.too_few_disks",
             _ => "drbd.no_majority",
         };
-        Some(Reason::keyed(key, without).with([seen.max()?, self.data.len()]))
+        Some(Reason::keyed(key, inquorate).with([seen.max()?, self.data.len()]))
     }
 }

@@ -71,12 +71,11 @@ pub enum Quorum {
     Off,
     Majority,
     All,
-    /// So many.
     Count(usize),
 }
 
 impl Quorum {
-    /// The number required among so many voters.
+    /// The number of nodes required out of `voters`.
     pub fn of(self, voters: usize) -> usize {
         match self {
             Quorum::Off => 0,
@@ -93,7 +92,7 @@ const QUORUM: [(&str, Quorum); 3] = [
     ("all", Quorum::All),
 ];
 
-/// Everything that the automaton does not change.
+/// The validated parameters.
 pub struct Settings<const W: usize> {
     pub protocol: Protocol,
     pub diskless: NodeSet<W>,
@@ -108,15 +107,15 @@ pub struct Settings<const W: usize> {
     pub one_primary: OnePrimary,
     pub fencing: Fencing,
     pub fence_peer: Delay,
-    /// The lives of each disk, and the time until a new one is there.
+    /// The time to failure of each disk, and its replacement time.
     pub disk: Option<(Life, Delay)>,
     pub quorum: Quorum,
     /// How many of the connected disks must be UpToDate.
     pub redundancy: Quorum,
-    /// Do writes fail without quorum, instead of waiting?
+    /// Whether writes fail without quorum, instead of waiting.
     pub errors_without_quorum: bool,
-    /// How long the init script waits for its peers: after an orderly life, and after
-    /// one that ended without them; none where it does not, or waits for ever.
+    /// The init script's wait for peers: `wfc_timeout` and `degr_wfc_timeout`, where zero means for
+    /// ever. `None` without an init script.
     pub wait: Option<(Nanos, Nanos)>,
     /// With protocol A: how far a peer is behind.
     pub lag: Nanos,
@@ -124,47 +123,47 @@ pub struct Settings<const W: usize> {
 
 impl<const W: usize> Settings<W> {
     pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let diskless = site.nodes_or("diskless", NodeSet::EMPTY, blueprint)?;
         if site.members() - diskless == NodeSet::EMPTY {
-            return Err(p.error("diskless", "at least one node needs a disk"));
+            return Err(params.error("diskless", "at least one node needs a disk"));
         }
-        let rate = p.bytes("resync_rate")?;
-        let (size, changes) = (p.bytes("size")?, p.bytes("changes")?);
+        let rate = params.bytes("resync_rate")?;
+        let (size, changes) = (params.bytes("size")?, params.bytes("changes")?);
         for (path, value) in [("resync_rate", rate), ("size", size), ("changes", changes)] {
             if value <= 0.0 {
-                return Err(p.error(path, format!("`{path}` must be more than zero")));
+                return Err(params.error(path, format!("`{path}` must be more than zero")));
             }
         }
-        // Both go on with the disk of a peer.
-        p.word("disk.on_io_error", &[("detach", ()), ("pass-on", ())])?;
-        let failure = p.distribution("disk.failure", site.files)?;
-        let replacement = p.distribution("disk.replacement", site.files)?;
+        // Only validated: both policies continue with the disk of a peer.
+        params.word("disk.on_io_error", &[("detach", ()), ("pass-on", ())])?;
+        let failure = params.distribution("disk.failure", site.files)?;
+        let replacement = params.distribution("disk.replacement", site.files)?;
         let disk = (failure != Distribution::Never).then(|| {
             let lives = blueprint.life_of_part(&failure, !replacement.is_never());
             (lives, blueprint.delay(&replacement))
         });
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         let (connect, fence_peer) = (delay("net.connect")?, delay("disk.fence_peer")?);
         Ok(Settings {
-            lag: p.duration("lag")?,
-            protocol: p.word("protocol", &PROTOCOLS)?,
+            lag: params.duration("lag")?,
+            protocol: params.word("protocol", &PROTOCOLS)?,
             diskless,
             ladder: Ladder::new(size, changes, rate),
-            activity_log: Nanos::from_seconds(p.bytes("activity_log")?.min(size) / rate),
+            activity_log: Nanos::from_seconds(params.bytes("activity_log")?.min(size) / rate),
             loss: loss(site)?,
-            retry: Delay::phase(p.positive_duration("net.connect_int")?),
+            retry: Delay::phase(params.positive_duration("net.connect_int")?),
             connect,
-            no_primary: p.word("net.after_sb_0pri", &NO_PRIMARY)?,
-            one_primary: p.word("net.after_sb_1pri", &ONE_PRIMARY)?,
-            fencing: p.word("disk.fencing", &FENCING)?,
+            no_primary: params.word("net.after_sb_0pri", &NO_PRIMARY)?,
+            one_primary: params.word("net.after_sb_1pri", &ONE_PRIMARY)?,
+            fencing: params.word("disk.fencing", &FENCING)?,
             fence_peer,
             disk,
             quorum: quorum(site, "quorum.votes")?,
             redundancy: quorum(site, "quorum.minimum_redundancy")?,
-            errors_without_quorum: p.word(
+            errors_without_quorum: params.word(
                 "quorum.on_no_quorum",
                 &[("suspend-io", false), ("io-error", true)],
             )?,
@@ -174,41 +173,44 @@ impl<const W: usize> Settings<W> {
 }
 
 fn quorum(site: &Site<'_>, path: &str) -> Result<Quorum> {
-    let p = site.parameters;
-    match p.item(path).value {
-        Value::Integer(_) => Ok(Quorum::Count(p.integer(path, 1, 32)? as usize)),
-        _ => p.word(path, &QUORUM),
+    let params = site.parameters;
+    match params.item(path).value {
+        Value::Integer(_) => Ok(Quorum::Count(params.integer(path, 1, 32)? as usize)),
+        _ => params.word(path, &QUORUM),
     }
 }
 
 /// A peer is pinged when nothing has come from it for `ping_int`, and a ping has `ping_timeout` to
 /// be answered. On a busy link its last acknowledgement is as old as its silence.
 fn loss(site: &Site<'_>) -> Result<Delay> {
-    let p = site.parameters;
-    let timeout = p.positive_duration("net.timeout")?;
-    let interval = p.positive_duration("net.ping_int")?;
-    let patience = p.positive_duration("net.ping_timeout")?;
+    let params = site.parameters;
+    let timeout = params.positive_duration("net.timeout")?;
+    let interval = params.positive_duration("net.ping_int")?;
+    let ping_timeout = params.positive_duration("net.ping_timeout")?;
     for path in ["net.connect_int", "net.ping_int"] {
-        if p.duration(path)? <= timeout {
+        if params.duration(path)? <= timeout {
             let message = format!("`net.timeout` must be less than `{path}`");
-            return Err(p.error("net.timeout", message));
+            return Err(params.error("net.timeout", message));
         }
     }
-    Ok(if p.flag("net.busy")? {
-        Delay::Fixed(interval + patience)
+    Ok(if params.flag("net.busy")? {
+        Delay::Fixed(interval + ping_timeout)
     } else {
         Delay::Uniform {
-            low: patience,
-            high: interval + patience,
+            low: ping_timeout,
+            high: interval + ping_timeout,
         }
     })
 }
 
 /// An idle connection carries only pings. On a busy one, a stall matters as soon as clients give up.
 pub(super) fn detector(site: &Site<'_>, client_timeout: Nanos) -> Result<Detector> {
-    let p = site.parameters;
-    let (ping, patience) = (p.duration("net.ping_int")?, p.duration("net.ping_timeout")?);
-    let interval = if p.flag("net.busy")? {
+    let params = site.parameters;
+    let (ping, ping_timeout) = (
+        params.duration("net.ping_int")?,
+        params.duration("net.ping_timeout")?,
+    );
+    let interval = if params.flag("net.busy")? {
         Detector::BUSY_INTERVAL
     } else {
         ping
@@ -216,15 +218,19 @@ pub(super) fn detector(site: &Site<'_>, client_timeout: Nanos) -> Result<Detecto
     Ok(Detector {
         transport: Transport::Request,
         interval,
-        timeout: client_timeout.max(interval + patience).min(ping + patience),
+        timeout: client_timeout
+            .max(interval + ping_timeout)
+            .min(ping + ping_timeout),
     })
 }
 
 fn wait(site: &Site<'_>) -> Result<Option<(Nanos, Nanos)>> {
-    let p = site.parameters;
+    let params = site.parameters;
     let (normal, degraded) = (
-        p.duration("startup.wfc_timeout")?,
-        p.duration("startup.degr_wfc_timeout")?,
+        params.duration("startup.wfc_timeout")?,
+        params.duration("startup.degr_wfc_timeout")?,
     );
-    Ok(p.flag("startup.init_script")?.then_some((normal, degraded)))
+    Ok(params
+        .flag("startup.init_script")?
+        .then_some((normal, degraded)))
 }

@@ -1,11 +1,11 @@
-//! Who has which data: writes that spread, resynchronisation, split brain.
+//! Data generations: replication of writes, resynchronisation and split brain.
 
 use super::Drbd;
 use super::settings::{NoPrimary, OnePrimary, Protocol, Quorum};
 use crate::automaton::{Delay, Mark, Nanos, Node, NodeSet, Step};
 
 impl<const W: usize> Drbd<W> {
-    /// What primaries write now is on them and their connected peers, and on no other disk.
+    /// Applies the current writes to the primaries and their connected peers, and to no other disk.
     pub(super) fn write(&self, step: &mut Step<'_, W>) {
         for primary in step.get(self.signals.writable) {
             let fresh = self.answering(primary, step).with(primary) & self.disks(step);
@@ -42,7 +42,7 @@ impl<const W: usize> Drbd<W> {
         }
     }
 
-    /// More has changed.
+    /// Advances the amount of changed data by one step.
     pub(super) fn drift(&self, pair: usize, step: &mut Step<'_, W>) {
         let now = step.count(self.pairs.steps_apart.nth(pair)) + 1;
         step.set_count(self.pairs.steps_apart.nth(pair), now);
@@ -66,7 +66,7 @@ impl<const W: usize> Drbd<W> {
         }
     }
 
-    /// Two sides meet.
+    /// Connects two nodes, unless the handshake finds an unresolved split brain.
     pub(super) fn meet(&self, a: Node, b: Node, step: &mut Step<'_, W>) {
         let disks = self.disks(step);
         if disks.contains(a) && disks.contains(b) && !self.shake_hands(a, b, step) {
@@ -89,7 +89,7 @@ impl<const W: usize> Drbd<W> {
         }
     }
 
-    /// Who copies from whom. False where neither side gives way.
+    /// Decides the direction of the resync. Returns false for an unresolved split brain.
     fn shake_hands(&self, a: Node, b: Node, step: &mut Step<'_, W>) -> bool {
         let inconsistent = step.get(self.own.inconsistent);
         let has_source = |node: Node| step.count(self.own.source.at(node)) > 0;
@@ -135,7 +135,7 @@ impl<const W: usize> Drbd<W> {
         }
     }
 
-    /// A node is to become a copy of another one.
+    /// Makes `target` a sync target of `source`. Returns true, as a successful handshake.
     pub(super) fn follows(&self, target: Node, source: Node, step: &mut Step<'_, W>) -> bool {
         let inconsistent = step.get(self.own.inconsistent).with(target);
         step.put_private(self.own.inconsistent, inconsistent);
@@ -261,7 +261,7 @@ impl<const W: usize> Drbd<W> {
         step.assign(self.signals.outdated, target, outdated);
         step.remove(self.signals.discarding, target);
         for node in self.data.without(target) {
-            // What the source has of others the target now has as well.
+            // The target now has the other nodes' changes that the source has.
             if node == source || !step.has(self.own.behind.at(node), source) {
                 self.agree(node, target, step);
             }
@@ -302,7 +302,7 @@ impl<const W: usize> Drbd<W> {
             step.get(self.signals.split) & nodes
         };
         for loser in losers {
-            // The latest order counts.
+            // The latest command wins.
             let others = step.get(self.own.refused.at(loser)) - losers;
             let yielding = step.get(self.own.yielding) - others;
             step.put_private(self.own.yielding, yielding.with(loser));
