@@ -24,7 +24,7 @@ use quorate_core::variables;
 pub(super) struct ApiServer<const W: usize> {
     pub nodes: OptionalSet<W>,
     smart_shutdown: Nanos,
-    /// So many of any replicas confirm a commit; 0 leaves it to `synchronous_standby_names`.
+    /// How many replicas must confirm a commit; 0 leaves it to `synchronous_standby_names`.
     number: usize,
     is_preferred: bool,
     failover_quorum: bool,
@@ -46,15 +46,15 @@ variables! {
 
 impl<const W: usize> ApiServer<W> {
     pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Option<Self>> {
-        let p = site.parameters;
+        let params = site.parameters;
         let nodes = OptionalSet::read(site, "api_server", NodeSet::EMPTY)?;
-        let timeout = p.duration("smart_shutdown_timeout")?;
-        let smart_shutdown = timeout.times(u64::from(p.flag("open_sessions")?));
-        let number = p.integer("synchronous_number", 0, 1024)? as usize;
+        let timeout = params.duration("smart_shutdown_timeout")?;
+        let smart_shutdown = timeout.times(u64::from(params.flag("open_sessions")?));
+        let number = params.integer("synchronous_number", 0, 1024)? as usize;
         let durability = [("required", false), ("preferred", true)];
-        let is_preferred = p.word("data_durability", &durability)?;
-        let failover_quorum = p.flag("failover_quorum")?;
-        Ok(p.flag("needs_api_server")?.then(|| ApiServer {
+        let is_preferred = params.word("data_durability", &durability)?;
+        let failover_quorum = params.flag("failover_quorum")?;
+        Ok(params.flag("needs_api_server")?.then(|| ApiServer {
             nodes,
             smart_shutdown,
             number,
@@ -81,7 +81,7 @@ impl<const W: usize> FailoverManager<W> {
         nodes & step.get(self.db.servers.world.running)
     }
 
-    /// Those of some nodes that reach an API server or need none.
+    /// The subset of `nodes` that reach an API server or need none.
     pub(super) fn with_api(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let Some(api) = &self.api else { return nodes };
         let servers = self.api_servers(api, step);
@@ -126,7 +126,7 @@ impl<const W: usize> FailoverManager<W> {
         Some(cut_off.filter(|node| self.answering(node, step) != db.servers.members))
     }
 
-    /// The kubelet stops a primary. Returns whether there is one that does.
+    /// Lets the kubelet stop a primary. Returns false outside Kubernetes.
     pub(super) fn begin_shutdown(&self, node: Node, step: &mut Step<'_, W>) -> bool {
         let Some(api) = &self.api else { return false };
         let (wait, time) = (api.own.smart_shutdown, Delay::Fixed(api.smart_shutdown));
@@ -183,7 +183,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     pub(super) fn tend_standby_list(&self, step: &mut Step<'_, W>) {
-        let (db, s, primary) = (&self.db, &self.settings, self.db.newest(step));
+        let (db, settings, primary) = (&self.db, &self.settings, self.db.newest(step));
         let Some(api) = self.api.as_ref().filter(|api| api.is_preferred) else {
             return;
         };
@@ -195,8 +195,8 @@ impl<const W: usize> FailoverManager<W> {
         let lost = db.servers.members - ready - step.get(api.own.unlisted);
         let notice =
             |node, step: &Step<'_, W>| match db.servers.silent(primary, step).contains(node) {
-                true => Delay::after(s.silent, s.interval),
-                false => Delay::phase(s.interval),
+                true => Delay::after(settings.silent, settings.interval),
+                false => Delay::phase(settings.interval),
             };
         api.own
             .standby_list

@@ -16,19 +16,19 @@ impl<const W: usize> FailoverManager<W> {
 
     pub(super) fn acknowledge_commits(&self, step: &mut Step<'_, W>) {
         let db = &self.db;
-        if let Some((count, patience)) = self.settings.semi_sync {
+        if let Some((count, timeout)) = self.settings.semi_sync {
             let alone = step
                 .get(db.signals.primary)
                 .filter(|node| db.replicas(node, step).len() < count);
             step.retain(self.signals.unconfirmed, alone);
             self.waits
                 .semi_sync
-                .keep(alone - step.get(self.signals.unconfirmed), patience, step);
+                .keep(alone - step.get(self.signals.unconfirmed), timeout, step);
         }
         self.tend_standby_list(step);
         let quorum = |primary, step: &Step<'_, W>| {
             match step.has(self.own.relay, primary) || self.withheld(primary, step).is_some() {
-                // It gets no writes, so it acknowledges none.
+                // The primary gets no writes; an unattainable quorum makes it acknowledge none.
                 true => Quorum {
                     count: usize::MAX,
                     of: NodeSet::EMPTY,

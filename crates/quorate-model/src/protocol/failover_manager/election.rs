@@ -30,8 +30,8 @@ use crate::world::process::ProcessSignals;
 use quorate_core::variables;
 use std::cmp::Reverse;
 
-/// So many exits are simulated, one more than systemd's default start limit. A unit that outlasts
-/// them is taken to restart repmgrd until its upstream answers.
+/// The number of exits that are simulated: one more than systemd's default start limit. A unit that
+/// outlasts them is assumed to restart repmgrd until its upstream answers.
 const EXITS: u64 = 6;
 
 pub(super) struct Election<const W: usize> {
@@ -64,13 +64,13 @@ impl<const W: usize> Election<W> {
         servers: &Daemons<W>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let p = site.parameters;
-        let most = i64::from(i32::MAX);
-        let priority = by_node::numbers_or(site, blueprint, "priority", &site.nodes, most, 100)?;
+        let params = site.parameters;
+        let max = i64::from(i32::MAX);
+        let priority = by_node::numbers_or(site, blueprint, "priority", &site.nodes, max, 100)?;
         let location = locations(site, blueprint)?;
-        let process = p.text("managers")?.trim().strip_prefix("proc.");
-        let daemon = site.processes.iter().find(|one| Some(one.0) == process);
-        Ok(p.flag("election")?.then(|| Election {
+        let process = params.text("managers")?.trim().strip_prefix("proc.");
+        let daemon = site.processes.iter().find(|entry| Some(entry.0) == process);
+        Ok(params.flag("election")?.then(|| Election {
             priority,
             location,
             has_database: blueprint.set_info(servers.process.works).domain,
@@ -79,10 +79,10 @@ impl<const W: usize> Election<W> {
         }))
     }
 
-    pub fn signals(&self, world: &WorldSignals, found: &mut Vec<SetId>) {
+    pub fn signals(&self, world: &WorldSignals, signals: &mut Vec<SetId>) {
         match &self.daemon {
-            Some((_, process)) => found.extend([process.present, process.stopped]),
-            None => found.push(world.frozen),
+            Some((_, process)) => signals.extend([process.present, process.stopped]),
+            None => signals.push(world.frozen),
         }
     }
 }
@@ -101,9 +101,12 @@ fn locations<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Resul
         let mut all = blueprint.all_nodes().iter();
         let node = all.find(|node| blueprint.node_name(*node) == key);
         let node = node.ok_or_else(|| {
-            let known = blueprint.all_nodes().iter().map(|n| blueprint.node_name(n));
+            let names = blueprint
+                .all_nodes()
+                .iter()
+                .map(|node| blueprint.node_name(node));
             ScenarioError::at(origin, format!("there is no node `{key}`"), "unknown node")
-                .maybe_help(suggestion(key, known))
+                .maybe_help(suggestion(key, names))
         })?;
         names[node.index()] = reader::text(item)?.to_owned();
     }
@@ -118,52 +121,56 @@ impl<const W: usize> FailoverManager<W> {
 
     /// Nodes on which repmgrd monitors, or will do so again after a hang.
     pub(super) fn started_daemons(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.election.as_ref().map_or(NodeSet::EMPTY, |e| {
-            step.get(e.own.started) - step.get(self.signals.exited)
+        self.election.as_ref().map_or(NodeSet::EMPTY, |election| {
+            step.get(election.own.started) - step.get(self.signals.exited)
         })
     }
 
     /// Servers and witnesses whose PostgreSQL answers.
     pub(super) fn databases(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let (servers, Some(e)) = (&self.db.servers, &self.election) else {
+        let (servers, Some(election)) = (&self.db.servers, &self.election) else {
             return self.live(step);
         };
-        let down = e.has_database - step.get(servers.process.works);
+        let down = election.has_database - step.get(servers.process.works);
         self.live(step) | (self.settings.witness - down) & step.get(servers.world.running)
     }
 
     pub(super) fn begin_daemons(&self, running: NodeSet<W>, step: &mut Step<'_, W>) {
-        if let Some(e) = &self.election {
-            step.put(e.own.started, running);
+        if let Some(election) = &self.election {
+            step.put(election.own.started, running);
         }
     }
 
     /// Follows the starts of repmgrd, and returns the managers that monitor.
     pub(super) fn tend_daemons(&self, running: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
-        let (db, Some(e)) = (&self.db, &self.election) else {
+        let (db, Some(election)) = (&self.db, &self.election) else {
             return running;
         };
-        let present = match &e.daemon {
+        let present = match &election.daemon {
             Some((_, process)) => step.get(process.present) - step.get(process.stopped),
             None => running | step.get(db.servers.world.frozen),
         };
-        let started = step.get(e.own.started) & present;
+        let started = step.get(election.own.started) & present;
         let fresh = running - started - (db.servers.members - self.live(step));
-        step.put(e.own.started, started | fresh);
+        step.put(election.own.started, started | fresh);
         for node in fresh | step.get(self.signals.exited) {
             let upstream = db.source(node, step);
-            let fails = upstream.is_some_and(|one| !self.answering(node, step).contains(one));
-            let exits = step.count(e.own.exits.at(node));
+            let fails = upstream.is_some_and(|source| !self.answering(node, step).contains(source));
+            let exits = step.count(election.own.exits.at(node));
             if !fails || !step.has(db.servers.world.running, node) {
-                step.set_count(e.own.exits.at(node), 0);
+                step.set_count(election.own.exits.at(node), 0);
                 let is_over = running.contains(node) || !step.has(db.servers.world.running, node);
                 step.remove_all(self.signals.exited, NodeSet::single(node).when(is_over));
             } else if fresh.contains(node) {
                 step.insert(self.signals.exited, node);
                 if let Some(name) = self.daemon().filter(|_| exits < EXITS) {
-                    step.set_count(e.own.exits.at(node), exits + 1);
-                    let own = NodeSet::single(node);
-                    step.order(Command::Process(ProcessCommand::Exit, name.to_owned(), own));
+                    step.set_count(election.own.exits.at(node), exits + 1);
+                    let local = NodeSet::single(node);
+                    step.order(Command::Process(
+                        ProcessCommand::Exit,
+                        name.to_owned(),
+                        local,
+                    ));
                 }
             }
         }
@@ -184,7 +191,7 @@ impl<const W: usize> FailoverManager<W> {
 
     /// Keeps the table of nodes, and the copies of the standbys that reach the primary.
     pub(super) fn tend_records(&self, step: &mut Step<'_, W>) {
-        let (db, Some(e)) = (&self.db, &self.election) else {
+        let (db, Some(election)) = (&self.db, &self.election) else {
             return;
         };
         let primary = db.newest(step);
@@ -193,27 +200,28 @@ impl<const W: usize> FailoverManager<W> {
         let near = near.when(step.has(db.signals.primary, primary));
         let reporting = near & step.get(self.signals.acting);
         let process = &db.servers.process;
-        let ended = e.has_database - (step.get(process.present) - step.get(process.stopped));
+        let ended = election.has_database - (step.get(process.present) - step.get(process.stopped));
         let returned = reporting & self.databases(step) | db.primaries(step);
-        let inactive = step.get(e.own.inactive) - returned;
-        step.put(e.own.inactive, inactive);
+        let inactive = step.get(election.own.inactive) - returned;
+        step.put(election.own.inactive, inactive);
         let notice = Delay::phase(self.settings.interval);
-        e.own
+        election
+            .own
             .deactivate
             .keep((reporting & ended) - inactive, notice, step);
         for standby in near & self.live(step) {
-            step.put(e.own.voters.at(standby), registered - inactive);
+            step.put(election.own.voters.at(standby), registered - inactive);
         }
         for node in db.primaries(step) {
-            step.put(e.own.voters.at(node), NodeSet::EMPTY);
+            step.put(election.own.voters.at(node), NodeSet::EMPTY);
         }
     }
 
     pub(super) fn fire_records(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if let Some(e) = &self.election
-            && let Some(node) = e.own.deactivate.over(timer, step)
+        if let Some(election) = &self.election
+            && let Some(node) = election.own.deactivate.over(timer, step)
         {
-            step.insert(e.own.inactive, node);
+            step.insert(election.own.inactive, node);
         }
     }
 
@@ -231,19 +239,19 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     /// The running standbys that could hold an election.
-    pub(super) fn electors(&self, e: &Election<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn electors(&self, election: &Election<W>, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.db.signals.readable)
-            .filter(|node| !step.get(e.own.voters.at(node)).is_empty())
+            .filter(|node| !step.get(election.own.voters.at(node)).is_empty())
     }
 
     /// The voters in a standby's copy of the table, and those of them that it sees.
     pub(super) fn electorate(
         &self,
-        e: &Election<W>,
+        election: &Election<W>,
         standby: Node,
         step: &Step<'_, W>,
     ) -> (NodeSet<W>, NodeSet<W>) {
-        let voters = step.get(e.own.voters.at(standby)).with(standby);
+        let voters = step.get(election.own.voters.at(standby)).with(standby);
         let answering =
             self.databases(step) & (step.get(self.db.signals.readable) | self.settings.witness);
         (
@@ -252,28 +260,34 @@ impl<const W: usize> FailoverManager<W> {
         )
     }
 
-    /// The candidate that a standby finds best. It is promoted only if it finds so itself.
+    /// The best candidate in a standby's view. A standby is promoted only if it picks itself.
     pub(super) fn elect(
         &self,
-        e: &Election<W>,
+        election: &Election<W>,
         standby: Node,
         step: &Step<'_, W>,
     ) -> Choice<'_, W> {
-        let (db, own, primary) = (&self.db, NodeSet::single(standby), self.view(standby, step));
+        let (db, local, primary) = (&self.db, NodeSet::single(standby), self.view(standby, step));
         let no_replica = Reason::keyed("failover_manager.no_replica", NodeSet::single(primary));
         let readable = step.get(db.signals.readable);
         if !(db.followers(primary, step) & readable).contains(standby) {
             return Err(no_replica);
         }
-        let (voters, visible) = self.electorate(e, standby, step);
+        let (voters, visible) = self.electorate(election, standby, step);
         let monitored = visible & step.get(self.signals.acting);
         let promoted = monitored & step.get(db.signals.primary);
         if !promoted.is_empty() && !db.diverged(step).contains(standby) {
             return Err(no_replica);
         }
-        let home = &e.location[primary.index()];
-        if visible.iter().all(|node| e.location[node.index()] != *home) {
-            return Err(Reason::keyed("failover_manager.location_unreachable", own));
+        let home = &election.location[primary.index()];
+        if visible
+            .iter()
+            .all(|node| election.location[node.index()] != *home)
+        {
+            return Err(Reason::keyed(
+                "failover_manager.location_unreachable",
+                local,
+            ));
         }
         if let Some(veto) = self.veto_of_replicas(standby, step) {
             return Err(veto);
@@ -284,20 +298,20 @@ impl<const W: usize> FailoverManager<W> {
                 .with([visible.len(), voters.len()]));
         }
         let eligible = (monitored & readable) - promoted - self.settings.never_promoted;
-        let eligible = eligible.filter(|node| e.priority[node.index()] > 0);
+        let eligible = eligible.filter(|node| election.priority[node.index()] > 0);
         let best = db.most_advanced(eligible, step).iter();
-        best.min_by_key(|node| Reverse(e.priority[node.index()]))
+        best.min_by_key(|node| Reverse(election.priority[node.index()]))
             .ok_or(no_replica)
     }
 
     /// Standbys in degraded monitoring that find the newest primary among their siblings.
     pub(super) fn degraded_followers(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let (db, Some(e)) = (&self.db, &self.election) else {
+        let (db, Some(election)) = (&self.db, &self.election) else {
             return NodeSet::EMPTY;
         };
         let primary = db.newest(step);
         let degraded = step.get(self.signals.suspecting) & step.get(self.signals.acting);
         ((degraded - db.diverged(step)) & self.answering(primary, step))
-            .filter(|standby| step.has(e.own.voters.at(standby), primary))
+            .filter(|standby| step.has(election.own.voters.at(standby), primary))
     }
 }

@@ -35,21 +35,22 @@ impl ChildNodes {
         site: &Site<'_>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let p = site.parameters;
+        let params = site.parameters;
         let threshold = match (
-            p.integer("child_nodes_connected_min_count", -1, 1024)?,
-            p.integer("child_nodes_disconnect_min_count", -1, 1024)?,
+            params.integer("child_nodes_connected_min_count", -1, 1024)?,
+            params.integer("child_nodes_disconnect_min_count", -1, 1024)?,
         ) {
             (attached @ 1.., _) => Threshold::FewerAttached(attached as usize),
             (_, detached @ 1..) => Threshold::Detached(detached as usize),
             _ => Threshold::FewerAttached(1),
         };
-        let counts_witness = p.flag("child_nodes_connected_include_witness")?;
+        let counts_witness = params.flag("child_nodes_connected_include_witness")?;
         let delay = Delay::after(
-            p.duration("child_nodes_disconnect_timeout")?,
-            p.positive_duration("child_nodes_check_interval")?,
+            params.duration("child_nodes_disconnect_timeout")?,
+            params.positive_duration("child_nodes_check_interval")?,
         );
-        let is_on = !p.text("child_nodes_disconnect_command")?.is_empty() && p.flag("election")?;
+        let is_on = !params.text("child_nodes_disconnect_command")?.is_empty()
+            && params.flag("election")?;
         Ok(is_on.then(|| Self::register(site.name, threshold, counts_witness, delay, blueprint)))
     }
 }
@@ -75,35 +76,35 @@ impl<const W: usize> FailoverManager<W> {
         }
     }
 
-    fn count_children(&self, c: ChildNodes, step: &mut Step<'_, W>) {
+    fn count_children(&self, check: ChildNodes, step: &mut Step<'_, W>) {
         let db = &self.db;
         let gone = db.servers.ended(step) | step.get(self.signals.fenced);
         let monitored = (db.primaries(step) - gone) & self.started_daemons(step);
         for node in db.servers.members - monitored {
-            step.put(c.seen.at(node), NodeSet::EMPTY);
+            step.put(check.seen.at(node), NodeSet::EMPTY);
         }
-        let witnesses = self.settings.witness.when(c.counts_witness);
+        let witnesses = self.settings.witness.when(check.counts_witness);
         let mut deserted = NodeSet::EMPTY;
         for primary in step.get(db.signals.primary) & step.get(self.signals.acting) {
             let registered = db.followers(primary, step) | witnesses;
             let answering = self.databases(step) & db.servers.reach(primary, step);
             let attached = ((registered & answering) - step.get(db.signals.broken))
                 | db.connected(primary, step);
-            step.insert_all(c.seen.at(primary), attached);
-            let seen = step.get(c.seen.at(primary));
-            let are_too_few = match c.threshold {
+            step.insert_all(check.seen.at(primary), attached);
+            let seen = step.get(check.seen.at(primary));
+            let are_too_few = match check.threshold {
                 Threshold::FewerAttached(count) => attached.len() < count,
                 Threshold::Detached(count) => ((registered | seen) - attached).len() >= count,
             };
             deserted |= NodeSet::single(primary).when(are_too_few && seen != attached);
         }
-        c.child_nodes.keep(deserted, c.delay, step);
+        check.child_nodes.keep(deserted, check.delay, step);
     }
 
     pub(super) fn fire_fencing(&self, timer: Timer, step: &mut Step<'_, W>) {
         let children = self
             .child_nodes
-            .and_then(|c| c.child_nodes.over(timer, step));
+            .and_then(|check| check.child_nodes.over(timer, step));
         let Some(node) = children.or_else(|| self.waits.isolation.over(timer, step)) else {
             return;
         };
@@ -116,7 +117,10 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     pub(super) fn fencing_remark(&self, timer: Timer) -> Option<Remark<'_, W>> {
-        let (code, node) = match self.child_nodes.and_then(|c| c.child_nodes.node(timer)) {
+        let (code, node) = match self
+            .child_nodes
+            .and_then(|check| check.child_nodes.node(timer))
+        {
             Some(node) => ("primary-without-children-fences-itself", node),
             None if self.api.is_some() => (
                 "primary-fails-liveness-probe",
@@ -127,7 +131,7 @@ impl<const W: usize> FailoverManager<W> {
                 self.waits.isolation.node(timer)?,
             ),
         };
-        let own = NodeSet::single(node);
-        Some(Remark::new(code, own).by(own))
+        let primary = NodeSet::single(node);
+        Some(Remark::new(code, primary).by(primary))
     }
 }

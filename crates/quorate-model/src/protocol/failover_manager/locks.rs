@@ -29,8 +29,8 @@ impl Locks {
         interval: Nanos,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let p = site.parameters;
-        let of_all = p.word(
+        let params = site.parameters;
+        let of_all = params.word(
             "cooperative_monitoring_locks",
             &[
                 ("none", None),
@@ -38,106 +38,123 @@ impl Locks {
                 ("majority_of_running", Some(false)),
             ],
         )?;
-        let wait_timeout = interval + p.duration("monitor.timeout")?.times(2);
-        let timeout = p.duration_if_any("lock_timeout")?.unwrap_or(wait_timeout);
+        let wait_timeout = interval + params.duration("monitor.timeout")?.times(2);
+        let timeout = params
+            .duration_if_any("lock_timeout")?
+            .unwrap_or(wait_timeout);
         Ok(of_all.map(|of_all| Self::register(site.name, of_all, timeout, blueprint)))
     }
 }
 
 impl<const W: usize> FailoverManager<W> {
     pub(super) fn begin_locks(&self, monitors: NodeSet<W>, step: &mut Step<'_, W>) {
-        if let (Some(l), Some(first)) = (self.locks, monitors.first())
-            && !monitors.intersects(step.get(l.owners))
+        if let (Some(locks), Some(first)) = (self.locks, monitors.first())
+            && !monitors.intersects(step.get(locks.owners))
         {
-            self.acquire(l, first, step);
+            self.acquire(locks, first, step);
         }
     }
 
     /// The locks that a monitor holds or can take.
-    fn within_reach(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
+    fn within_reach(&self, locks: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let others = self.everybody.without(monitor).iter();
         others.fold(self.answering(monitor, step), |free, other| {
-            free - step.get(l.held.at(other))
+            free - step.get(locks.held.at(other))
         })
     }
 
-    fn counted(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        match l.of_all {
+    fn counted(&self, locks: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
+        match locks.of_all {
             true => self.db.servers.members,
             false => self.answering(monitor, step),
         }
     }
 
-    pub(super) fn lock_ballot(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> Ballot {
+    pub(super) fn lock_ballot(&self, locks: Locks, monitor: Node, step: &Step<'_, W>) -> Ballot {
         Ballot::majority(
-            self.counted(l, monitor, step),
-            self.within_reach(l, monitor, step),
+            self.counted(locks, monitor, step),
+            self.within_reach(locks, monitor, step),
         )
         .noting(true, "locks")
     }
 
-    fn can_win(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> bool {
-        2 * self.within_reach(l, monitor, step).len() > self.counted(l, monitor, step).len()
+    fn can_win(&self, locks: Locks, monitor: Node, step: &Step<'_, W>) -> bool {
+        2 * self.within_reach(locks, monitor, step).len() > self.counted(locks, monitor, step).len()
     }
 
-    fn acquire(&self, l: Locks, monitor: Node, step: &mut Step<'_, W>) {
-        step.insert_all(l.held.at(monitor), self.within_reach(l, monitor, step));
-        step.insert(l.owners, monitor);
+    fn acquire(&self, locks: Locks, monitor: Node, step: &mut Step<'_, W>) {
+        step.insert_all(
+            locks.held.at(monitor),
+            self.within_reach(locks, monitor, step),
+        );
+        step.insert(locks.owners, monitor);
     }
 
     /// The locks of a monitor that their servers cannot know to be abandoned.
-    fn silent_locks(&self, l: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
+    fn silent_locks(&self, locks: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let servers = &self.db.servers;
         let runs = step.has(servers.world.running, monitor);
-        step.get(l.held.at(monitor)) - servers.reach(monitor, step).when(runs)
+        step.get(locks.held.at(monitor)) - servers.reach(monitor, step).when(runs)
     }
 
     /// Brings the locks up to date, and returns the monitors that may act.
     pub(super) fn tend_locks(&self, monitors: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
-        let Some(l) = self.locks else { return monitors };
+        let Some(locks) = self.locks else {
+            return monitors;
+        };
         let ended = self.db.servers.ended(step);
         for node in self.everybody {
-            step.remove_all(l.held.at(node), ended);
+            step.remove_all(locks.held.at(node), ended);
         }
         for node in self.everybody - monitors {
-            step.put(l.held.at(node), self.silent_locks(l, node, step));
-            if step.get(l.held.at(node)).is_empty() {
-                step.remove(l.owners, node);
+            step.put(locks.held.at(node), self.silent_locks(locks, node, step));
+            if step.get(locks.held.at(node)).is_empty() {
+                step.remove(locks.owners, node);
             }
         }
         for monitor in monitors {
-            if !self.can_win(l, monitor, step) {
-                step.remove(l.owners, monitor);
-                step.put(l.held.at(monitor), self.silent_locks(l, monitor, step));
+            if !self.can_win(locks, monitor, step) {
+                step.remove(locks.owners, monitor);
+                step.put(
+                    locks.held.at(monitor),
+                    self.silent_locks(locks, monitor, step),
+                );
             }
         }
-        let owners = monitors & step.get(l.owners);
+        let owners = monitors & step.get(locks.owners);
         for owner in owners {
-            self.acquire(l, owner, step);
+            self.acquire(locks, owner, step);
         }
-        let hopeful = (monitors - owners).filter(|monitor| self.can_win(l, monitor, step));
-        l.acquire_locks
-            .keep(hopeful, Delay::phase(self.settings.interval), step);
-        let silent = (self.everybody).filter(|node| !self.silent_locks(l, node, step).is_empty());
-        l.lock_timeout.keep(silent, Delay::Fixed(l.timeout), step);
+        let contenders = (monitors - owners).filter(|monitor| self.can_win(locks, monitor, step));
+        locks
+            .acquire_locks
+            .keep(contenders, Delay::phase(self.settings.interval), step);
+        let silent =
+            (self.everybody).filter(|node| !self.silent_locks(locks, node, step).is_empty());
+        locks
+            .lock_timeout
+            .keep(silent, Delay::Fixed(locks.timeout), step);
         owners
     }
 
     /// Whether the monitor that decides has marked a server as the primary, if monitors cooperate.
     pub(super) fn has_primary_lock(&self, primary: Node, step: &Step<'_, W>) -> bool {
-        self.locks.is_none_or(|l| {
-            step.get(l.owners).iter().any(|owner| {
-                self.view(owner, step) == primary && step.has(l.held.at(owner), primary)
+        self.locks.is_none_or(|locks| {
+            step.get(locks.owners).iter().any(|owner| {
+                self.view(owner, step) == primary && step.has(locks.held.at(owner), primary)
             })
         })
     }
 
     pub(super) fn fire_locks(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let Some(l) = self.locks else { return };
-        if let Some(monitor) = l.acquire_locks.over(timer, step) {
-            self.acquire(l, monitor, step);
-        } else if let Some(monitor) = l.lock_timeout.over(timer, step) {
-            step.remove_all(l.held.at(monitor), self.silent_locks(l, monitor, step));
+        let Some(locks) = self.locks else { return };
+        if let Some(monitor) = locks.acquire_locks.over(timer, step) {
+            self.acquire(locks, monitor, step);
+        } else if let Some(monitor) = locks.lock_timeout.over(timer, step) {
+            step.remove_all(
+                locks.held.at(monitor),
+                self.silent_locks(locks, monitor, step),
+            );
         }
     }
 }

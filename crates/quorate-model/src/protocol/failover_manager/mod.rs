@@ -82,7 +82,7 @@ pub struct FailoverManager<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name, beside the signals of replication.
+    /// The signals that scenarios can use, beside the signals of replication.
     struct Signals {
         /// Managers that are able to fail over: they run, and hold the locks or reach the API
         /// server if they need to.
@@ -107,7 +107,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "A primary with replicas and an external failover manager",
     version: "",
@@ -191,9 +191,9 @@ variables! {
 }
 
 impl<const W: usize> FailoverManager<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name) = (site.parameters, site.name);
+        let (params, name) = (site.parameters, site.name);
         let settings = Settings::read(site, blueprint)?;
         let mut servers = Daemons::of(site, "process")?;
         servers.members -= settings.witness;
@@ -201,7 +201,7 @@ impl<const W: usize> FailoverManager<W> {
             .nodes
             .iter()
             .find(|node| servers.members.contains(**node));
-        let diverged = p.word(
+        let diverged = params.word(
             "diverged",
             &[
                 ("rewind", Diverged::Rewind),
@@ -217,10 +217,10 @@ impl<const W: usize> FailoverManager<W> {
         Ok(FailoverManager {
             name: name.to_owned(),
             first: *first
-                .ok_or_else(|| p.error("witness", "no member is left to hold the data"))?,
+                .ok_or_else(|| params.error("witness", "no member is left to hold the data"))?,
             everybody: blueprint.all_nodes(),
             db: Streaming::new(site, servers, diverged, blueprint)?,
-            managers: match p.flag("needs_managers")? {
+            managers: match params.flag("needs_managers")? {
                 true => OptionalSet::required(site, "managers", help)?,
                 false => OptionalSet::read(site, "managers", NodeSet::EMPTY)?,
             },
@@ -356,19 +356,19 @@ impl<const W: usize> Automaton<W> for FailoverManager<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let w = &self.waits;
-        if let Some(node) = w.monitor.over(timer, step) {
+        let waits = &self.waits;
+        if let Some(node) = waits.monitor.over(timer, step) {
             step.insert(self.signals.suspecting, node);
             self.hold_election(node, step);
-        } else if let Some(node) = w.promote.over(timer, step) {
+        } else if let Some(node) = waits.promote.over(timer, step) {
             self.promoted(node, step);
-        } else if w.handover.over(timer, step).is_some() {
+        } else if waits.handover.over(timer, step).is_some() {
             self.hand_over(step);
-        } else if let Some(node) = w.rejoin.over(timer, step) {
+        } else if let Some(node) = waits.rejoin.over(timer, step) {
             self.repoint(NodeSet::single(node), step);
-        } else if let Some(node) = w.semi_sync.over(timer, step) {
+        } else if let Some(node) = waits.semi_sync.over(timer, step) {
             step.insert(self.signals.unconfirmed, node);
-        } else if w.block_period.over(timer, step).is_none() {
+        } else if waits.block_period.over(timer, step).is_none() {
             // Each of these ignores the timers of the others.
             self.fire_fencing(timer, step);
             self.fire_reconnect(timer, step);
@@ -396,7 +396,7 @@ impl<const W: usize> Automaton<W> for FailoverManager<W> {
         };
         let named_or = |others| if nodes.is_empty() { others } else { nodes };
         let (all, members) = (self.everybody, self.db.servers.members);
-        // A drain that names no protocol is that of a cluster manager, which only its pods heed.
+        // A drain that names no protocol comes from a cluster manager, and affects only pods.
         let is_for_all =
             matches!(command, Command::Operator { protocol, .. } if protocol.is_empty());
         match action {

@@ -44,12 +44,12 @@ impl LagLimit {
 impl<const W: usize> FailoverManager<W> {
     /// The server that a manager takes for the primary.
     pub(super) fn view(&self, manager: Node, step: &Step<'_, W>) -> Node {
-        let own = match self.election {
+        let monitored = match self.election {
             Some(_) if self.db.primaries(step).contains(manager) => Some(manager),
             Some(_) => self.db.source(manager, step),
             None => step.get(self.own.view.at(manager)).first(),
         };
-        own.unwrap_or_else(|| self.db.newest(step))
+        monitored.unwrap_or_else(|| self.db.newest(step))
     }
 
     pub(super) fn set_view(&self, manager: Node, primary: Node, step: &mut Step<'_, W>) {
@@ -83,7 +83,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     pub(super) fn watch_primary(&self, step: &mut Step<'_, W>) {
-        let (s, w) = (&self.settings, &self.waits);
+        let (settings, waits) = (&self.settings, &self.waits);
         self.update_views(step);
         self.tend_lag(step);
         let managers = step.get(self.signals.acting);
@@ -94,18 +94,20 @@ impl<const W: usize> FailoverManager<W> {
         let checks = |manager, step: &Step<'_, W>| {
             let silent = self.db.servers.silent(manager, step);
             match silent.contains(self.view(manager, step)) {
-                true => Delay::after(s.silent, s.interval),
-                false => Delay::after(s.refused, s.interval),
+                true => Delay::after(settings.silent, settings.interval),
+                false => Delay::after(settings.refused, settings.interval),
             }
         };
-        w.monitor
+        waits
+            .monitor
             .keep_each(managers - seeing - suspecting, &checks, step);
 
         let is_blocked = self.is_blocked(step);
-        let mut promoting = w.promote.nodes(step) & self.live(step);
+        let mut promoting = waits.promote.nodes(step) & self.live(step);
         if promoting.is_empty() {
             let primary = self.db.newest(step);
-            let is_told = (s.restart == Restart::Told || s.makes_writable && !is_blocked)
+            let is_told = (settings.restart == Restart::Told
+                || settings.makes_writable && !is_blocked)
                 && !(seeing - step.get(self.own.unaware)).is_empty()
                 && (self.live(step) - self.db.primaries(step)).contains(primary);
             let mut deciding = suspecting.when(self.election.is_none()).iter();
@@ -114,7 +116,7 @@ impl<const W: usize> FailoverManager<W> {
                 .or_else(|| deciding.find_map(|manager| self.choice(manager, step).ok()));
             promoting = chosen.into_iter().collect();
         }
-        w.promote.keep(promoting, s.promote, step);
+        waits.promote.keep(promoting, settings.promote, step);
         step.retain(self.own.ordered, promoting);
         let blocked = suspecting.when(is_blocked && promoting.is_empty());
         let blocked = blocked.filter(|manager| self.veto_of_replicas(manager, step).is_none());
@@ -144,17 +146,17 @@ impl<const W: usize> FailoverManager<W> {
             None => db.connected(primary, step),
         };
         let witnesses = self.settings.witness & acting & in_sight;
-        let asked = step.get(db.signals.readable) - db.refusals.nodes(step);
-        let believing = (replicas & asked | witnesses) & db.servers.reach(manager, step);
+        let queried = step.get(db.signals.readable) - db.refusals.nodes(step);
+        let believing = (replicas & queried | witnesses) & db.servers.reach(manager, step);
         (!believing.is_empty())
             .then(|| Reason::keyed("failover_manager.primary_still_visible", believing))
     }
 
     /// The decision of a manager that has declared its primary down.
     pub(super) fn choice(&self, manager: Node, step: &Step<'_, W>) -> Choice<'_, W> {
-        let (db, s, own) = (&self.db, &self.settings, NodeSet::single(manager));
-        if !s.auto_failover {
-            return Err(Reason::keyed("failover_manager.manual_failover", own));
+        let (db, settings, local) = (&self.db, &self.settings, NodeSet::single(manager));
+        if !settings.auto_failover {
+            return Err(Reason::keyed("failover_manager.manual_failover", local));
         }
         if let Some(election) = &self.election {
             return self.elect(election, manager, step);
@@ -173,10 +175,13 @@ impl<const W: usize> FailoverManager<W> {
         let ready =
             self.with_api(seen - db.refusals.nodes(step), step) - step.get(db.signals.broken);
         self.check_failover_quorum(primary, ready, step)?;
-        let best = db.most_advanced(ready - s.never_promoted, step);
+        let best = db.most_advanced(ready - settings.never_promoted, step);
         let none = Reason::keyed("failover_manager.no_replica", NodeSet::single(primary));
-        let best = (best & s.preferred).first().or(best.first()).ok_or(none)?;
-        let lags = |l: LagLimit| step.has(l.lagging, best) || db.lag(best) >= l.limit;
+        let best = (best & settings.preferred)
+            .first()
+            .or(best.first())
+            .ok_or(none)?;
+        let lags = |check: LagLimit| step.has(check.lagging, best) || db.lag(best) >= check.limit;
         match self.lag_limit.is_some_and(lags) {
             true => Err(Reason::keyed(
                 "failover_manager.replica_lags",
@@ -201,21 +206,22 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     fn tend_lag(&self, step: &mut Step<'_, W>) {
-        let (db, Some(l)) = (&self.db, self.lag_limit) else {
+        let (db, Some(check)) = (&self.db, self.lag_limit) else {
             return;
         };
         let behind = db.servers.members - db.primaries(step) - step.get(db.signals.streaming);
-        step.retain(l.lagging, behind);
-        let left = |node, _: &Step<'_, W>| Delay::Fixed(l.limit.since(db.lag(node)));
-        l.lag_limit
-            .keep_each(behind - step.get(l.lagging), &left, step);
+        step.retain(check.lagging, behind);
+        let left = |node, _: &Step<'_, W>| Delay::Fixed(check.limit.since(db.lag(node)));
+        check
+            .lag_limit
+            .keep_each(behind - step.get(check.lagging), &left, step);
     }
 
     pub(super) fn fire_lag_limit(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if let Some(l) = self.lag_limit
-            && let Some(node) = l.lag_limit.over(timer, step)
+        if let Some(check) = self.lag_limit
+            && let Some(node) = check.lag_limit.over(timer, step)
         {
-            step.insert(l.lagging, node);
+            step.insert(check.lagging, node);
         }
     }
 }

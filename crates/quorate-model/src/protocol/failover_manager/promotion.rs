@@ -11,11 +11,11 @@ use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 
 impl<const W: usize> FailoverManager<W> {
     pub(super) fn promoted(&self, node: Node, step: &mut Step<'_, W>) {
-        let (db, s, own) = (&self.db, &self.settings, NodeSet::single(node));
+        let (db, settings, promoted) = (&self.db, &self.settings, NodeSet::single(node));
         let (previous, is_ordered) = (db.newest(step), step.has(self.own.ordered, node));
         let old = db.source(node, step).unwrap_or(previous);
         let informed = self.informed(node, step);
-        let told = match is_ordered {
+        let notified = match is_ordered {
             true => {
                 db.followers(old, step) | db.followers(previous, step) | step.get(self.own.yielding)
             }
@@ -27,17 +27,17 @@ impl<const W: usize> FailoverManager<W> {
         let refusing = db
             .diverged(step)
             .when(self.election.is_some() && !is_ordered);
-        self.repoint((told - refusing) & self.answering(node, step), step);
-        if old != node && db.servers.ended(step).contains(old) && !step.chance(s.diverges) {
+        self.repoint((notified - refusing) & self.answering(node, step), step);
+        if old != node && db.servers.ended(step).contains(old) && !step.chance(settings.diverges) {
             db.forgive(NodeSet::single(old).when(old == previous), step);
         }
-        let is_recovery = node != previous || s.makes_writable && !is_ordered;
+        let is_recovery = node != previous || settings.makes_writable && !is_ordered;
         if is_recovery && !informed.is_empty() {
-            self.block(own, step);
+            self.block(promoted, step);
         }
-        let is_second_best = !s.preferred.is_empty() && !s.preferred.contains(node);
+        let is_second_best = !settings.preferred.is_empty() && !settings.preferred.contains(node);
         let relays = is_second_best && !is_ordered && node != previous;
-        step.put(self.own.relay, own.when(relays));
+        step.put(self.own.relay, promoted.when(relays));
     }
 
     /// The managers that carry out the promotion of a node or accept its result.
@@ -75,12 +75,16 @@ impl<const W: usize> FailoverManager<W> {
         let (db, previous) = (&self.db, self.db.newest(step));
         // On the other side of a split brain, the replicas of the same branch have not diverged.
         let branch = db.source(node, step).unwrap_or(node);
-        let kin = db.followers(branch, step).when(branch != previous);
-        let kin = kin - db.ahead(node, kin, step);
+        let siblings = db.followers(branch, step).when(branch != previous);
+        let siblings = siblings - db.ahead(node, siblings, step);
         let managers = step.get(self.signals.acting).when(self.election.is_none());
-        let views = Vec::from_iter(managers.iter().map(|one| (one, self.view(one, step))));
+        let views = Vec::from_iter(
+            managers
+                .iter()
+                .map(|manager| (manager, self.view(manager, step))),
+        );
         db.promote(node, step);
-        db.forgive(kin, step);
+        db.forgive(siblings, step);
         for (manager, view) in views {
             let view = if informed.contains(manager) {
                 node
@@ -113,7 +117,7 @@ impl<const W: usize> FailoverManager<W> {
 
     /// The replicas to which a drain or a preference moves the primary once they stream.
     fn heirs(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let (db, s, primary) = (&self.db, &self.settings, self.db.newest(step));
+        let (db, settings, primary) = (&self.db, &self.settings, self.db.newest(step));
         let (cordoned, relays) = (
             self.cordoned_servers(step),
             step.has(self.own.relay, primary),
@@ -123,40 +127,45 @@ impl<const W: usize> FailoverManager<W> {
         }
         let managers = step.get(self.signals.acting) & db.servers.reach(primary, step);
         let is_managed = !managers.is_empty() || !self.managers.is_given();
-        let heirs = db.followers(primary, step) & self.answering(primary, step);
-        let heirs = heirs - cordoned - s.never_promoted - step.get(db.signals.broken);
-        let heirs = if relays { heirs & s.preferred } else { heirs };
-        heirs.when(is_managed && step.has(db.signals.primary, primary))
+        let successors = db.followers(primary, step) & self.answering(primary, step);
+        let successors =
+            successors - cordoned - settings.never_promoted - step.get(db.signals.broken);
+        let successors = if relays {
+            successors & settings.preferred
+        } else {
+            successors
+        };
+        successors.when(is_managed && step.has(db.signals.primary, primary))
     }
 
     /// Schedules the switchover that a drain or a preference asks for.
     pub(super) fn tend_handover(&self, step: &mut Step<'_, W>) {
-        let (db, own) = (&self.db, NodeSet::single(self.db.newest(step)));
+        let (db, primary) = (&self.db, NodeSet::single(self.db.newest(step)));
         let promoting = self.waits.promote.nodes(step);
         let leaving = step.get(self.own.yielding).when(!promoting.is_empty());
-        let busy = own & step.get(db.signals.primary) | promoting | leaving;
+        let busy = primary & step.get(db.signals.primary) | promoting | leaving;
         step.put(self.signals.drained, self.cordoned_servers(step) - busy);
-        let heirs = self.heirs(step).when(promoting.is_empty());
-        step.retain(self.own.relay, own.when(!heirs.is_empty()));
+        let successors = self.heirs(step).when(promoting.is_empty());
+        step.retain(self.own.relay, primary.when(!successors.is_empty()));
         // In an event of its own, so that the log is seen to reach a replica that has just caught up.
-        let is_ready = heirs.intersects(step.get(db.signals.streaming));
+        let is_ready = successors.intersects(step.get(db.signals.streaming));
         self.waits
             .handover
-            .keep(own.when(is_ready), Delay::Fixed(Nanos::ZERO), step);
+            .keep(primary.when(is_ready), Delay::Fixed(Nanos::ZERO), step);
     }
 
     pub(super) fn hand_over(&self, step: &mut Step<'_, W>) {
         self.switch_over(self.heirs(step), step);
     }
 
-    /// Old primaries, and replicas that have missed a failover.
+    /// Schedules the rejoin of old primaries, and of replicas that have missed a failover.
     pub(super) fn tend_strays(&self, step: &mut Step<'_, W>) {
-        let (db, s, primary) = (&self.db, &self.settings, self.db.newest(step));
+        let (db, settings, primary) = (&self.db, &self.settings, self.db.newest(step));
         let (astray, live) = (db.astray(step), self.live(step));
         let mut rejoining = NodeSet::EMPTY;
         if astray.intersects(live) && step.has(db.signals.primary, primary) {
             rejoining = self.degraded_followers(step);
-            if s.auto_rejoin {
+            if settings.auto_rejoin {
                 let aware = step.get(self.signals.acting) - step.get(self.own.unaware);
                 let managers = aware & db.servers.reach(primary, step);
                 rejoining |= self
@@ -164,9 +173,11 @@ impl<const W: usize> FailoverManager<W> {
                     .unwrap_or_else(|| db.servers.reaching(managers, step));
             }
         }
-        self.waits
-            .rejoin
-            .keep(rejoining & astray & live, Delay::phase(s.interval), step);
+        self.waits.rejoin.keep(
+            rejoining & astray & live,
+            Delay::phase(settings.interval),
+            step,
+        );
         let stuck = step.get(db.signals.broken)
             | step.get(self.signals.disconnected)
             | step.get(self.signals.exited);
@@ -176,15 +187,15 @@ impl<const W: usize> FailoverManager<W> {
         );
     }
 
-    /// An operator promotes the best of these.
+    /// An operator promotes the most advanced node of `among`.
     pub(super) fn promote_by_hand(&self, among: NodeSet<W>, step: &mut Step<'_, W>) {
         let (db, primary) = (&self.db, self.db.newest(step));
         if (among & step.get(db.signals.primary)).contains(primary) {
             return;
         }
         let fenced = step.get(self.signals.fenced) & db.servers.live(step);
-        let able = among & (step.get(db.signals.readable) | fenced);
-        let best = db.most_advanced(able, step);
+        let eligible = among & (step.get(db.signals.readable) | fenced);
+        let best = db.most_advanced(eligible, step);
         // Among equals the primary stays where it is, which spares the others a rejoin.
         let best = match best.contains(primary) {
             true => NodeSet::single(primary),
@@ -201,12 +212,12 @@ impl<const W: usize> FailoverManager<W> {
 
     pub(super) fn switch_over(&self, to: NodeSet<W>, step: &mut Step<'_, W>) {
         let primary = self.db.newest(step);
-        let heirs = self.db.replicas(primary, step) & to;
-        if !heirs.is_empty() {
-            let preferred = heirs & self.settings.preferred;
+        let successors = self.db.replicas(primary, step) & to;
+        if !successors.is_empty() {
+            let preferred = successors & self.settings.preferred;
             self.promote_by_hand(
                 if preferred.is_empty() {
-                    heirs
+                    successors
                 } else {
                     preferred
                 },

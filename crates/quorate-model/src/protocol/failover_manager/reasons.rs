@@ -8,25 +8,26 @@ use crate::automaton::{NodeSet, Reason, State, Step, Timer};
 impl<const W: usize> FailoverManager<W> {
     pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let (db, primary) = (&self.db, self.db.newest(step));
-        let own = NodeSet::single(primary);
-        let about = |key, nodes: NodeSet<W>| (!nodes.is_empty()).then(|| Reason::keyed(key, nodes));
+        let primary_set = NodeSet::single(primary);
+        let reason_for =
+            |key, nodes: NodeSet<W>| (!nodes.is_empty()).then(|| Reason::keyed(key, nodes));
         if step.has(db.signals.primary, primary) {
             if let Some(withheld) = self.withheld(primary, step) {
                 return vec![withheld];
             }
             let waiting = db.why_commits_wait(self.quorum(primary, step), step);
             let stopped = step.get(self.signals.disconnected).when(waiting.is_some());
-            let stopped = about("failover_manager.retries_exhausted", stopped);
+            let stopped = reason_for("failover_manager.retries_exhausted", stopped);
             let stopped = stopped.map(Reason::until_somebody_acts);
             return stopped.into_iter().chain(waiting).collect();
         }
         if !self.waits.promote.nodes(step).is_empty() {
             return Vec::new();
         }
-        let fenced = step.get(self.signals.fenced) & own;
-        let starting = self.starting(step) & db.servers.live(step) & own;
-        let mut reasons = Vec::from_iter(about("failover_manager.primary_fenced", fenced));
-        reasons.extend(about("failover_manager.no_api_server", starting));
+        let fenced = step.get(self.signals.fenced) & primary_set;
+        let starting = self.starting(step) & db.servers.live(step) & primary_set;
+        let mut reasons = Vec::from_iter(reason_for("failover_manager.primary_fenced", fenced));
+        reasons.extend(reason_for("failover_manager.no_api_server", starting));
         if !self.live(step).is_empty() {
             reasons.extend(self.why_no_failover(step));
         }
@@ -34,12 +35,12 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     fn why_no_failover(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let (db, s, primary) = (&self.db, &self.settings, self.db.newest(step));
-        let (live, own) = (self.live(step), NodeSet::single(primary));
+        let (db, settings, primary) = (&self.db, &self.settings, self.db.newest(step));
+        let (live, primary_set) = (self.live(step), NodeSet::single(primary));
         let managers = step.get(self.signals.acting);
-        if live.contains(primary) && s.restart != Restart::Told {
-            if !s.makes_writable {
-                let reason = Reason::keyed("failover_manager.primary_read_only", own);
+        if live.contains(primary) && settings.restart != Restart::Told {
+            if !settings.makes_writable {
+                let reason = Reason::keyed("failover_manager.primary_read_only", primary_set);
                 return vec![reason.until_somebody_acts()];
             }
             if let Err(blocked) = self.check_block(primary, step) {
@@ -57,7 +58,7 @@ impl<const W: usize> FailoverManager<W> {
             let reason = if !exited.is_empty() {
                 Reason::keyed("failover_manager.manager_exited", exited)
             } else if self.election.is_some() && standbys.is_empty() {
-                Reason::keyed("failover_manager.no_replica", own)
+                Reason::keyed("failover_manager.no_replica", primary_set)
             } else if !running.is_empty() && self.locks.is_some() {
                 Reason::keyed("failover_manager.no_lock_majority", running)
             } else if !running.is_empty() && self.api.is_some() {
@@ -72,8 +73,8 @@ impl<const W: usize> FailoverManager<W> {
         let suspecting = deciding & step.get(self.signals.suspecting);
         let obstacle = suspecting
             .first()
-            .and_then(|one| self.choice(one, step).err());
-        let is_over = self.election.is_some() && s.auto_failover && suspecting == deciding;
+            .and_then(|manager| self.choice(manager, step).err());
+        let is_over = self.election.is_some() && settings.auto_failover && suspecting == deciding;
         let over = is_over.then(|| Reason::keyed("failover_manager.election_over", suspecting));
         obstacle.into_iter().chain(over).collect()
     }

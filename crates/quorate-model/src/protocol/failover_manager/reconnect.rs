@@ -11,8 +11,8 @@ use crate::protocol::Site;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
-/// Up to so many attempts are simulated one by one. With more, the phase of the next one is drawn
-/// when the source is back.
+/// The most attempts that are simulated individually. With more, the offset of the next one is
+/// drawn when the source is back.
 const FEW_ATTEMPTS: u64 = 12;
 
 /// Attempts that last longer than 30 days count as endless.
@@ -32,9 +32,9 @@ impl Reconnect {
         site: &Site<'_>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let p = site.parameters;
-        let attempts = p.integer("source_retry_count", 0, i64::MAX)? as u64;
-        let period = p.duration_if_any("connect_retry")?;
+        let params = site.parameters;
+        let attempts = params.integer("source_retry_count", 0, i64::MAX)? as u64;
+        let period = params.duration_if_any("connect_retry")?;
         let period = period.filter(|period| *period > Nanos::ZERO);
         Ok(period.map(|period| Self::register(site.name, period, attempts, blueprint)))
     }
@@ -49,11 +49,11 @@ impl Reconnect {
 impl<const W: usize> FailoverManager<W> {
     pub(super) fn tend_streams(&self, step: &mut Step<'_, W>) {
         let (db, live) = (&self.db, self.live(step));
-        let Some(r) = self.reconnect else {
+        let Some(reconnect) = self.reconnect else {
             return db.tend(live, step);
         };
         let stopped = self.signals.disconnected;
-        let idle = step.get(r.retrying) | step.get(stopped);
+        let idle = step.get(reconnect.retrying) | step.get(stopped);
         let links = |source, all: NodeSet<W>, step: &Step<'_, W>| {
             (all - idle) & db.servers.reach(source, step)
         };
@@ -71,45 +71,48 @@ impl<const W: usize> FailoverManager<W> {
         }
         let present = replicas - db.servers.ended(step);
         step.retain(stopped, present);
-        let before = step.get(r.retrying) & present;
+        let before = step.get(reconnect.retrying) & present;
+        // Replicas that have just noticed the loss of their connection.
         let cut = (replicas & live) - reachable - connected - before - step.get(stopped);
-        step.put(r.retrying, before | cut);
+        step.put(reconnect.retrying, before | cut);
         let trying = (before | cut) & live;
-        let patience = r.patience();
-        let counts = patience.is_some() && r.attempts <= FEW_ATTEMPTS;
-        let waiting =
-            trying & (r.connect_retry.nodes(step) | cut | reachable | trying.when(counts));
-        let delay = |node, _: &Step<'_, W>| match counts || cut.contains(node) {
-            true => Delay::Fixed(r.period),
-            false => Delay::phase(r.period),
+        let retry_window = reconnect.patience();
+        let simulates_each = retry_window.is_some() && reconnect.attempts <= FEW_ATTEMPTS;
+        // Otherwise a timer runs only for the first retry, and once the source is reachable.
+        let waiting = trying
+            & (reconnect.connect_retry.nodes(step) | cut | reachable | trying.when(simulates_each));
+        let delay = |node, _: &Step<'_, W>| match simulates_each || cut.contains(node) {
+            true => Delay::Fixed(reconnect.period),
+            false => Delay::phase(reconnect.period),
         };
-        r.connect_retry.keep_each(waiting, &delay, step);
-        if let Some(patience) = patience {
-            r.retry_count
-                .keep(trying - reachable, Delay::Fixed(patience), step);
+        reconnect.connect_retry.keep_each(waiting, &delay, step);
+        if let Some(retry_window) = retry_window {
+            reconnect
+                .retry_count
+                .keep(trying - reachable, Delay::Fixed(retry_window), step);
         }
     }
 
     pub(super) fn start_replicas(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        if let Some(r) = self.reconnect {
+        if let Some(reconnect) = self.reconnect {
             let nodes = nodes & self.live(step);
-            step.remove_all(r.retrying, nodes);
+            step.remove_all(reconnect.retrying, nodes);
             step.remove_all(self.signals.disconnected, nodes);
         }
     }
 
     pub(super) fn fire_reconnect(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let (db, Some(r)) = (&self.db, self.reconnect) else {
+        let (db, Some(reconnect)) = (&self.db, self.reconnect) else {
             return;
         };
-        if let Some(node) = r.retry_count.over(timer, step) {
-            step.remove(r.retrying, node);
+        if let Some(node) = reconnect.retry_count.over(timer, step) {
+            step.remove(reconnect.retrying, node);
             step.insert(self.signals.disconnected, node);
-        } else if let Some(node) = r.connect_retry.over(timer, step)
+        } else if let Some(node) = reconnect.connect_retry.over(timer, step)
             && let Some(source) = db.source(node, step)
             && self.answering(node, step).contains(source)
         {
-            step.remove(r.retrying, node);
+            step.remove(reconnect.retrying, node);
             // A primary whose commits have been waiting has written nothing to catch up on.
             if !(step.get(db.signals.writable) | step.get(db.signals.stale)).contains(source) {
                 self.tend_streams(step);

@@ -45,12 +45,12 @@ impl Selection {
         site: &Site<'_>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let (p, path) = (site.parameters, "master_conditions");
-        let words = p.text(path)?.split(',').map(str::trim);
+        let (params, path) = (site.parameters, "master_conditions");
+        let words = params.text(path)?.split(',').map(str::trim);
         let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
         if let Some(word) = words.iter().find(|word| !CONDITIONS.contains(word)) {
             let all = || format!("separate any of these by commas: {}", CONDITIONS.join(", "));
-            let error = p.error(path, format!("there is no condition `{word}`"));
+            let error = params.error(path, format!("there is no condition `{word}`"));
             return Err(error.help(suggestion(word, CONDITIONS).unwrap_or_else(all)));
         }
         let conditions = Conditions {
@@ -59,7 +59,7 @@ impl Selection {
             running: words.contains(&"running_slave"),
             locked: words.contains(&"primary_monitor_master"),
         };
-        let is_on = p.flag("selects_primary")?;
+        let is_on = params.flag("selects_primary")?;
         Ok(is_on.then(|| Self::register(site.name, conditions, blueprint)))
     }
 }
@@ -82,7 +82,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     pub(super) fn tend_selection(&self, step: &mut Step<'_, W>) {
-        let (s, Some(selection)) = (&self.settings, self.selection) else {
+        let (settings, Some(selection)) = (&self.settings, self.selection) else {
             return;
         };
         let is_quiet = self.waits.promote.nodes(step).is_empty();
@@ -91,7 +91,11 @@ impl<const W: usize> FailoverManager<W> {
         let next_pass = |manager, step: &Step<'_, W>| {
             let silent = self.db.servers.silent(manager, step);
             let is_silent = silent.contains(self.view(manager, step));
-            Delay::Fixed(if is_silent { s.pass } else { s.interval })
+            Delay::Fixed(if is_silent {
+                settings.pass
+            } else {
+                settings.interval
+            })
         };
         selection.reselect.keep_each(leaving, &next_pass, step);
     }
@@ -128,7 +132,7 @@ impl<const W: usize> FailoverManager<W> {
 
     /// Why no monitor sends writes to a primary.
     pub(super) fn withheld(&self, primary: Node, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let (db, c, own) = (
+        let (db, conditions, primary_set) = (
             &self.db,
             self.selection?.conditions,
             NodeSet::single(primary),
@@ -137,10 +141,10 @@ impl<const W: usize> FailoverManager<W> {
         if monitors.is_empty() {
             return None;
         }
-        if c.locked && !self.has_primary_lock(primary, step) {
+        if conditions.locked && !self.has_primary_lock(primary, step) {
             return Some(Reason::keyed("failover_manager.no_lock_majority", monitors));
         }
-        if !(c.connecting || c.connected || c.running) {
+        if !(conditions.connecting || conditions.connected || conditions.running) {
             return None;
         }
         let stopped = step.get(self.signals.disconnected) | step.get(db.signals.broken);
@@ -150,14 +154,18 @@ impl<const W: usize> FailoverManager<W> {
             let running = replicas & answering;
             // A replica that is down counts as it was last seen.
             let connected = running & db.connected(primary, step) | (replicas - answering);
-            let meeting = if c.connected { connected } else { replicas };
-            let meeting = if c.running {
+            let meeting = if conditions.connected {
+                connected
+            } else {
+                replicas
+            };
+            let meeting = if conditions.running {
                 meeting & running
             } else {
                 meeting
             };
             self.view(monitor, step) == primary && !meeting.is_empty()
         });
-        (!is_met).then(|| Reason::keyed("failover_manager.master_conditions", own))
+        (!is_met).then(|| Reason::keyed("failover_manager.master_conditions", primary_set))
     }
 }

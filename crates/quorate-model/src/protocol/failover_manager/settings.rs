@@ -45,14 +45,14 @@ pub(super) struct Settings<const W: usize> {
 
 impl<const W: usize> Settings<W> {
     pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let interval = p.positive_duration("monitor.interval")?;
+        let params = site.parameters;
+        let interval = params.positive_duration("monitor.interval")?;
         // MaxScale takes a failcount of 0 for 1.
-        let retries = (p.integer("monitor.attempts", 0, 10_000)? as u64).saturating_sub(1);
-        let (timeout, delay) = (check_timeout(site)?, p.duration("failover_delay")?);
-        let retry_interval = p.duration_if_any("monitor.retry_interval")?;
+        let retries = (params.integer("monitor.attempts", 0, 10_000)? as u64).saturating_sub(1);
+        let (timeout, delay) = (check_timeout(site)?, params.duration("failover_delay")?);
+        let retry_interval = params.duration_if_any("monitor.retry_interval")?;
         let pause = retry_interval.unwrap_or(interval);
-        let (pass, silent) = if p.flag("monitor.start_to_start")? && retry_interval.is_none() {
+        let (pass, silent) = if params.flag("monitor.start_to_start")? && retry_interval.is_none() {
             let period = |work: Nanos| interval.max(work + SHORTEST_PAUSE);
             // The first pass waits twice: for the open connection, and for a new one.
             let silent = match retries {
@@ -64,7 +64,7 @@ impl<const W: usize> Settings<W> {
             (pause + timeout, (pause + timeout).times(retries) + timeout)
         };
         let semi_sync = (
-            p.integer("semi_sync_replicas", 1, 1024)? as usize,
+            params.integer("semi_sync_replicas", 1, 1024)? as usize,
             site.delay("semi_sync_timeout", blueprint)?,
         );
         let block_period = site.delay_if_any("block_period", blueprint)?;
@@ -73,15 +73,15 @@ impl<const W: usize> Settings<W> {
             refused: pause.times(retries) + delay,
             silent: silent + delay,
             pass,
-            auto_failover: p.flag("auto_failover")?,
-            asks_replicas: p.flag("asks_replicas")?,
+            auto_failover: params.flag("auto_failover")?,
+            asks_replicas: params.flag("asks_replicas")?,
             witness: site.nodes_or("witness", NodeSet::EMPTY, blueprint)?,
             never_promoted: site.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
             preferred: site.nodes_or("preferred", NodeSet::EMPTY, blueprint)?,
             promote: site.delay("promote", blueprint)?,
             block_period,
-            auto_rejoin: p.flag("auto_rejoin")?,
-            restart: p.word(
+            auto_rejoin: params.flag("auto_rejoin")?,
+            restart: params.word(
                 "restarts_as",
                 &[
                     ("primary", Restart::Primary),
@@ -89,23 +89,23 @@ impl<const W: usize> Settings<W> {
                     ("told", Restart::Told),
                 ],
             )?,
-            makes_writable: p.flag("makes_primary_writable")?,
-            diverges: p.share("diverges")?,
+            makes_writable: params.flag("makes_primary_writable")?,
+            diverges: params.share("diverges")?,
             isolation_timeout: site.delay_if_any("isolation_timeout", blueprint)?,
             standbys: Standbys::read(site, blueprint)?,
-            semi_sync: p.flag("semi_sync")?.then_some(semi_sync),
+            semi_sync: params.flag("semi_sync")?.then_some(semi_sync),
         })
     }
 }
 
 /// A manager that relies on pod readiness waits as long as the scenario's control plane does.
 fn check_timeout(site: &Site<'_>) -> Result<Nanos> {
-    let p = site.parameters;
+    let params = site.parameters;
     let mut others = site.protocols.iter().map(|other| &other.parameters);
     match others.find(|other| other.get(GRACE_PERIOD).is_some()) {
-        Some(cluster) if p.flag("needs_api_server")? && !p.is_own("monitor.timeout") => {
+        Some(cluster) if params.flag("needs_api_server")? && !params.is_own("monitor.timeout") => {
             cluster.duration(GRACE_PERIOD)
         }
-        _ => p.duration("monitor.timeout"),
+        _ => params.duration("monitor.timeout"),
     }
 }
