@@ -8,15 +8,12 @@ impl<const W: usize> Replication<W> for Galera<W> {
         vec![self.signals.primary, self.signals.writable]
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
-        let mut left = state.set(self.signals.primary);
-        while let Some(node) = left.first() {
-            let together = self.known.view.with(node, left, state).with(node);
-            found.push(Flow::among(
-                together,
-                together & state.set(self.signals.writable),
-            ));
-            left -= together;
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
+        let mut remaining = state.set(self.signals.primary);
+        while let Some(node) = remaining.first() {
+            let view = self.known.view.with(node, remaining, state).with(node);
+            flows.push(Flow::among(view, view & state.set(self.signals.writable)));
+            remaining -= view;
         }
     }
 }

@@ -21,56 +21,61 @@ impl<const W: usize> Galera<W> {
             .any(|slot| joined(slot).intersects(nodes))
     }
 
-    /// These members send join messages.
+    /// Starts a formation in which `joined` send join messages. Returns its slot.
     pub(super) fn gather(
         &self,
         joined: NodeSet<W>,
-        why: FormationCause,
+        cause: FormationCause,
         step: &mut Step<'_, W>,
     ) -> Option<Node> {
-        let s = &self.settings;
+        let settings = &self.settings;
         let waits = !self.lost_by_any(joined, step).is_empty();
-        if why == FormationCause::Crash || waits {
-            let extra = step.choose(s.after_crash.of(joined.len()));
-            // The ticks of who waits for the silent keep to the whole rounds.
-            let overhead = if waits && why == FormationCause::Leave {
+        if cause == FormationCause::Crash || waits {
+            let extra = step.choose(settings.after_crash.of(joined.len()));
+            // After a leave, members that still wait for a silent peer tick at whole rounds.
+            let overhead = if waits && cause == FormationCause::Leave {
                 Nanos::ZERO
             } else {
-                s.overhead
+                settings.overhead
             };
-            return self.open_slot(joined, s.rounds(1, overhead), extra, step);
+            return self.open_slot(joined, settings.rounds(1, overhead), extra, step);
         }
         // Nobody is missed: with everybody's join message the view is complete.
-        match step.choose(s.after_leave.of(joined.len())) {
-            0 => self.open_slot(joined, s.leave, 0, step),
-            extra => self.open_slot(joined, s.rounds(1, s.overhead), extra - 1, step),
+        match step.choose(settings.after_leave.of(joined.len())) {
+            0 => self.open_slot(joined, settings.leave, 0, step),
+            extra => self.open_slot(
+                joined,
+                settings.rounds(1, settings.overhead),
+                extra - 1,
+                step,
+            ),
         }
     }
 
-    /// Strangers have found each other and form one view.
+    /// Starts to merge the members of a component, which have made contact, into one view.
     pub(super) fn meet(&self, leader: Node, step: &mut Step<'_, W>) {
         let joined = self.component(leader, step);
         if joined.is_empty() || !step.has(self.known.alive, leader) {
             return;
         }
         self.give_up_stale_views(joined, step);
-        let s = &self.settings;
+        let settings = &self.settings;
         let strangers = joined - step.get(self.known.prim);
         let is_starting = |node| self.view(node, step).is_empty();
         if strangers != joined && strangers.iter().all(is_starting) {
             let stall = match joined.len() {
-                2 => s.join_stall_of_two,
-                _ => s.join_stall,
+                2 => settings.join_stall_of_two,
+                _ => settings.join_stall,
             };
             self.open_slot(joined, stall, 0, step);
         } else {
             let rounds = if strangers == joined {
-                &s.merge
+                &settings.merge
             } else {
-                &s.rejoin
+                &settings.rejoin
             };
             let extra = step.choose(rounds.of(joined.len()));
-            self.open_slot(joined, s.rounds(1, s.overhead), extra, step);
+            self.open_slot(joined, settings.rounds(1, settings.overhead), extra, step);
         }
     }
 
@@ -106,15 +111,15 @@ impl<const W: usize> Galera<W> {
         step.cancel(self.timers.install.at(slot));
     }
 
-    /// Someone who says goodbye during a formation is not waited for.
+    /// Removes a member that leaves gracefully from all formations, which do not wait for it.
     pub(super) fn leave_gathers(&self, node: Node, step: &mut Step<'_, W>) {
         for slot in step.get(self.slots.busy) {
             step.remove(self.slots.joined.at(slot), node);
         }
     }
 
-    /// Fits the formations to who is still there: who died or was cut off after
-    /// its join message is remembered, who is cut off together goes on apart.
+    /// Updates the formations after a change of connectivity. Members that died or were cut off
+    /// after their join message are recorded; each part that is cut off starts its own formation.
     pub(super) fn tend_gathers(&self, step: &mut Step<'_, W>) {
         for slot in step.get(self.slots.busy) {
             let joined = step.get(self.slots.joined.at(slot));
@@ -134,18 +139,18 @@ impl<const W: usize> Galera<W> {
             }
             self.take_back(slot, first, component, step);
             while let Some(node) = rest.first() {
-                let apart = rest & self.component(node, step);
-                rest -= apart;
-                self.go_apart(apart, joined - apart, step);
+                let part = rest & self.component(node, step);
+                rest -= part;
+                self.go_apart(part, joined - part, step);
             }
         }
     }
 
     /// A part of a formation that lost the others begins again by itself.
-    fn go_apart(&self, apart: NodeSet<W>, others: NodeSet<W>, step: &mut Step<'_, W>) {
-        let extra = step.choose(self.settings.after_crash.of(apart.len()));
+    fn go_apart(&self, part: NodeSet<W>, others: NodeSet<W>, step: &mut Step<'_, W>) {
+        let extra = step.choose(self.settings.after_crash.of(part.len()));
         let delay = self.settings.rounds(1, self.settings.overhead);
-        if let Some(slot) = self.open_slot(apart, delay, extra, step) {
+        if let Some(slot) = self.open_slot(part, delay, extra, step) {
             step.put(self.slots.dead.at(slot), others);
         }
     }
@@ -155,10 +160,10 @@ impl<const W: usize> Galera<W> {
     fn take_back(&self, slot: Node, first: Node, component: NodeSet<W>, step: &mut Step<'_, W>) {
         let joined = step.get(self.slots.joined.at(slot));
         let dead = step.get(self.slots.dead.at(slot));
-        let known = (self.together(first, step) | (dead & component))
+        let returning = (self.together(first, step) | (dead & component))
             - joined
             - step.get(self.slots.gone.at(slot));
-        for node in known {
+        for node in returning {
             let fresh = self.view(node, step).is_empty();
             if !fresh && self.slot_of(node, step).is_none() && step.has(self.known.alive, node) {
                 step.insert(self.slots.joined.at(slot), node);
@@ -167,7 +172,7 @@ impl<const W: usize> Galera<W> {
         }
     }
 
-    /// Is everybody accounted for?
+    /// Whether every member has either joined or been declared gone.
     fn has_consensus(&self, slot: Node, step: &Step<'_, W>) -> bool {
         let gone = step.get(self.slots.gone.at(slot));
         step.get(self.slots.dead.at(slot)).is_empty()

@@ -28,16 +28,16 @@ pub(super) fn channel<const W: usize>(
     members: NodeSet<W>,
     blueprint: &mut Blueprint<W>,
 ) -> Result<Channel> {
-    let p = site.parameters;
-    let peer_timeout = p.duration("gmcast.peer_timeout")?;
+    let params = site.parameters;
+    let peer_timeout = params.duration("gmcast.peer_timeout")?;
     let detector = Detector {
         transport: Transport::Reconnecting(peer_timeout),
-        interval: match p.flag("traffic")? {
+        interval: match params.flag("traffic")? {
             true => Detector::BUSY_INTERVAL,
-            false => p.duration("evs.keepalive_period")?,
+            false => params.duration("evs.keepalive_period")?,
         },
         timeout: peer_timeout
-            .min(p.duration("evs.suspect_timeout")?)
+            .min(params.duration("evs.suspect_timeout")?)
             .min(blueprint.gray.client_timeout),
     };
     Ok(site.channel("gmcast", detector, members, blueprint))
@@ -111,7 +111,7 @@ impl<const W: usize> Galera<W> {
         let Some(gray) = &self.gray else { return };
         let component = self.component(node, step);
         let has_stalled = |peer| !gray.path(Some(node), Some(peer), step).is_healthy();
-        let is_connected = |one| component.is_subset(step.get(self.reach.at(one)));
+        let is_connected = |member| component.is_subset(step.get(self.reach.at(member)));
         if peers.iter().any(has_stalled) && component.iter().all(is_connected) {
             self.end_hang(component, step);
         }

@@ -1,8 +1,8 @@
 //! The group that each member has joined last: its view, its last primary view, or its component.
 //!
-//! Members that have joined the same group and no other one since are a *cohort*, and the group is kept
-//! once, with the first of them. So a new view of a hundred members is as much work as one of three,
-//! and one situation is one state.
+//! Members that have joined the same group and no other one since are a *cohort*, and the group is
+//! stored once, with the first of them. So a new view costs the same for a hundred members as for
+//! three, and the representation is canonical.
 
 use crate::automaton::variables::{Variable, full_name};
 use crate::automaton::{Blueprint, Node, NodeSet, SetId, Sets, State, Step};
@@ -10,7 +10,7 @@ use quorate_core::variables;
 
 variables! {
     pub struct Groups {
-        /// Who has a group.
+        /// Members that have a group.
         pub all: SetId,
         /// The first of each cohort of two or more.
         heads: SetId,
@@ -27,7 +27,7 @@ impl Variable for Groups {
 }
 
 impl Groups {
-    /// With whom the group of a node is kept.
+    /// The member with which the group of `node` is stored.
     #[inline(always)]
     fn head<const W: usize>(&self, node: Node, state: &State<W>) -> Node {
         if state.has(self.cohort.at(node), node) {
@@ -53,46 +53,46 @@ impl Groups {
         state.set(self.group.at(self.head(node, state)))
     }
 
-    /// Those of its group that have not left it or joined another one.
+    /// The members of a node's group that have not left it or joined another one.
     #[inline]
     pub fn cohort<const W: usize>(&self, node: Node, state: &State<W>) -> NodeSet<W> {
         state.set(self.cohort.at(self.head(node, state)))
     }
 
-    /// Have exactly these formed a group, and are all still in it?
+    /// Whether exactly `nodes` formed a group, and all are still in it.
     pub fn is_whole<const W: usize>(&self, nodes: &NodeSet<W>, state: &State<W>) -> bool {
         nodes.first().is_some_and(|head| {
             state.set(self.cohort.at(head)) == *nodes && state.set(self.group.at(head)) == *nodes
         })
     }
 
-    /// Those `among` some members whose group has this node in it.
+    /// The members of `among` whose group contains `node`.
     pub fn with<const W: usize>(
         &self,
         node: Node,
         among: NodeSet<W>,
         state: &State<W>,
     ) -> NodeSet<W> {
-        let (mut found, mut rest) = (NodeSet::EMPTY, among & state.set(self.all));
-        while let Some(one) = rest.first() {
-            let head = self.head(one, state);
+        let (mut members, mut rest) = (NodeSet::EMPTY, among & state.set(self.all));
+        while let Some(member) = rest.first() {
+            let head = self.head(member, state);
             let cohort = state.set(self.cohort.at(head));
             if state.has(self.group.at(head), node) {
-                found |= cohort & rest;
+                members |= cohort & rest;
             }
             rest -= cohort;
         }
-        found
+        members
     }
 
-    /// These leave the groups that they have and form one.
+    /// Moves `nodes` from their groups into a new, common one.
     pub fn form<const W: usize>(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         self.leave(nodes, step);
         self.keep(&nodes, &nodes, step);
         step.put_private(self.all, step.get(self.all) | nodes);
     }
 
-    /// These have no group any more. They stay in the groups of the others.
+    /// Clears the groups of `nodes`. They stay in the groups of the others.
     pub fn leave<const W: usize>(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let mut rest = nodes & step.get(self.all);
         while let Some(node) = rest.first() {
@@ -162,13 +162,13 @@ mod tests {
                 }
                 nodes.iter().for_each(|node| plain[node.index()] = nodes.when(forms));
                 for node in all {
-                    let (own, state) = (plain[node.index()], step.state());
-                    let cohort = own.filter(|other| plain[other.index()] == own);
+                    let (group, state) = (plain[node.index()], step.state());
+                    let cohort = group.filter(|other| plain[other.index()] == group);
                     let with = all.filter(|other| plain[other.index()].contains(node));
-                    prop_assert_eq!(groups.of(node, state), own);
+                    prop_assert_eq!(groups.of(node, state), group);
                     prop_assert_eq!(groups.cohort(node, state), cohort);
                     prop_assert_eq!(groups.with(node, all, state), with);
-                    prop_assert_eq!(groups.is_whole(&own, state), cohort == own && !own.is_empty());
+                    prop_assert_eq!(groups.is_whole(&group, state), cohort == group && !group.is_empty());
                 }
             }
             groups.leave(all, &mut step);

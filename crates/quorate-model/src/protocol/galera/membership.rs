@@ -1,18 +1,17 @@
-//! Who runs, who reaches whom, who is together, and who is missed: the part of
-//! the specification before GATHER.
+//! Liveness, connectivity and failure detection: the part of the specification before GATHER.
 
 use super::Galera;
 use crate::automaton::{Delay, Node, NodeSet, ProcessCommand, Step};
 
-/// Of more members that miss the same peers only the first inactivity check is played.
+/// If more members than this miss the same peers, only their first inactivity check is simulated.
 const CHECK_ONE_BY_ONE: usize = 64;
 
 /// Why a view is formed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum FormationCause {
-    /// Somebody fell silent.
+    /// A member fell silent.
     Crash,
-    /// Somebody said goodbye.
+    /// A member left gracefully.
     Leave,
 }
 
@@ -30,30 +29,31 @@ impl<const W: usize> Galera<W> {
     }
 
     fn stopped(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let own = step.get(self.mariadb.stopped) & self.data;
-        own | self
-            .garbd
-            .map_or(NodeSet::EMPTY, |p| step.get(p.stopped) - self.data)
+        let servers = step.get(self.mariadb.stopped) & self.data;
+        servers
+            | self
+                .garbd
+                .map_or(NodeSet::EMPTY, |garbd| step.get(garbd.stopped) - self.data)
     }
 
-    /// Takes in what the world has done. True if anything has changed.
+    /// Handles changes of processes and paths. Returns whether there were any.
     pub(super) fn observe(&self, step: &mut Step<'_, W>) -> bool {
-        let k = &self.known;
+        let vars = &self.known;
         let (alive, present) = self.processes(step);
-        let (was_alive, was_present) = (step.get(k.alive), step.get(k.present));
+        let (was_alive, was_present) = (step.get(vars.alive), step.get(vars.present));
         if alive == was_alive && present == was_present {
             let changed = self.find_components(alive, step);
             return self.notice_detours(alive, step) || changed;
         }
-        step.put(k.alive, alive);
-        step.put(k.present, present);
+        step.put(vars.alive, alive);
+        step.put(vars.present, present);
         let leaving = (was_alive - alive) & self.stopped(step);
         if !leaving.is_empty() {
             self.say_goodbye(leaving, alive, step);
         }
         for node in (was_present - present) - leaving {
             self.forget(node, step);
-            if step.has(k.new_cluster, node) {
+            if step.has(vars.new_cluster, node) {
                 self.order_process(node, ProcessCommand::Start, step);
             }
         }
@@ -74,11 +74,11 @@ impl<const W: usize> Galera<W> {
         let mut rest = alive;
         while let Some(seed) = rest.first() {
             let mut component = NodeSet::single(seed);
-            let mut edge = component;
-            while let Some(node) = edge.first() {
-                let found = (step.get(self.reach.at(node)) & alive) - component;
-                component |= found;
-                edge = edge.without(node) | found;
+            let mut frontier = component;
+            while let Some(node) = frontier.first() {
+                let reached = (step.get(self.reach.at(node)) & alive) - component;
+                component |= reached;
+                frontier = frontier.without(node) | reached;
                 if component == rest {
                     break;
                 }
@@ -111,9 +111,9 @@ impl<const W: usize> Galera<W> {
             let cut = step.get(seen) - now;
             self.end_stalls(node, now - step.get(seen), step);
             step.put(seen, now);
-            let mates = self.component(node, step) & self.view(node, step);
+            let view_peers = self.component(node, step) & self.view(node, step);
             let busy = self.slot_of(node, step).is_some();
-            if !alive.contains(node) || busy || !cut.intersects(mates) {
+            if !alive.contains(node) || busy || !cut.intersects(view_peers) {
                 continue;
             }
             if let Some(leader) = self.component(node, step).first() {
@@ -153,39 +153,43 @@ impl<const W: usize> Galera<W> {
         (mutual & self.component(node, step)).with(node)
     }
 
-    /// Takes the first of some members, and with it those that have the same view, component and formation, and
-    /// miss the same peers. Mostly that is all of them, however many they are.
+    /// Removes and returns the first member of `rest` with its equivalence class: the members that
+    /// have the same view, component and formation, and miss the same peers. Usually that is all.
     pub(super) fn take_alike(
         &self,
         rest: &mut NodeSet<W>,
         step: &Step<'_, W>,
     ) -> Option<(Node, NodeSet<W>)> {
-        let (k, node) = (&self.known, rest.first()?);
-        let mut alike = self.together(node, step) & *rest & step.get(k.alive);
-        if !step.has(k.alive, node) {
-            alike = NodeSet::EMPTY;
-        } else if step.has(k.bereft, node) {
-            let left = step.get(k.left.at(node));
-            alike = alike.filter(|one| step.get(k.left.at(one)) == left);
+        let (vars, node) = (&self.known, rest.first()?);
+        let mut class = self.together(node, step) & *rest & step.get(vars.alive);
+        if !step.has(vars.alive, node) {
+            class = NodeSet::EMPTY;
+        } else if step.has(vars.bereft, node) {
+            let left = step.get(vars.left.at(node));
+            class = class.filter(|member| step.get(vars.left.at(member)) == left);
         } else {
-            alike -= step.get(k.bereft);
+            class -= step.get(vars.bereft);
         }
         for slot in step.get(self.slots.busy) {
             let joined = step.get(self.slots.joined.at(slot));
-            alike = if joined.contains(node) {
-                alike & joined
+            class = if joined.contains(node) {
+                class & joined
             } else {
-                alike - joined
+                class - joined
             };
         }
-        alike.insert(node);
-        let knows = |one| (self.view(one, step), self.lost(one, step));
-        debug_assert!(alike.iter().all(|one| knows(one) == knows(node)));
-        *rest -= alike;
-        Some((node, alike))
+        class.insert(node);
+        let knowledge = |member| (self.view(member, step), self.lost(member, step));
+        debug_assert!(
+            class
+                .iter()
+                .all(|member| knowledge(member) == knowledge(node))
+        );
+        *rest -= class;
+        Some((node, class))
     }
 
-    /// Whom any of these has [lost](Self::lost).
+    /// The members that any of `nodes` has [lost](Self::lost).
     pub(super) fn lost_by_any(&self, mut nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let mut lost = NodeSet::EMPTY;
         while let Some((node, _)) = self.take_alike(&mut nodes, step) {
@@ -199,51 +203,58 @@ impl<const W: usize> Galera<W> {
     /// another view tells so itself and is not waited for.
     pub(super) fn lost(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let view = self.view(node, step) - step.get(self.known.left.at(node));
-        let there = self.component(node, step) & step.get(self.known.view.all);
-        (view - there).without(node)
+        let reachable = self.component(node, step) & step.get(self.known.view.all);
+        (view - reachable).without(node)
     }
 
-    /// Are all that live, and nobody else, in one view and one component, with nothing under way?
+    /// Whether exactly the live members form one view and one component, with nothing pending.
     pub(super) fn is_calm(&self, step: &Step<'_, W>) -> bool {
-        let (k, state) = (&self.known, step.state());
-        let alive = step.get(k.alive);
-        let under_way = [k.missing, self.slots.busy, k.seeking, k.thawed, k.hanging];
+        let (vars, state) = (&self.known, step.state());
+        let alive = step.get(vars.alive);
+        let under_way = [
+            vars.missing,
+            self.slots.busy,
+            vars.seeking,
+            vars.thawed,
+            vars.hanging,
+        ];
         under_way.iter().all(|id| step.get(*id).is_empty())
-            && k.view.is_whole(&alive, state)
-            && k.component.is_whole(&alive, state)
+            && vars.view.is_whole(&alive, state)
+            && vars.component.is_whole(&alive, state)
     }
 
     /// Members of a primary view on which a COMMIT hangs.
     pub(super) fn stalled(&self, serving: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let k = &self.known;
+        let vars = &self.known;
         let mut stalled = NodeSet::EMPTY;
         for slot in step.get(self.slots.busy) {
             stalled |= step.get(self.slots.joined.at(slot));
         }
-        for leader in step.get(k.hanging) & step.get(k.alive) {
+        for leader in step.get(vars.hanging) & step.get(vars.alive) {
             let component = self.component(leader, step);
             stalled |= component.when(component.first() == Some(leader));
         }
         let mut rest = serving - stalled;
         while let Some(node) = rest.first() {
-            let mates = self.together(node, step);
-            if mates != self.view(node, step) {
-                stalled |= mates;
+            let view_peers = self.together(node, step);
+            if view_peers != self.view(node, step) {
+                stalled |= view_peers;
             }
-            rest -= mates;
+            rest -= view_peers;
         }
         stalled
     }
 
-    /// A process has come to life: a fresh incarnation, or one that stood still.
+    /// Handles a process that has started as a new incarnation, or has thawed.
     fn comes_alive(&self, node: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         if !self.view(node, step).is_empty() {
-            step.insert(k.thawed, node);
-        } else if step.has(k.new_cluster, node) {
-            step.remove(k.new_cluster, node);
+            step.insert(vars.thawed, node);
+        } else if step.has(vars.new_cluster, node) {
+            step.remove(vars.new_cluster, node);
             step.arm(self.timers.bootstrap.at(node), self.settings.new_cluster);
-        } else if self.data.contains(node) && !(self.settings.recovery && step.has(k.record, node))
+        } else if self.data.contains(node)
+            && !(self.settings.recovery && step.has(vars.record, node))
         {
             step.arm(self.timers.wait_prim.at(node), self.settings.wait_prim);
         }
@@ -251,52 +262,63 @@ impl<const W: usize> Galera<W> {
 
     /// Orderly leavers tell their peers and delete gvwstate.dat.
     fn say_goodbye(&self, leaving: NodeSet<W>, alive: NodeSet<W>, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         for node in leaving {
             let component = self.component(node, step);
             for peer in component & alive {
                 if self.view(peer, step).contains(node) {
-                    step.insert(k.left.at(peer), node);
-                    step.insert_private(k.bereft, peer);
+                    step.insert(vars.left.at(peer), node);
+                    step.insert_private(vars.bereft, peer);
                 }
             }
             // Where all leave at one instant, the last sees itself alone first.
             let view = self.view(node, step);
-            let last = view.is_subset(leaving) && view.iter().all(|n| n.0 <= node.0);
-            if last && step.has(k.prim, node) && self.data.contains(node) {
-                step.insert(k.safe, node);
+            let last = view.is_subset(leaving) && view.iter().all(|member| member.0 <= node.0);
+            if last && step.has(vars.prim, node) && self.data.contains(node) {
+                step.insert(vars.safe, node);
             }
         }
         for node in leaving {
             self.leave_gathers(node, step);
             self.forget(node, step);
-            step.remove(k.record, node);
+            step.remove(vars.record, node);
         }
     }
 
-    /// After a goodbye the others form a view at once.
+    /// After a graceful leave the others form a view at once.
     fn close_ranks(&self, alive: NodeSet<W>, step: &mut Step<'_, W>) {
         for node in alive & step.get(self.known.bereft) {
             if self.slot_of(node, step).is_none() {
-                let mates = self.together(node, step);
-                self.gather(mates, FormationCause::Leave, step);
+                let view_peers = self.together(node, step);
+                self.gather(view_peers, FormationCause::Leave, step);
             }
         }
     }
 
-    /// A process is gone, and with it all that it had in memory.
+    /// Clears the in-memory state of a process that has ended.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         self.drop_transfer(node, step);
-        for id in [k.prim, k.memory, k.synced, k.opened, k.thawed] {
+        for id in [
+            vars.prim,
+            vars.memory,
+            vars.synced,
+            vars.opened,
+            vars.thawed,
+        ] {
             step.remove(id, node);
         }
         let alone = NodeSet::single(node);
         self.forget_goodbyes(alone, step);
-        k.view.leave(alone, step);
+        vars.view.leave(alone, step);
         self.end_hang(alone, step);
-        let t = &self.timers;
-        for timers in [t.check, t.wait_prim, t.bootstrap, t.contact] {
+        let all_timers = &self.timers;
+        for timers in [
+            all_timers.check,
+            all_timers.wait_prim,
+            all_timers.bootstrap,
+            all_timers.contact,
+        ] {
             step.cancel(timers.at(node));
         }
     }
@@ -304,63 +326,63 @@ impl<const W: usize> Galera<W> {
     /// Keeps one clock for each missing member, and after that one inactivity
     /// check for each member that misses it.
     pub(super) fn watch(&self, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let alive = step.get(k.alive);
+        let vars = &self.known;
+        let alive = step.get(vars.alive);
         let (mut missing, mut wrote) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        let observers = step.get(k.view.all) & alive;
+        let observers = step.get(vars.view.all) & alive;
         let mut rest = observers;
-        while let Some((node, alike)) = self.take_alike(&mut rest, step) {
+        while let Some((node, class)) = self.take_alike(&mut rest, step) {
             let unexplained = self.unexplained(node, step);
             missing |= unexplained;
-            if step.get(k.prim).intersects(alike) {
+            if step.get(vars.prim).intersects(class) {
                 wrote |= unexplained;
             }
         }
-        let before = step.get(k.missing);
-        if missing.is_empty() && before.is_empty() && step.get(k.thawed).is_empty() {
+        let before = step.get(vars.missing);
+        if missing.is_empty() && before.is_empty() && step.get(vars.thawed).is_empty() {
             return;
         }
         for peer in before - missing {
             step.cancel(self.timers.silence.at(peer));
-            step.remove(k.silent, peer);
+            step.remove(vars.silent, peer);
         }
         for peer in missing - before {
-            let s = &self.settings;
+            let settings = &self.settings;
             let silence = if wrote.contains(peer) {
-                s.silence
+                settings.silence
             } else {
-                s.silence_idle
+                settings.silence_idle
             };
             step.arm(self.timers.silence.at(peer), silence);
             if let Some(pauses) = &self.pauses {
                 pauses.goes_missing(peer, step);
             }
         }
-        step.put(k.missing, missing);
+        step.put(vars.missing, missing);
         self.found_again((before - missing) & alive, step);
         self.time_the_cut(missing, step);
         self.tend_checks(observers, step);
     }
 
-    /// Who misses a silent member, or has missed a view, is about to check.
+    /// Schedules inactivity checks for members that miss a silent peer or have missed a view.
     fn tend_checks(&self, mut observers: NodeSet<W>, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let (alive, silent) = (step.get(k.alive), step.get(k.silent));
-        let thawed = step.get(k.thawed) & alive;
-        let before = (step.get(k.checking) | thawed) & alive;
+        let vars = &self.known;
+        let (alive, silent) = (step.get(vars.alive), step.get(vars.silent));
+        let thawed = step.get(vars.thawed) & alive;
+        let before = (step.get(vars.checking) | thawed) & alive;
         let mut checking = thawed.filter(|node| self.missed_a_view(node, step));
         if silent.is_empty() {
             observers = NodeSet::EMPTY;
         }
-        while let Some((node, alike)) = self.take_alike(&mut observers, step) {
+        while let Some((node, class)) = self.take_alike(&mut observers, step) {
             if !self.unexplained(node, step).intersects(silent) {
                 continue;
             }
-            if W == 1 || alike.len() <= CHECK_ONE_BY_ONE {
-                checking |= alike;
+            if W == 1 || class.len() <= CHECK_ONE_BY_ONE {
+                checking |= class;
             } else {
                 checking.insert(node);
-                self.await_check(node, alike.len(), step);
+                self.await_check(node, class.len(), step);
             }
         }
         for node in before - checking {
@@ -369,10 +391,10 @@ impl<const W: usize> Galera<W> {
         for node in checking {
             self.await_check(node, 1, step);
         }
-        step.put(k.checking, checking);
+        step.put(vars.checking, checking);
     }
 
-    /// The check of a node stands for the first of those of so many members.
+    /// Arms the check of `node`, which stands for the earliest check among `members` nodes.
     fn await_check(&self, node: Node, members: usize, step: &mut Step<'_, W>) {
         let check = self.timers.check.at(node);
         if !step.is_armed(check) {
@@ -392,11 +414,11 @@ impl<const W: usize> Galera<W> {
         }
     }
 
-    /// Did the others install a view while this node stood still? To it they seem
-    /// to have been silent all the time, so its next check finds them inactive.
+    /// Whether the others installed a view while this node was frozen. To it they seem to have been
+    /// silent all the time, so its next check finds them inactive.
     fn missed_a_view(&self, node: Node, step: &Step<'_, W>) -> bool {
-        let k = &self.known;
-        let unaware = step.has(k.thawed, node) && step.has(k.prim, node);
+        let vars = &self.known;
+        let unaware = step.has(vars.thawed, node) && step.has(vars.prim, node);
         let peers = self.view(node, step) & self.component(node, step);
         let moved_on = |peer: Node| {
             let view = self.view(peer, step);
@@ -408,25 +430,28 @@ impl<const W: usize> Galera<W> {
     /// Peers that came back before anybody suspected them: the writes hang on
     /// until the connections have recovered.
     fn found_again(&self, peers: NodeSet<W>, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         for peer in peers {
-            let mates = self.together(peer, step);
-            let alone = mates.len() < 2 || !self.lost(peer, step).is_empty();
+            let view_peers = self.together(peer, step);
+            let alone = view_peers.len() < 2 || !self.lost(peer, step).is_empty();
             if alone || self.slot_of(peer, step).is_some() {
                 continue;
             }
-            let s = &self.settings;
-            let hang = if step.has(k.thawed, peer) {
-                s.hang_thaw
-            } else if step.get(k.long_cut).is_empty() {
-                s.hang_short
+            let settings = &self.settings;
+            let hang = if step.has(vars.thawed, peer) {
+                settings.hang_thaw
+            } else if step.get(vars.long_cut).is_empty() {
+                settings.hang_short
             } else {
-                s.hang_long
+                settings.hang_long
             };
-            step.remove(k.thawed, peer);
+            step.remove(vars.thawed, peer);
             if let Some(leader) = self.component(peer, step).first()
-                && !step.has(k.hanging, leader)
-                && !self.pauses.iter().any(|all| all.was_brief(peer, step))
+                && !step.has(vars.hanging, leader)
+                && !self
+                    .pauses
+                    .iter()
+                    .any(|pauses| pauses.was_brief(peer, step))
             {
                 self.hang(leader, hang, step);
             }
@@ -449,25 +474,25 @@ impl<const W: usize> Galera<W> {
     /// its join message, if it has not done so.
     pub(super) fn inactivity_check(&self, observer: Node, step: &mut Step<'_, W>) {
         let silent = step.get(self.known.silent);
-        let found = self.unexplained(observer, step) & silent;
-        if found.is_empty() && !self.missed_a_view(observer, step) {
+        let inactive = self.unexplained(observer, step) & silent;
+        if inactive.is_empty() && !self.missed_a_view(observer, step) {
             return;
         }
         let slot = match self.slot_of(observer, step) {
             Some(slot) => slot,
             None => {
-                let mates = self.together(observer, step);
-                match self.gather(mates, FormationCause::Crash, step) {
+                let view_peers = self.together(observer, step);
+                match self.gather(view_peers, FormationCause::Crash, step) {
                     Some(slot) => slot,
                     None => return,
                 }
             }
         };
         let id = self.slots.gone.at(slot);
-        step.put(id, step.get(id) | found);
+        step.put(id, step.get(id) | inactive);
     }
 
-    /// Strangers in one component find each other after a while.
+    /// Schedules contact in each component whose members do not share a view.
     pub(super) fn seek_contact(&self, step: &mut Step<'_, W>) {
         let alive = step.get(self.known.alive);
         let mut leaders = NodeSet::EMPTY;
@@ -493,13 +518,13 @@ impl<const W: usize> Galera<W> {
     }
 
     fn contact_delay(&self, component: NodeSet<W>, step: &Step<'_, W>) -> Delay {
-        let s = &self.settings;
+        let settings = &self.settings;
         if component.intersects(step.get(self.known.thawed)) {
-            s.contact_thaw
+            settings.contact_thaw
         } else if !component.is_subset(step.get(self.known.view.all)) {
-            s.contact_start
+            settings.contact_start
         } else {
-            s.contact_heal
+            settings.contact_heal
         }
     }
 

@@ -5,7 +5,7 @@
 //! Sources: the provider's code (gcomm `evs_proto.cpp`, `pc_proto.cpp`, `view.cpp`,
 //! gcs, release 26.4.18), its documentation, and this project's measurements of
 //! MariaDB 10.11.19 with Galera 26.4.23 on Debian 12 (`crates/quorate-model/tests/protocols/galera/`).
-//! The numbers stand in `models/galera/parameters.toml`.
+//! The defaults are in `models/galera/parameters.toml`.
 //!
 //! **Views** (`view`). Each member has installed one view: the nodes that deliver
 //! in the same order. A view is *primary* or not. Members that reach each other,
@@ -27,7 +27,7 @@
 //! ```text
 //! idle --silent for evs.suspect_timeout--> suspect pending
 //!      --first member's inactivity check, U(0, evs.inactive_check_period)--> GATHER
-//! idle --a member says goodbye, or strangers meet--> GATHER
+//! idle --a member leaves gracefully, or strangers meet--> GATHER
 //! GATHER --retransmission tick, every evs.join_retrans_period--> is every missing
 //!      member declared gone, nobody dead who had sent a join message, and no extra
 //!      round left? then the view is installed, else wait for the next tick
@@ -43,7 +43,7 @@
 //! With more than 64 survivors U is one uniform draw with the mean of that smallest phase (below 8 ms).
 //!
 //! **Quorum** (`view`; `Proto::have_quorum`): with P the last primary view,
-//! `2 W(here & P) + W(left & P) > W(P)`; `left` said goodbye. P shrinks with every
+//! `2 W(here & P) + W(left & P) > W(P)`; `left` left gracefully. P shrinks with every
 //! view, half is not enough.
 //!
 //! **Coming back** (`view`; `is_prim`, `deliver_view`): each node remembers its last
@@ -52,8 +52,8 @@
 //! if somebody present has run since the newest such view, all its members must
 //! be present; others do not hinder. (3) If all present were restarted, they must be
 //! exactly its members. (4) Else an operator: `bootstrap`, `new_cluster`,
-//! `force_bootstrap` (`operator`). (5) Who was stopped orderly waits
-//! pc.wait_prim_timeout for a primary component and gives up; who has gvwstate.dat
+//! `force_bootstrap` (`operator`). (5) A member that was stopped gracefully waits
+//! pc.wait_prim_timeout for a primary component and gives up; one with gvwstate.dat
 //! waits for ever, with its client port closed.
 //!
 //! **State transfer** (`transfer`): a node as far as the others is Synced at once;
@@ -128,7 +128,7 @@ pub struct Galera<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Members of a Primary Component that serve reads (`wsrep_ready` is ON).
         primary,
@@ -147,7 +147,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "MariaDB Galera",
     version: "10.11, Galera 26.4.23",
@@ -180,7 +180,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 3] = names(ABOUT.actions);
 
 variables! {
-    /// What the members are and remember.
+    /// The state of the members, in memory and on disk.
     struct Known {
         /// Members that execute, as seen at the last reaction.
         alive: SetId,
@@ -193,10 +193,10 @@ variables! {
         severed: SetId,
         /// The view that each member has installed.
         view: Groups,
-        /// Who has said goodbye to each member since its view was installed, and to whom anybody has.
+        /// The peers that left each member's view gracefully; then the members with such a peer.
         left: Sets,
         bereft: SetId,
-        /// The last primary view of each member, and its place in the order of all.
+        /// The last primary view of each member, and its rank among all primary views.
         last: Groups,
         sequence: Generations,
         /// In a primary view.
@@ -211,7 +211,7 @@ variables! {
         synced: SetId,
         /// Has opened its client port.
         opened: SetId,
-        /// Stood still and went on.
+        /// Was frozen and has resumed.
         thawed: SetId,
         /// safe_to_bootstrap: 1.
         safe: SetId,
@@ -229,7 +229,7 @@ variables! {
         hanging: SetId,
         /// Not empty when the present cut is longer than gmcast.peer_timeout.
         long_cut: SetId,
-        /// Does the coverage of absences stand still, because nobody writes?
+        /// Absent nodes whose cache coverage timer is paused, because no member writes.
         coverage_rests: SetId,
     }
 }
@@ -238,11 +238,11 @@ variables! {
     /// The view formations under way, each in the slot of some member.
     struct Slots {
         busy: SetId,
-        /// Who has sent a join message and still takes part.
+        /// Members that have sent a join message and still take part.
         joined: Sets,
-        /// Who has been declared gone.
+        /// Members that have been declared gone.
         gone: Sets,
-        /// Who died or was cut off after its join message.
+        /// Members that died or were cut off after their join message.
         dead: Sets,
         /// Formations whose members have dropped each other.
         broken: SetId,
@@ -295,9 +295,10 @@ impl<const W: usize> Galera<W> {
         } else {
             Some(site.process("arbitrators")?)
         };
-        let domain =
-            |blueprint: &Blueprint<W>, p: ProcessSignals| blueprint.set_info(p.works).domain;
-        let voters = garbd.map_or(NodeSet::EMPTY, |p| domain(blueprint, p));
+        let domain = |blueprint: &Blueprint<W>, process: ProcessSignals| {
+            blueprint.set_info(process.works).domain
+        };
+        let voters = garbd.map_or(NodeSet::EMPTY, |process| domain(blueprint, process));
         let data = (site.members::<W>() & domain(blueprint, mariadb)) - voters;
         if data.is_empty() {
             let message = format!("`{}` has no member with data", site.name);
@@ -317,7 +318,7 @@ impl<const W: usize> Galera<W> {
             .nodes
             .iter()
             .copied()
-            .filter(|n| data.contains(*n))
+            .filter(|node| data.contains(*node))
             .collect();
         order.extend(voters);
         let settings = Settings::new(site, blueprint, &order)?;
@@ -347,7 +348,7 @@ impl<const W: usize> Galera<W> {
         })
     }
 
-    /// Everything that follows from a change of views, peers or transfers.
+    /// Updates formations, donors and signals after a change.
     fn follow_up(&self, step: &mut Step<'_, W>) {
         let is_calm = self.is_calm(step);
         if !is_calm {
@@ -359,32 +360,35 @@ impl<const W: usize> Galera<W> {
         self.publish(is_calm, step);
     }
 
-    /// Nobody [stalls](Self::stalled) where it is known to be calm.
+    /// Writes the signals. `is_stable` skips the search for [stalled](Self::stalled) members.
     fn publish(&self, is_calm: bool, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let running = step.get(k.alive) & self.data;
-        let serving = running & step.get(k.prim) & step.get(k.synced);
-        let outside = (running & step.get(k.opened)) - step.get(k.prim);
+        let vars = &self.known;
+        let running = step.get(vars.alive) & self.data;
+        let serving = running & step.get(vars.prim) & step.get(vars.synced);
+        let outside = (running & step.get(vars.opened)) - step.get(vars.prim);
         let mut writable = serving - self.held_up(serving, step);
         if !is_calm {
             writable -= self.stalled(serving, step);
         }
         if self.slow.is_given() {
             for slow in self.slow.value(step) & serving {
-                writable -= k.view.with(slow, writable, step.state());
+                writable -= vars.view.with(slow, writable, step.state());
             }
         }
         let donors = self.donors(step);
         if self.settings.sst_blocks_donor && !donors.is_empty() {
             writable -= self.blocked_donors(step);
         }
-        let s = &self.signals;
-        step.put(s.primary, serving);
-        step.put(s.writable, writable);
-        step.put(s.nonprimary, outside);
-        step.put(s.joining, running - serving - outside);
-        step.put(s.donor, donors & running);
-        step.put(s.ready, step.get(k.opened) & step.get(k.present));
+        let signals = &self.signals;
+        step.put(signals.primary, serving);
+        step.put(signals.writable, writable);
+        step.put(signals.nonprimary, outside);
+        step.put(signals.joining, running - serving - outside);
+        step.put(signals.donor, donors & running);
+        step.put(
+            signals.ready,
+            step.get(vars.opened) & step.get(vars.present),
+        );
         self.rest_coverage(serving.is_empty(), step);
     }
 }
@@ -426,27 +430,27 @@ impl<const W: usize> Automaton<W> for Galera<W> {
 
     fn begin(&self, step: &mut Step<'_, W>) {
         let (alive, present) = self.processes(step);
-        let k = &self.known;
-        step.put(k.alive, alive);
-        step.put(k.present, present);
+        let vars = &self.known;
+        step.put(vars.alive, alive);
+        step.put(vars.present, present);
         self.find_components(alive, step);
-        for id in [k.prim, k.memory, k.record, k.complete] {
+        for id in [vars.prim, vars.memory, vars.record, vars.complete] {
             step.put(id, alive);
         }
-        for id in [k.synced, k.opened] {
+        for id in [vars.synced, vars.opened] {
             step.put(id, alive & self.data);
         }
         for node in self.members {
             step.put(
-                k.paths.at(node),
+                vars.paths.at(node),
                 step.get(self.reach.at(node)) & self.members,
             );
         }
-        step.put(k.severed, step.get(self.severed) & self.members);
-        k.view.form(alive, step);
+        step.put(vars.severed, step.get(self.severed) & self.members);
+        vars.view.form(alive, step);
         self.remember_primary(alive, step);
         if alive.len() == 1 {
-            step.put(k.safe, alive);
+            step.put(vars.safe, alive);
         }
         self.publish(false, step);
     }
@@ -464,32 +468,32 @@ impl<const W: usize> Automaton<W> for Galera<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let t = &self.timers;
-        if let Some(peer) = t.silence.node(timer) {
+        let timers = &self.timers;
+        if let Some(peer) = timers.silence.node(timer) {
             step.insert(self.known.silent, peer);
             return self.watch(step);
-        } else if let Some(observer) = t.check.node(timer) {
+        } else if let Some(observer) = timers.check.node(timer) {
             self.inactivity_check(observer, step);
-        } else if let Some(slot) = t.round.node(timer) {
+        } else if let Some(slot) = timers.round.node(timer) {
             if !self.tick(slot, step) {
                 return;
             }
-        } else if let Some(slot) = t.install.node(timer) {
+        } else if let Some(slot) = timers.install.node(timer) {
             self.install_expired(slot, step);
-        } else if let Some(node) = t.contact.node(timer) {
+        } else if let Some(node) = timers.contact.node(timer) {
             self.meet(node, step);
-        } else if let Some(node) = t.transfer.node(timer) {
+        } else if let Some(node) = timers.transfer.node(timer) {
             self.transfer_goes_on(node, step);
-        } else if let Some(node) = t.bootstrap.node(timer) {
+        } else if let Some(node) = timers.bootstrap.node(timer) {
             self.bootstrap(node, step);
-        } else if let Some(node) = t.wait_prim.node(timer) {
+        } else if let Some(node) = timers.wait_prim.node(timer) {
             self.give_up_waiting(node, step);
-        } else if let Some(leader) = t.hang.node(timer) {
+        } else if let Some(leader) = timers.hang.node(timer) {
             step.remove(self.known.hanging, leader);
-        } else if let Some(node) = t.coverage.node(timer) {
+        } else if let Some(node) = timers.coverage.node(timer) {
             step.remove(self.transfers.absent, node);
             return step.insert(self.transfers.stale, node);
-        } else if timer == t.peer_timeout {
+        } else if timer == timers.peer_timeout {
             return step.put(self.known.long_cut, self.members);
         }
         self.follow_up(step);

@@ -47,8 +47,9 @@ impl<const W: usize> Galera<W> {
 
     /// Among the running non-primary survivors the first of the largest component.
     fn best_survivor(&self, chosen: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
-        let k = &self.known;
-        let survivors = (chosen & step.get(k.alive) & step.get(k.opened)) - step.get(k.prim);
+        let vars = &self.known;
+        let survivors =
+            (chosen & step.get(vars.alive) & step.get(vars.opened)) - step.get(vars.prim);
         let size = |node: &Node| (self.together(*node, step) & survivors).len();
         let largest = survivors.iter().map(|node| size(&node)).max()?;
         survivors.iter().find(|node| size(node) == largest)
@@ -56,24 +57,24 @@ impl<const W: usize> Galera<W> {
 
     /// galera_new_cluster on the most advanced of the nodes that could do it.
     fn start_new_cluster(&self, chosen: NodeSet<W>, force: bool, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let present = step.get(k.present);
+        let vars = &self.known;
+        let present = step.get(vars.present);
         let idle = (chosen & step.get(self.node_up)) - present;
         // A mariadbd that is starting, stopping or hung is replaced like one that is waiting.
-        let primary = step.get(k.prim) & step.get(k.alive);
+        let primary = step.get(vars.prim) & step.get(vars.alive);
         let replaced = (chosen & present & step.get(self.node_running)) - primary;
         let mut candidates = idle | replaced;
         if !force {
-            candidates &= step.get(k.safe);
+            candidates &= step.get(vars.safe);
         }
-        let whole = candidates & step.get(k.complete);
+        let whole = candidates & step.get(vars.complete);
         let best = self.newest(whole, step).or(self.newest(candidates, step));
         let Some(node) = best else { return };
-        if step.has(k.new_cluster, node) && present.contains(node) {
+        if step.has(vars.new_cluster, node) && present.contains(node) {
             // An earlier bootstrap is still starting it.
             return;
         }
-        step.insert(k.new_cluster, node);
+        step.insert(vars.new_cluster, node);
         // Without a primary component mariadbd does not heed SIGTERM. `observe` starts it again.
         let order = match present.contains(node) {
             true => ProcessCommand::Kill(KillTarget::All),
@@ -84,9 +85,9 @@ impl<const W: usize> Galera<W> {
 
     /// The bootstrap takes effect: the node's view, or the node alone, is primary.
     pub(super) fn bootstrap(&self, node: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let primary = step.get(k.prim) & step.get(k.alive);
-        if !step.has(k.alive, node) || self.component(node, step).intersects(primary) {
+        let vars = &self.known;
+        let primary = step.get(vars.prim) & step.get(vars.alive);
+        if !step.has(vars.alive, node) || self.component(node, step).intersects(primary) {
             return;
         }
         let nodes = if self.view(node, step).is_empty() {
@@ -99,11 +100,11 @@ impl<const W: usize> Galera<W> {
                 self.close_slot(slot, step);
             }
         }
-        if !(nodes & self.data).intersects(step.get(k.complete)) {
-            step.insert(k.complete, node);
+        if !(nodes & self.data).intersects(step.get(vars.complete)) {
+            step.insert(vars.complete, node);
         }
         self.install_primary(nodes, step);
-        if !step.get(k.operator_helps).is_empty() {
+        if !step.get(vars.operator_helps).is_empty() {
             self.start_the_others(step);
         }
     }

@@ -1,15 +1,15 @@
-//! Why there is no primary component, or not here, in words.
+//! Explains why members have no primary component.
 
 use super::Galera;
 use crate::automaton::{NodeSet, Reason, Step};
 
 /// How members without a primary component get one back.
 enum Way<const W: usize> {
-    /// They are about to, by rule 2 or 3.
+    /// Automatically, by rule 2 or 3.
     ByThemselves,
-    /// These have to be back first.
+    /// When the given members are back.
     With(NodeSet<W>),
-    /// Nobody but a person can help.
+    /// Only by an operator's bootstrap.
     Person,
 }
 
@@ -28,7 +28,7 @@ impl<const W: usize> Galera<W> {
             }
             return reasons;
         }
-        // Where nobody runs: what would become of those that could.
+        // If no member runs, consider those that could.
         let here = match alive.is_empty() {
             true => self.data & step.get(self.node_up),
             false => self.largest(alive, step),
@@ -39,7 +39,7 @@ impl<const W: usize> Galera<W> {
         }
         match self.way_back(here, step) {
             Way::ByThemselves => Vec::new(),
-            // A majority that has come together again is none: nobody knows what the others did.
+            // A reunited majority is not enough: it cannot know what the others did.
             Way::With(missing) if self.is_no_matter_of_votes(here, step) => {
                 let all = self.last_of(here, step).len();
                 vec![
@@ -52,7 +52,7 @@ impl<const W: usize> Galera<W> {
         }
     }
 
-    /// Were all of these restarted, or would they be enough by votes?
+    /// Whether all of `here` were restarted, or they would have enough votes.
     fn is_no_matter_of_votes(&self, here: NodeSet<W>, step: &Step<'_, W>) -> bool {
         let last = self.last_of(here, step);
         let votes = |nodes| self.settings.votes(nodes);
@@ -63,12 +63,16 @@ impl<const W: usize> Galera<W> {
     /// The component with most members.
     fn largest(&self, alive: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let components = alive.iter().map(|node| self.component(node, step));
-        components.fold(NodeSet::EMPTY, |most, next| {
-            if next.len() > most.len() { next } else { most }
+        components.fold(NodeSet::EMPTY, |largest, next| {
+            if next.len() > largest.len() {
+                next
+            } else {
+                largest
+            }
         })
     }
 
-    /// Those who know of a primary component that they were in.
+    /// The members of `nodes` that remember their last primary component.
     fn identified(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let running = nodes & step.get(self.known.memory);
         match self.settings.recovery {

@@ -1,5 +1,5 @@
-//! The numbers of a Galera cluster, checked: what `models/galera/parameters.toml` and the
-//! scenario say, as delays and weights.
+//! The validated settings of a Galera cluster, from `models/galera/parameters.toml` and the
+//! scenario.
 
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
 use crate::protocol::{Site, by_node};
@@ -10,7 +10,7 @@ const MAX_WEIGHT: i64 = 255;
 
 /// How often a view needs one, two, ... retransmission rounds more, by the
 /// number of nodes that form it: `by_size[0]` for two, then three, then more.
-/// Who is alone agrees with itself at once.
+/// A single node needs no extra round.
 pub struct Rounds {
     by_size: [Vec<f64>; 3],
 }
@@ -23,7 +23,7 @@ impl Rounds {
         })
     }
 
-    /// The weights of 0, 1, 2, ... extra rounds for a view of so many nodes.
+    /// The weights of 0, 1, 2, ... extra rounds for a view of size `nodes`.
     pub fn of(&self, nodes: usize) -> &[f64] {
         match nodes {
             0 | 1 => &[1.0],
@@ -36,11 +36,11 @@ impl Rounds {
 /// `check_period_`; no option).
 const LIVENESS_CHECK: Nanos = Nanos(500_000_000);
 
-/// Everything that the automaton does not change.
+/// The validated parameters.
 pub struct Settings {
     /// evs.suspect_timeout in a primary view.
     pub silence: Delay,
-    /// The same where nobody writes: less the phase of the last keepalive.
+    /// `silence` without writes: shorter by the age of the last keepalive.
     pub silence_idle: Delay,
     check_period: Nanos,
     pub round: Nanos,
@@ -92,17 +92,17 @@ impl Settings {
         blueprint: &mut Blueprint<W>,
         members: &[Node],
     ) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let delay = |path: &str, blueprint: &mut Blueprint<W>| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         let (silence, silence_idle) = silence(site)?;
-        let peer_timeout = p.positive_duration("gmcast.peer_timeout")?;
+        let peer_timeout = params.positive_duration("gmcast.peer_timeout")?;
         Ok(Settings {
             silence,
             silence_idle,
-            check_period: p.positive_duration("evs.inactive_check_period")?,
-            round: p.positive_duration("evs.join_retrans_period")?,
+            check_period: params.positive_duration("evs.inactive_check_period")?,
+            round: params.positive_duration("evs.join_retrans_period")?,
             install: Delay::Fixed(install(site)?),
             peer_timeout: Delay::Fixed(peer_timeout),
             hang_detour: Delay::Uniform {
@@ -110,13 +110,13 @@ impl Settings {
                 high: peer_timeout + LIVENESS_CHECK,
             },
             leave: delay("leave.time", blueprint)?,
-            overhead: p.duration("rounds.overhead")?,
+            overhead: params.duration("rounds.overhead")?,
             after_crash: Rounds::new(site, "crash")?,
             after_leave: Rounds::new(site, "leave")?,
             merge: Rounds::new(site, "merge")?,
             rejoin: Rounds::new(site, "rejoin")?,
-            expired: p.weights("rounds.expired")?,
-            breakup: p.share("install.breakup")?,
+            expired: params.weights("rounds.expired")?,
+            breakup: params.share("install.breakup")?,
             contact_start: delay("contact.start", blueprint)?,
             contact_heal: delay("contact.heal", blueprint)?,
             contact_thaw: delay("contact.thaw", blueprint)?,
@@ -125,10 +125,10 @@ impl Settings {
             hang_short: delay("hang.short_cut", blueprint)?,
             hang_long: delay("hang.long_cut", blueprint)?,
             hang_thaw: delay("hang.thaw", blueprint)?,
-            recovery: p.flag("pc.recovery")?,
-            ignore_quorum: p.flag("pc.ignore_quorum")?,
-            ignore_sb: p.flag("pc.ignore_sb")?,
-            wait_prim: Delay::Fixed(p.positive_duration("pc.wait_prim_timeout")?),
+            recovery: params.flag("pc.recovery")?,
+            ignore_quorum: params.flag("pc.ignore_quorum")?,
+            ignore_sb: params.flag("pc.ignore_sb")?,
+            wait_prim: Delay::Fixed(params.positive_duration("pc.wait_prim_timeout")?),
             segments: by_node::numbers(site, blueprint, "gmcast.segment", members, 255)?,
             weights: weights(site, blueprint, members)?,
             coverage: coverage(site)?,
@@ -138,20 +138,20 @@ impl Settings {
             ist_finish_running: delay("ist.finish_running", blueprint)?,
             sst_copy: Delay::Fixed(sst_copy(site)?),
             sst_finish: delay("sst.fixed", blueprint)?,
-            sst_blocks_donor: p.flag("sst.blocks_donor")?,
+            sst_blocks_donor: params.flag("sst.blocks_donor")?,
             bootstrap: delay("bootstrap.time", blueprint)?,
             new_cluster: delay("bootstrap.new_cluster", blueprint)?,
         })
     }
 
-    /// Until the first inactivity check of so many members: exact for one, and for more with the mean of
-    /// the smallest of their phases.
+    /// The time to the first inactivity check among `members` nodes: exact for one; for more,
+    /// uniform with the mean of the smallest of their offsets.
     pub fn first_check(&self, members: usize) -> Delay {
         let longest = 2 * u128::from(self.check_period.0) / (members as u128 + 1);
         Delay::phase(Nanos(longest as u64))
     }
 
-    /// So many whole rounds, and the time to compute.
+    /// `count` whole rounds, plus up to `overhead` of processing time.
     pub fn rounds(&self, count: usize, overhead: Nanos) -> Delay {
         let low = self.round.times(count as u64);
         Delay::Uniform {
@@ -169,7 +169,7 @@ impl Settings {
         others.fold(nodes.len() as u64, |votes, (_, weight)| votes + weight - 1)
     }
 
-    /// The quorum rule of `Proto::have_quorum`: who is here, who said goodbye, and
+    /// The quorum rule of `Proto::have_quorum`: who is here, who left gracefully, and
     /// who was in the last primary view.
     pub fn quorum<const W: usize>(
         &self,
@@ -187,12 +187,14 @@ impl Settings {
 /// from its last message. With writes that is the fault itself; else the last
 /// keepalive is up to a period older.
 fn silence(site: &Site<'_>) -> Result<(Delay, Delay)> {
-    let p = site.parameters;
-    let inactive = p.positive_duration("evs.inactive_timeout")?;
-    let suspect = p.positive_duration("evs.suspect_timeout")?.min(inactive);
-    let keepalive = p.positive_duration("evs.keepalive_period")?;
+    let params = site.parameters;
+    let inactive = params.positive_duration("evs.inactive_timeout")?;
+    let suspect = params
+        .positive_duration("evs.suspect_timeout")?
+        .min(inactive);
+    let keepalive = params.positive_duration("evs.keepalive_period")?;
     if keepalive >= suspect {
-        return Err(p.error(
+        return Err(params.error(
             "evs.suspect_timeout",
             "evs.suspect_timeout must be longer than evs.keepalive_period: idle nodes would suspect each other",
         ));
@@ -201,7 +203,7 @@ fn silence(site: &Site<'_>) -> Result<(Delay, Delay)> {
         low: suspect - keepalive,
         high: suspect,
     };
-    let writing = if p.flag("traffic")? {
+    let writing = if params.flag("traffic")? {
         Delay::Fixed(suspect)
     } else {
         idle
@@ -209,32 +211,34 @@ fn silence(site: &Site<'_>) -> Result<(Delay, Delay)> {
     Ok((writing, idle))
 }
 
-/// Where nothing is said, half of evs.inactive_timeout.
+/// evs.install_timeout, by default half of evs.inactive_timeout.
 fn install(site: &Site<'_>) -> Result<Nanos> {
     const PATH: &str = "evs.install_timeout";
-    let p = site.parameters;
-    match p.text(PATH) {
-        Ok("") => Ok(Nanos(p.positive_duration("evs.inactive_timeout")?.0 / 2)),
-        _ => p.positive_duration(PATH),
+    let params = site.parameters;
+    match params.text(PATH) {
+        Ok("") => Ok(Nanos(
+            params.positive_duration("evs.inactive_timeout")?.0 / 2,
+        )),
+        _ => params.positive_duration(PATH),
     }
 }
 
 fn coverage(site: &Site<'_>) -> Result<Option<Delay>> {
-    let p = site.parameters;
-    let (size, rate) = (p.bytes("gcache.size")?, p.bytes("write_rate")?);
+    let params = site.parameters;
+    let (size, rate) = (params.bytes("gcache.size")?, params.bytes("write_rate")?);
     Ok((rate > 0.0).then(|| Delay::Fixed(Nanos::from_seconds(size / rate))))
 }
 
 fn sst_copy(site: &Site<'_>) -> Result<Nanos> {
-    let p = site.parameters;
-    let rate = p.bytes("sst.rate")?;
+    let params = site.parameters;
+    let rate = params.bytes("sst.rate")?;
     if rate <= 0.0 {
-        return Err(p.error(
+        return Err(params.error(
             "sst.rate",
             "a state transfer needs a rate greater than zero",
         ));
     }
-    Ok(Nanos::from_seconds(p.bytes("data_size")? / rate))
+    Ok(Nanos::from_seconds(params.bytes("data_size")? / rate))
 }
 
 /// The weights that are not 1; arbitrators come last in a list.

@@ -1,4 +1,4 @@
-//! A new view: is it primary, and if not, does it become so?
+//! Installs new views, and decides whether they are primary.
 
 use super::Galera;
 use crate::automaton::{KillTarget, Node, NodeSet, ProcessCommand, Step};
@@ -33,12 +33,12 @@ impl<const W: usize> Galera<W> {
         self.known.last.of(node, step.state())
     }
 
-    /// These are in a primary view that is newer than any.
+    /// Records `nodes` as the newest primary view.
     pub(super) fn remember_primary(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        k.last.form(nodes, step);
-        k.sequence.renew(nodes, self.members, step);
-        k.sequence.close_gaps(self.members, step);
+        let vars = &self.known;
+        vars.last.form(nodes, step);
+        vars.sequence.renew(nodes, self.members, step);
+        vars.sequence.close_gaps(self.members, step);
     }
 
     pub(super) fn goodbyes(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
@@ -50,7 +50,7 @@ impl<const W: usize> Galera<W> {
 
     /// Two primary components meet, which only an operator or pc.ignore_quorum
     /// can have made: the older one aborts ("conflicting prims") and needs a full
-    /// copy. Who merely has not heard of the newer view joins it.
+    /// copy. A member that merely has not heard of the newer view joins it.
     fn settle_conflict(
         &self,
         others: NodeSet<W>,
@@ -68,17 +68,17 @@ impl<const W: usize> Galera<W> {
         losers
     }
 
-    /// These members are the view of each of them from now on.
+    /// Makes `nodes` the view of each of them.
     fn install(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         self.forget_goodbyes(nodes, step);
         self.known.view.form(nodes, step);
     }
 
     pub(super) fn forget_goodbyes(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        for node in nodes & step.get(k.bereft) {
-            step.put_private(k.left.at(node), NodeSet::EMPTY);
-            step.remove_private(k.bereft, node);
+        let vars = &self.known;
+        for node in nodes & step.get(vars.bereft) {
+            step.put_private(vars.left.at(node), NodeSet::EMPTY);
+            step.remove_private(vars.bereft, node);
         }
     }
 
@@ -109,7 +109,7 @@ impl<const W: usize> Galera<W> {
         }
     }
 
-    /// Rules 2 and 3: does this view without a primary component become one?
+    /// Whether a view without a primary component becomes one, by rule 2 or 3.
     fn may_re_form(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> bool {
         let running = nodes & step.get(self.known.memory);
         let restored = if self.settings.recovery {
@@ -132,40 +132,49 @@ impl<const W: usize> Galera<W> {
     /// A primary view of these nodes. Those who are as far as the most advanced of
     /// them are Synced at once; the others need a state transfer.
     pub(super) fn install_primary(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let sources = nodes & self.data & step.get(k.complete);
-        let current = k.sequence.newest(sources, step);
+        let vars = &self.known;
+        let sources = nodes & self.data & step.get(vars.complete);
+        let current = vars.sequence.newest(sources, step);
         let last = (current.first()).map_or(NodeSet::EMPTY, |head| self.last_primary(head, step));
         for node in (last & self.data) - nodes {
             self.begins_absence(node, step);
         }
         self.install(nodes, step);
         self.remember_primary(nodes, step);
-        for node in nodes - step.get(k.memory) {
+        for node in nodes - step.get(vars.memory) {
             step.cancel(self.timers.wait_prim.at(node));
         }
         step.put(
-            k.safe,
-            (step.get(k.safe) - nodes) | nodes.when(nodes.len() == 1),
+            vars.safe,
+            (step.get(vars.safe) - nodes) | nodes.when(nodes.len() == 1),
         );
-        for id in [k.prim, k.memory, k.record] {
+        for id in [vars.prim, vars.memory, vars.record] {
             step.put(id, step.get(id) | nodes);
         }
-        step.put(k.thawed, step.get(k.thawed) - nodes);
+        step.put(vars.thawed, step.get(vars.thawed) - nodes);
         // An order to start as the first node is void once there is a first node.
-        step.put(k.new_cluster, NodeSet::EMPTY);
+        step.put(vars.new_cluster, NodeSet::EMPTY);
         self.synchronise(nodes, current, step);
     }
 
     /// Gives an order to a member's process, e.g. to end where it cannot go on.
-    pub(super) fn order_process(&self, node: Node, how: ProcessCommand, step: &mut Step<'_, W>) {
+    pub(super) fn order_process(
+        &self,
+        node: Node,
+        command: ProcessCommand,
+        step: &mut Step<'_, W>,
+    ) {
         let name = if self.data.contains(node) {
             &self.process
         } else {
             &self.garbd_process
         };
         let nodes = NodeSet::single(node);
-        step.order(crate::automaton::Command::Process(how, name.clone(), nodes));
+        step.order(crate::automaton::Command::Process(
+            command,
+            name.clone(),
+            nodes,
+        ));
     }
 
     /// Exit status 1, which `Restart=on-abnormal` does not answer with a restart.
