@@ -4,7 +4,7 @@
 use super::Gluster;
 use crate::automaton::{Delay, Node, NodeSet, Step, Timer};
 
-/// How the bricks are, whoever looks.
+/// The state of the bricks, independent of any client.
 #[derive(Clone, Copy)]
 pub(super) struct Bricks<const W: usize> {
     /// On a machine that runs.
@@ -36,29 +36,29 @@ impl<const W: usize> Gluster<W> {
         ended: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) -> bool {
-        let c = &self.clients[client];
-        let mounted = step.has(self.known.mounted, c.node);
-        if !self.is_mounted(c.node, step) {
+        let conn = &self.clients[client];
+        let mounted = step.has(self.known.mounted, conn.node);
+        if !self.is_mounted(conn.node, step) {
             if mounted {
                 self.unmount(client, step);
             }
             return mounted;
         }
-        let awake = self.is_awake(c.node, step);
-        let (path, answers) = self.truth(c.node, awake, bricks, step);
-        let same = path == step.get(c.path)
-            && answers == step.get(c.answers)
-            && awake == step.has(self.known.awake, c.node);
+        let awake = self.is_awake(conn.node, step);
+        let (path, answers) = self.truth(conn.node, awake, bricks, step);
+        let same = path == step.get(conn.path)
+            && answers == step.get(conn.answers)
+            && awake == step.has(self.known.awake, conn.node);
         if mounted && same && ended.is_empty() {
             return false;
         }
-        step.put(c.path, path);
-        step.put(c.answers, answers);
-        step.assign(self.known.awake, c.node, awake);
-        step.put(c.stale, step.get(c.stale) | ended);
+        step.put(conn.path, path);
+        step.put(conn.answers, answers);
+        step.assign(self.known.awake, conn.node, awake);
+        step.put(conn.stale, step.get(conn.stale) | ended);
         if !mounted {
-            step.insert(self.known.mounted, c.node);
-            step.insert(self.known.starting, c.node);
+            step.insert(self.known.mounted, conn.node);
+            step.insert(self.known.starting, conn.node);
         }
         self.tend_links(client, awake, step);
         true
@@ -83,8 +83,8 @@ impl<const W: usize> Gluster<W> {
     /// Breaks what is known to be broken, and keeps one timer running for each
     /// brick that is silent or could be connected.
     fn tend_links(&self, client: usize, awake: bool, step: &mut Step<'_, W>) {
-        let c = &self.clients[client];
-        let mount = self.timers.mount.at(c.node);
+        let conn = &self.clients[client];
+        let mount = self.timers.mount.at(conn.node);
         if !awake {
             step.cancel(mount);
             for brick in self.all_bricks {
@@ -92,19 +92,19 @@ impl<const W: usize> Gluster<W> {
             }
             return;
         }
-        if step.has(self.known.starting, c.node) {
+        if step.has(self.known.starting, conn.node) {
             if !step.is_armed(mount) {
                 step.arm(mount, self.settings.connect_mount);
             }
             return;
         }
-        // A kernel that lives answers for a process that does not.
-        let absent = step.get(c.stale) | (self.all_bricks - step.get(self.known.present));
-        for brick in step.get(c.linked) & step.get(c.path) & absent {
+        // A running kernel resets the connections of a process that has ended.
+        let absent = step.get(conn.stale) | (self.all_bricks - step.get(self.known.present));
+        for brick in step.get(conn.linked) & step.get(conn.path) & absent {
             self.disconnect(client, brick, step);
         }
-        let (linked, answers) = (step.get(c.linked), step.get(c.answers));
-        step.put(c.silent, linked - answers);
+        let (linked, answers) = (step.get(conn.linked), step.get(conn.answers));
+        step.put(conn.silent, linked - answers);
         let waits = (linked - answers) | (answers - linked);
         for brick in self.all_bricks {
             let timer = self.link_timer(client, brick);
@@ -119,73 +119,84 @@ impl<const W: usize> Gluster<W> {
     }
 
     fn link_delay(&self, client: usize, brick: Node, step: &Step<'_, W>) -> Option<Delay> {
-        let (c, s) = (&self.clients[client], &self.settings);
-        if step.has(c.linked, brick) {
-            return s.ping;
+        let (conn, settings) = (&self.clients[client], &self.settings);
+        if step.has(conn.linked, brick) {
+            return settings.ping;
         }
-        Some(if !step.has(c.stale, brick) {
-            s.connect_link
+        Some(if !step.has(conn.stale, brick) {
+            settings.connect_link
         } else if step.has(self.known.dark, brick) {
-            s.connect_boot
+            settings.connect_boot
         } else {
-            s.connect_restart
+            settings.connect_restart
         })
     }
 
     /// A connection ends; one that ended in silence leaves locks behind.
     fn disconnect(&self, client: usize, brick: Node, step: &mut Step<'_, W>) {
-        let c = &self.clients[client];
-        if step.has(c.silent, brick) {
-            step.insert(c.quiet, brick);
+        let conn = &self.clients[client];
+        if step.has(conn.silent, brick) {
+            step.insert(conn.quiet, brick);
         }
-        step.remove(c.linked, brick);
-        step.remove(c.silent, brick);
+        step.remove(conn.linked, brick);
+        step.remove(conn.silent, brick);
         step.cancel(self.link_timer(client, brick));
     }
 
     /// A brick has been silent for too long, or a lost one is connected again.
     pub(super) fn link_expires(&self, client: usize, brick: Node, step: &mut Step<'_, W>) {
-        let c = &self.clients[client];
-        if step.has(c.linked, brick) {
+        let conn = &self.clients[client];
+        if step.has(conn.linked, brick) {
             return self.disconnect(client, brick, step);
         }
-        let (stale, quiet) = (step.has(c.stale, brick), step.has(c.quiet, brick));
-        step.insert(c.linked, brick);
-        step.remove(c.stale, brick);
-        step.remove(c.quiet, brick);
+        let (stale, quiet) = (step.has(conn.stale, brick), step.has(conn.quiet, brick));
+        step.insert(conn.linked, brick);
+        step.remove(conn.stale, brick);
+        step.remove(conn.quiet, brick);
         if stale || quiet {
             step.assign(self.known.same_process, brick, !stale);
         }
         if quiet {
-            let s = &self.settings;
-            let stall = if stale { s.stall_boot } else { s.stall_link };
-            step.insert(self.known.settling, c.node);
-            step.arm(self.timers.settle.at(c.node), stall);
+            let settings = &self.settings;
+            let stall = if stale {
+                settings.stall_boot
+            } else {
+                settings.stall_link
+            };
+            step.insert(self.known.settling, conn.node);
+            step.arm(self.timers.settle.at(conn.node), stall);
         }
     }
 
     /// A new mount waits until every brick has answered or refused, and then has
     /// all that answer.
     pub(super) fn mount(&self, client: usize, step: &mut Step<'_, W>) {
-        let c = &self.clients[client];
-        step.remove(self.known.starting, c.node);
-        step.put(c.linked, step.get(c.answers));
-        step.put(c.stale, self.all_bricks - step.get(self.known.present));
-        let awake = step.has(self.known.awake, c.node);
+        let conn = &self.clients[client];
+        step.remove(self.known.starting, conn.node);
+        step.put(conn.linked, step.get(conn.answers));
+        step.put(conn.stale, self.all_bricks - step.get(self.known.present));
+        let awake = step.has(self.known.awake, conn.node);
         self.tend_links(client, awake, step);
     }
 
     fn unmount(&self, client: usize, step: &mut Step<'_, W>) {
-        let c = &self.clients[client];
-        for id in [c.path, c.answers, c.linked, c.silent, c.stale, c.quiet] {
+        let conn = &self.clients[client];
+        for id in [
+            conn.path,
+            conn.answers,
+            conn.linked,
+            conn.silent,
+            conn.stale,
+            conn.quiet,
+        ] {
             step.put(id, NodeSet::EMPTY);
         }
-        let k = &self.known;
-        for id in [k.mounted, k.awake, k.starting, k.settling] {
-            step.remove(id, c.node);
+        let vars = &self.known;
+        for id in [vars.mounted, vars.awake, vars.starting, vars.settling] {
+            step.remove(id, conn.node);
         }
-        step.cancel(self.timers.mount.at(c.node));
-        step.cancel(self.timers.settle.at(c.node));
+        step.cancel(self.timers.mount.at(conn.node));
+        step.cancel(self.timers.settle.at(conn.node));
         for brick in self.all_bricks {
             step.cancel(self.link_timer(client, brick));
         }

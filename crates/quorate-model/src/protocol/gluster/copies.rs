@@ -1,4 +1,4 @@
-//! Which copy accuses which of having missed writes, and how that is mended.
+//! Pending heals: which copy accuses which of having missed writes, and how it is healed.
 
 use super::Gluster;
 use crate::automaton::{Delay, Node, NodeSet, Step};
@@ -12,22 +12,26 @@ impl<const W: usize> Gluster<W> {
             .fold(NodeSet::EMPTY, |all, accused| all | accused)
     }
 
-    /// Is there anybody among these bricks who has the newest data? Without an arbiter the model
-    /// does not ask: somebody has each file.
+    /// Whether one of the `linked` bricks has the newest data. Without an arbiter, the model
+    /// assumes that each file has a good copy.
     pub(super) fn sees_a_good_copy(&self, linked: NodeSet<W>, step: &Step<'_, W>) -> bool {
         self.arbiter.is_empty()
             || !((linked - self.arbiter) - self.accused_by(linked, step)).is_empty()
     }
 
-    /// What clients write now, the bricks that they do not see miss. A client that
-    /// sees no good copy of a file cannot write it.
+    /// Accuses the bricks that a writing client does not see. A client that sees no good copy of a
+    /// file cannot write it.
     pub(super) fn note_writes(&self, step: &mut Step<'_, W>) {
         if !self.settings.writes {
             return;
         }
         let writable = step.get(self.signals.writable);
-        for c in self.clients.iter().filter(|c| writable.contains(c.node)) {
-            let linked = step.get(c.linked);
+        for client in self
+            .clients
+            .iter()
+            .filter(|client| writable.contains(client.node))
+        {
+            let linked = step.get(client.linked);
             let missing = self.all_bricks - linked;
             if missing.is_empty() || linked.is_subset(self.accused_by(linked, step)) {
                 continue;
@@ -39,9 +43,9 @@ impl<const W: usize> Gluster<W> {
         }
     }
 
-    /// Starts and stops the healing of copies, and tells who is whole.
+    /// Starts and stops heals, and publishes which bricks are healthy.
     pub(super) fn tend_copies(&self, step: &mut Step<'_, W>) {
-        let s = &self.signals;
+        let signals = &self.signals;
         let working = self.working(step);
         let accused = self.accused_by(self.all_bricks, step);
         let sources = self.all_bricks - accused;
@@ -50,8 +54,8 @@ impl<const W: usize> Gluster<W> {
         } else {
             NodeSet::EMPTY
         };
-        // Who is still written around cannot be whole.
-        let seen = step.get(s.seen);
+        // A brick cannot heal while a client still writes without it.
+        let seen = step.get(signals.seen);
         let before = step.get(self.known.mending);
         let mut mending = NodeSet::EMPTY;
         for brick in accused & working & seen {
@@ -68,10 +72,10 @@ impl<const W: usize> Gluster<W> {
         }
         step.put(self.known.mending, mending);
         step.put(self.known.accused, accused);
-        step.put(s.bricks, working);
-        step.put(s.healing, accused & working);
-        step.put(s.healthy, working - accused);
-        step.put(s.split_brain, split);
+        step.put(signals.bricks, working);
+        step.put(signals.healing, accused & working);
+        step.put(signals.healthy, working - accused);
+        step.put(signals.split_brain, split);
     }
 
     fn in_mutual_accusation(&self, step: &Step<'_, W>) -> NodeSet<W> {
@@ -86,17 +90,17 @@ impl<const W: usize> Gluster<W> {
     }
 
     fn start_healing(&self, brick: Node, step: &mut Step<'_, W>) {
-        let (k, s) = (&self.known, &self.settings);
-        let delay = if !step.has(k.same_process, brick) {
-            if step.has(k.dark, brick) {
-                s.heal_boot
+        let (vars, settings) = (&self.known, &self.settings);
+        let delay = if !step.has(vars.same_process, brick) {
+            if step.has(vars.dark, brick) {
+                settings.heal_boot
             } else {
-                s.heal_restart
+                settings.heal_restart
             }
-        } else if step.chance(s.heal_missed) {
-            Delay::FixedThenDrawn(s.heal_timeout, s.heal_link)
+        } else if step.chance(settings.heal_missed) {
+            Delay::FixedThenDrawn(settings.heal_timeout, settings.heal_link)
         } else {
-            Delay::Drawn(s.heal_link)
+            Delay::Drawn(settings.heal_link)
         };
         step.arm(self.timers.heal.at(brick), delay);
     }
@@ -130,7 +134,7 @@ impl<const W: usize> Gluster<W> {
             };
             step.put(id, left);
         }
-        // The command mends at once, as the crawl after the start of a brick does.
+        // The command heals at once, as the crawl after the start of a brick does.
         for id in [self.known.same_process, self.known.dark] {
             step.put(id, step.get(id) - losers);
         }

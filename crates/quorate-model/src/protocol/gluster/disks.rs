@@ -7,7 +7,7 @@ use crate::automaton::{Blueprint, NodeSet, SetId, Step};
 /// Exists only if a disk can be slow or stalled.
 pub(super) struct SlowDisks<const W: usize> {
     pub gray: Gray<W>,
-    /// Those bricks, as of the last reaction.
+    /// The bricks with such a disk, as of the last reaction.
     bricks: SetId,
 }
 
@@ -22,7 +22,7 @@ impl<const W: usize> SlowDisks<W> {
 }
 
 impl<const W: usize> Gluster<W> {
-    /// Returns whether they have changed.
+    /// Records the slow bricks, and returns whether they have changed.
     pub(super) fn observe_disks(&self, step: &mut Step<'_, W>) -> bool {
         let Some(SlowDisks { gray, bricks }) = &self.slow_disks else {
             return false;

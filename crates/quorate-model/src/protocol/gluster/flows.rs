@@ -5,17 +5,22 @@ use crate::automaton::{Flow, NodeSet, Replication, SetId, State};
 
 impl<const W: usize> Replication<W> for Gluster<W> {
     fn watched(&self) -> Vec<SetId> {
-        let s = &self.signals;
-        let mut all = vec![s.writable, s.healthy, s.bricks, s.split_brain];
-        all.extend(self.clients.iter().map(|client| client.linked));
-        all
+        let signals = &self.signals;
+        let mut watched = vec![
+            signals.writable,
+            signals.healthy,
+            signals.bricks,
+            signals.split_brain,
+        ];
+        watched.extend(self.clients.iter().map(|client| client.linked));
+        watched
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
         if !self.settings.writes {
             return;
         }
-        found.push(Flow::among(
+        flows.push(Flow::among(
             state.set(self.signals.healthy) - self.arbiter,
             NodeSet::EMPTY,
         ));
@@ -29,10 +34,10 @@ impl<const W: usize> Replication<W> for Gluster<W> {
             let good = linked
                 .iter()
                 .fold(linked - self.arbiter, |good, brick| good - accuses(brick));
-            match found.iter_mut().find(|flow| flow.from.intersects(good)) {
+            match flows.iter_mut().find(|flow| flow.from.intersects(good)) {
                 Some(flow) => flow.writers.insert(client.node),
                 None if good.is_empty() => {}
-                None => found.push(Flow::among(good, NodeSet::single(client.node))),
+                None => flows.push(Flow::among(good, NodeSet::single(client.node))),
             }
         }
     }

@@ -4,7 +4,7 @@
 //!
 //! Sources: the program's code (xlators/cluster/afr, rpc/rpc-lib; v10.3), its option
 //! texts, and this project's measurements of GlusterFS 10.3 on Debian 12
-//! (`crates/quorate-model/tests/protocols/gluster/gluster.csv`). The numbers stand in `models/gluster/parameters.toml`.
+//! (`crates/quorate-model/tests/protocols/gluster/gluster.csv`). The defaults are in `models/gluster/parameters.toml`.
 //! Parameters are named as the options are, with `_` for `-`.
 //!
 //! **No view, no agreement.** Each client judges from its own connections to the
@@ -29,7 +29,7 @@
 //!
 //! **Return.** A client connects again after `connect.link` where brick and mount have
 //! run on, `connect.boot` after the start of a brick on a node that was down,
-//! `connect.restart` after one on a node that was up. Who had given a silent brick up
+//! `connect.restart` after one on a node that was up. A client that had given a silent brick up
 //! hangs once more: `return_stall.link` for the locks of the old connection,
 //! `return_stall.boot` if the brick is a new process. A new mount connects to all
 //! bricks together after `connect.mount`.
@@ -107,7 +107,7 @@ pub struct Gluster<const W: usize> {
     all_bricks: NodeSet<W>,
     /// The brick that has names and no data.
     arbiter: NodeSet<W>,
-    /// The place of each node among the bricks.
+    /// The index of each node in `bricks`.
     place: Vec<usize>,
     clients: Vec<Client>,
     brick: ProcessSignals,
@@ -122,7 +122,7 @@ pub struct Gluster<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Clients on which a write, create or rename completes: they have quorum and are not
         /// stalled.
@@ -150,7 +150,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "GlusterFS",
     version: "10.3",
@@ -177,7 +177,7 @@ variables! {
         answers: SetId,
         /// Connected, as it believes.
         linked: SetId,
-        /// Of these, those that do not answer.
+        /// Connected bricks that do not answer.
         silent: SetId,
         /// Bricks whose process has ended since it was connected to them.
         stale: SetId,
@@ -190,7 +190,7 @@ variables! {
     struct Known {
         /// Bricks whose process exists, as seen at the last reaction.
         present: SetId,
-        /// Bricks whose last end came with that of their node.
+        /// Bricks that last went down together with their node.
         dark: SetId,
         /// Bricks that clients have lost and found as the same process.
         same_process: SetId,
@@ -221,7 +221,7 @@ variables! {
 }
 
 impl<const W: usize> Gluster<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let name = site.name;
         let brick = site.process("process")?;
@@ -309,7 +309,7 @@ impl<const W: usize> Gluster<W> {
         let bricks = self.look_at_bricks(step);
         let mut changed = bricks.working != step.get(self.signals.bricks);
         changed |= self.observe_disks(step);
-        // Whom a copy can be healed from is a matter of paths between bricks.
+        // A change of the paths between bricks can change the sources of a heal.
         changed |= !step.get(self.known.accused).is_empty();
         for client in 0..self.clients.len() {
             changed |= self.follow_client(client, bricks, ended, step);
@@ -317,7 +317,7 @@ impl<const W: usize> Gluster<W> {
         changed
     }
 
-    /// Everything that follows from a change of connections or copies.
+    /// Updates signals, accusations and heals after a change.
     fn follow_up(&self, step: &mut Step<'_, W>) {
         self.publish(step);
         self.note_writes(step);
@@ -330,34 +330,38 @@ impl<const W: usize> Gluster<W> {
         let (first, slow) = (self.bricks[0], self.slow_bricks(step));
         let (mut connected, mut seen) = (NodeSet::EMPTY, self.all_bricks);
         let (mut stalled, mut open_reads) = (settling, NodeSet::EMPTY);
-        for c in self.clients.iter().filter(|c| awake.contains(c.node)) {
-            let (linked, silent) = (step.get(c.linked), step.get(c.silent));
+        for client in self
+            .clients
+            .iter()
+            .filter(|client| awake.contains(client.node))
+        {
+            let (linked, silent) = (step.get(client.linked), step.get(client.silent));
             if !self.settings.quorum.holds(linked, first, self.bricks.len()) {
                 continue;
             }
             if !self.sees_a_good_copy(linked, step) {
                 continue;
             }
-            connected.insert(c.node);
+            connected.insert(client.node);
             seen &= linked;
             if !silent.is_empty() {
-                stalled.insert(c.node);
+                stalled.insert(client.node);
             }
-            if (linked - silent).contains(c.node) || !stalled.contains(c.node) {
-                open_reads.insert(c.node);
+            if (linked - silent).contains(client.node) || !stalled.contains(client.node) {
+                open_reads.insert(client.node);
             }
             if linked.intersects(slow) {
-                stalled.insert(c.node);
+                stalled.insert(client.node);
             }
         }
-        let s = &self.signals;
-        step.put(s.connected, connected);
-        step.put(s.stalled, connected & stalled);
-        step.put(s.writable, connected - stalled);
-        step.put(s.readable, connected - stalled);
-        step.put(s.open_reads, open_reads);
+        let signals = &self.signals;
+        step.put(signals.connected, connected);
+        step.put(signals.stalled, connected & stalled);
+        step.put(signals.writable, connected - stalled);
+        step.put(signals.readable, connected - stalled);
+        step.put(signals.open_reads, open_reads);
         step.put(
-            s.seen,
+            signals.seen,
             if connected.is_empty() {
                 NodeSet::EMPTY
             } else {
@@ -424,11 +428,24 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let w = &self.world;
-        let mut reads = vec![w.up, w.running, self.brick.works, self.brick.present];
-        reads.extend(self.mount.iter().flat_map(|m| [m.works, m.present]));
-        let clients: NodeSet<W> = self.clients.iter().map(|c| c.node).collect();
-        reads.extend((clients | self.all_bricks).iter().map(|n| w.reach.at(n)));
+        let world = &self.world;
+        let mut reads = vec![
+            world.up,
+            world.running,
+            self.brick.works,
+            self.brick.present,
+        ];
+        reads.extend(
+            self.mount
+                .iter()
+                .flat_map(|mount| [mount.works, mount.present]),
+        );
+        let clients: NodeSet<W> = self.clients.iter().map(|client| client.node).collect();
+        reads.extend(
+            (clients | self.all_bricks)
+                .iter()
+                .map(|node| world.reach.at(node)),
+        );
         reads.extend(
             self.slow_disks
                 .iter()
@@ -438,23 +455,23 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         let present = self.all_bricks & step.get(self.brick.present);
-        step.put(k.present, present);
-        step.put(k.seen_up, self.all_bricks & step.get(self.world.up));
+        step.put(vars.present, present);
+        step.put(vars.seen_up, self.all_bricks & step.get(self.world.up));
         let bricks = self.look_at_bricks(step);
-        for c in &self.clients {
-            if !self.is_mounted(c.node, step) {
+        for client in &self.clients {
+            if !self.is_mounted(client.node, step) {
                 continue;
             }
-            let awake = self.is_awake(c.node, step);
-            let (path, answers) = self.truth(c.node, awake, bricks, step);
-            step.insert(k.mounted, c.node);
-            step.assign(k.awake, c.node, awake);
-            step.put(c.path, path);
-            step.put(c.answers, answers);
-            step.put(c.linked, answers);
-            step.put(c.stale, self.all_bricks - present);
+            let awake = self.is_awake(client.node, step);
+            let (path, answers) = self.truth(client.node, awake, bricks, step);
+            step.insert(vars.mounted, client.node);
+            step.assign(vars.awake, client.node, awake);
+            step.put(client.path, path);
+            step.put(client.answers, answers);
+            step.put(client.linked, answers);
+            step.put(client.stale, self.all_bricks - present);
         }
         self.follow_up(step);
     }
@@ -479,7 +496,7 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
         } else if let Some(node) = self.timers.heal.node(timer) {
             self.healed(node, step);
         } else if let Some(node) = self.timers.mount.node(timer) {
-            if let Some(client) = self.clients.iter().position(|c| c.node == node) {
+            if let Some(client) = self.clients.iter().position(|client| client.node == node) {
                 self.mount(client, step);
             }
         } else if let Some(node) = self.timers.peers.node(timer) {

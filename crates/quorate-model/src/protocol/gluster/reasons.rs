@@ -1,4 +1,4 @@
-//! Why clients cannot read or write, in words.
+//! Explains why clients cannot read or write.
 
 use super::Gluster;
 use super::settings::Quorum;
@@ -6,47 +6,48 @@ use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Gluster<W> {
     pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let mut found = Vec::new();
+        let mut reasons = Vec::new();
         let held = step.get(self.known.held);
         if let Some(quorum) = &self.settings.server_quorum
             && !held.is_empty()
         {
-            found.push(
+            reasons.push(
                 Reason::keyed("gluster.no_server_quorum", held)
                     .with([quorum.needed, self.bricks.len()]),
             );
         }
-        found.extend(self.no_quorum(step));
-        found.extend(self.only_stale_data(step));
-        let linked = (self.clients.iter()).fold(NodeSet::EMPTY, |all, c| all | step.get(c.linked));
+        reasons.extend(self.no_quorum(step));
+        reasons.extend(self.only_stale_data(step));
+        let linked =
+            (self.clients.iter()).fold(NodeSet::EMPTY, |all, client| all | step.get(client.linked));
         let awaited = self.slow_bricks(step) & self.working(step) & linked;
         if !awaited.is_empty() {
-            found.push(Reason::keyed("gluster.slow_brick", awaited));
+            reasons.push(Reason::keyed("gluster.slow_brick", awaited));
         }
         let split = step.get(self.signals.split_brain);
         if !split.is_empty() {
-            found.push(
+            reasons.push(
                 Reason::keyed("gluster.split_brain", split)
                     .with([split.len()])
                     .until_somebody_acts(),
             );
         }
-        found
+        reasons
     }
 
     /// Clients that have quorum through the arbiter, which blames every data brick they reach.
     fn only_stale_data(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let (awake, working) = (step.get(self.known.awake), self.working(step));
-        let stuck = self.clients.iter().filter(|c| {
-            let seen = step.get(self.world.reach.at(c.node)) & working;
-            awake.contains(c.node)
+        let stuck = self.clients.iter().filter(|client| {
+            let seen = step.get(self.world.reach.at(client.node)) & working;
+            awake.contains(client.node)
                 && self
                     .settings
                     .quorum
                     .holds(seen, self.bricks[0], self.bricks.len())
                 && !self.sees_a_good_copy(seen, step)
         });
-        let nodes: NodeSet<W> = stuck.map(|c| c.node).collect();
+        let nodes: NodeSet<W> = stuck.map(|client| client.node).collect();
         (!nodes.is_empty()).then(|| Reason::keyed("gluster.only_stale_data", nodes))
     }
 
@@ -54,15 +55,19 @@ impl<const W: usize> Gluster<W> {
     fn no_quorum(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let (awake, first) = (step.get(self.known.awake), self.bricks[0]);
         let working = self.working(step);
-        // Who is about to connect again is about to get round the rule.
-        let without = self.clients.iter().filter(|c| {
-            let reached = step.get(self.world.reach.at(c.node)) & working;
-            let seen = step.get(c.linked) | reached;
-            awake.contains(c.node) && !self.settings.quorum.holds(seen, first, self.bricks.len())
+        // Reachable bricks count too, because the client is about to reconnect to them.
+        let inquorate = self.clients.iter().filter(|client| {
+            let reached = step.get(self.world.reach.at(client.node)) & working;
+            let seen = step.get(client.linked) | reached;
+            awake.contains(client.node)
+                && !self.settings.quorum.holds(seen, first, self.bricks.len())
         });
-        let without: Vec<_> = without.collect();
-        let seen = without.iter().map(|c| step.get(c.linked).len()).max()?;
-        let nodes: NodeSet<W> = without.iter().map(|c| c.node).collect();
+        let inquorate: Vec<_> = inquorate.collect();
+        let seen = inquorate
+            .iter()
+            .map(|client| step.get(client.linked).len())
+            .max()?;
+        let nodes: NodeSet<W> = inquorate.iter().map(|client| client.node).collect();
         let all = self.bricks.len();
         Some(match self.settings.quorum {
             Quorum::Auto if 2 * seen == all => {

@@ -1,4 +1,4 @@
-//! The numbers of a volume, checked.
+//! The validated settings of a volume.
 
 use crate::automaton::{Blueprint, Delay, DistributionId, Nanos, Node, NodeSet};
 use crate::protocol::Site;
@@ -9,12 +9,12 @@ use crate::scenario::error::Result;
 pub enum Quorum {
     /// More than half, or exactly half with brick 1.
     Auto,
-    /// So many.
+    /// At least this many.
     Count(usize),
 }
 
 impl Quorum {
-    /// `afr_has_quorum`: do the bricks that a client sees suffice, of so many?
+    /// `afr_has_quorum`: whether the bricks that a client sees suffice, out of `bricks`.
     pub fn holds<const W: usize>(self, seen: NodeSet<W>, first: Node, bricks: usize) -> bool {
         let count = seen.len();
         match self {
@@ -31,7 +31,7 @@ pub struct ServerQuorum {
     pub notice: Delay,
 }
 
-/// Everything that the automaton does not change.
+/// The validated parameters.
 pub struct Settings {
     pub writes: bool,
     pub quorum: Quorum,
@@ -52,20 +52,20 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Reads and checks the parameters of a volume with so many bricks.
+    /// Reads and checks the parameters, given the number of bricks.
     pub fn new<const W: usize>(
         site: &Site<'_>,
         blueprint: &mut Blueprint<W>,
         bricks: usize,
     ) -> Result<Self> {
-        let p = site.parameters;
-        let ping = p.duration("network.ping_timeout")?;
-        let heal_link = p.distribution("heal.link", site.files)?;
+        let params = site.parameters;
+        let ping = params.duration("network.ping_timeout")?;
+        let heal_link = params.distribution("heal.link", site.files)?;
         let delay = |path: &str, blueprint: &mut Blueprint<W>| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         Ok(Settings {
-            writes: p.flag("writes")?,
+            writes: params.flag("writes")?,
             quorum: quorum(site, bricks)?,
             server_quorum: server_quorum(site, blueprint, bricks)?,
             // A ping goes out every T and has T to be answered.
@@ -79,8 +79,8 @@ impl Settings {
             connect_mount: delay("connect.mount", blueprint)?,
             stall_link: delay("return_stall.link", blueprint)?,
             stall_boot: delay("return_stall.boot", blueprint)?,
-            heal_timeout: p.positive_duration("cluster.heal_timeout")?,
-            heal_missed: p.share("heal.missed")?,
+            heal_timeout: params.positive_duration("cluster.heal_timeout")?,
+            heal_missed: params.share("heal.missed")?,
             heal_link: blueprint.distribution(heal_link),
             heal_boot: delay("heal.boot", blueprint)?,
             heal_restart: delay("heal.restart", blueprint)?,
@@ -90,13 +90,13 @@ impl Settings {
 
 fn quorum(site: &Site<'_>, bricks: usize) -> Result<Quorum> {
     const COUNT: &str = "cluster.quorum_count";
-    let p = site.parameters;
+    let params = site.parameters;
     let by_default = if bricks > 2 {
         Quorum::Auto
     } else {
         Quorum::Count(1)
     };
-    let count = p.integer(COUNT, 1, i64::from(u16::MAX))? as usize;
+    let count = params.integer(COUNT, 1, i64::from(u16::MAX))? as usize;
     let words = [
         ("default", by_default),
         ("auto", Quorum::Auto),
@@ -108,9 +108,9 @@ fn quorum(site: &Site<'_>, bricks: usize) -> Result<Quorum> {
             "the quorum is {count} bricks, but `{}` has {bricks}",
             site.name
         );
-        return Err(p.error(COUNT, message));
+        return Err(params.error(COUNT, message));
     }
-    p.word("cluster.quorum_type", &words)
+    params.word("cluster.quorum_type", &words)
 }
 
 fn server_quorum<const W: usize>(
@@ -118,13 +118,13 @@ fn server_quorum<const W: usize>(
     blueprint: &mut Blueprint<W>,
     bricks: usize,
 ) -> Result<Option<ServerQuorum>> {
-    let p = site.parameters;
-    let on = p.word(
+    let params = site.parameters;
+    let on = params.word(
         "cluster.server_quorum_type",
         &[("none", false), ("server", true)],
     )?;
-    let ratio = p.integer("cluster.server_quorum_ratio", 1, 100)? as usize;
-    let notice = p.distribution("server_quorum.notice", site.files)?;
+    let ratio = params.integer("cluster.server_quorum_ratio", 1, 100)? as usize;
+    let notice = params.distribution("server_quorum.notice", site.files)?;
     Ok(on.then(|| ServerQuorum {
         needed: (bricks * ratio).div_ceil(100),
         notice: blueprint.delay(&notice),
