@@ -45,15 +45,15 @@ impl<const W: usize> GroupReplication<W> {
 
     /// The server refuses unless all members are online and reach each other.
     pub(super) fn set_as_primary(&self, among: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (view, s) = (step.get(self.signals.view), &self.settings);
+        let (view, settings) = (step.get(self.signals.view), &self.settings);
         let is_whole = step.get(self.signals.online) == view
             && view.iter().all(|node| self.heard(node, step) == view);
         let chosen = self.heaviest((among & view) - step.get(self.own.elected));
-        if s.single_primary && is_whole && !chosen.is_empty() {
+        if settings.single_primary && is_whole && !chosen.is_empty() {
             step.put(self.own.elected, chosen);
             self.waits
                 .backlog
-                .keep(chosen, s.backlog.plus(s.leaving), step);
+                .keep(chosen, settings.backlog.plus(settings.leaving), step);
         }
     }
 }

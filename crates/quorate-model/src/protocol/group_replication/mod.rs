@@ -73,7 +73,7 @@ pub struct GroupReplication<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Members of the group, including failed ones until they are expelled.
         view,
@@ -94,7 +94,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "MySQL Group Replication",
     version: "9.6.0",
@@ -144,19 +144,19 @@ variables! {
         recovered: SetId,
         /// Members that hear a majority.
         majority: SetId,
-        /// The members that those hear, which accept their transactions.
+        /// The members that `majority` hears, which accept its transactions.
         acceptors: SetId,
-        /// While those disagree on who is missing: the one that decides.
+        /// The member that decides while `majority` disagrees on who is missing.
         first: SetId,
         elected: SetId,
-        /// Missing members around which the consensus has found its way.
+        /// Missing members that the consensus no longer waits for.
         bypassed: SetId,
         /// Expelled, and not told yet.
         unaware: SetId,
-        /// Those that try to join, or will when they run; those that pause between two tries.
+        /// Servers that try to join, or will when they run; then those pausing between two tries.
         joining: SetId,
         pausing: SetId,
-        /// Those that have left against their will.
+        /// Servers that left the group involuntarily.
         failed: SetId,
         tries: Counters,
         position: Counters,
@@ -177,19 +177,19 @@ variables! {
     }
 }
 
-/// The members that a group can have.
+/// MySQL's limit on the size of a group.
 const MOST: usize = 9;
 
 impl<const W: usize> GroupReplication<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name) = (site.parameters, site.name);
+        let (params, name) = (site.parameters, site.name);
         if site.nodes.len() > MOST {
             let message = format!(
                 "a group has at most {MOST} members, not {}",
                 site.nodes.len()
             );
-            return Err(ScenarioError::at(p.origin(), message, "too many")
+            return Err(ScenarioError::at(params.origin(), message, "too many")
                 .help("name its members with `on`"));
         }
         let weights = by_node::numbers_or(site, blueprint, "member_weight", &site.nodes, 100, 50)?;
@@ -199,7 +199,7 @@ impl<const W: usize> GroupReplication<W> {
         let servers = Daemons::of(&site.through(gray::channel(site, blueprint)?), "process")?;
         Ok(GroupReplication {
             name: name.to_owned(),
-            process: p.text("process")?.to_owned(),
+            process: params.text("process")?.to_owned(),
             servers,
             gray: blueprint.gray.if_any(),
             refusals: Refusals::of(site, &servers, blueprint),
@@ -218,7 +218,7 @@ impl<const W: usize> GroupReplication<W> {
         }
     }
 
-    /// The members that one of them hears.
+    /// The active members that answer `by`.
     fn heard(&self, by: Node, step: &Step<'_, W>) -> NodeSet<W> {
         self.servers.answering(by, step) & step.get(self.own.active)
     }
@@ -259,7 +259,7 @@ impl<const W: usize> GroupReplication<W> {
         step.get(self.signals.view) - self.heard(first, step)
     }
 
-    /// The one of these that an election prefers.
+    /// The member of `among` that an election prefers.
     fn heaviest(&self, among: NodeSet<W>) -> NodeSet<W> {
         let all = self.by_weight.iter().copied();
         all.filter(|node| among.contains(*node)).take(1).collect()
@@ -272,83 +272,91 @@ impl<const W: usize> GroupReplication<W> {
     }
 
     fn follow_ends(&self, step: &mut Step<'_, W>) {
-        let (own, ended) = (&self.own, self.servers.ended(step));
+        let (vars, ended) = (&self.own, self.servers.ended(step));
         step.remove_all(
             self.signals.view,
-            step.get(own.majority) & self.servers.stopped(step),
+            step.get(vars.majority) & self.servers.stopped(step),
         );
         for id in [
-            own.active,
-            own.recovered,
-            own.unaware,
-            own.joining,
-            own.pausing,
-            own.failed,
+            vars.active,
+            vars.recovered,
+            vars.unaware,
+            vars.joining,
+            vars.pausing,
+            vars.failed,
         ] {
             step.remove_all(id, ended);
         }
-        step.insert_all(own.joining, ended.when(self.settings.start_on_boot));
+        step.insert_all(vars.joining, ended.when(self.settings.start_on_boot));
         for node in ended {
-            step.set_count(own.tries.at(node), 0);
+            step.set_count(vars.tries.at(node), 0);
         }
     }
 
     fn tend_view(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (own, w, s) = (&self.own, &self.waits, &self.settings);
-        let (view, majority) = (step.get(self.signals.view), step.get(own.majority));
+        let (vars, waits, settings) = (&self.own, &self.waits, &self.settings);
+        let (view, majority) = (step.get(self.signals.view), step.get(vars.majority));
         let missing = (view - majority).when(!majority.is_empty());
-        step.retain(own.bypassed, missing);
-        w.stall
-            .keep(missing - step.get(own.bypassed), s.stall, step);
-        w.expel.keep(suspects, s.expel, step);
-        let online = majority & step.get(own.recovered);
-        w.recovery.keep(
+        step.retain(vars.bypassed, missing);
+        waits
+            .stall
+            .keep(missing - step.get(vars.bypassed), settings.stall, step);
+        waits.expel.keep(suspects, settings.expel, step);
+        let online = majority & step.get(vars.recovered);
+        waits.recovery.keep(
             (majority - online).when(!online.is_subset(self.refusals.nodes(step))),
-            s.recovery,
+            settings.recovery,
             step,
         );
-        let has_left = step.get(own.elected).intersects(self.servers.stopped(step));
-        step.retain(own.elected, view);
-        let mut applying = w.backlog.nodes(step) & step.get(own.elected);
-        if s.single_primary && step.get(own.elected).is_empty() && suspects.is_empty() {
+        let has_left = step
+            .get(vars.elected)
+            .intersects(self.servers.stopped(step));
+        step.retain(vars.elected, view);
+        let mut applying = waits.backlog.nodes(step) & step.get(vars.elected);
+        if settings.single_primary && step.get(vars.elected).is_empty() && suspects.is_empty() {
             applying = self.heaviest(online);
-            step.put(own.elected, applying);
+            step.put(vars.elected, applying);
         }
-        w.backlog.keep(
+        waits.backlog.keep(
             applying,
-            s.backlog.plus(s.leaving.times(u64::from(has_left))),
+            settings
+                .backlog
+                .plus(settings.leaving.times(u64::from(has_left))),
             step,
         );
-        if !online.is_empty() && step.get(own.behind) != self.servers.members - online {
+        if !online.is_empty() && step.get(vars.behind) != self.servers.members - online {
             self.positions().renew(online, self.servers.members, step);
             self.positions().close_gaps(self.servers.members, step);
         }
     }
 
     fn tend_outsiders(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (own, w, s) = (&self.own, &self.waits, &self.settings);
-        let (live, majority) = (self.servers.live(step), step.get(own.majority));
-        for node in self.servers.reaching(majority, step) & step.get(own.unaware) {
+        let (vars, waits, settings) = (&self.own, &self.waits, &self.settings);
+        let (live, majority) = (self.servers.live(step), step.get(vars.majority));
+        for node in self.servers.reaching(majority, step) & step.get(vars.unaware) {
             self.fails(node, step);
         }
-        let blocked = ((step.get(own.active) | step.get(own.unaware)) & live) - majority;
+        let blocked = ((step.get(vars.active) | step.get(vars.unaware)) & live) - majority;
         step.put(self.signals.blocked, blocked);
-        if let Some(patience) = s.majority_timeout {
-            w.majority_timeout.keep(blocked, patience, step);
+        if let Some(timeout) = settings.majority_timeout {
+            waits.majority_timeout.keep(blocked, timeout, step);
         }
-        let trying = step.get(own.joining) & live;
-        let welcome = (trying - step.get(self.signals.view)).filter(|node| {
+        let trying = step.get(vars.joining) & live;
+        let admitted = (trying - step.get(self.signals.view)).filter(|node| {
             !majority.is_empty()
                 && suspects.is_empty()
                 && majority.is_subset(self.servers.reach(node, step))
         });
-        w.join.keep(welcome, s.join, step);
-        w.join_timeout.keep(trying - welcome, s.join_timeout, step);
-        w.rejoin_pause
-            .keep(step.get(own.pausing), s.rejoin_pause, step);
+        waits.join.keep(admitted, settings.join, step);
+        waits
+            .join_timeout
+            .keep(trying - admitted, settings.join_timeout, step);
+        waits
+            .rejoin_pause
+            .keep(step.get(vars.pausing), settings.rejoin_pause, step);
     }
 
-    /// These are taken out of the view.
+    /// Removes `nodes` from the view.
     fn expel(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.insert_all(self.own.unaware, nodes & step.get(self.own.active));
         for id in [self.signals.view, self.own.active, self.own.recovered] {
@@ -356,7 +364,7 @@ impl<const W: usize> GroupReplication<W> {
         }
     }
 
-    /// A member finds that it is none, and goes to the state ERROR.
+    /// Moves a server that finds itself out of the group to the state ERROR.
     fn fails(&self, node: Node, step: &mut Step<'_, W>) {
         for id in [self.own.active, self.own.recovered, self.own.unaware] {
             step.remove(id, node);
@@ -396,11 +404,11 @@ impl<const W: usize> GroupReplication<W> {
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
-        let (own, s, level) = (&self.own, &self.signals, self.settings.consistency);
-        let (live, majority) = (self.servers.live(step), step.get(own.majority));
-        let online = majority & step.get(own.recovered);
+        let (vars, signals, level) = (&self.own, &self.signals, self.settings.consistency);
+        let (live, majority) = (self.servers.live(step), step.get(vars.majority));
+        let online = majority & step.get(vars.recovered);
         let primary = if self.settings.single_primary {
-            online & step.get(own.elected)
+            online & step.get(vars.elected)
         } else {
             online
         };
@@ -410,23 +418,23 @@ impl<const W: usize> GroupReplication<W> {
             .nodes(step)
             .when(level != Consistency::Eventual);
         let awaited = if level == Consistency::After {
-            step.get(s.view) - majority
+            step.get(signals.view) - majority
         } else {
             self.waits.stall.nodes(step)
         };
         let outside = live
-            - step.get(own.active)
-            - step.get(own.unaware)
-            - step.get(own.joining)
-            - step.get(own.pausing);
-        let closed = (outside & step.get(own.failed)).when(self.settings.exit != Exit::ReadOnly);
-        step.put(s.online, online);
-        step.put(s.primary, primary);
+            - step.get(vars.active)
+            - step.get(vars.unaware)
+            - step.get(vars.joining)
+            - step.get(vars.pausing);
+        let closed = (outside & step.get(vars.failed)).when(self.settings.exit != Exit::ReadOnly);
+        step.put(signals.online, online);
+        step.put(signals.primary, primary);
         let committing = primary - held - self.held_up(step);
-        step.put(s.writable, committing.when(awaited.is_empty()));
-        step.put(s.readable, live - held - closed);
-        step.put(s.recovering, majority - online);
-        step.put(s.outside, outside);
+        step.put(signals.writable, committing.when(awaited.is_empty()));
+        step.put(signals.readable, live - held - closed);
+        step.put(signals.recovering, majority - online);
+        step.put(signals.outside, outside);
     }
 
     fn try_again(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -461,13 +469,13 @@ impl<const W: usize> GroupReplication<W> {
             return Some(Reason::keyed("group_replication.no_group", live).until_somebody_acts());
         }
         let size = step.get(self.signals.view).len();
-        let most = (active & live)
+        let max_votes = (active & live)
             .iter()
             .map(|node| self.heard(node, step).len())
             .max()?;
         let reason =
-            Reason::keyed("group_replication.no_majority", active & live).with([most, size]);
-        (2 * most <= size).then_some(if 2 * active.len() <= size {
+            Reason::keyed("group_replication.no_majority", active & live).with([max_votes, size]);
+        (2 * max_votes <= size).then_some(if 2 * active.len() <= size {
             reason.until_somebody_acts()
         } else {
             reason
@@ -480,8 +488,8 @@ impl<const W: usize> Replication<W> for GroupReplication<W> {
         vec![self.own.majority, self.own.acceptors, self.signals.writable]
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
-        found.push(Flow {
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
+        flows.push(Flow {
             from: state.set(self.own.majority),
             ..Flow::among(
                 state.set(self.own.acceptors),
@@ -532,23 +540,23 @@ impl<const W: usize> Automaton<W> for GroupReplication<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let w = &self.waits;
-        if let Some(node) = w.stall.over(timer, step) {
+        let waits = &self.waits;
+        if let Some(node) = waits.stall.over(timer, step) {
             step.insert(self.own.bypassed, node);
-        } else if let Some(node) = w.expel.over(timer, step) {
+        } else if let Some(node) = waits.expel.over(timer, step) {
             self.expel(NodeSet::single(node), step);
-        } else if let Some(node) = w.majority_timeout.over(timer, step) {
+        } else if let Some(node) = waits.majority_timeout.over(timer, step) {
             self.fails(node, step);
-        } else if let Some(node) = w.join.over(timer, step) {
+        } else if let Some(node) = waits.join.over(timer, step) {
             self.joins(node, step);
-        } else if let Some(node) = w.join_timeout.over(timer, step) {
+        } else if let Some(node) = waits.join_timeout.over(timer, step) {
             self.next_try(node, self.own.pausing, step);
-        } else if let Some(node) = w.rejoin_pause.over(timer, step) {
+        } else if let Some(node) = waits.rejoin_pause.over(timer, step) {
             self.try_again(NodeSet::single(node), step);
-        } else if let Some(node) = w.recovery.over(timer, step) {
+        } else if let Some(node) = waits.recovery.over(timer, step) {
             step.insert(self.own.recovered, node);
         } else {
-            w.backlog.over(timer, step);
+            waits.backlog.over(timer, step);
         }
         self.settle(step);
     }

@@ -49,21 +49,21 @@ pub struct Settings {
 
 impl Settings {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let (detection, period) = (
-            p.duration("detection")?,
-            p.positive_duration("suspicion_period")?,
+            params.duration("detection")?,
+            params.positive_duration("suspicion_period")?,
         );
-        let timeout = p
+        let timeout = params
             .duration("member_expel_timeout")?
             .min(LONGEST_EXPEL_TIMEOUT);
-        let looks = timeout.0.div_ceil(period.0);
-        let patience = p.duration("unreachable_majority_timeout")?;
-        let single_primary = p.flag("single_primary_mode")?;
+        let checks = timeout.0.div_ceil(period.0);
+        let unreachable = params.duration("unreachable_majority_timeout")?;
+        let single_primary = params.flag("single_primary_mode")?;
         Ok(Settings {
             single_primary,
-            consistency: p.word("consistency", &LEVELS)?,
-            exit: p.word(
+            consistency: params.word("consistency", &LEVELS)?,
+            exit: params.word(
                 "exit_state_action",
                 &[
                     ("READ_ONLY", Exit::ReadOnly),
@@ -71,8 +71,8 @@ impl Settings {
                     ("ABORT_SERVER", Exit::Abort),
                 ],
             )?,
-            start_on_boot: p.flag("start_on_boot")?,
-            tries: p.integer("autorejoin_tries", 0, 2016)? as u64,
+            start_on_boot: params.flag("start_on_boot")?,
+            tries: params.integer("autorejoin_tries", 0, 2016)? as u64,
             stall: site.delay(
                 if single_primary {
                     "stall"
@@ -83,10 +83,11 @@ impl Settings {
             )?,
             expel: site
                 .delay("view_change", blueprint)?
-                .plus(detection + period.times(looks)),
-            majority_timeout: (patience > Nanos::ZERO).then(|| Delay::Fixed(detection + patience)),
+                .plus(detection + period.times(checks)),
+            majority_timeout: (unreachable > Nanos::ZERO)
+                .then(|| Delay::Fixed(detection + unreachable)),
             backlog: site.delay("backlog", blueprint)?,
-            leaving: p.duration("leaving")?,
+            leaving: params.duration("leaving")?,
             join: site.delay("join", blueprint)?,
             join_timeout: site.delay("join_timeout", blueprint)?,
             rejoin_pause: site.delay("rejoin_pause", blueprint)?,
