@@ -1,5 +1,5 @@
-//! The health checks of one balancer: when they run, what they find, and what
-//! it then believes.
+//! The health checks of one load balancer: their schedule, their results, and the resulting UP or
+//! DOWN state.
 
 use super::Haproxy;
 use super::servers::Truth;
@@ -10,24 +10,24 @@ use crate::scenario::error::Result;
 
 /// The kernel sends its second SYN after this time, and then doubles it.
 const FIRST_RETRANSMISSION: Nanos = Nanos::SECOND;
-/// The stage of a check whose connection stands: it waits for the answer.
+/// The stage of a check that has connected and waits for the answer.
 const ANSWER: u64 = u64::MAX;
 /// The stage of a check that will time out because of packet loss.
 const LOST: u64 = ANSWER - 1;
 
-/// Numbers of the check.
+/// The settings of the health check.
 pub struct Checks {
     pub inter: Nanos,
     fastinter: Nanos,
     downinter: Nanos,
     pub fall: u64,
     pub rise: u64,
-    /// For the connection, and for the answer.
+    /// The timeouts for the connection and for the answer.
     connect: Nanos,
     answer: Nanos,
     /// Without `timeout check`, `inter` limits both together.
     has_timeout: bool,
-    /// Who hung answers what it was asked meanwhile.
+    /// Whether a hung server answers a pending check when it resumes.
     late_answers: bool,
     /// The health of a server that nobody has checked yet.
     pub first: u64,
@@ -35,16 +35,16 @@ pub struct Checks {
 
 impl Checks {
     pub fn read(site: &Site<'_>) -> Result<Checks> {
-        let p = site.parameters;
-        let inter = p.positive_duration("check.inter")?;
-        let or_inter = |path: &str| match p.text(path) {
+        let params = site.parameters;
+        let inter = params.positive_duration("check.inter")?;
+        let or_inter = |path: &str| match params.text(path) {
             Ok(text) if text.trim().is_empty() => Ok(None),
-            _ => p.positive_duration(path).map(Some),
+            _ => params.positive_duration(path).map(Some),
         };
         let timeout = or_inter("check.timeout")?;
-        let connect = p.positive_duration("timeout.connect")?;
-        let fall = p.integer("check.fall", 1, 1000)? as u64;
-        let rise = p.integer("check.rise", 1, 1000)? as u64;
+        let connect = params.positive_duration("timeout.connect")?;
+        let fall = params.integer("check.fall", 1, 1000)? as u64;
+        let rise = params.integer("check.rise", 1, 1000)? as u64;
         let first = [
             ("fully-up", rise + fall - 1),
             ("up", rise),
@@ -60,8 +60,8 @@ impl Checks {
             connect: timeout.map_or(inter, |_| connect.min(inter)),
             answer: timeout.unwrap_or(inter),
             has_timeout: timeout.is_some(),
-            late_answers: p.flag("check.late_answers")?,
-            first: p.word("init_state", &first)?,
+            late_answers: params.flag("check.late_answers")?,
+            first: params.word("init_state", &first)?,
         })
     }
 
@@ -82,7 +82,7 @@ impl Checks {
     fn interval(&self, health: u64) -> Nanos {
         match health {
             0 => self.downinter,
-            h if h == self.top() => self.inter,
+            health if health == self.top() => self.inter,
             _ => self.fastinter,
         }
     }
@@ -95,7 +95,9 @@ impl Checks {
 
     /// How long a stage lasts.
     fn stage_length(&self, stage: u64) -> Nanos {
-        let before = stage.checked_sub(1).map_or(Nanos::ZERO, |s| self.edge(s));
+        let before = stage
+            .checked_sub(1)
+            .map_or(Nanos::ZERO, |previous| self.edge(previous));
         self.edge(stage) - before
     }
 
@@ -105,7 +107,7 @@ impl Checks {
 }
 
 impl<const W: usize> Haproxy<W> {
-    /// Nothing more to find out: the belief is true and the health at its end.
+    /// Whether further checks would change nothing: the health is at the matching limit.
     fn settled(&self, view: usize, server: Node, truth: Truth<W>, step: &Step<'_, W>) -> bool {
         let health = step.count(self.health.nth(self.pair(view, server)));
         let end = if truth.answers.contains(server) {
@@ -116,7 +118,7 @@ impl<const W: usize> Haproxy<W> {
         health == end
     }
 
-    /// The truth about a server has changed, from the balancer's side.
+    /// Reschedules the checks of a server whose actual state has changed.
     pub(super) fn watch(
         &self,
         view: usize,
@@ -125,10 +127,10 @@ impl<const W: usize> Haproxy<W> {
         step: &mut Step<'_, W>,
     ) {
         let truth = self.truth(view, step);
-        let v = &self.views[view];
+        let balancer = &self.views[view];
         let pair = self.pair(view, server);
         let timer = self.timer(pair);
-        if step.has(v.stalled, server) {
+        if step.has(balancer.stalled, server) {
             let waits = step.count(self.stage.nth(pair)) == ANSWER;
             if waits
                 && self.checks.late_answers
@@ -145,8 +147,8 @@ impl<const W: usize> Haproxy<W> {
         }
     }
 
-    /// Finds the unknown phase of checks that were not played. Where each stalled
-    /// until its time was over, one may be under way.
+    /// Draws the unknown offset of checks that were not simulated. If each of them stalled until
+    /// its timeout, one may be in progress.
     fn join_the_cycle(&self, view: usize, server: Node, before: Truth<W>, step: &mut Step<'_, W>) {
         let pair = self.pair(view, server);
         let pause = self.checks.interval(step.count(self.health.nth(pair)));
@@ -157,8 +159,8 @@ impl<const W: usize> Haproxy<W> {
         } else {
             Nanos::ZERO
         };
-        let all = (pause + under_way).seconds();
-        if under_way == Nanos::ZERO || !step.chance(under_way.seconds() / all) {
+        let cycle = (pause + under_way).seconds();
+        if under_way == Nanos::ZERO || !step.chance(under_way.seconds() / cycle) {
             step.arm(self.timer(pair), Delay::phase(pause));
             return;
         }
@@ -184,15 +186,15 @@ impl<const W: usize> Haproxy<W> {
 
     /// A check starts, retransmits, or runs out of time.
     pub(super) fn check(&self, view: usize, server: Node, step: &mut Step<'_, W>) {
-        let v = &self.views[view];
+        let balancer = &self.views[view];
         if !self.works(view, step) {
-            step.remove(v.stalled, server);
+            step.remove(balancer.stalled, server);
             return;
         }
         let truth = self.truth(view, step);
         let pair = self.pair(view, server);
         let stage = step
-            .has(v.stalled, server)
+            .has(balancer.stalled, server)
             .then(|| step.count(self.stage.nth(pair)));
         if stage.is_some_and(|stage| self.checks.is_last(stage)) {
             self.check_ends(view, server, false, step);
@@ -209,7 +211,7 @@ impl<const W: usize> Haproxy<W> {
             self.check_ends(view, server, truth.answers.contains(server), step);
             return;
         };
-        step.insert(v.stalled, server);
+        step.insert(balancer.stalled, server);
         step.set_count(self.stage.nth(pair), next);
         step.arm(self.timer(pair), Delay::Fixed(length));
     }
@@ -222,7 +224,7 @@ impl<const W: usize> Haproxy<W> {
     }
 
     fn check_ends(&self, view: usize, server: Node, passed: bool, step: &mut Step<'_, W>) {
-        let v = &self.views[view];
+        let balancer = &self.views[view];
         let pair = self.pair(view, server);
         let counter = self.health.nth(pair);
         let (health, rise) = (step.count(counter), self.checks.rise);
@@ -233,8 +235,8 @@ impl<const W: usize> Haproxy<W> {
             false => 0,
         };
         step.set_count(counter, health);
-        step.remove(v.stalled, server);
-        step.assign(v.believed, server, health >= rise);
+        step.remove(balancer.stalled, server);
+        step.assign(balancer.believed, server, health >= rise);
         let truth = self.truth(view, step);
         if self.settled(view, server, truth, step) {
             step.cancel(self.timer(pair));

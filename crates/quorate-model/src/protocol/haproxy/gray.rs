@@ -69,11 +69,11 @@ impl<const W: usize> Haproxy<W> {
         step: &Step<'_, W>,
     ) -> Truth<W> {
         let wired = step.get(net.wired.reach.at(self.views[view].node));
-        let there = (self.all_servers & wired & step.get(self.world.running))
+        let reachable = (self.all_servers & wired & step.get(self.world.running))
             .filter(|server| self.path(view, server, step).round_trip().loss < 1.0);
-        let truth = self.behind.truth(self.all_servers, there, step);
+        let truth = self.behind.truth(self.all_servers, reachable, step);
         let late =
-            (truth.answers).filter(|one| self.check_loss(view, one, step) > 1.0 - NEGLIGIBLE);
+            (truth.answers).filter(|server| self.check_loss(view, server, step) > 1.0 - NEGLIGIBLE);
         Truth {
             answers: truth.answers - late,
             mute: truth.mute | late,
@@ -87,14 +87,14 @@ impl<const W: usize> Haproxy<W> {
     /// is memoryless, so it may start again.
     pub(super) fn await_lost_checks(&self, step: &mut Step<'_, W>) {
         let Some(net) = &self.impaired else { return };
-        for (view, v) in self.views.iter().enumerate() {
+        for (view, balancer) in self.views.iter().enumerate() {
             for server in self.all_servers {
                 let pair = self.pair(view, server);
                 let timer = Timer(net.first_loss.0 + pair as u32);
                 let loss = self.check_loss(view, server, step);
                 if loss > NEGLIGIBLE
                     && self.works(view, step)
-                    && step.has(v.answers, server)
+                    && step.has(balancer.answers, server)
                     && !step.is_armed(self.timer(pair))
                 {
                     step.arm(timer, net.interval);

@@ -8,7 +8,7 @@
 //! where the server answers well, fails at once where the connection is refused or the
 //! answer is an error; a plain `check` (`check.layer = "tcp"`) passes where the connection
 //! stands, so that it never sees a server that hangs (HD server `check`). It stalls where packets
-//! vanish (the node does not run or cannot be reached) or where somebody accepts
+//! vanish (the node does not run or cannot be reached) or where the server accepts
 //! and does not answer. A stalled check fails when its time is over: `check.inter`
 //! for the whole check, or, with `check.timeout`, the smaller of
 //! `timeout.connect` and `check.inter` for the connection and `check.timeout` for
@@ -35,11 +35,11 @@
 //! well fails; with it (and `retries` > 0) the first retry goes elsewhere, except with a hash
 //! up to 3.3, which picks the same server until it is marked down (M). A refusal then costs
 //! nothing, and a black hole costs `timeout.connect`.
-//! Only failed connections are tried again (HD `retry-on`): who takes a request and hangs
-//! (504), or answers with an error, fails it (M a, b, f). If no server answers well, all fail.
-//! On a busy site (`requests.busy`) who hangs keeps the connections that he has, and gets no more
-//! with `leastconn`, or when he has `maxconn` of them; with `leastconn` whoever answers with an
-//! error at once has none, and gets every request.
+//! Only failed connections are tried again (HD `retry-on`): a server that takes a request and hangs
+//! (504), or answers with an error, fails it (M a, b, f). If no server answers well, all fail. On a
+//! busy site (`requests.busy`) a hung server keeps its connections, and gets no more with
+//! `leastconn` or at `maxconn`. With `leastconn`, a server that fails at once has no connections,
+//! and so gets every request.
 //!
 //! **A demand on `pool`** loses the requests that go to `failing` servers, and those to `slow` ones
 //! whose client gives up before the retry reaches another server (`pool.rs`).
@@ -51,7 +51,7 @@
 //! once and keeps its sessions. HAProxy itself does not use the disk; a server's disk counts where
 //! `check.ok` or `requests.ok` name it.
 //!
-//! A check is only played while the belief differs from the truth or the health
+//! A check is only simulated while the belief differs from the truth or the health
 //! lies between its ends; the phase of the first one is then unknown, and if the
 //! server was a black hole, so is whether a check was under way.
 //!
@@ -88,9 +88,9 @@ pub struct Haproxy<const W: usize> {
     name: String,
     servers: Vec<Node>,
     all_servers: NodeSet<W>,
-    /// The place of each node among the servers.
+    /// The index of each node in `servers`.
     place: Vec<usize>,
-    /// Those that get requests only where no other is UP; the first alone, or all.
+    /// Servers that get requests only if no other is UP: the first alone, or all.
     backups: NodeSet<W>,
     all_backups: bool,
     behind: Servers<W>,
@@ -105,8 +105,9 @@ pub struct Haproxy<const W: usize> {
     disabled: SetId,
     retries: u64,
     connect_timeout: Nanos,
-    /// Does who answers at once, and badly, get every request? Does who hangs get none?
+    /// Whether a server that fails at once gets every request, as with `leastconn`.
     draws: bool,
+    /// Whether a hung server fills up and gets no more requests.
     fills: bool,
     /// How long a request waits where all are full, and a timer for each balancer.
     queue: Option<(Nanos, Timers)>,
@@ -126,7 +127,7 @@ pub struct Haproxy<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Servers that a working load balancer considers UP and sends requests to.
         pool,
@@ -146,7 +147,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "HAProxy",
     version: "2.6.12",
@@ -171,7 +172,7 @@ pub const ABOUT: About = About {
 
 const ACTIONS: [&str; 2] = names(ABOUT.actions);
 
-/// Balances that send the first retry elsewhere, and others.
+/// The `balance` algorithms, and whether each sends the first retry to another server.
 const BALANCES: [(&str, bool); 6] = [
     ("roundrobin", true),
     ("static-rr", true),
@@ -229,9 +230,9 @@ variables! {
 }
 
 impl<const W: usize> Haproxy<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let name = site.name;
         let members = site.members();
         let all_servers = site.fixed_nodes("servers", blueprint)?;
@@ -241,17 +242,17 @@ impl<const W: usize> Haproxy<W> {
             place[server.index()] = index;
         }
         let checks = Checks::read(site)?;
-        let by_turns = p.word("balance", &BALANCES)?;
-        let always = p.word("redispatch_first", &[("roundrobin", false), ("any", true)])?;
+        let by_turns = params.word("balance", &BALANCES)?;
+        let always = params.word("redispatch_first", &[("roundrobin", false), ("any", true)])?;
         let backups = site.nodes_or("backup", NodeSet::EMPTY, blueprint)? & all_servers;
-        let busy = p.flag("requests.busy")?;
-        let draws = busy && p.text("balance")? == "leastconn";
-        let full = p.integer("maxconn", 0, i64::from(u32::MAX))?;
+        let busy = params.flag("requests.busy")?;
+        let draws = busy && params.text("balance")? == "leastconn";
+        let maxconn = params.integer("maxconn", 0, i64::from(u32::MAX))?;
         let sessions = Sessions::read(site)?;
-        let retries = p.integer("retries", 0, 1000)?;
-        let redispatch = p.flag("redispatch")? && retries > 0;
+        let retries = params.integer("retries", 0, 1000)?;
+        let redispatch = params.flag("redispatch")? && retries > 0;
         let rehashes = redispatch && !by_turns && !always;
-        let connect_timeout = p.positive_duration("timeout.connect")?;
+        let connect_timeout = params.positive_duration("timeout.connect")?;
         let process = site.process("process")?;
         let signals = Signals::register(name, members, blueprint);
         for id in [
@@ -276,15 +277,15 @@ impl<const W: usize> Haproxy<W> {
         let first_session = (sessions.followed)
             .then(|| register_checks((name, "session_by"), &views, &servers, blueprint))
             .flatten();
-        let fills = busy && full > 0;
-        let patience = match p.text_if_any("timeout.queue") {
+        let fills = busy && maxconn > 0;
+        let queue_timeout = match params.text_if_any("timeout.queue") {
             Some("") => connect_timeout,
-            _ => p.positive_duration("timeout.queue")?,
+            _ => params.positive_duration("timeout.queue")?,
         };
         let purpose = format!("{name}.queue");
         let queue = fills.then(|| {
             let timers = blueprint.timers_per_node(&purpose, TimerClass::Reaction);
-            (patience, timers)
+            (queue_timeout, timers)
         });
         Ok(Haproxy {
             impaired: Impaired::new(name, (&views, &servers), checks.inter.seconds(), blueprint),
@@ -294,7 +295,7 @@ impl<const W: usize> Haproxy<W> {
             all_servers,
             place,
             backups,
-            all_backups: p.flag("allbackups")?,
+            all_backups: params.flag("allbackups")?,
             behind: Servers::read(site, all_servers, blueprint)?,
             checks,
             sessions,
@@ -331,7 +332,7 @@ impl<const W: usize> Haproxy<W> {
         self.first_session.map(|first| Timer(first.0 + pair as u32))
     }
 
-    /// Those of the servers believed UP that get requests.
+    /// The servers that get requests, out of those believed UP.
     fn used(&self, believed: NodeSet<W>) -> NodeSet<W> {
         let usual = believed - self.backups;
         if !usual.is_empty() || self.all_backups {
@@ -344,7 +345,7 @@ impl<const W: usize> Haproxy<W> {
         first.map_or(NodeSet::EMPTY, |server| NodeSet::single(*server))
     }
 
-    /// Those of them that get new requests while the others have connections open.
+    /// The `used` servers that get new requests while the others have connections open.
     fn drawn(&self, used: NodeSet<W>, truth: Truth<W>) -> NodeSet<W> {
         let at_once = (used & truth.open) - truth.good - truth.silent;
         let answering = used - truth.silent;
@@ -357,10 +358,10 @@ impl<const W: usize> Haproxy<W> {
         }
     }
 
-    /// Do requests that come now wait in the queue, and not for too long? Whoever waits when the
-    /// servers go on is answered, so that the first `timeout.queue` of a standstill is not lost.
+    /// Whether new requests wait in the queue without timing out. Queued requests are answered when
+    /// the servers resume, so the first `timeout.queue` of a stall loses none.
     fn waits(&self, view: usize, all_hang: bool, step: &mut Step<'_, W>) -> bool {
-        let Some((patience, timers)) = self.queue else {
+        let Some((queue_timeout, timers)) = self.queue else {
             return false;
         };
         let View { node, tired, .. } = self.views[view];
@@ -369,7 +370,7 @@ impl<const W: usize> Haproxy<W> {
             step.cancel(timer);
             step.put(tired, NodeSet::EMPTY);
         } else if step.get(tired).is_empty() && !step.is_armed(timer) {
-            step.arm(timer, Delay::Fixed(patience));
+            step.arm(timer, Delay::Fixed(queue_timeout));
         }
         all_hang && step.get(tired).is_empty()
     }
@@ -406,13 +407,13 @@ impl<const W: usize> Haproxy<W> {
             let truth = self.truth(view, step);
             self.remember(view, truth, step);
             let works = self.works(view, step);
-            let v = &self.views[view];
-            let node = NodeSet::single(v.node);
+            let balancer = &self.views[view];
+            let node = NodeSet::single(balancer.node);
             let alive = if works { node } else { NodeSet::EMPTY };
-            step.put(v.alive, alive);
-            step.put(v.works, alive);
+            step.put(balancer.alive, alive);
+            step.put(balancer.works, alive);
             step.put(
-                v.believed,
+                balancer.believed,
                 if works { truth.answers } else { NodeSet::EMPTY },
             );
             for server in truth.answers {
@@ -426,26 +427,26 @@ impl<const W: usize> Haproxy<W> {
 
     /// A balancer may have started, ended, frozen or woken up.
     fn follow_process(&self, view: usize, step: &mut Step<'_, W>) {
-        let v = &self.views[view];
-        let alive = !step.get(v.alive).is_empty();
-        let worked = !step.get(v.works).is_empty();
+        let balancer = &self.views[view];
+        let alive = !step.get(balancer.alive).is_empty();
+        let worked = !step.get(balancer.works).is_empty();
         let works = self.works(view, step);
-        if alive && !step.has(self.process.present, v.node) {
+        if alive && !step.has(self.process.present, balancer.node) {
             self.forget(view, step);
         } else if works && !alive {
             self.start(view, step);
         } else if works && !worked {
             // Woken up: what its checks waited for has an answer or timed out.
             let truth = self.truth(view, step);
-            step.put(v.stalled, NodeSet::EMPTY);
+            step.put(balancer.stalled, NodeSet::EMPTY);
             for server in self.all_servers {
                 self.watch(view, server, truth, step);
             }
         }
         step.put(
-            v.works,
+            balancer.works,
             if works {
-                NodeSet::single(v.node)
+                NodeSet::single(balancer.node)
             } else {
                 NodeSet::EMPTY
             },
@@ -453,14 +454,20 @@ impl<const W: usize> Haproxy<W> {
     }
 
     fn forget(&self, view: usize, step: &mut Step<'_, W>) {
-        let v = &self.views[view];
+        let balancer = &self.views[view];
         for id in [
-            v.alive, v.believed, v.used, v.kept, v.stalled, v.held, v.tired,
+            balancer.alive,
+            balancer.believed,
+            balancer.used,
+            balancer.kept,
+            balancer.stalled,
+            balancer.held,
+            balancer.tired,
         ] {
             step.put(id, NodeSet::EMPTY);
         }
         if let Some((_, timers)) = self.queue {
-            step.cancel(timers.at(v.node));
+            step.cancel(timers.at(balancer.node));
         }
         for server in self.all_servers {
             let pair = self.pair(view, server);
@@ -473,25 +480,25 @@ impl<const W: usize> Haproxy<W> {
 
     /// Every server counts as UP, but falls at its first failure, unless `init-state` says otherwise.
     fn start(&self, view: usize, step: &mut Step<'_, W>) {
-        let v = &self.views[view];
-        step.put(v.alive, NodeSet::single(v.node));
+        let balancer = &self.views[view];
+        step.put(balancer.alive, NodeSet::single(balancer.node));
         let trusted = self.checks.first >= self.checks.rise;
         step.put(
-            v.believed,
+            balancer.believed,
             if trusted {
                 self.all_servers
             } else {
                 NodeSet::EMPTY
             },
         );
-        step.put(v.stalled, NodeSet::EMPTY);
+        step.put(balancer.stalled, NodeSet::EMPTY);
         for (index, server) in self.servers.iter().enumerate() {
             let pair = self.pair(view, *server);
             step.set_count(self.health.nth(pair), self.checks.first);
-            let share = self.checks.inter.0 / self.servers.len() as u64;
+            let spacing = self.checks.inter.0 / self.servers.len() as u64;
             step.arm(
                 self.timer(pair),
-                Delay::Fixed(Nanos(share).times(index as u64)),
+                Delay::Fixed(Nanos(spacing).times(index as u64)),
             );
         }
     }
@@ -517,12 +524,12 @@ impl<const W: usize> Haproxy<W> {
         let (mut balancers, mut serving) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let mut receiving = NodeSet::EMPTY;
         let (mut sessions, mut stuck) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        for (view, v) in self.views.iter().enumerate() {
+        for (view, balancer) in self.views.iter().enumerate() {
             if !self.works(view, step) {
                 continue;
             }
             let truth = self.seen(view, step);
-            let believed = step.get(v.believed);
+            let believed = step.get(balancer.believed);
             // An operator disables no server without another one to take its requests.
             let enabled =
                 Some(believed - step.get(self.disabled)).filter(|servers| !servers.is_empty());
@@ -532,13 +539,17 @@ impl<const W: usize> Haproxy<W> {
             } else {
                 used
             };
-            step.put(v.used, used);
-            step.put(v.kept, self.kept(step.get(v.believed), used));
-            balancers.insert(v.node);
+            step.put(balancer.used, used);
+            step.put(balancer.kept, self.kept(step.get(balancer.believed), used));
+            balancers.insert(balancer.node);
             pool |= used;
             let answered = used.intersects(truth.good);
-            if answered && !self.refusing.is_some_and(|set| step.has(set, v.node)) {
-                serving.insert(v.node);
+            if answered
+                && !self
+                    .refusing
+                    .is_some_and(|set| step.has(set, balancer.node))
+            {
+                serving.insert(balancer.node);
             }
             let all_hang = !used.is_empty() && (used - truth.silent).is_empty();
             if self.waits(view, all_hang, step) {
@@ -550,7 +561,7 @@ impl<const W: usize> Haproxy<W> {
                 failing |= used - truth.good;
             }
             self.follow_sessions(view, used, truth, step);
-            let held = step.get(v.held);
+            let held = step.get(balancer.held);
             sessions |= held;
             stuck |= held - truth.good - self.behind.only_refusing(truth, step);
         }
@@ -599,7 +610,7 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
         self.publish(step);
     }
 
-    // What the checks see may itself still be finding its initial state.
+    // The inputs of the checks may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
         self.begin(step);
     }
@@ -612,9 +623,10 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
         // Gray failures can change without a change of `Truth`.
         let mut changed =
             self.impaired.is_some() || self.refusing.or(self.behind.refusing).is_some();
-        for (view, v) in self.views.iter().enumerate() {
-            let worked = !step.get(v.works).is_empty();
-            let ended = !step.get(v.alive).is_empty() && !step.has(self.process.present, v.node);
+        for (view, balancer) in self.views.iter().enumerate() {
+            let worked = !step.get(balancer.works).is_empty();
+            let ended = !step.get(balancer.alive).is_empty()
+                && !step.has(self.process.present, balancer.node);
             let (before, now) = (self.seen(view, step), self.truth(view, step));
             if worked == self.works(view, step) && !ended && before == now {
                 continue;

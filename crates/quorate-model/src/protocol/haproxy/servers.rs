@@ -12,10 +12,10 @@ pub struct Servers<const W: usize> {
     /// Pass the check; accept it and do not answer.
     ok: OptionalSet<W>,
     hang: OptionalSet<W>,
-    /// Answer requests well, or accept and do not answer, where that is not the same.
+    /// Servers that answer requests, and that hang on them, if that differs from the check.
     good: OptionalSet<W>,
     silent: OptionalSet<W>,
-    /// Take connections, well or not.
+    /// Servers that accept connections, whatever they answer.
     accepts: OptionalSet<W>,
     /// The process behind the address that is checked.
     front: Option<ProcessSignals>,
@@ -36,7 +36,7 @@ pub struct Truth<const W: usize> {
     pub mute: NodeSet<W>,
     /// Answer requests well.
     pub good: NodeSet<W>,
-    /// Take them and do not answer.
+    /// Accept requests and do not answer.
     pub silent: NodeSet<W>,
     /// Take connections.
     pub open: NodeSet<W>,
@@ -44,7 +44,7 @@ pub struct Truth<const W: usize> {
 
 impl<const W: usize> Servers<W> {
     pub fn read(site: &Site<'_>, all: NodeSet<W>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let given = |path| OptionalSet::read(site, path, NodeSet::EMPTY);
         let front = front(site)?;
         Ok(Servers {
@@ -55,7 +55,7 @@ impl<const W: usize> Servers<W> {
             accepts: given("accepts")?,
             front,
             refusing: front.and_then(|front| blueprint.gray.refusing(front.works)),
-            connects_only: p.word("check.layer", &[("application", false), ("tcp", true)])?,
+            connects_only: params.word("check.layer", &[("application", false), ("tcp", true)])?,
         })
     }
 
@@ -87,40 +87,42 @@ impl<const W: usize> Servers<W> {
     }
 
     /// All signals that are read.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        self.sets().iter().for_each(|set| set.signals(found));
-        found.extend(self.refusing);
-        found.extend(
+    pub fn signals(&self, signals: &mut Vec<SetId>) {
+        self.sets().iter().for_each(|set| set.signals(signals));
+        signals.extend(self.refusing);
+        signals.extend(
             self.front
                 .iter()
                 .flat_map(|front| [front.works, front.active, front.frozen]),
         );
     }
 
-    /// Those that refuse new connections, and still answer on the open ones.
+    /// Servers that refuse new connections, but still answer on the open ones.
     pub fn only_refusing(&self, truth: Truth<W>, step: &Step<'_, W>) -> NodeSet<W> {
         (self.refusing.zip(self.front)).map_or(NodeSet::EMPTY, |(refusing, front)| {
             (step.get(refusing) & step.get(front.works)) - truth.vanished
         })
     }
 
-    /// `there`: those of `all` that run and are reached.
-    pub fn truth(&self, all: NodeSet<W>, there: NodeSet<W>, step: &Step<'_, W>) -> Truth<W> {
-        let vanished = all - there;
-        let there = self.refusing.map_or(there, |set| there - step.get(set));
+    /// `reachable`: the servers of `all` that run and can be reached.
+    pub fn truth(&self, all: NodeSet<W>, reachable: NodeSet<W>, step: &Step<'_, W>) -> Truth<W> {
+        let vanished = all - reachable;
+        let reachable = self
+            .refusing
+            .map_or(reachable, |set| reachable - step.get(set));
         // A process opens its port when it is ready.
         let starting = |front: ProcessSignals| step.get(front.works) - step.get(front.active);
-        let there = there - self.front.map_or(NodeSet::EMPTY, starting);
+        let reachable = reachable - self.front.map_or(NodeSet::EMPTY, starting);
         let or = |set: &OptionalSet<W>, other: NodeSet<W>| match set.is_given() {
-            true => set.value(step) & there,
+            true => set.value(step) & reachable,
             false => other,
         };
         let front = |of: fn(&ProcessSignals) -> SetId| {
             let set = self.front.as_ref().map(of);
-            set.map_or(NodeSet::EMPTY, |set| step.get(set) & there)
+            set.map_or(NodeSet::EMPTY, |set| step.get(set) & reachable)
         };
         let mute = or(&self.hang, front(|process| process.frozen));
-        let answers = (there & self.ok.value(step)) - mute;
+        let answers = (reachable & self.ok.value(step)) - mute;
         let silent = or(
             &self.silent,
             if self.good.is_given() {
@@ -155,8 +157,8 @@ fn front(site: &Site<'_>) -> Result<Option<ProcessSignals>> {
     let mut names = Vec::new();
     ok.expression.names(&mut names);
     let process = |name: &str| {
-        let found = site.processes.iter().find(|(known, _)| *known == name);
-        found.map(|(_, signals)| *signals)
+        let entry = site.processes.iter().find(|(process, _)| *process == name);
+        entry.map(|(_, signals)| *signals)
     };
     let parts = || names.iter().filter_map(|name| name.text.split_once('.'));
     let named = parts().find_map(|(before, rest)| {
@@ -176,10 +178,10 @@ impl<const W: usize> Haproxy<W> {
     /// How the servers look from a balancer now.
     pub(super) fn truth(&self, view: usize, step: &Step<'_, W>) -> Truth<W> {
         let reach = step.get(self.world.reach.at(self.views[view].node));
-        let there = self.all_servers & reach & step.get(self.world.running);
+        let reachable = self.all_servers & reach & step.get(self.world.running);
         match &self.impaired {
-            Some(net) => self.impaired_truth(net, view, there, step),
-            None => self.behind.truth(self.all_servers, there, step),
+            Some(net) => self.impaired_truth(net, view, reachable, step),
+            None => self.behind.truth(self.all_servers, reachable, step),
         }
     }
 }

@@ -7,27 +7,27 @@ use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 use crate::protocol::Site;
 use crate::scenario::error::Result;
 
-/// What ends them.
+/// The rules that close persistent connections.
 pub struct Sessions {
-    /// Does the scenario follow them at all?
+    /// Whether the scenario tracks sessions.
     pub followed: bool,
     /// `on-marked-down shutdown-sessions`.
     end_when_down: bool,
     /// `on-marked-up shutdown-backup-sessions`.
     leave_backups: bool,
-    /// An answer that does not come ends one after `timeout server`.
+    /// `timeout server`: ends a session that gets no answer.
     pub patience: Nanos,
 }
 
 impl Sessions {
     pub fn read(site: &Site<'_>) -> Result<Sessions> {
-        let p = site.parameters;
-        let word = |path, word| p.word(path, &[("", false), (word, true)]);
+        let params = site.parameters;
+        let word = |path, word| params.word(path, &[("", false), (word, true)]);
         Ok(Sessions {
-            followed: p.flag("sessions")?,
+            followed: params.flag("sessions")?,
             end_when_down: word("on_marked_down", "shutdown-sessions")?,
             leave_backups: word("on_marked_up", "shutdown-backup-sessions")?,
-            patience: p.positive_duration("timeout.server")?,
+            patience: params.positive_duration("timeout.server")?,
         })
     }
 }
@@ -51,13 +51,13 @@ impl<const W: usize> Haproxy<W> {
         if !self.sessions.followed {
             return;
         }
-        let v = &self.views[view];
-        // Whoever is thrown out connects again at once, to one that takes connections.
-        let mut held = step.get(v.held) | used & truth.open;
+        let balancer = &self.views[view];
+        // A disconnected client reconnects at once, to a server that accepts connections.
+        let mut held = step.get(balancer.held) | used & truth.open;
         // A process that has ended has closed them.
         held &= truth.open | truth.vanished | self.behind.only_refusing(truth, step);
-        held &= step.get(v.kept);
-        step.put(v.held, held);
+        held &= step.get(balancer.kept);
+        step.put(balancer.held, held);
         for server in self.all_servers {
             let Some(timer) = self.session_timer(self.pair(view, server)) else {
                 return;
