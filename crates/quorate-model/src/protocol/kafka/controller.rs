@@ -15,12 +15,12 @@ impl<const W: usize> Kafka<W> {
         if leaving.is_empty() {
             return;
         }
-        // If the whole ISR stops at once, chance decides which request arrives last.
+        // If the whole ISR stops at once, the request that arrives last is drawn at random.
         let isr = step.get(self.signals.isr);
         let mut last = isr.when(isr.is_subset(leaving));
         if last.len() > 1 {
-            let place = step.choose(&vec![1.0; last.len()]);
-            last = last.iter().skip(place).take(1).collect();
+            let index = step.choose(&vec![1.0; last.len()]);
+            last = last.iter().skip(index).take(1).collect();
         }
         step.insert_all(self.signals.fenced, leaving - isr);
         for node in (leaving - last).iter().chain(last) {
@@ -32,34 +32,34 @@ impl<const W: usize> Kafka<W> {
 
     /// Registration, heartbeats and what the controller makes of them.
     pub(super) fn follow_sessions(&self, step: &mut Step<'_, W>) {
-        let (own, s, controller) = (&self.own, &self.signals, self.controller.value(step));
-        let (ended, fenced) = (self.brokers.ended(step), step.get(s.fenced));
+        let (vars, signals, controller) = (&self.own, &self.signals, self.controller.value(step));
+        let (ended, fenced) = (self.brokers.ended(step), step.get(signals.fenced));
         let reaching = self.brokers.reaching(controller, step);
-        let unregistered = step.get(own.unregistered) | ended;
+        let unregistered = step.get(vars.unregistered) | ended;
         let joining = self.registration.admit(
             unregistered & self.brokers.live(step),
             unregistered & reaching & fenced,
             NodeSet::EMPTY,
             step,
         );
-        step.put(own.unregistered, unregistered - joining);
+        step.put(vars.unregistered, unregistered - joining);
         if self.keeps_eligible {
-            let crashed = step.get(own.crashed) | (ended - self.brokers.stopped(step));
-            step.remove_all(s.eligible, crashed & joining);
-            step.put(own.crashed, crashed - joining);
+            let crashed = step.get(vars.crashed) | (ended - self.brokers.stopped(step));
+            step.remove_all(signals.eligible, crashed & joining);
+            step.put(vars.crashed, crashed - joining);
         }
         let connected = reaching - (unregistered - joining);
-        step.put(own.connected, connected);
+        step.put(vars.connected, connected);
 
         let mut session = Delay::after(self.session.since(self.heartbeat), self.heartbeat);
-        if controller != step.get(own.controller) {
-            step.put(own.controller, controller);
-            own.session.keep(NodeSet::EMPTY, session, step);
+        if controller != step.get(vars.controller) {
+            step.put(vars.controller, controller);
+            vars.session.keep(NodeSet::EMPTY, session, step);
             session = Delay::after(self.session, SPREAD);
         }
         let missing = (self.brokers.members - fenced - connected).when(!controller.is_empty());
-        own.session.keep(missing, session, step);
-        own.heartbeat
+        vars.session.keep(missing, session, step);
+        vars.heartbeat
             .keep(fenced & connected, Delay::phase(self.heartbeat), step);
         if !controller.is_empty() {
             self.elect(step);
@@ -90,8 +90,11 @@ impl<const W: usize> Kafka<W> {
 
     /// Removes fenced brokers from the ISR, and replaces a leader among them.
     fn elect(&self, step: &mut Step<'_, W>) {
-        let s = &self.signals;
-        let (old, isr) = (step.get(s.leader), step.get(s.isr) - step.get(s.fenced));
+        let signals = &self.signals;
+        let (old, isr) = (
+            step.get(signals.leader),
+            step.get(signals.isr) - step.get(signals.fenced),
+        );
         if !isr.is_empty() || self.keeps_eligible {
             self.alter_isr(isr, step);
         }
@@ -150,30 +153,30 @@ impl<const W: usize> Kafka<W> {
     }
 
     pub(super) fn alter_isr(&self, isr: NodeSet<W>, step: &mut Step<'_, W>) {
-        let s = &self.signals;
+        let signals = &self.signals;
         if self.keeps_eligible {
-            let eligible = (step.get(s.eligible) | step.get(s.isr)) - isr;
-            step.put(s.eligible, eligible.when(isr.len() < self.min_insync));
+            let eligible = (step.get(signals.eligible) | step.get(signals.isr)) - isr;
+            step.put(signals.eligible, eligible.when(isr.len() < self.min_insync));
         }
-        step.put(s.isr, isr);
+        step.put(signals.isr, isr);
     }
 
     /// Begins a new leader epoch, of which no broker knows yet.
     fn appoint(&self, new: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (own, old) = (&self.own, step.get(self.signals.leader));
+        let (vars, old) = (&self.own, step.get(self.signals.leader));
         if new == old {
             return;
         }
-        let informed = step.get(own.informed);
+        let informed = step.get(vars.informed);
         for leader in old & informed {
-            step.put(own.same_epoch.at(leader), informed);
+            step.put(vars.same_epoch.at(leader), informed);
         }
-        step.put(own.informed, NodeSet::EMPTY);
+        step.put(vars.informed, NodeSet::EMPTY);
         step.put(self.signals.leader, new);
         step.put(
-            own.last_leader,
+            vars.last_leader,
             old.when(new.is_empty() && self.keeps_eligible),
         );
-        own.lag_time.keep(NodeSet::EMPTY, self.lag_time, step);
+        vars.lag_time.keep(NodeSet::EMPTY, self.lag_time, step);
     }
 }

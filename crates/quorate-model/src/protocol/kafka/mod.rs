@@ -83,7 +83,7 @@ pub struct Kafka<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// The leader according to the controller, even if it has failed.
         leader,
@@ -108,7 +108,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "One partition of Kafka",
     version: "3.9",
@@ -153,7 +153,8 @@ variables! {
         /// Brokers that believe that they lead, and those among them whose successor has taken over.
         believing: SetId,
         superseded: SetId,
-        /// For each of them: the ISR that it knows and, if its epoch is over, the brokers still in it.
+        /// For each such broker: the ISR that it knows and, if its epoch is over, who is still in
+        /// it.
         known_isr: Sets,
         same_epoch: Sets,
         /// Brokers that really have the leader's whole log.
@@ -167,12 +168,12 @@ variables! {
 }
 
 impl<const W: usize> Kafka<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name) = (site.parameters, site.name);
-        let lag_time = p.positive_duration("replica_lag_time_max")?;
-        let check = p.positive_duration("leader_imbalance_check_interval")?;
-        let limit = p.positive_duration("initial_broker_registration_timeout")?;
+        let (params, name) = (site.parameters, site.name);
+        let lag_time = params.positive_duration("replica_lag_time_max")?;
+        let check = params.positive_duration("leader_imbalance_check_interval")?;
+        let limit = params.positive_duration("initial_broker_registration_timeout")?;
         let brokers = Daemons::of(site, "process")?;
         let help = "add [protocol.kraft] with kind = \"kraft\", and write controller = \"kraft.committing\" here";
         Ok(Kafka {
@@ -180,20 +181,20 @@ impl<const W: usize> Kafka<W> {
             order: site.nodes.clone(),
             brokers,
             controller: OptionalSet::required(site, "controller", help)?,
-            acks_all: match p.text_if_any("acks") {
-                Some(_) => p.word("acks", &[("all", true), ("1", false)])?,
-                None => p.integer("acks", -1, 1)? == -1,
+            acks_all: match params.text_if_any("acks") {
+                Some(_) => params.word("acks", &[("all", true), ("1", false)])?,
+                None => params.integer("acks", -1, 1)? == -1,
             },
-            min_insync: p.integer("min_insync_replicas", 1, site.nodes.len() as i64)? as usize,
-            unclean: p.flag("unclean_leader_election")?,
-            keeps_eligible: p.flag("eligible_leader_replicas")?,
-            controlled_shutdown: p.flag("controlled_shutdown")?,
-            rebalance: p.flag("auto_leader_rebalance")?.then_some(check),
-            session: p.positive_duration("broker_session_timeout")?,
-            heartbeat: p.positive_duration("broker_heartbeat_interval")?,
+            min_insync: params.integer("min_insync_replicas", 1, site.nodes.len() as i64)? as usize,
+            unclean: params.flag("unclean_leader_election")?,
+            keeps_eligible: params.flag("eligible_leader_replicas")?,
+            controlled_shutdown: params.flag("controlled_shutdown")?,
+            rebalance: params.flag("auto_leader_rebalance")?.then_some(check),
+            session: params.positive_duration("broker_session_timeout")?,
+            heartbeat: params.positive_duration("broker_heartbeat_interval")?,
             lag_time: Delay::after(lag_time, Nanos(lag_time.0 / 2)),
             catch_up: site.delay("catch_up", blueprint)?,
-            lag: p.duration("lag")?,
+            lag: params.duration("lag")?,
             signals: Signals::register(name, site.members(), blueprint),
             last_writes: LastWrites::new(site.name, blueprint),
             own: Own::register(name, blueprint),
@@ -212,8 +213,8 @@ impl<const W: usize> Kafka<W> {
 
     /// Why the brokers that run take no writes.
     fn tell(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let (s, live) = (&self.signals, self.brokers.live(step));
-        let (isr, controller) = (step.get(s.isr), self.controller.value(step));
+        let (signals, live) = (&self.signals, self.brokers.live(step));
+        let (isr, controller) = (step.get(signals.isr), self.controller.value(step));
         let awaited = self.candidates(step);
         if live.is_empty() {
             None
@@ -221,13 +222,13 @@ impl<const W: usize> Kafka<W> {
             Some(Reason::keyed("kafka.no_controller", live).follows())
         } else if self.brokers.reaching(controller, step).is_empty() {
             Some(Reason::keyed("kafka.controller_unreachable", live))
-        } else if !step.get(s.leader).is_empty() {
+        } else if !step.get(signals.leader).is_empty() {
             (self.acks_all && isr.len() < self.min_insync).then(|| {
                 Reason::keyed("kafka.too_few_in_sync", isr).with([isr.len(), self.min_insync])
             })
         } else if self.unclean || awaited.intersects(step.get(self.own.connected)) {
             None
-        } else if step.get(s.eligible).is_empty() {
+        } else if step.get(signals.eligible).is_empty() {
             Some(Reason::keyed("kafka.no_clean_leader", awaited))
         } else {
             Some(Reason::keyed("kafka.no_eligible_leader", awaited))
@@ -291,18 +292,18 @@ impl<const W: usize> Automaton<W> for Kafka<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let (w, s) = (&self.own, &self.signals);
+        let (vars, signals) = (&self.own, &self.signals);
         self.last_writes.clear(step);
-        if let Some(node) = w.session.over(timer, step) {
-            step.insert(s.fenced, node);
-        } else if let Some(node) = w.heartbeat.over(timer, step) {
-            step.remove(s.fenced, node);
-        } else if let Some(node) = w.lag_time.over(timer, step) {
-            self.alter_isr(step.get(s.isr).without(node), step);
-        } else if let Some(node) = w.catch_up.over(timer, step) {
-            self.alter_isr(step.get(s.isr).with(node), step);
-        } else if let Some(node) = w.rebalance.over(timer, step) {
-            step.insert(w.passed_over, node);
+        if let Some(node) = vars.session.over(timer, step) {
+            step.insert(signals.fenced, node);
+        } else if let Some(node) = vars.heartbeat.over(timer, step) {
+            step.remove(signals.fenced, node);
+        } else if let Some(node) = vars.lag_time.over(timer, step) {
+            self.alter_isr(step.get(signals.isr).without(node), step);
+        } else if let Some(node) = vars.catch_up.over(timer, step) {
+            self.alter_isr(step.get(signals.isr).with(node), step);
+        } else if let Some(node) = vars.rebalance.over(timer, step) {
+            step.insert(vars.passed_over, node);
             self.elect_preferred(step);
         } else if let Some(node) = self.registration.expire(timer, step) {
             self.registration.exit(node, step);

@@ -14,7 +14,7 @@ use crate::scenario::error::Result;
 use quorate_core::variables;
 
 pub(super) struct Producer {
-    /// Does anything depend on its signals?
+    /// Whether anything depends on its signals.
     pub is_read: bool,
     request: Nanos,
     connect: Nanos,
@@ -25,7 +25,7 @@ pub(super) struct Producer {
 
 variables! {
     struct Own {
-        /// The broker to which it sends; the same, once a request to it has timed out.
+        /// The broker to which it sends; `timed_out` has it once a request has timed out.
         target: SetId,
         timed_out: SetId,
         request: Waits,
@@ -36,14 +36,14 @@ variables! {
 
 impl Producer {
     pub fn new<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let request = p.positive_duration("request_timeout")?;
+        let params = site.parameters;
+        let request = params.positive_duration("request_timeout")?;
         Ok(Producer {
             is_read: true,
             request,
-            connect: p.positive_duration("socket_connection_setup_timeout")?,
-            max_age: p.positive_duration("metadata_max_age")?,
-            delivery: p.positive_duration("delivery_timeout")?.max(request),
+            connect: params.positive_duration("socket_connection_setup_timeout")?,
+            max_age: params.positive_duration("metadata_max_age")?,
+            delivery: params.positive_duration("delivery_timeout")?.max(request),
             own: Own::register(site.name, blueprint),
         })
     }
@@ -56,16 +56,16 @@ impl<const W: usize> Kafka<W> {
     }
 
     fn refresh_metadata(&self, step: &mut Step<'_, W>) {
-        let own = &self.producer.own;
-        let other = self.advertised(step) - step.get(own.target);
+        let vars = &self.producer.own;
+        let other = self.advertised(step) - step.get(vars.target);
         if !other.is_empty() {
-            step.put(own.target, other);
+            step.put(vars.target, other);
         }
     }
 
     /// `stalled` are the leaders that hold requests without acknowledging them.
     pub(super) fn produce(&self, stalled: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (producer, own, s) = (&self.producer, &self.producer.own, &self.signals);
+        let (producer, vars, signals) = (&self.producer, &self.producer.own, &self.signals);
         if !producer.is_read {
             return;
         }
@@ -73,15 +73,15 @@ impl<const W: usize> Kafka<W> {
         let clients = step.get(world.clients);
         let responsive = step.get(world.running) - step.get(process.frozen);
         let silent = self.brokers.members - (clients & (responsive | self.brokers.stopped(step)));
-        let stale = step.get(s.stale) - silent;
-        if !step.get(own.target).intersects(silent | stalled | stale) {
+        let stale = step.get(signals.stale) - silent;
+        if !step.get(vars.target).intersects(silent | stalled | stale) {
             self.refresh_metadata(step);
         }
-        let target = step.get(own.target);
+        let target = step.get(vars.target);
         let unanswered = target & (silent | stalled);
-        step.retain(own.timed_out, unanswered);
-        let timed_out = step.get(own.timed_out);
-        own.request
+        step.retain(vars.timed_out, unanswered);
+        let timed_out = step.get(vars.timed_out);
+        vars.request
             .keep(unanswered - timed_out, Delay::Fixed(producer.request), step);
         let period = if target.intersects(stale) {
             producer.max_age
@@ -92,26 +92,26 @@ impl<const W: usize> Kafka<W> {
         };
         let is_outdated = !self.advertised(step).is_subset(target);
         let misled = (timed_out | (target & stale)).when(is_outdated);
-        own.metadata.keep(misled, Delay::phase(period), step);
+        vars.metadata.keep(misled, Delay::phase(period), step);
 
-        let producing = target & step.get(s.writable) & clients;
-        step.put(s.producing, producing);
+        let producing = target & step.get(signals.writable) & clients;
+        step.put(signals.producing, producing);
         if !producing.is_empty() {
-            step.put(s.delivering, producing);
+            step.put(signals.delivering, producing);
         }
-        let buffering = step.get(s.delivering) - producing;
-        own.delivery
+        let buffering = step.get(signals.delivering) - producing;
+        vars.delivery
             .keep(buffering, Delay::Fixed(producer.delivery), step);
     }
 
     pub(super) fn producer_times_out(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let own = &self.producer.own;
-        if let Some(node) = own.request.over(timer, step) {
-            step.insert(own.timed_out, node);
+        let vars = &self.producer.own;
+        if let Some(node) = vars.request.over(timer, step) {
+            step.insert(vars.timed_out, node);
             self.refresh_metadata(step);
-        } else if own.metadata.over(timer, step).is_some() {
+        } else if vars.metadata.over(timer, step).is_some() {
             self.refresh_metadata(step);
-        } else if let Some(node) = own.delivery.over(timer, step) {
+        } else if let Some(node) = vars.delivery.over(timer, step) {
             step.remove(self.signals.delivering, node);
         }
     }

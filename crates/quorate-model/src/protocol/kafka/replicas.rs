@@ -7,27 +7,27 @@ use crate::automaton::{Delay, Flow, Nanos, Node, NodeSet, Replication, SetId, St
 const FETCH_WAIT: Nanos = Nanos(500_000_000);
 
 impl<const W: usize> Kafka<W> {
-    /// These brokers receive the controller's metadata; those whose process has ended forget theirs.
+    /// Delivers the controller's metadata to `hearing`. Brokers that have ended forget theirs.
     pub(super) fn inform(&self, hearing: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (own, ended) = (&self.own, self.brokers.ended(step));
-        let before = step.get(own.believing);
+        let (vars, ended) = (&self.own, self.brokers.ended(step));
+        let before = step.get(vars.believing);
         let unaware = before - hearing - ended;
         for node in unaware {
-            step.remove_all(own.same_epoch.at(node), hearing | ended);
+            step.remove_all(vars.same_epoch.at(node), hearing | ended);
         }
         let leader = step.get(self.signals.leader) & hearing;
         for node in (before - unaware) | leader {
             let isr = step.get(self.signals.isr).when(leader.contains(node));
-            step.put(own.known_isr.at(node), isr);
-            step.put(own.same_epoch.at(node), NodeSet::EMPTY);
+            step.put(vars.known_isr.at(node), isr);
+            step.put(vars.same_epoch.at(node), NodeSet::EMPTY);
         }
         if leader.is_empty() {
-            step.retain(own.superseded, unaware);
+            step.retain(vars.superseded, unaware);
         } else {
-            step.put(own.superseded, unaware);
+            step.put(vars.superseded, unaware);
         }
-        step.put(own.believing, unaware | leader);
-        step.put(own.informed, (step.get(own.informed) - ended) | hearing);
+        step.put(vars.believing, unaware | leader);
+        step.put(vars.informed, (step.get(vars.informed) - ended) | hearing);
     }
 
     /// The brokers that fetch from one that believes that it leads, itself included.
@@ -42,16 +42,16 @@ impl<const W: usize> Kafka<W> {
 
     /// Publishes who serves clients. Returns the leaders that accept writes and cannot acknowledge them.
     pub(super) fn replicate(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
-        let (own, s) = (&self.own, &self.signals);
-        let acting = step.get(own.believing) & self.brokers.live(step);
-        let leader = acting - step.get(own.superseded);
+        let (vars, signals) = (&self.own, &self.signals);
+        let acting = step.get(vars.believing) & self.brokers.live(step);
+        let leader = acting - step.get(vars.superseded);
         let (mut acknowledging, mut stalled) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let (mut lagging, mut joining) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        let stopped = step.get(s.readable) & self.brokers.stopped(step);
-        self.last_writes.record(stopped, step.get(own.level), step);
-        let mut level = step.get(own.level) - self.brokers.ended(step);
+        let stopped = step.get(signals.readable) & self.brokers.stopped(step);
+        self.last_writes.record(stopped, step.get(vars.level), step);
+        let mut level = step.get(vars.level) - self.brokers.ended(step);
         for node in acting {
-            let (isr, fetching) = (step.get(own.known_isr.at(node)), self.fetching(node, step));
+            let (isr, fetching) = (step.get(vars.known_isr.at(node)), self.fetching(node, step));
             let accepts = !self.acks_all || isr.len() >= self.min_insync;
             if accepts && self.acks_all && !isr.is_subset(fetching) {
                 stalled.insert(node);
@@ -62,42 +62,47 @@ impl<const W: usize> Kafka<W> {
                 level = (level & fetching) | level.when(!accepts) | (isr & fetching);
             }
             // Only the controller changes the ISR, at the leader's request.
-            if step.has(own.connected, node) {
-                (lagging, joining) = (isr - fetching, fetching - isr - step.get(s.fenced));
+            if step.has(vars.connected, node) {
+                (lagging, joining) = (isr - fetching, fetching - isr - step.get(signals.fenced));
             }
         }
-        own.lag_time.keep(lagging, self.lag_time, step);
+        vars.lag_time.keep(lagging, self.lag_time, step);
         let catch_up = |node, _: &Step<'_, W>| match level.contains(node) {
             true => Delay::phase(FETCH_WAIT),
             false => self.catch_up,
         };
-        own.catch_up.keep_each(joining, &catch_up, step);
-        step.put(own.level, level);
-        step.put(s.readable, leader);
-        step.put(s.writable, acknowledging & leader);
-        step.put(s.stale, acknowledging - leader);
+        vars.catch_up.keep_each(joining, &catch_up, step);
+        step.put(vars.level, level);
+        step.put(signals.readable, leader);
+        step.put(signals.writable, acknowledging & leader);
+        step.put(signals.stale, acknowledging - leader);
         stalled
     }
 }
 
 impl<const W: usize> Replication<W> for Kafka<W> {
     fn watched(&self) -> Vec<SetId> {
-        let s = &self.signals;
-        vec![s.readable, s.writable, s.stale, self.own.level]
+        let signals = &self.signals;
+        vec![
+            signals.readable,
+            signals.writable,
+            signals.stale,
+            self.own.level,
+        ]
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
-        let (s, level) = (&self.signals, state.set(self.own.level));
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
+        let (signals, level) = (&self.signals, state.set(self.own.level));
         let running = state.set(self.brokers.process.works);
-        found.extend(self.last_writes.flows(running, state));
-        for leader in state.set(s.readable) {
-            found.push(Flow {
+        flows.extend(self.last_writes.flows(running, state));
+        for leader in state.set(signals.readable) {
+            flows.push(Flow {
                 synchronous: level.when(self.acks_all).with(leader),
-                ..Flow::of(leader, level, state.set(s.writable))
+                ..Flow::of(leader, level, state.set(signals.writable))
             });
         }
-        for deposed in state.set(s.stale) {
-            found.push(Flow {
+        for deposed in state.set(signals.stale) {
+            flows.push(Flow {
                 is_stale: true,
                 ..Flow::of(deposed, NodeSet::EMPTY, self.brokers.members)
             });
