@@ -22,14 +22,14 @@ pub struct Caches {
     /// Holders of the address that get its packets: what services mean by the address.
     pub reached: SetId,
     state: Cached,
-    /// Until they ask again, or are told.
+    /// The time until the caches expire or are refreshed.
     stale: Delay,
     is_refreshed: bool,
 }
 
 variables! {
     struct Cached {
-        /// The machine that they name, plus one; 0: they ask.
+        /// The index of the cached node, plus one; 0 if the caches are empty.
         named: Counter,
         expiry: Timer = "arp_cache",
     }
@@ -42,8 +42,8 @@ impl Caches {
         address: SetId,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Caches> {
-        let p = site.parameters;
-        let refresh = p.duration("garp_master_refresh")?;
+        let params = site.parameters;
+        let refresh = params.duration("garp_master_refresh")?;
         let cache = site.delay("arp_cache", blueprint)?;
         Ok(Caches {
             reached: blueprint.for_clients(address),

@@ -1,4 +1,4 @@
-//! Who holds the address: silence, skew, take-over, and holders that meet.
+//! The VRRP election: master-down timers, skew, takeover, and conflicts between masters.
 
 use super::Keepalived;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
@@ -52,14 +52,14 @@ impl<const W: usize> Keepalived<W> {
         if self.settings.preempt_delay[i].0 == 0 {
             return (!lower).then_some(best);
         }
-        let patience = self.timers.patience.at(backup);
+        let preempt_timer = self.timers.patience.at(backup);
         if !lower {
-            step.cancel(patience);
+            step.cancel(preempt_timer);
             step.remove(self.own.impatient, backup);
         } else if step.has(self.own.impatient, backup) {
             return None;
-        } else if !step.is_armed(patience) {
-            step.arm(patience, Delay::Fixed(self.settings.preempt_delay[i]));
+        } else if !step.is_armed(preempt_timer) {
+            step.arm(preempt_timer, Delay::Fixed(self.settings.preempt_delay[i]));
         }
         Some(best)
     }
@@ -111,27 +111,27 @@ impl<const W: usize> Keepalived<W> {
     /// Backups whose timer was set by an advertisement of this holder.
     fn timed_by(&self, holder: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let mark = u64::from(holder.0) + 1;
-        let runs = |b: &Node| {
-            step.count(self.own.heard.at(*b)) == mark
-                && (step.has(self.own.awaiting_missed_advertisement, *b)
-                    || step.is_armed(self.timers.wait.at(*b))
-                    || step.is_armed(self.timers.skew.at(*b)))
+        let runs = |backup: &Node| {
+            step.count(self.own.heard.at(*backup)) == mark
+                && (step.has(self.own.awaiting_missed_advertisement, *backup)
+                    || step.is_armed(self.timers.wait.at(*backup))
+                    || step.is_armed(self.timers.skew.at(*backup)))
         };
         step.get(self.signals.backup).iter().filter(runs).collect()
     }
 
-    /// An advertisement of a holder is due, whether it comes or not. The rhythm is
-    /// played on while any timer depends on it: a backup that stops to accept the
-    /// holder now, and one that did so a moment ago, heard the same rhythm.
+    /// Handles the due time of a holder's advertisement, whether or not it arrives. The schedule is
+    /// simulated while any timer depends on it, so that backups which lose the holder at different
+    /// times share the same offset.
     pub(super) fn beats(&self, holder: Node, step: &mut Step<'_, W>) {
         let timed = self.timed_by(holder, step);
-        let mourners = timed & step.get(self.own.awaiting_missed_advertisement);
+        let waiting = timed & step.get(self.own.awaiting_missed_advertisement);
         step.put(
             self.own.awaiting_missed_advertisement,
-            step.get(self.own.awaiting_missed_advertisement) - mourners,
+            step.get(self.own.awaiting_missed_advertisement) - waiting,
         );
         let rest = self.settings.down - self.settings.advert_int;
-        for backup in mourners {
+        for backup in waiting {
             step.arm(self.timers.wait.at(backup), Delay::Fixed(rest));
         }
         if !timed.is_empty() {
@@ -171,13 +171,13 @@ impl<const W: usize> Keepalived<W> {
         self.become_master(backup, step);
     }
 
-    /// A backup becomes holder and says so at once.
+    /// A backup becomes holder and advertises at once.
     fn become_master(&self, node: Node, step: &mut Step<'_, W>) {
         let rivals =
             step.get(self.signals.master) & self.live(step) & step.get(self.world.reach.at(node));
-        let own = self.rank(node, step);
+        let rank = self.rank(node, step);
         self.drop_roles_but_memory(node, step);
-        if rivals.iter().any(|rival| self.rank(rival, step) > own) {
+        if rivals.iter().any(|rival| self.rank(rival, step) > rank) {
             // A better one answers at once.
             step.insert(self.signals.backup, node);
             return;
@@ -195,7 +195,7 @@ impl<const W: usize> Keepalived<W> {
         step.insert(self.signals.backup, node);
     }
 
-    /// A holder goes and says so: the backups that hear it wait for their skew only.
+    /// A holder leaves with priority 0: the backups that hear it wait for their skew only.
     pub(super) fn leave(&self, node: Node, step: &mut Step<'_, W>) {
         if !step.has(self.signals.master, node) {
             return;
@@ -214,9 +214,9 @@ impl<const W: usize> Keepalived<W> {
     /// Two holders that can hear each other will do so at the next
     /// advertisement of either.
     fn notice_rivals(&self, holder: Node, speaking: NodeSet<W>, step: &mut Step<'_, W>) {
-        let own = self.rank(holder, step);
+        let rank = self.rank(holder, step);
         let heard = (speaking & step.get(self.world.reach.at(holder))).without(holder);
-        let lower = heard.iter().find(|rival| self.rank(*rival, step) < own);
+        let lower = heard.iter().find(|rival| self.rank(*rival, step) < rank);
         let meet = self.timers.meet.at(holder);
         match lower {
             None => step.cancel(meet),
@@ -276,10 +276,10 @@ impl<const W: usize> Keepalived<W> {
             return;
         }
         let heard = speaking & step.get(self.world.reach.at(holder));
-        let own = self.rank(holder, step);
+        let rank = self.rank(holder, step);
         let mut hears = false;
         for rival in heard {
-            if self.rank(rival, step) < own {
+            if self.rank(rival, step) < rank {
                 hears |= !step.has(self.own.unheard, rival);
                 self.step_down(rival, step);
             }
@@ -303,13 +303,13 @@ impl<const W: usize> Keepalived<W> {
 
     fn drop_roles_but_memory(&self, node: Node, step: &mut Step<'_, W>) {
         self.stop_timers(node, step);
-        let own = &self.own;
+        let vars = &self.own;
         for id in [
             self.signals.master,
             self.signals.backup,
-            own.impatient,
-            own.unheard,
-            own.notified,
+            vars.impatient,
+            vars.unheard,
+            vars.notified,
         ] {
             step.remove(id, node);
         }

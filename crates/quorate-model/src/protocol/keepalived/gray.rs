@@ -27,7 +27,7 @@ pub(super) struct Impaired<const W: usize> {
 variables! {
     /// Holders that do not hear a better holder.
     struct Rivals {
-        /// Those that the better one has heard.
+        /// Holders that the better one has heard.
         noticed: SetId,
         /// The others, until their next advertisement.
         advertisement: Waits,

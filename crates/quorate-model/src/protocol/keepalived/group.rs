@@ -7,14 +7,14 @@ use super::Keepalived;
 use crate::automaton::{Node, Step};
 
 impl<const W: usize> Keepalived<W> {
-    /// What the daemon hears of at once: a dead process, or another instance in FAULT.
+    /// Whether a dead tracked process or another instance of the group forces FAULT at once.
     pub(super) fn is_barred(&self, node: Node, step: &Step<'_, W>) -> bool {
         let processes = self.tracked.needed(step);
         processes.is_some_and(|needed| !needed.contains(node))
             || self.group.is_given() && !self.group.value(step).contains(node)
     }
 
-    /// Tells the others where nothing of its own keeps this instance in FAULT.
+    /// Publishes the nodes on which this instance has no fault of its own.
     pub(super) fn tell_group(&self, step: &mut Step<'_, W>) {
         let mut sound = step.get(self.world.carrier) & self.members;
         if let Some(script) = self.script.as_ref().filter(|script| script.weightless) {

@@ -39,7 +39,7 @@
 //!
 //! How time is kept without a clock: a backup that hears an accepted holder runs
 //! no timer. When it stops to hear or to accept the holder, the holder's rhythm is
-//! played: its next advertisement is due after U(0,a), and the backup's timer ends
+//! simulated: its next advertisement is due after U(0,a), and the backup's timer ends
 //! 2a and its skew later. All backups of one holder share that rhythm as long as
 //! any of them depends on it, whether they lose it together or one by one. Own full
 //! timers are a wait of 3a, then the skew, so that a change of priority in between
@@ -104,7 +104,7 @@ pub struct Keepalived<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name, besides the address.
+    /// The signals that scenarios can use, besides the address.
     struct Signals {
         /// Nodes whose daemon is in the MASTER state, even if it hangs.
         master,
@@ -122,7 +122,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Keepalived",
     version: "2.2.7",
@@ -151,7 +151,7 @@ variables! {
     struct Own {
         /// Daemons that have not reached their first state yet.
         starting: SetId,
-        /// Of these, the ones that have removed left-over addresses.
+        /// Starting daemons that have removed left-over addresses.
         flushed: SetId,
         /// Backups that hear a holder whose advertisements they accept.
         held: SetId,
@@ -192,7 +192,7 @@ variables! {
 }
 
 variables! {
-    /// What the world looked like last time.
+    /// The inputs at the last reaction.
     struct Seen {
         works: SetId,
         up: SetId,
@@ -202,14 +202,14 @@ variables! {
         hang: SetId,
         tracked: SetId,
         group: SetId,
-        /// Machines that were up and did not run.
+        /// Nodes that were frozen.
         stood: SetId,
         reach: Sets,
     }
 }
 
 impl<const W: usize> Keepalived<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let members = site.members();
         let settings = Settings::read(site, blueprint)?;
@@ -248,7 +248,7 @@ impl<const W: usize> Keepalived<W> {
         })
     }
 
-    /// Daemons that hear and speak.
+    /// Daemons that send and receive advertisements.
     #[inline]
     fn live(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.process.works) & self.members
@@ -270,15 +270,15 @@ impl<const W: usize> Keepalived<W> {
             step.put(script.failing, failed);
         }
         self.tell_group(step);
-        let able = live & step.get(self.signals.sound) & self.group.value(step);
-        let best = able.iter().max_by_key(|node| self.rank(*node, step));
+        let eligible = live & step.get(self.signals.sound) & self.group.value(step);
+        let best = eligible.iter().max_by_key(|node| self.rank(*node, step));
         let holder = best.map_or(NodeSet::EMPTY, NodeSet::single);
         step.put(self.address, holder);
         step.put(self.signals.master, holder);
-        step.put(self.signals.backup, able - holder);
-        step.put(self.own.held, able - holder);
-        step.put(self.signals.fault, live - able);
-        for backup in able - holder {
+        step.put(self.signals.backup, eligible - holder);
+        step.put(self.own.held, eligible - holder);
+        step.put(self.signals.fault, live - eligible);
+        for backup in eligible - holder {
             step.set_count(
                 self.own.heard.at(backup),
                 best.map_or(0, |node| u64::from(node.0) + 1),
@@ -289,7 +289,7 @@ impl<const W: usize> Keepalived<W> {
         self.remember(step);
     }
 
-    /// Has anything changed that this automaton reads? Most calls end here.
+    /// Whether any input has changed since the last reaction. Most reactions end here.
     fn anything_new(&self, step: &Step<'_, W>) -> bool {
         let same = |now: NodeSet<W>, seen: SetId| now & self.members == step.get(seen);
         let same_checks = self.script.as_ref().is_none_or(|script| {
@@ -339,15 +339,15 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    /// Daemons that have ended, started or woken up since the last look.
+    /// Handles daemons that have ended, started or thawed since the last reaction.
     fn follow_daemons(&self, step: &mut Step<'_, W>) {
         let (works, seen) = (self.live(step), step.get(self.seen.works));
         let up = step.get(self.world.up);
-        let known = self.known(step);
-        for node in known - works {
+        let daemons = self.known(step);
+        for node in daemons - works {
             // systemd sends SIGCONT after SIGTERM, so a frozen daemon leaves as well.
-            let heeds = seen.contains(node) || step.has(self.world.running, node);
-            if heeds && step.has(self.process.stopped, node) {
+            let gets_sigterm = seen.contains(node) || step.has(self.world.running, node);
+            if gets_sigterm && step.has(self.process.stopped, node) {
                 self.leave(node, step);
                 self.forget(node, false, step);
             } else if !step.has(self.process.present, node) {
@@ -357,7 +357,7 @@ impl<const W: usize> Keepalived<W> {
         }
         step.put(self.address, step.get(self.address) & up);
         for node in works - seen {
-            if known.contains(node) {
+            if daemons.contains(node) {
                 self.thaw(node, step);
             } else {
                 step.insert(self.own.starting, node);
@@ -424,9 +424,9 @@ impl<const W: usize> Keepalived<W> {
         step.remove(self.own.starting, node);
         step.remove(self.own.flushed, node);
         self.first_check(node, step);
-        let able = step.has(self.world.carrier, node) && !self.script_forbids(node, step);
+        let eligible = step.has(self.world.carrier, node) && !self.script_forbids(node, step);
         step.insert(
-            if able {
+            if eligible {
                 self.signals.backup
             } else {
                 self.signals.fault
@@ -565,7 +565,7 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
         self.lay_out(step);
     }
 
-    // What the script sees may itself still be finding its initial state.
+    // The inputs of the script may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
         self.lay_out(step);
     }

@@ -32,12 +32,12 @@ impl<const W: usize> TrackedProcess<W> {
         }
     }
 
-    /// The nodes that may take part, where dead processes keep others from it.
+    /// The nodes that may take part, if a dead process means FAULT.
     pub fn needed(&self, step: &Step<'_, W>) -> Option<NodeSet<W>> {
         (self.ok.is_given() && self.weight == 0).then(|| self.ok.value(step))
     }
 
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        self.ok.signals(found);
+    pub fn signals(&self, signals: &mut Vec<SetId>) {
+        self.ok.signals(signals);
     }
 }

@@ -1,4 +1,4 @@
-//! Why the address is nowhere, or where it does no good, in words.
+//! Explains why no node, or a useless one, holds the address.
 
 use super::Keepalived;
 use crate::automaton::{NodeSet, Reason, Step};
@@ -36,9 +36,9 @@ impl<const W: usize> Keepalived<W> {
         let holder = (step.get(self.address) & failing & live).first()?;
         let better = (step.get(self.signals.backup) & live) - failing;
         let best = better.iter().map(|node| self.priority(node, step)).max()?;
-        let own = self.priority(holder, step);
-        let numbers = [usize::from(own), usize::from(best)];
-        let key = match own >= best {
+        let priority = self.priority(holder, step);
+        let numbers = [usize::from(priority), usize::from(best)];
+        let key = match priority >= best {
             true => "keepalived.priority_still_highest",
             false
                 if better

@@ -14,7 +14,7 @@
 //! never becomes FAULT, and with `nopreempt` nothing moves at all (M 3n). Without
 //! a weight a failure is FAULT, and a holder takes its leave (M 3w).
 //!
-//! Runs are only played while the belief differs from the truth or results in a
+//! Runs are only simulated while the belief differs from the truth or results in a
 //! row are being counted; the phase of the first run is then unknown, U(0,
 //! interval). A run that hangs when its cause goes away is read at its time-out.
 //! A daemon that was frozen starts a new phase. The time that a run takes when
@@ -74,16 +74,16 @@ impl<const W: usize> Script<W> {
         blueprint: &mut Blueprint<W>,
         members: NodeSet<W>,
     ) -> Result<Option<Self>> {
-        let p = site.parameters;
+        let params = site.parameters;
         let name = site.name;
-        let interval = p.positive_duration("track_script.interval")?;
-        let timeout = match p.text("track_script.timeout") {
+        let interval = params.positive_duration("track_script.interval")?;
+        let timeout = match params.text("track_script.timeout") {
             Ok(text) if text.trim().is_empty() => interval,
-            _ => p.positive_duration("track_script.timeout")?,
+            _ => params.positive_duration("track_script.timeout")?,
         };
-        let skips = p.word("track_script.overlap", &[("run", false), ("skip", true)])?;
+        let skips = params.word("track_script.overlap", &[("run", false), ("skip", true)])?;
         if timeout > interval && !skips {
-            return Err(p
+            return Err(params
                 .error(
                     "track_script.timeout",
                     "a timeout longer than `interval` is not modelled",
@@ -91,15 +91,15 @@ impl<const W: usize> Script<W> {
                 .help("omit it, so that it equals the interval, or write release = \"2.3.3\""));
         }
         let (fall, rise) = (
-            p.integer("track_script.fall", 1, 1000)?,
-            p.integer("track_script.rise", 1, 1000)?,
+            params.integer("track_script.fall", 1, 1000)?,
+            params.integer("track_script.rise", 1, 1000)?,
         );
-        let weight = p.integer("track_script.weight", -253, 253)?;
-        let hang_text = p.set("track_script.hang")?;
+        let weight = params.integer("track_script.weight", -253, 253)?;
+        let hang_text = params.set("track_script.hang")?;
         let failing = blueprint.signal(&format!("{name}.demoted"), members);
-        let Some(ok_text) = p.set("track_script.ok")? else {
+        let Some(ok_text) = params.set("track_script.ok")? else {
             if hang_text.is_some() {
-                return Err(p
+                return Err(params
                     .error(
                         "track_script.hang",
                         "a script that can hang needs `track_script.ok`",
@@ -136,9 +136,9 @@ impl<const W: usize> Script<W> {
         Ok(())
     }
 
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        self.ok.signals(found);
-        self.hang.signals(found);
+    pub fn signals(&self, signals: &mut Vec<SetId>) {
+        self.ok.signals(signals);
+        self.hang.signals(signals);
     }
 
     pub fn hanging(&self, step: &Step<'_, W>) -> NodeSet<W> {
@@ -159,7 +159,7 @@ impl<const W: usize> Script<W> {
         }
     }
 
-    /// Does another run have to be played?
+    /// Whether another run has to be simulated.
     fn undecided(&self, node: Node, step: &Step<'_, W>) -> bool {
         let passes = self.outcome(node, step) == Outcome::Pass;
         passes == step.has(self.failing, node) || step.count(self.runs.contrary.at(node)) > 0
@@ -196,7 +196,7 @@ impl<const W: usize> Script<W> {
 }
 
 impl<const W: usize> Keepalived<W> {
-    /// Without weight: does the script keep the node from taking part?
+    /// Whether a failed check without weight keeps the node in FAULT.
     pub(super) fn script_forbids(&self, node: Node, step: &Step<'_, W>) -> bool {
         self.is_barred(node, step)
             || self.script.as_ref().is_some_and(|script| {
@@ -219,7 +219,7 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    /// Plays the runs of each node whose daemon does not believe what is true.
+    /// Schedules runs on each node whose daemon's belief differs from the truth.
     pub(super) fn watch_checks(&self, step: &mut Step<'_, W>) {
         let Some(script) = &self.script else { return };
         for node in self.live(step) & (self.known(step) - step.get(self.own.starting)) {

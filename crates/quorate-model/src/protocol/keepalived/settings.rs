@@ -21,7 +21,7 @@ pub struct Settings {
     base: Vec<i64>,
     passing: i64,
     failing: i64,
-    /// The place among the members, which decides between equal priorities.
+    /// The index among the members, which decides between equal priorities.
     pub place: Vec<u16>,
     pub nopreempt: Vec<bool>,
     /// Zero where there is none.
@@ -46,26 +46,26 @@ pub enum Version {
 
 impl Settings {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Settings> {
-        let p = site.parameters;
-        let version = p.integer("version", 2, 3)?;
-        let advert_int = p.positive_duration("advert_int")?;
+        let params = site.parameters;
+        let version = params.integer("version", 2, 3)?;
+        let advert_int = params.positive_duration("advert_int")?;
         if version == 2 && !advert_int.0.is_multiple_of(Nanos::SECOND.0) {
-            return Err(p
+            return Err(params
                 .error(
                     "advert_int",
                     "VRRP version 2 needs an interval in whole seconds",
                 )
                 .help("use version = 3 for shorter intervals"));
         }
-        let adverts = p.integer("down_timer_adverts", 1, 100)? as u64;
+        let adverts = params.integer("down_timer_adverts", 1, 100)? as u64;
         let base = priorities(site, blueprint)?;
-        let weight = p.integer("track_script.weight", -253, 253)?;
+        let weight = params.integer("track_script.weight", -253, 253)?;
         let mut place = vec![0; blueprint.nodes()];
         for (index, node) in site.nodes.iter().enumerate() {
             place[node.index()] = index as u16;
         }
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         let (nopreempt, preempt_delay) = preemption(site, place.len())?;
         Ok(Settings {
@@ -83,7 +83,7 @@ impl Settings {
             nopreempt,
             preempt_delay,
             take: delay("overhead.take")?,
-            notify: match p.text("notify") {
+            notify: match params.text("notify") {
                 Ok("") => None,
                 _ => Some(delay("notify")?),
             },
@@ -131,10 +131,10 @@ fn strangers<const W: usize>(advert_int: Nanos, blueprint: &mut Blueprint<W>) ->
 /// `nopreempt` and `preempt_delay` hold only where the initial state is BACKUP.
 fn preemption(site: &Site<'_>, nodes: usize) -> Result<(Vec<bool>, Vec<Nanos>)> {
     const STATES: [(&str, bool); 2] = [("MASTER", true), ("BACKUP", false)];
-    let p = site.parameters;
-    let first = p.word("state.first", &STATES)?;
-    let others = p.word("state.others", &STATES)?;
-    let (flag, delay) = (p.flag("nopreempt")?, p.duration("preempt_delay")?);
+    let params = site.parameters;
+    let first = params.word("state.first", &STATES)?;
+    let others = params.word("state.others", &STATES)?;
+    let (flag, delay) = (params.flag("nopreempt")?, params.duration("preempt_delay")?);
     let (mut nopreempt, mut preempt_delay) = (vec![false; nodes], vec![Nanos::ZERO; nodes]);
     for (index, node) in site.nodes.iter().enumerate() {
         let state_master = if index == 0 { first } else { others };
@@ -149,72 +149,76 @@ fn preemption(site: &Site<'_>, nodes: usize) -> Result<(Vec<bool>, Vec<Nanos>)> 
 /// Base priorities by node index: a list in the order of the members, a first
 /// value with a step, or a table by node name.
 fn priorities<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Vec<i64>> {
-    let p = site.parameters;
-    let item = p.item("priority");
-    let mut found = vec![*PRIORITIES.start(); blueprint.nodes()];
-    let one = |item: &Item| reader::integer(item, *PRIORITIES.start(), *PRIORITIES.end());
+    let params = site.parameters;
+    let item = params.item("priority");
+    let mut priorities = vec![*PRIORITIES.start(); blueprint.nodes()];
+    let parse = |item: &Item| reader::integer(item, *PRIORITIES.start(), *PRIORITIES.end());
     match &item.value {
         Value::Array(list) => {
             if list.len() != site.nodes.len() {
                 let message = format!("{} priorities for {} members", list.len(), site.nodes.len());
-                return Err(p.error("priority", message));
+                return Err(params.error("priority", message));
             }
             for (node, item) in site.nodes.iter().zip(list) {
-                found[node.index()] = one(item)?;
+                priorities[node.index()] = parse(item)?;
             }
         }
         Value::Table(table) if table.get("first").is_some() => {
-            let r = reader::Reader::new(item, "`priority`")?;
-            let first = one(r.required("first")?)?;
-            let step = r.integer_if_any("step", -254, 254)?.unwrap_or(0);
-            r.finish()?;
+            let fields = reader::Reader::new(item, "`priority`")?;
+            let first = parse(fields.required("first")?)?;
+            let step = fields.integer_if_any("step", -254, 254)?.unwrap_or(0);
+            fields.finish()?;
             for (index, node) in site.nodes.iter().enumerate() {
                 let priority = first + step * index as i64;
                 if !PRIORITIES.contains(&priority) {
                     let name = blueprint.node_name(*node);
                     let message = format!("the priority of `{name}` would be {priority}");
-                    return Err(p
+                    return Err(params
                         .error("priority", message)
                         .help("priorities must be between 1 and 254"));
                 }
-                found[node.index()] = priority;
+                priorities[node.index()] = priority;
             }
         }
         Value::Table(table) => {
             for node in &site.nodes {
                 let name = blueprint.node_name(*node);
                 let Some(item) = table.get(name) else {
-                    return Err(p.error("priority", format!("`{name}` has no priority")));
+                    return Err(params.error("priority", format!("`{name}` has no priority")));
                 };
-                found[node.index()] = one(item)?;
+                priorities[node.index()] = parse(item)?;
             }
-            let known = |name: &str| site.nodes.iter().any(|n| blueprint.node_name(*n) == name);
-            if let Some(entry) = table.entries.iter().find(|entry| !known(&entry.key)) {
-                let members = site.nodes.iter().map(|n| blueprint.node_name(*n));
+            let is_member = |name: &str| {
+                site.nodes
+                    .iter()
+                    .any(|node| blueprint.node_name(*node) == name)
+            };
+            if let Some(entry) = table.entries.iter().find(|entry| !is_member(&entry.key)) {
+                let members = site.nodes.iter().map(|node| blueprint.node_name(*node));
                 let message = format!("`{}` is not a member of `{}`", entry.key, site.name);
                 return Err(ScenarioError::at(&entry.key_origin, message, "here")
                     .maybe_help(suggestion(&entry.key, members)));
             }
         }
         _ => {
-            return Err(p
+            return Err(params
                 .error("priority", "priorities must be a list or a table")
                 .help("write [100, 99, 98, 97] or { first = 100, step = -1 }"));
         }
     }
-    Ok(found)
+    Ok(priorities)
 }
 
 /// The name of the signal of the address: a plain name that nobody else has.
 pub fn address_name<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<String> {
-    let p: &Parameters = site.parameters;
-    let name = p.text("address")?;
+    let params: &Parameters = site.parameters;
+    let name = params.text("address")?;
     let plain = name.starts_with(|c: char| c.is_ascii_alphabetic())
         && name.len() <= 64
         && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
         && !crate::scenario::expression::RESERVED.contains(&name);
     if !plain {
-        return Err(p
+        return Err(params
             .error("address", format!("`{name}` cannot be used as a name"))
             .help(
                 "use a letter, then letters, digits and _; the clients' virtual IP may be called vip",
@@ -222,7 +226,7 @@ pub fn address_name<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -
     }
     let group = site.groups.iter().any(|group| group.name == name);
     if group || blueprint.signal_named(name).is_some() || blueprint.node_named(name).is_some() {
-        return Err(p
+        return Err(params
             .error("address", format!("the name `{name}` is taken"))
             .help("give each virtual IP its own name, e.g. address = \"vip2\""));
     }
