@@ -9,7 +9,7 @@ use quorate_core::variables;
 
 pub struct Collector {
     out_of_service: SetId,
-    /// Does the taint release pods and volumes, besides evicting?
+    /// Whether the taint releases pods and volumes, besides evicting.
     releases: bool,
     taint_removal: Delay,
     node_deletion: Option<Delay>,
@@ -36,14 +36,14 @@ impl Collector {
         out_of_service: SetId,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         Ok(Collector {
             out_of_service,
-            releases: p.flag("node_out_of_service_volume_detach")?,
+            releases: params.flag("node_out_of_service_volume_detach")?,
             taint_removal: site.delay("out_of_service_removal", blueprint)?,
             node_deletion: site.delay_if_any("node_deletion", blueprint)?,
-            period: p.positive_duration("pod_gc.period")?,
-            quarantine: p.duration("pod_gc.quarantine")?,
+            period: params.positive_duration("pod_gc.period")?,
+            quarantine: params.duration("pod_gc.quarantine")?,
             own: Own::register(site.name, blueprint),
         })
     }
@@ -63,19 +63,22 @@ impl Collector {
         cluster: &Cluster<W>,
         step: &mut Step<'_, W>,
     ) {
-        let own = &self.own;
+        let vars = &self.own;
         let back = cluster.out_of_service & cluster.ready & cluster.connected;
-        own.out_of_service_removal
+        vars.out_of_service_removal
             .keep(back, self.taint_removal, step);
         let Some(delay) = self.node_deletion else {
             return;
         };
-        step.remove_all(own.terminated, cluster.up);
-        let terminated = step.get(own.terminated);
-        own.node_deletion
+        step.remove_all(vars.terminated, cluster.up);
+        let terminated = step.get(vars.terminated);
+        vars.node_deletion
             .keep(nodes - cluster.up - terminated, delay, step);
         let missing = (terminated - cluster.ready).when(cluster.is_controlled);
-        step.put(own.deleted, (cluster.deleted | missing) - cluster.connected);
+        step.put(
+            vars.deleted,
+            (cluster.deleted | missing) - cluster.connected,
+        );
     }
 
     /// `hosts` have pods that were not evicted, and `terminating` have pods that were.
@@ -98,12 +101,12 @@ impl Collector {
 
     /// Returns the node whose pods are to be deleted now, if there is one.
     pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
-        let own = &self.own;
-        if let Some(node) = own.node_deletion.over(timer, step) {
-            step.insert(own.terminated, node);
-        } else if let Some(node) = own.out_of_service_removal.over(timer, step) {
+        let vars = &self.own;
+        if let Some(node) = vars.node_deletion.over(timer, step) {
+            step.insert(vars.terminated, node);
+        } else if let Some(node) = vars.out_of_service_removal.over(timer, step) {
             step.remove(self.out_of_service, node);
         }
-        own.pod_gc.over(timer, step)
+        vars.pod_gc.over(timer, step)
     }
 }

@@ -46,14 +46,15 @@ impl<const W: usize> Connections<W> {
         if blueprint.gray.impairments.is_empty() {
             return Ok(None);
         }
-        let p = site.parameters;
-        let interval = p.positive_duration("node_lease_renewal")?;
+        let params = site.parameters;
+        let interval = params.positive_duration("node_lease_renewal")?;
         let detector = Detector {
             transport: Transport::Connect(interval),
             interval,
-            timeout: p.positive_duration("node_monitor_grace_period")?,
+            timeout: params.positive_duration("node_monitor_grace_period")?,
         };
-        let is_old = (p.release()).is_some_and(|one| matches!(one.order().1, [1, 0..=10, ..]));
+        let is_old =
+            (params.release()).is_some_and(|release| matches!(release.order().1, [1, 0..=10, ..]));
         Ok(Some(Connections {
             gray: blueprint.gray.clone(),
             kubelets,
@@ -112,7 +113,7 @@ impl<const W: usize> Connections<W> {
             let server = self.choose(node, usable, step);
             step.set_count(
                 kept.server.at(node),
-                server.map_or(0, |one| u64::from(one.0) + 1),
+                server.map_or(0, |server| u64::from(server.0) + 1),
             );
         }
         (kept.dead_connection).keep(hanging, Delay::Fixed(TCP_TIMEOUT), step);

@@ -18,7 +18,7 @@ variables! {
         leading: SetId,
         /// Candidates that have read the last renewal, and count from it.
         watching: SetId,
-        /// Those of them for which the lease has expired.
+        /// Candidates for which the lease has expired.
         expired: SetId,
         renew: Waits,
         lease: Waits,
@@ -28,11 +28,11 @@ variables! {
 
 impl Election {
     pub fn new<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         Ok(Election {
-            lease_duration: p.positive_duration("leader_elect.lease_duration")?,
-            renew_deadline: p.positive_duration("leader_elect.renew_deadline")?,
-            retry_period: p.positive_duration("leader_elect.retry_period")?,
+            lease_duration: params.positive_duration("leader_elect.lease_duration")?,
+            renew_deadline: params.positive_duration("leader_elect.renew_deadline")?,
+            retry_period: params.positive_duration("leader_elect.retry_period")?,
             own: Own::register(site.name, blueprint),
         })
     }
@@ -52,36 +52,36 @@ impl Election {
         ended: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) -> NodeSet<W> {
-        let (own, retry) = (&self.own, self.retry_period);
-        step.remove_all(own.leading, ended);
-        let leading = step.get(own.leading);
+        let (vars, retry) = (&self.own, self.retry_period);
+        step.remove_all(vars.leading, ended);
+        let leading = step.get(vars.leading);
         let acting = leading & able;
         let renew = Delay::after(self.renew_deadline, retry);
-        own.renew.keep(leading - acting, renew, step);
+        vars.renew.keep(leading - acting, renew, step);
 
-        let watched = (step.get(own.watching) - ended).when(acting.is_empty());
+        let watched = (step.get(vars.watching) - ended).when(acting.is_empty());
         let watching = (watched | able) - leading;
-        step.put(own.watching, watching);
+        step.put(vars.watching, watching);
         let candidates = watching.when(acting.is_empty());
-        step.retain(own.expired, candidates);
-        let expired = step.get(own.expired);
+        step.retain(vars.expired, candidates);
+        let expired = step.get(vars.expired);
         // A candidate trusts only its own clock, so a new one waits for a whole lease.
         let lease = |node, _: &Step<'_, W>| match watched.contains(node) {
             true => Delay::after(self.lease_duration.since(retry), retry.times(2)),
             false => Delay::Fixed(self.lease_duration),
         };
-        own.lease.keep_each(candidates - expired, &lease, step);
-        own.acquire.keep(expired & able, Delay::phase(retry), step);
+        vars.lease.keep_each(candidates - expired, &lease, step);
+        vars.acquire.keep(expired & able, Delay::phase(retry), step);
         acting
     }
 
     pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        if let Some(node) = own.renew.over(timer, step) {
-            step.remove(own.leading, node);
-        } else if let Some(node) = own.lease.over(timer, step) {
-            step.insert(own.expired, node);
-        } else if let Some(node) = own.acquire.over(timer, step) {
+        let vars = &self.own;
+        if let Some(node) = vars.renew.over(timer, step) {
+            step.remove(vars.leading, node);
+        } else if let Some(node) = vars.lease.over(timer, step) {
+            step.insert(vars.expired, node);
+        } else if let Some(node) = vars.acquire.over(timer, step) {
             self.acquire(node, step);
         }
     }

@@ -110,13 +110,13 @@ pub struct Kubernetes<const W: usize> {
 
 /// The state of the control plane and the nodes.
 struct Cluster<const W: usize> {
-    /// Does a controller believe that it leads, and keep its timers? Can it act?
+    /// Whether a controller believes that it leads, and keeps its timers; whether it can act.
     has_leader: bool,
     is_controlled: bool,
     up: NodeSet<W>,
     /// Nodes that run and that clients reach.
     answering: NodeSet<W>,
-    /// Those of them whose kube-proxy hears an API server.
+    /// Answering nodes whose kube-proxy reaches an API server.
     informed: NodeSet<W>,
     /// Nodes whose kubelet reaches an API server.
     connected: NodeSet<W>,
@@ -127,13 +127,13 @@ struct Cluster<const W: usize> {
     /// Nodes with the condition DiskPressure.
     pressured: NodeSet<W>,
     out_of_service: NodeSet<W>,
-    /// Those of them whose pods and volumes that taint releases.
+    /// Out-of-service nodes whose pods and volumes that taint releases.
     released: NodeSet<W>,
     deleted: NodeSet<W>,
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// API servers that work and can use etcd, so that they pass a `/readyz` check.
         api,
@@ -154,7 +154,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Kubernetes",
     version: "1.31",
@@ -200,9 +200,9 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 5] = names(ABOUT.actions);
 
 impl<const W: usize> Kubernetes<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name, members) = (site.parameters, site.name, site.members());
+        let (params, name, members) = (site.parameters, site.name, site.members());
         let (kubelets, mut api_servers) = (
             Daemons::of(site, "kubelet_process")?,
             Daemons::of(site, "process")?,
@@ -224,10 +224,10 @@ impl<const W: usize> Kubernetes<W> {
             blueprint.set_domain(id, api_servers.members);
         }
         let zones = Zones::read(site, kubelets.members, blueprint)?;
-        let workloads = p
+        let workloads = params
             .names("workload")
             .iter()
-            .map(|one| Workload::new(site, one, workers, &zones, blueprint))
+            .map(|workload| Workload::new(site, workload, workers, &zones, blueprint))
             .collect::<Result<_>>()?;
         let help = "add [process.etcd] and [protocol.etcd] with kind = \"raft\", and write store = \"etcd.writable\" here";
         Ok(Kubernetes {
@@ -240,7 +240,7 @@ impl<const W: usize> Kubernetes<W> {
             },
             store: OptionalSet::required(site, "store", help)?,
             address: OptionalSet::read(site, "address", api_servers.members)?,
-            is_stacked: p.word("topology", &[("stacked", true), ("external", false)])?,
+            is_stacked: params.word("topology", &[("stacked", true), ("external", false)])?,
             election: Election::new(site, blueprint)?,
             lifecycle: Lifecycle::new(site, signals.ready, &zones, blueprint)?,
             collector: Collector::new(site, signals.out_of_service, blueprint)?,
@@ -267,7 +267,7 @@ impl<const W: usize> Kubernetes<W> {
         step.get(self.signals.api) & self.controllers.live(step)
     }
 
-    /// Can an operator use kubectl?
+    /// Whether an operator can use kubectl.
     fn is_operable(&self, step: &Step<'_, W>) -> bool {
         step.get(self.signals.reachable)
             .intersects(step.get(self.kubelets.world.clients))
@@ -300,7 +300,7 @@ impl<const W: usize> Kubernetes<W> {
             pressured: self
                 .pressure
                 .as_ref()
-                .map_or(NodeSet::EMPTY, |one| one.nodes(step)),
+                .map_or(NodeSet::EMPTY, |pressure| pressure.nodes(step)),
             out_of_service: step.get(self.signals.out_of_service),
             released: self.collector.released(step),
             deleted: self.collector.deleted(step),
@@ -353,7 +353,7 @@ impl<const W: usize> Kubernetes<W> {
             return vec![Reason::keyed("kubernetes.no_api_server", control).follows()];
         }
         let mut reasons = self.lifecycle.tell(&cluster);
-        let hanging = self.connections.as_ref().map(|all| all.hanging(step));
+        let hanging = self.connections.as_ref().map(|links| links.hanging(step));
         if let Some(nodes) = hanging.filter(|nodes| !nodes.is_empty()) {
             reasons.push(Reason::keyed("kubernetes.dead_connection", nodes));
         }
@@ -399,7 +399,11 @@ impl<const W: usize> Automaton<W> for Kubernetes<W> {
         ]
         .concat();
         reads.extend(self.connections.iter().flat_map(Connections::reads));
-        reads.extend(self.pressure.iter().flat_map(|one| &one.full_disks));
+        reads.extend(
+            self.pressure
+                .iter()
+                .flat_map(|pressure| &pressure.full_disks),
+        );
         self.store.signals(&mut reads);
         self.address.signals(&mut reads);
         for workload in &self.workloads {
@@ -457,19 +461,19 @@ impl<const W: usize> Automaton<W> for Kubernetes<W> {
         let Some((action, nodes)) = command.action_for(&self.name) else {
             return;
         };
-        let (s, all) = (&self.signals, self.kubelets.members);
-        let ready = step.get(s.ready);
+        let (signals, all) = (&self.signals, self.kubelets.members);
+        let ready = step.get(signals.ready);
         let named_or = |otherwise| match nodes.is_empty() {
             true => otherwise,
             false => nodes & all,
         };
         match action {
             // These two are repeated until the API answers: only the controllers act on a cordon.
-            "drain" => step.insert_all(s.cordoned, nodes & all),
-            "uncordon" => step.remove_all(s.cordoned, named_or(all)),
+            "drain" => step.insert_all(signals.cordoned, nodes & all),
+            "uncordon" => step.remove_all(signals.cordoned, named_or(all)),
             _ if !self.is_operable(step) => return,
-            "out_of_service" => step.insert_all(s.out_of_service, named_or(all - ready)),
-            "in_service" => step.remove_all(s.out_of_service, named_or(ready)),
+            "out_of_service" => step.insert_all(signals.out_of_service, named_or(all - ready)),
+            "in_service" => step.remove_all(signals.out_of_service, named_or(ready)),
             "force_delete" => self.force_delete(named_or(all - ready), step),
             _ => return,
         }

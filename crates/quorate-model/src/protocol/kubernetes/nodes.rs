@@ -46,20 +46,21 @@ impl<const W: usize> Lifecycle<W> {
         zones: &Zones<W>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let pause = |path| {
-            p.rate(path)
+            params
+                .rate(path)
                 .map(|rate| (rate > 0.0).then(|| Nanos::from_seconds(1.0 / rate)))
         };
         Ok(Lifecycle {
             nodes: blueprint.set_info(ready).domain,
             zones: zones.groups.clone(),
             ready,
-            grace: p.positive_duration("node_monitor_grace_period")?,
-            renewal: p.positive_duration("node_lease_renewal")?,
-            period: p.positive_duration("node_monitor_period")?,
-            unhealthy_share: p.share("unhealthy_zone_threshold")?,
-            small_size: p.integer("large_cluster_size_threshold", 0, 1_000_000)? as usize,
+            grace: params.positive_duration("node_monitor_grace_period")?,
+            renewal: params.positive_duration("node_lease_renewal")?,
+            period: params.positive_duration("node_monitor_period")?,
+            unhealthy_share: params.share("unhealthy_zone_threshold")?,
+            small_size: params.integer("large_cluster_size_threshold", 0, 1_000_000)? as usize,
             normal_pause: pause("node_eviction_rate")?,
             secondary_pause: pause("secondary_node_eviction_rate")?,
             own: Own::register(site.name, blueprint),
@@ -89,66 +90,66 @@ impl<const W: usize> Lifecycle<W> {
     }
 
     pub fn tend(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let (own, lost) = (&self.own, self.nodes - cluster.ready);
-        let heard = ((step.get(own.heard) | cluster.connected) - lost).when(cluster.has_leader);
-        step.put(own.heard, heard);
+        let (vars, lost) = (&self.own, self.nodes - cluster.ready);
+        let heard = ((step.get(vars.heard) | cluster.connected) - lost).when(cluster.has_leader);
+        step.put(vars.heard, heard);
         let silent = (cluster.ready - cluster.connected).when(cluster.has_leader);
-        step.retain(own.overdue, silent);
+        step.retain(vars.overdue, silent);
         // The controller counts from the pass in which it saw the last renewal.
         let grace = |node, _: &Step<'_, W>| match heard.contains(node) {
             true => Delay::after(self.grace.since(self.renewal), self.renewal + self.period),
             false => Delay::Fixed(self.grace),
         };
-        own.grace
-            .keep_each(silent - step.get(own.overdue), &grace, step);
-        own.heartbeat
+        vars.grace
+            .keep_each(silent - step.get(vars.overdue), &grace, step);
+        vars.heartbeat
             .keep(lost & cluster.connected, Delay::phase(self.renewal), step);
 
         let lost = lost - cluster.deleted;
-        step.retain(own.tainted, lost.when(!cluster.ready.is_empty()));
-        step.retain(own.queued, lost.when(cluster.has_leader));
-        if cluster.is_controlled && !step.get(own.queued).is_empty() {
+        step.retain(vars.tainted, lost.when(!cluster.ready.is_empty()));
+        step.retain(vars.queued, lost.when(cluster.has_leader));
+        if cluster.is_controlled && !step.get(vars.queued).is_empty() {
             self.taint(cluster, step);
         }
-        let unseen = step.get(own.overdue) | (lost - step.get(own.queued) - self.tainted(step));
+        let unseen = step.get(vars.overdue) | (lost - step.get(vars.queued) - self.tainted(step));
         if unseen.is_empty() || !cluster.is_controlled {
-            step.cancel(own.monitor);
-        } else if !step.is_armed(own.monitor) {
-            step.arm(own.monitor, Delay::phase(self.period));
+            step.cancel(vars.monitor);
+        } else if !step.is_armed(vars.monitor) {
+            step.arm(vars.monitor, Delay::phase(self.period));
         }
     }
 
     /// Taints the next node of each zone whose rate limit allows it.
     fn taint(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let own = &self.own;
+        let vars = &self.own;
         for zone in &self.zones {
-            let limiting = own.eviction_rate.nodes(step);
+            let limiting = vars.eviction_rate.nodes(step);
             if let Some(pause) = self.pause(*zone - cluster.deleted, cluster.ready)
                 && !limiting.intersects(*zone)
             {
-                let next = (step.get(own.queued) & *zone).at_most(1);
-                step.remove_all(own.queued, next);
-                step.insert_all(own.tainted, next);
-                own.eviction_rate
+                let next = (step.get(vars.queued) & *zone).at_most(1);
+                step.remove_all(vars.queued, next);
+                step.insert_all(vars.tainted, next);
+                vars.eviction_rate
                     .keep(limiting | next, Delay::Fixed(pause), step);
             }
         }
     }
 
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        if let Some(node) = own.grace.over(timer, step) {
-            step.insert(own.overdue, node);
-        } else if let Some(node) = own.heartbeat.over(timer, step) {
+        let vars = &self.own;
+        if let Some(node) = vars.grace.over(timer, step) {
+            step.insert(vars.overdue, node);
+        } else if let Some(node) = vars.heartbeat.over(timer, step) {
             step.insert(self.ready, node);
-        } else if timer == own.monitor {
+        } else if timer == vars.monitor {
             // A pass queues the nodes that were already NotReady when it began.
             let lost = self.nodes - step.get(self.ready);
-            step.put(own.queued, lost - self.tainted(step));
-            step.remove_all(self.ready, step.get(own.overdue));
-            step.arm(own.monitor, Delay::Fixed(self.period));
+            step.put(vars.queued, lost - self.tainted(step));
+            step.remove_all(self.ready, step.get(vars.overdue));
+            step.arm(vars.monitor, Delay::Fixed(self.period));
         } else {
-            own.eviction_rate.over(timer, step);
+            vars.eviction_rate.over(timer, step);
         }
     }
 
@@ -158,7 +159,7 @@ impl<const W: usize> Lifecycle<W> {
         untainted.when(!untainted.is_empty() && self.pause(zone, cluster.ready).is_none())
     }
 
-    /// The same for all zones.
+    /// The NotReady nodes of all zones whose pods are not evicted.
     pub fn spared(&self, cluster: &Cluster<W>) -> NodeSet<W> {
         let zones = self.zones(cluster);
         zones.fold(NodeSet::EMPTY, |all, zone| {

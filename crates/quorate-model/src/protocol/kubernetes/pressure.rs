@@ -40,13 +40,13 @@ impl Pressure {
 
     /// `kubelets` are those that work.
     pub fn tend<const W: usize>(&self, kubelets: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (own, full, pressured) = (&self.own, union(&self.full_disks, step), self.nodes(step));
-        (own.disk_check).keep(
+        let (vars, full, pressured) = (&self.own, union(&self.full_disks, step), self.nodes(step));
+        (vars.disk_check).keep(
             (full & kubelets) - pressured,
             Delay::phase(CHECK_PERIOD),
             step,
         );
-        (own.pressure_transition).keep(pressured - full, Delay::Fixed(TRANSITION), step);
+        (vars.pressure_transition).keep(pressured - full, Delay::Fixed(TRANSITION), step);
     }
 
     pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) {

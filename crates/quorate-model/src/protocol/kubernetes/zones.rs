@@ -26,11 +26,11 @@ impl<const W: usize> Zones<W> {
                 let names = reader::texts(item)?.into_iter();
                 let sets = names.map(|(name, origin)| {
                     named(site, name, blueprint).ok_or_else(|| {
-                        let known = site.groups.iter().map(|group| group.name.clone());
+                        let groups = site.groups.iter().map(|group| group.name.clone());
                         let message = format!("there is no group, zone or node `{name}`");
                         let help = "write \"sites\", \"none\" or a list of groups, one per zone";
                         ScenarioError::at(origin, message, "unknown name")
-                            .help(suggestion(name, known).unwrap_or_else(|| help.to_owned()))
+                            .help(suggestion(name, groups).unwrap_or_else(|| help.to_owned()))
                     })
                 });
                 sets.collect::<Result<_>>()?
@@ -50,8 +50,8 @@ impl<const W: usize> Zones<W> {
 
     /// The nodes that share a zone with this one.
     pub fn of(&self, node: Node) -> NodeSet<W> {
-        let found = self.groups.iter().find(|group| group.contains(node));
-        found.copied().unwrap_or(NodeSet::EMPTY)
+        let zone = self.groups.iter().find(|group| group.contains(node));
+        zone.copied().unwrap_or(NodeSet::EMPTY)
     }
 }
 

@@ -60,8 +60,8 @@ impl Ledger {
     }
 
     pub fn put<const W: usize>(self, ordinal: usize, pod: Pod, step: &mut Step<'_, W>) {
-        let place = pod.node.map_or(0, |node| node.index() + 1);
-        let code = place * PHASES.len() + pod.phase as usize;
+        let node_code = pod.node.map_or(0, |node| node.index() + 1);
+        let code = node_code * PHASES.len() + pod.phase as usize;
         step.set_count(self.pods.nth(ordinal), code as u64);
     }
 
@@ -81,7 +81,7 @@ impl Ledger {
         }
     }
 
-    /// The same for `count` pods at most, the highest ordinals first. Returns the rest of `count`.
+    /// Like `advance`, for at most `count` pods, highest ordinals first. Returns the unused count.
     pub fn advance_some<const W: usize>(
         self,
         nodes: NodeSet<W>,

@@ -37,13 +37,13 @@ pub struct Workload<const W: usize> {
     signals: Signals,
     available: Level,
     endpoints: Level,
-    /// All that services can ask of it.
+    /// The signals that services can read.
     outputs: [SetId; 4],
     own: Own,
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     pub struct Signals {
         /// Nodes with a pod that receives and answers requests.
         serving = "",
@@ -139,9 +139,9 @@ impl<const W: usize> Workload<W> {
         self.passing.link(resolve)
     }
 
-    pub fn reads(&self, found: &mut Vec<SetId>) {
-        self.passing.signals(found);
-        found.extend(self.software.iter().flat_map(Software::reads));
+    pub fn reads(&self, reads: &mut Vec<SetId>) {
+        self.passing.signals(reads);
+        reads.extend(self.software.iter().flat_map(Software::reads));
     }
 
     pub fn has_software(&self) -> bool {
@@ -156,7 +156,8 @@ impl<const W: usize> Workload<W> {
         step: &Step<'_, W>,
     ) -> NodeSet<W> {
         let surges = self.settings.kind == Kind::Deployment;
-        let nodes = |one: &Software<W>| state(one, step) - one.stopped(step).when(surges);
+        let nodes =
+            |software: &Software<W>| state(software, step) - software.stopped(step).when(surges);
         self.software.as_ref().map_or(NodeSet::EMPTY, nodes)
     }
 
@@ -223,16 +224,16 @@ impl<const W: usize> Workload<W> {
     }
 
     pub fn begin(&self, ready: NodeSet<W>, step: &mut Step<'_, W>) {
-        let own = &self.own;
+        let vars = &self.own;
         let view = View {
             open: ready,
             deleted: NodeSet::EMPTY,
-            bound: own.bound,
+            bound: vars.bound,
             terminating: NodeSet::EMPTY,
         };
         self.schedule(view, false, step);
-        for pods in [own.running, own.listed, own.routed] {
-            pods.copy(own.bound, step);
+        for pods in [vars.running, vars.listed, vars.routed] {
+            pods.copy(vars.bound, step);
         }
         self.ledger
             .advance(ready, (Phase::Starting, Phase::Started), step);
@@ -299,15 +300,15 @@ impl<const W: usize> Workload<W> {
 
     /// Evicts all but `left` pods of a node, those first that have not started.
     fn evict(&self, node: Node, left: u64, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        let mut count = own.bound.on(node, step) - left;
+        let vars = &self.own;
+        let mut count = vars.bound.on(node, step) - left;
         if count == 0 {
             return;
         }
-        own.bound.put(node, left, step);
-        own.listed.limit(node, left, step);
+        vars.bound.put(node, left, step);
+        vars.listed.limit(node, left, step);
         if self.settings.has_identities() || self.settings.scheduler.reserves_zones() {
-            step.insert(own.terminating, node);
+            step.insert(vars.terminating, node);
         }
         for from in [Phase::Starting, Phase::Started] {
             let (nodes, phases) = (NodeSet::single(node), (from, Phase::Terminating));
@@ -337,44 +338,44 @@ impl<const W: usize> Workload<W> {
 
     /// Updates the endpoints, and evicts because of taints and drains.
     fn control(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let (own, hosts) = (&self.own, self.hosts(step));
-        own.listed.clear(hosts - cluster.ready, step);
-        let unready = step.get(own.unready) | self.software_is(Software::inactive, step);
+        let (vars, hosts) = (&self.own, self.hosts(step));
+        vars.listed.clear(hosts - cluster.ready, step);
+        let unready = step.get(vars.unready) | self.software_is(Software::inactive, step);
         for node in hosts & cluster.ready & cluster.connected {
-            let running = own.running.on(node, step).min(own.bound.on(node, step));
+            let running = vars.running.on(node, step).min(vars.bound.on(node, step));
             let passing = running * u64::from(!unready.contains(node));
-            own.listed.put(node, passing, step);
+            vars.listed.put(node, passing, step);
         }
         let failed = cluster.pressured & cluster.connected;
-        for node in hosts & (step.get(own.expired) | cluster.out_of_service | failed) {
+        for node in hosts & (step.get(vars.expired) | cluster.out_of_service | failed) {
             self.evict(node, 0, step);
         }
         for node in (hosts & cluster.cordoned).when(!self.is_daemon()) {
-            if let Some(spare) = own.listed.total(step).checked_sub(self.settings.budget) {
-                self.evict(node, own.listed.on(node, step).saturating_sub(spare), step);
+            if let Some(spare) = vars.listed.total(step).checked_sub(self.settings.budget) {
+                self.evict(node, vars.listed.on(node, step).saturating_sub(spare), step);
             }
         }
     }
 
     fn detach(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        let forced = (step.get(own.detachable) - cluster.ready) | cluster.released;
-        let freed = step.get(own.attached) & (cluster.connected | forced);
-        step.remove_all(own.attached, freed);
+        let vars = &self.own;
+        let forced = (step.get(vars.detachable) - cluster.ready) | cluster.released;
+        let freed = step.get(vars.attached) & (cluster.connected | forced);
+        step.remove_all(vars.attached, freed);
         self.ledger
             .advance(freed, (Phase::Detaching, Phase::Missing), step);
     }
 
     pub fn tend(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let own = &self.own;
+        let vars = &self.own;
         let off = self.settings.scheduler.nodes - cluster.up;
-        own.running.clear(off | cluster.pressured, step);
-        step.retain(own.expired, cluster.tainted.when(cluster.has_leader));
+        vars.running.clear(off | cluster.pressured, step);
+        step.retain(vars.expired, cluster.tainted.when(cluster.has_leader));
         if cluster.is_controlled {
             self.control(cluster, step);
         }
-        for node in own.running.hosts(step) & cluster.connected {
-            own.running.limit(node, own.bound.on(node, step), step);
+        for node in vars.running.hosts(step) & cluster.connected {
+            vars.running.limit(node, vars.bound.on(node, step), step);
         }
         if self.terminating(step).intersects(cluster.connected) {
             self.finish(cluster.connected, step);
@@ -384,7 +385,7 @@ impl<const W: usize> Workload<W> {
             self.schedule(self.view(cluster, step), self.settings.is_ordered, step);
         }
         if let Some(software) = &self.software {
-            software.reset_except(own.running.hosts(step), step);
+            software.reset_except(vars.running.hosts(step), step);
         }
         self.keep_timers(cluster, step);
         self.route(off, cluster, step);
@@ -393,54 +394,54 @@ impl<const W: usize> Workload<W> {
     }
 
     fn keep_timers(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let (own, settings, hosts) = (&self.own, &self.settings, self.hosts(step));
+        let (vars, settings, hosts) = (&self.own, &self.settings, self.hosts(step));
         let starting = ((hosts & cluster.connected) - cluster.pressured)
-            .filter(|node| own.running.on(node, step) < own.bound.on(node, step));
-        own.start.keep(starting, settings.start, step);
-        let tolerating = (hosts & cluster.tainted) - step.get(own.expired);
+            .filter(|node| vars.running.on(node, step) < vars.bound.on(node, step));
+        vars.start.keep(starting, settings.start, step);
+        let tolerating = (hosts & cluster.tainted) - step.get(vars.expired);
         let tolerating = tolerating.when(cluster.has_leader && !self.is_daemon());
-        own.toleration.keep(tolerating, settings.toleration, step);
+        vars.toleration.keep(tolerating, settings.toleration, step);
         if let Some(delay) = settings.detach.filter(|_| settings.attaches()) {
-            let attached = step.get(own.attached).when(cluster.has_leader);
-            step.retain(own.detachable, attached);
-            own.detach
-                .keep(attached - step.get(own.detachable), delay, step);
+            let attached = step.get(vars.attached).when(cluster.has_leader);
+            step.retain(vars.detachable, attached);
+            vars.detach
+                .keep(attached - step.get(vars.detachable), delay, step);
         }
         if self.passing.is_given() {
-            let running = own.running.hosts(step);
-            step.retain(own.unready, running);
-            let (failing, unready) = (running - self.passing.value(step), step.get(own.unready));
+            let running = vars.running.hosts(step);
+            step.retain(vars.unready, running);
+            let (failing, unready) = (running - self.passing.value(step), step.get(vars.unready));
             let period = settings.probe_period;
             let delay = |node, _: &Step<'_, W>| match failing.contains(node) {
                 true => Delay::after(period.times(settings.failure_threshold - 1), period),
                 false => Delay::phase(period),
             };
             let changing = ((failing - unready) | (unready - failing)) & cluster.connected;
-            own.probe.keep_each(changing, &delay, step);
+            vars.probe.keep_each(changing, &delay, step);
         }
     }
 
     /// Passes the endpoints on to kube-proxy, and counts the pods that get requests.
     fn route(&self, off: NodeSet<W>, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        let listed = own.listed.hosts(step);
+        let vars = &self.own;
+        let listed = vars.listed.hosts(step);
         if cluster.informed.intersects(self.entrances) {
-            own.routed.copy(own.listed, step);
+            vars.routed.copy(vars.listed, step);
             let current = cluster.connected.when(cluster.is_controlled);
-            step.retain(own.outdated, listed - current);
+            step.retain(vars.outdated, listed - current);
         }
-        let routed = own.routed.hosts(step);
-        step.insert_all(own.outdated, off & (listed | routed));
-        let working = own.running.hosts(step) & cluster.answering & self.passing.value(step);
+        let routed = vars.routed.hosts(step);
+        step.insert_all(vars.outdated, off & (listed | routed));
+        let working = vars.running.hosts(step) & cluster.answering & self.passing.value(step);
         let working = working - self.software_is(Software::broken, step);
-        let serving = (working & routed) - step.get(own.outdated);
+        let serving = (working & routed) - step.get(vars.outdated);
         let available = serving
             .iter()
-            .map(|node| own.running.on(node, step).min(own.routed.on(node, step)))
+            .map(|node| vars.running.on(node, step).min(vars.routed.on(node, step)))
             .sum();
         step.put(self.signals.serving, serving);
         step.put_level(self.available, available);
-        step.put_level(self.endpoints, own.routed.total(step));
+        step.put_level(self.endpoints, vars.routed.total(step));
     }
 
     fn stuck(&self, step: &Step<'_, W>) -> NodeSet<W> {
@@ -455,20 +456,20 @@ impl<const W: usize> Workload<W> {
     }
 
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        if let Some(node) = own.start.over(timer, step) {
-            if own.running.on(node, step) == 0 && !self.passing.value(step).contains(node) {
-                step.insert(own.unready, node);
+        let vars = &self.own;
+        if let Some(node) = vars.start.over(timer, step) {
+            if vars.running.on(node, step) == 0 && !self.passing.value(step).contains(node) {
+                step.insert(vars.unready, node);
             }
-            own.running.put(node, own.bound.on(node, step), step);
+            vars.running.put(node, vars.bound.on(node, step), step);
             let phases = (Phase::Starting, Phase::Started);
             self.ledger.advance(NodeSet::single(node), phases, step);
-        } else if let Some(node) = own.toleration.over(timer, step) {
-            step.insert(own.expired, node);
-        } else if let Some(node) = own.detach.over(timer, step) {
-            step.insert(own.detachable, node);
-        } else if let Some(node) = own.probe.over(timer, step) {
-            step.assign(own.unready, node, !step.has(own.unready, node));
+        } else if let Some(node) = vars.toleration.over(timer, step) {
+            step.insert(vars.expired, node);
+        } else if let Some(node) = vars.detach.over(timer, step) {
+            step.insert(vars.detachable, node);
+        } else if let Some(node) = vars.probe.over(timer, step) {
+            step.assign(vars.unready, node, !step.has(vars.unready, node));
         }
     }
 }

@@ -43,9 +43,9 @@ impl Pods {
         step.assign(self.hosts, node, count > 0);
     }
 
-    pub fn limit<const W: usize>(self, node: Node, most: u64, step: &mut Step<'_, W>) {
-        if self.on(node, step) > most {
-            self.put(node, most, step);
+    pub fn limit<const W: usize>(self, node: Node, max: u64, step: &mut Step<'_, W>) {
+        if self.on(node, step) > max {
+            self.put(node, max, step);
         }
     }
 

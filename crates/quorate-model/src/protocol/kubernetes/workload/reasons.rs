@@ -8,9 +8,9 @@ use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Workload<W> {
     pub fn tell(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let (own, serving) = (&self.own, step.get(self.signals.serving));
-        let alive = own.bound.hosts(step) & cluster.answering;
-        let failing = (alive & own.running.hosts(step)) - self.passing.value(step);
+        let (vars, serving) = (&self.own, step.get(self.signals.serving));
+        let alive = vars.bound.hosts(step) & cluster.answering;
+        let failing = (alive & vars.running.hosts(step)) - self.passing.value(step);
         let unheard = alive - cluster.connected - serving - failing;
         let undetached = self.undetached(cluster, step);
         let plain = [
@@ -24,7 +24,7 @@ impl<const W: usize> Workload<W> {
             self.tell_scheduler(cluster, step),
         ];
         let all = replacements.into_iter().flatten();
-        all.chain(plain.into_iter().filter(|one| !one.nodes.is_empty()))
+        all.chain(plain.into_iter().filter(|reason| !reason.nodes.is_empty()))
             .map(|reason| reason.about(&self.name).only_for(&self.outputs))
             .collect()
     }

@@ -61,7 +61,7 @@ impl<const W: usize> Scheduler<W> {
         self.spread = None;
     }
 
-    /// Does a pod exclude all others from its zone, even while it is terminating?
+    /// Whether a pod excludes all others from its zone, even while it is terminating.
     pub fn reserves_zones(&self) -> bool {
         self.anti_affinity == AntiAffinity::Required && self.apart_by == Topology::Zone
     }
@@ -81,20 +81,20 @@ impl<const W: usize> Scheduler<W> {
         view: View<W>,
         step: &Step<'_, W>,
     ) -> Result<Node, Obstacle> {
-        let some = |nodes: NodeSet<W>, obstacle| match nodes.is_empty() {
+        let non_empty = |nodes: NodeSet<W>, obstacle| match nodes.is_empty() {
             true => Err(obstacle),
             false => Ok(nodes),
         };
         let has_room = |node| view.bound.on(node, step) < self.per_node;
-        let mut free = some((view.open & self.nodes).filter(has_room), Obstacle::NoNode)?;
-        free = some(free & usable, Obstacle::Volume)?;
+        let mut free = non_empty((view.open & self.nodes).filter(has_room), Obstacle::NoNode)?;
+        free = non_empty(free & usable, Obstacle::Volume)?;
         if self.anti_affinity == AntiAffinity::Required {
             let taken = view.bound.hosts(step) | view.terminating;
             let is_apart = |node| !self.domain(self.apart_by, node).intersects(taken);
-            free = some(free.filter(is_apart), Obstacle::AntiAffinity)?;
+            free = non_empty(free.filter(is_apart), Obstacle::AntiAffinity)?;
         }
         if let Some(spread) = self.spread.filter(|spread| spread.is_required) {
-            free = some(free & self.within(spread, view, step), Obstacle::Skew)?;
+            free = non_empty(free & self.within(spread, view, step), Obstacle::Skew)?;
         }
         self.best(free, view.bound, step).ok_or(Obstacle::NoNode)
     }
@@ -117,36 +117,42 @@ impl<const W: usize> Scheduler<W> {
         };
         domains.retain(|domain| !domain.is_empty());
         let pods = |domain: &NodeSet<W>| view.bound.among(*domain, step);
-        let fewest = domains.iter().map(pods).min().unwrap_or(0);
-        domains.retain(|domain| pods(domain) < fewest + spread.max_skew);
-        domains.iter().fold(NodeSet::EMPTY, |all, one| all | *one)
+        let min_pods = domains.iter().map(pods).min().unwrap_or(0);
+        domains.retain(|domain| pods(domain) < min_pods + spread.max_skew);
+        domains
+            .iter()
+            .fold(NodeSet::EMPTY, |all, domain| all | *domain)
     }
 
     /// The first node with the best score.
     fn best(&self, free: NodeSet<W>, bound: Pods, step: &Step<'_, W>) -> Option<Node> {
         // The scheduler weights a pod by the logarithm of the number of domains.
         let weight = |domains: usize| (1e6 * libm::log(domains as f64 + 2.0)) as u64;
-        let zones = self.zones.groups.iter().filter(|one| one.intersects(free));
+        let zones = self
+            .zones
+            .groups
+            .iter()
+            .filter(|zone| zone.intersects(free));
         let (per_node, per_zone) = (weight(free.len()), weight(zones.clone().count()));
         let prefers = self.anti_affinity == AntiAffinity::Preferred;
         let scores = zones.flat_map(|zone| {
             let in_zone = bound.among(*zone & self.zones.labelled, step);
             (*zone & free).iter().map(move |node| {
                 let on_node = bound.on(node, step);
-                let apart = u64::from(prefers && self.apart_by == Topology::Zone) * in_zone;
+                let affinity = u64::from(prefers && self.apart_by == Topology::Zone) * in_zone;
                 let soft = self.spread.filter(|spread| !spread.is_required);
-                let even = soft.map_or(0, |spread| match spread.topology {
+                let skew = soft.map_or(0, |spread| match spread.topology {
                     Topology::Hostname => on_node,
                     Topology::Zone if self.zones.labelled.contains(node) => in_zone,
                     Topology::Zone => u64::MAX,
                 });
                 // A constraint of the pod replaces the default ones.
-                let usual = match (self.anti_affinity, self.spread) {
+                let default = match (self.anti_affinity, self.spread) {
                     (AntiAffinity::None, _) => 0,
                     (_, Some(_)) => on_node,
                     (_, None) => on_node * per_node + in_zone * per_zone,
                 };
-                ((apart, even, usual, node.index()), node)
+                ((affinity, skew, default, node.index()), node)
             })
         });
         scores.min_by_key(|(score, _)| *score).map(|(_, node)| node)

@@ -73,9 +73,9 @@ impl Reader<'_> {
         format!("workload.{}.{key}", self.name)
     }
 
-    fn count(&self, key: &str, least: i64) -> Result<u64> {
-        let p = self.site.parameters;
-        Ok(p.integer(&self.path(key), least, MOST_REPLICAS)? as u64)
+    fn count(&self, key: &str, min: i64) -> Result<u64> {
+        let params = self.site.parameters;
+        Ok(params.integer(&self.path(key), min, MOST_REPLICAS)? as u64)
     }
 
     fn word<T: Copy>(&self, key: &str, words: &[(&str, T)]) -> Result<T> {
@@ -84,20 +84,23 @@ impl Reader<'_> {
 
     /// A number of pods, or a percentage of `replicas`, which is rounded up.
     fn pods(&self, key: &str, replicas: u64) -> Result<u64> {
-        let (p, path) = (self.site.parameters, self.path(key));
-        match p.text_if_any(&path) {
+        let (params, path) = (self.site.parameters, self.path(key));
+        match params.text_if_any(&path) {
             Some(text) if text.trim().ends_with('%') => {
-                Ok((p.share(&path)? * replicas as f64 - 1e-9).ceil() as u64)
+                Ok((params.share(&path)? * replicas as f64 - 1e-9).ceil() as u64)
             }
             _ => self.count(key, 0),
         }
     }
 
     fn budget(&self, replicas: u64) -> Result<u64> {
-        let (p, most) = (self.site.parameters, self.path("max_unavailable"));
-        match (p.is_own(&most), p.is_own(&self.path("min_available"))) {
-            (true, true) => Err(p.error(
-                &most,
+        let (params, max_path) = (self.site.parameters, self.path("max_unavailable"));
+        match (
+            params.is_own(&max_path),
+            params.is_own(&self.path("min_available")),
+        ) {
+            (true, true) => Err(params.error(
+                &max_path,
                 "a disruption budget has `min_available` or `max_unavailable`, not both",
             )),
             (true, false) => Ok(replicas.saturating_sub(self.pods("max_unavailable", replicas)?)),
@@ -135,9 +138,9 @@ impl Reader<'_> {
         ];
         match uses.iter().find(|(_, is_used)| *is_used) {
             Some((key, _)) if !scheduler.nodes.intersects(scheduler.zones.labelled) => {
-                let (name, p) = (self.name, self.site.parameters);
+                let (name, params) = (self.name, self.site.parameters);
                 let message = format!("`{key}` of `{name}` needs zones, but its nodes have none");
-                Err(p.error(&self.path(key), message).help(
+                Err(params.error(&self.path(key), message).help(
                     "write zones = 3 in [[node]], or name one group per zone with zones = [\"east\", \"west\"] in this protocol",
                 ))
             }
@@ -154,17 +157,17 @@ impl<const W: usize> Settings<W> {
         zones: &Zones<W>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let (p, r) = (site.parameters, Reader { site, name });
+        let (params, reader) = (site.parameters, Reader { site, name });
         let mut scheduler = Scheduler {
-            nodes: site.nodes_or(&r.path("on"), workers, blueprint)?,
+            nodes: site.nodes_or(&reader.path("on"), workers, blueprint)?,
             zones: zones.clone(),
-            per_node: r.count("per_node", 1)?,
-            anti_affinity: r.word("anti_affinity", &ANTI_AFFINITIES)?,
-            apart_by: r.word("anti_affinity_key", &TOPOLOGIES)?,
-            spread: r.spread()?,
+            per_node: reader.count("per_node", 1)?,
+            anti_affinity: reader.word("anti_affinity", &ANTI_AFFINITIES)?,
+            apart_by: reader.word("anti_affinity_key", &TOPOLOGIES)?,
+            spread: reader.spread()?,
         };
-        let (kind, mut replicas) = (r.word("kind", &KINDS)?, r.count("replicas", 1)?);
-        let mut volume = r.word("volume", &VOLUMES)?;
+        let (kind, mut replicas) = (reader.word("kind", &KINDS)?, reader.count("replicas", 1)?);
+        let mut volume = reader.word("volume", &VOLUMES)?;
         if kind == Kind::DaemonSet {
             (replicas, volume) = (scheduler.nodes.len() as u64, Volume::None);
             scheduler.one_per_node();
@@ -174,26 +177,27 @@ impl<const W: usize> Settings<W> {
         let settings = Settings {
             kind,
             replicas,
-            is_ordered: r.word("pod_management_policy", &policies)? && kind == Kind::StatefulSet,
+            is_ordered: reader.word("pod_management_policy", &policies)?
+                && kind == Kind::StatefulSet,
             volume,
             scheduler,
-            budget: r.budget(replicas)?,
-            start: site.delay(&r.path("start"), blueprint)?,
-            toleration: site.delay(&r.path("toleration"), blueprint)?,
-            detach: (!p.flag("disable_force_detach_on_timeout")?).then_some(detach),
-            probe_period: p.positive_duration(&r.path("readiness_probe.period"))?,
-            failure_threshold: r.count("readiness_probe.failure_threshold", 1)?,
+            budget: reader.budget(replicas)?,
+            start: site.delay(&reader.path("start"), blueprint)?,
+            toleration: site.delay(&reader.path("toleration"), blueprint)?,
+            detach: (!params.flag("disable_force_detach_on_timeout")?).then_some(detach),
+            probe_period: params.positive_duration(&reader.path("readiness_probe.period"))?,
+            failure_threshold: reader.count("readiness_probe.failure_threshold", 1)?,
         };
-        r.check_zones(&settings)?;
+        reader.check_zones(&settings)?;
         Ok(settings)
     }
 
-    /// Does each pod have an ordinal or a volume of its own?
+    /// Whether each pod has an ordinal or a volume of its own.
     pub fn has_identities(&self) -> bool {
         self.kind == Kind::StatefulSet || self.volume != Volume::None
     }
 
-    /// Does the attach/detach controller move its volumes?
+    /// Whether the attach/detach controller moves its volumes.
     pub fn attaches(&self) -> bool {
         matches!(self.volume, Volume::Network | Volume::Zonal)
     }
