@@ -124,7 +124,7 @@ impl<const W: usize> MariadbReplication<W> {
         }
     }
 
-    /// Who is written to by whom.
+    /// Publishes the servers that get writes, and the clients that are connected and can write.
     pub(super) fn publish_clients(&self, step: &mut Step<'_, W>) {
         let (mut written, mut connected, mut writing) =
             (NodeSet::EMPTY, NodeSet::EMPTY, NodeSet::EMPTY);

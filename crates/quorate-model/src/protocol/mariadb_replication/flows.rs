@@ -6,20 +6,25 @@ use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State};
 
 impl<const W: usize> Replication<W> for MariadbReplication<W> {
     fn watched(&self) -> Vec<SetId> {
-        let s = &self.signals;
-        vec![s.written, s.behind, s.replicating, self.process.works]
+        let signals = &self.signals;
+        vec![
+            signals.written,
+            signals.behind,
+            signals.replicating,
+            self.process.works,
+        ]
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
-        let s = &self.signals;
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
+        let signals = &self.signals;
         // Whether a source that dies takes its last writes with it is decided by `loss`.
-        found.push(Flow::among(
-            self.members - state.set(s.behind),
+        flows.push(Flow::among(
+            self.members - state.set(signals.behind),
             NodeSet::EMPTY,
         ));
-        for source in state.set(s.written) {
-            let replicas = state.set(s.replicating) - state.set(self.own.ahead.at(source));
-            found.push(Flow::of(source, replicas, self.members));
+        for source in state.set(signals.written) {
+            let replicas = state.set(signals.replicating) - state.set(self.own.ahead.at(source));
+            flows.push(Flow::of(source, replicas, self.members));
         }
     }
 

@@ -27,7 +27,7 @@
 //! longer than ten minutes (CS TransactionLegacy).
 //!
 //! **Conflicts** while two servers are written to and replicate each other: error 1062 stops
-//! both sides until somebody acts, or rows differ from then on and nobody is told (M).
+//! both sides until an operator acts, or rows differ from then on and nobody is told (M).
 //!
 //! NOT modelled: relay log purges, full disks, replicas used
 //! for reading, delay of replication under load, GTID gaps, several clusters of clients.
@@ -71,7 +71,7 @@ pub struct MariadbReplication<const W: usize> {
     conflict: Timer,
 }
 
-/// Everything that the automaton does not change.
+/// The validated parameters.
 struct Settings {
     net_timeout: Delay,
     retry: Nanos,
@@ -95,7 +95,7 @@ struct Settings {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Servers that receive writes.
         written,
@@ -116,7 +116,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "MariaDB replication, Connector/J",
     version: "10.11.19",
@@ -162,7 +162,7 @@ variables! {
     }
 }
 
-/// What exists once for each stream of replication.
+/// Timers and counters for each replication stream.
 struct Streams {
     /// 1 while it flows.
     flows: Counters,
@@ -199,10 +199,10 @@ variables! {
 
 impl Settings {
     fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Settings> {
-        let p = site.parameters;
-        let slowest = p.rate("clients.slowest_connection")?;
-        let seconds = p.duration("clients.seconds_before_retry")?;
-        let queries = p.integer("clients.queries_before_retry", 0, 1_000_000_000)? as f64;
+        let params = site.parameters;
+        let slowest = params.rate("clients.slowest_connection")?;
+        let seconds = params.duration("clients.seconds_before_retry")?;
+        let queries = params.integer("clients.queries_before_retry", 0, 1_000_000_000)? as f64;
         // Zero switches either of them off.
         let by_queries = match slowest > 0.0 && queries > 0.0 {
             true => Nanos::from_seconds(queries / slowest),
@@ -213,9 +213,9 @@ impl Settings {
         } else {
             Nanos(u64::MAX)
         };
-        let tested = p.word("clients.pool", &[("plain", false), ("hikari", true)])?;
+        let tested = params.word("clients.pool", &[("plain", false), ("hikari", true)])?;
         let oldest = match tested {
-            true => p.positive_duration("clients.longest_life")?,
+            true => params.positive_duration("clients.longest_life")?,
             false => Nanos(u64::MAX),
         };
         let away = by_queries.min(by_time).min(oldest);
@@ -224,18 +224,18 @@ impl Settings {
         } else {
             "clients.silent_timeout"
         };
-        let rate = p.rate("conflict.rate")?;
+        let rate = params.rate("conflict.rate")?;
         let conflict = (rate > 0.0).then(|| {
             let mean = 1.0 / rate;
             blueprint.delay(&crate::automaton::Distribution::Exponential { mean })
         });
-        let retry = p.positive_duration("connect_retry")?;
-        let net_timeout = p.positive_duration("slave_net_timeout")?;
+        let retry = params.positive_duration("connect_retry")?;
+        let net_timeout = params.positive_duration("slave_net_timeout")?;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         Ok(Settings {
-            lag: p.duration("lag")?,
+            lag: params.duration("lag")?,
             net_timeout: Delay::Uniform {
                 low: Nanos(net_timeout.0 / 2),
                 high: net_timeout,
@@ -243,28 +243,28 @@ impl Settings {
             retry,
             give_up: Delay::Fixed(retry.times(RETRY_COUNT - replica::ATTEMPTS_SIMULATED)),
             catch_up: delay("catch_up")?,
-            loss: p.share("loss")?,
+            loss: params.share("loss")?,
             away: (away.0 < u64::MAX).then_some(away),
-            semi_sync: match p.flag("semi_sync")? {
-                true => Some(Delay::Fixed(p.positive_duration("semi_sync_timeout")?)),
+            semi_sync: match params.flag("semi_sync")? {
+                true => Some(Delay::Fixed(params.positive_duration("semi_sync_timeout")?)),
                 false => None,
             },
-            read_only: p.flag("clients.fail_over_read_only")?,
+            read_only: params.flag("clients.fail_over_read_only")?,
             silent: delay(silent)?,
             connect: delay("clients.connect_timeout")?,
             refused: delay("clients.refused")?,
             conflict,
-            stops: p.share("conflict.stops")?,
+            stops: params.share("conflict.stops")?,
         })
     }
 }
 
 impl<const W: usize> MariadbReplication<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name, members) = (site.parameters, site.name, site.members());
+        let (params, name, members) = (site.parameters, site.name, site.members());
         site.may_need_somebody(blueprint);
-        let two_way = p.word("topology", &[("two-way", true), ("chain", false)])?;
+        let two_way = params.word("topology", &[("two-way", true), ("chain", false)])?;
         let mut streams: Vec<(Node, Node)> = site
             .nodes
             .windows(2)
@@ -300,7 +300,7 @@ impl<const W: usize> MariadbReplication<W> {
         step.get(self.process.works) & self.members
     }
 
-    /// Can a client or replica on one node talk to a server on another one?
+    /// Whether a client or replica on `from` can talk to `server`.
     #[inline]
     fn can_use(&self, from: Node, server: Node, step: &Step<'_, W>) -> bool {
         self.members.contains(server)
@@ -309,7 +309,7 @@ impl<const W: usize> MariadbReplication<W> {
             && step.has(self.world.reach.at(server), from)
     }
 
-    /// Does the kernel of a server say that nobody listens?
+    /// Whether the kernel of a server refuses connections because no process listens.
     fn refuses(&self, from: Node, server: Node, step: &Step<'_, W>) -> bool {
         step.has(self.world.running, server)
             && step.has(self.world.reach.at(from), server)
@@ -418,8 +418,13 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let p = &self.process;
-        let mut reads = vec![p.works, p.present, p.stopped, self.world.running];
+        let process = &self.process;
+        let mut reads = vec![
+            process.works,
+            process.present,
+            process.stopped,
+            self.world.running,
+        ];
         let nodes = self.members | self.client_nodes;
         reads.extend(nodes.iter().map(|node| self.world.reach.at(node)));
         self.client_alive.signals(&mut reads);
@@ -447,7 +452,7 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let t = &self.timers;
+        let timers = &self.timers;
         if let Some(stream) = self.by_stream.notice.position(timer) {
             self.noticed(stream, step);
         } else if let Some(stream) = self.by_stream.retry.position(timer) {
@@ -456,11 +461,11 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
             self.caught_up(stream, step);
         } else if let Some(stream) = self.by_stream.give_up.position(timer) {
             self.gives_up(stream, step);
-        } else if let Some(node) = t.detect.node(timer) {
+        } else if let Some(node) = timers.detect.node(timer) {
             self.fails_over(node, step);
-        } else if let Some(node) = t.away.node(timer) {
+        } else if let Some(node) = timers.away.node(timer) {
             self.returns(node, step);
-        } else if let Some(node) = t.semi_sync.node(timer) {
+        } else if let Some(node) = timers.semi_sync.node(timer) {
             step.remove_private(self.own.waiting, node);
         } else if timer == self.conflict {
             self.conflict(step);

@@ -1,4 +1,4 @@
-//! Why clients cannot write, or data are wrong, in words.
+//! Explains why clients cannot write, or data are wrong.
 
 use super::MariadbReplication;
 use crate::automaton::{NodeSet, Reason, Step};
@@ -12,7 +12,7 @@ impl<const W: usize> MariadbReplication<W> {
             NodeSet::EMPTY
         };
         let reads = step.get(self.signals.connected) - step.get(self.signals.writing);
-        let told = [
+        let reasons = [
             Reason::keyed("mariadb_replication.no_server", nowhere).with([self.order.len()]),
             Reason::keyed(
                 "mariadb_replication.read_only_failover",
@@ -39,7 +39,8 @@ impl<const W: usize> MariadbReplication<W> {
             )
             .until_somebody_acts(),
         ];
-        told.into_iter()
+        reasons
+            .into_iter()
             .filter(|reason| !reason.nodes.is_empty())
             .collect()
     }

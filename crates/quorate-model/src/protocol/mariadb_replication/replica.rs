@@ -1,9 +1,9 @@
-//! Streams of replication: what flows, what is noticed, and who lacks what.
+//! Replication streams: failure detection, reconnection, and the writes that each replica lacks.
 
 use super::MariadbReplication;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 
-/// So many failed attempts to reconnect are simulated; after them only the phase matters.
+/// Failed reconnects that are simulated individually. After them only the timer's offset matters.
 pub(super) const ATTEMPTS_SIMULATED: u64 = 3;
 
 impl<const W: usize> MariadbReplication<W> {
@@ -66,29 +66,29 @@ impl<const W: usize> MariadbReplication<W> {
         }
     }
 
-    /// These and all that replicate from them.
+    /// The servers `from` and all that replicate from them, except `source`.
     fn downstream(&self, from: NodeSet<W>, source: Node) -> NodeSet<W> {
-        let mut found = from;
+        let mut reached = from;
         for _ in 0..self.order.len() {
             for (origin, replica) in &self.streams {
-                if found.contains(*origin) && *replica != source {
-                    found.insert(*replica);
+                if reached.contains(*origin) && *replica != source {
+                    reached.insert(*replica);
                 }
             }
         }
-        found
+        reached
     }
 
     fn follow_stream(&self, index: usize, step: &mut Step<'_, W>) {
         let (source, replica) = self.streams[index];
         let alive = (self.works(step) - step.get(self.own.gave_up)).contains(replica);
-        let can = alive && self.can_use(replica, source, step);
+        let can_connect = alive && self.can_use(replica, source, step);
         let (notice, retry) = (
             self.by_stream.notice.nth(index),
             self.by_stream.retry.nth(index),
         );
         if step.count(self.by_stream.flows.nth(index)) == 1 {
-            if can {
+            if can_connect {
                 return;
             }
             step.set_count(self.by_stream.flows.nth(index), 0);
@@ -109,7 +109,7 @@ impl<const W: usize> MariadbReplication<W> {
             }
             step.set_count(failed, 0);
         } else if step.count(failed) == ATTEMPTS_SIMULATED {
-            if can && !step.is_armed(retry) {
+            if can_connect && !step.is_armed(retry) {
                 step.arm(retry, Delay::phase(self.settings.retry));
             }
         } else if !step.is_armed(notice)
@@ -126,11 +126,11 @@ impl<const W: usize> MariadbReplication<W> {
         let follows = |(index, (from, _)): (usize, &(Node, Node))| {
             *from == source && step.count(self.by_stream.flows.nth(index)) == 1
         };
-        if let Some(patience) = self.settings.semi_sync
+        if let Some(timeout) = self.settings.semi_sync
             && !self.streams.iter().enumerate().any(follows)
         {
             step.insert_private(self.own.waiting, source);
-            step.arm(self.timers.semi_sync.at(source), patience);
+            step.arm(self.timers.semi_sync.at(source), timeout);
         }
     }
 
@@ -182,8 +182,7 @@ impl<const W: usize> MariadbReplication<W> {
         })
     }
 
-    /// What flows reaches everybody behind it: nobody lacks what it gets from one that
-    /// has it.
+    /// Propagates writes along the flowing streams: a replica gets all that its source has.
     fn pass_on(&self, step: &mut Step<'_, W>) {
         for origin in self.members {
             let mut lacking = step.get(self.own.ahead.at(origin));
@@ -201,21 +200,21 @@ impl<const W: usize> MariadbReplication<W> {
     /// Servers that are written to get ahead of all that do not follow them.
     pub(super) fn write(&self, step: &mut Step<'_, W>) {
         for origin in step.get(self.signals.written) {
-            let mut has = NodeSet::single(origin);
+            let mut current = NodeSet::single(origin);
             for _ in 0..self.order.len() {
                 for (source, replica) in self.flowing(step) {
-                    if has.contains(source) {
-                        has.insert(replica);
+                    if current.contains(source) {
+                        current.insert(replica);
                     }
                 }
             }
-            let lacking = step.get(self.own.ahead.at(origin)) | (self.members - has);
+            let lacking = step.get(self.own.ahead.at(origin)) | (self.members - current);
             step.put_private(self.own.ahead.at(origin), lacking);
         }
         self.pass_on(step);
     }
 
-    /// These become copies of the first server that is not among them.
+    /// Rebuilds `nodes` as copies of the first server that is not among them.
     pub(super) fn rebuild(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let all_but_first = self.members.without(self.order[0]);
         let nodes = if nodes.is_empty() {
