@@ -3,7 +3,7 @@
 use super::Mongodb;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step, Timer};
 
-/// The member in office, or about to be, and those that hear of it.
+/// The primary or primary-elect, and the members that know of it.
 #[derive(Clone, Copy)]
 struct Office<const W: usize> {
     holder: Option<Node>,
@@ -59,15 +59,15 @@ impl<const W: usize> Mongodb<W> {
         Office { holder, hearing }
     }
 
-    /// Whether a majority would vote for a node, apart from the arbiters in `doubting`.
+    /// Whether a majority would vote for a node, apart from the arbiters in `vetoing`.
     fn is_backed(
         &self,
         node: Node,
         office: Office<W>,
-        doubting: NodeSet<W>,
+        vetoing: NodeSet<W>,
         step: &Step<'_, W>,
     ) -> bool {
-        // Those that copy from a primary have a newer log, and refuse.
+        // Members that replicate from a primary have a newer oplog, and refuse.
         let mut refusing = office.hearing;
         if step.get(self.own.elected).is_empty() {
             refusing -= self.waits.sync_source.nodes(step);
@@ -85,7 +85,7 @@ impl<const W: usize> Mongodb<W> {
             let newer = self.db.ahead(node, rivals, step);
             newer.iter().any(|rival| self.can_lead(rival, step))
         };
-        let votes = peers - refusing - doubting;
+        let votes = peers - refusing - vetoing;
         !is_outrun && self.can_lead(node, step) && self.config(node, step).is_majority(votes)
     }
 
@@ -97,17 +97,20 @@ impl<const W: usize> Mongodb<W> {
 
     /// Starts and stops the timers of elections and takeovers.
     pub(super) fn campaign(&self, step: &mut Step<'_, W>) {
-        let (s, w, newest) = (&self.settings, &self.waits, self.db.newest(step));
+        let (settings, waits, newest) = (&self.settings, &self.waits, self.db.newest(step));
         let eligible = self.eligible(step);
-        let elected = (step.get(self.own.elected) & eligible).filter(|n| self.can_lead(n, step));
+        let elected =
+            (step.get(self.own.elected) & eligible).filter(|node| self.can_lead(node, step));
         step.put(self.own.elected, elected);
         step.put_private(self.own.handed, step.get(self.own.handed) & elected);
         self.send_heartbeats(elected, step);
-        let catching_up = elected & w.heartbeat.nodes(step);
-        if let Some(limit) = s.catch_up_timeout {
-            (w.catch_up_timeout).keep(catching_up, Delay::Fixed(limit), step);
+        let catching_up = elected & waits.heartbeat.nodes(step);
+        if let Some(limit) = settings.catch_up_timeout {
+            (waits.catch_up_timeout).keep(catching_up, Delay::Fixed(limit), step);
         }
-        w.promote.keep(elected - catching_up, s.promote, step);
+        waits
+            .promote
+            .keep(elected - catching_up, settings.promote, step);
 
         let office = self.office(step);
         let standing = eligible - office.hearing;
@@ -120,32 +123,35 @@ impl<const W: usize> Mongodb<W> {
             if is_alone {
                 Delay::Fixed(Nanos::ZERO)
             } else if overdue.contains(node) {
-                Delay::phase(s.election_timeout)
+                Delay::phase(settings.election_timeout)
             } else if step.has(self.own.chained, node) {
                 // The next empty batch of its source still says that there is a primary.
-                let batch = Nanos::from_seconds(s.election_timeout.seconds() / 2.0);
-                s.timeouts(1).plus(batch)
+                let batch = Nanos::from_seconds(settings.election_timeout.seconds() / 2.0);
+                settings.timeouts(1).plus(batch)
             } else {
-                s.timeouts(1)
+                settings.timeouts(1)
             }
         };
-        w.election.keep_each(standing - hopeless, &delay, step);
+        waits.election.keep_each(standing - hopeless, &delay, step);
 
         let close = eligible & self.db.replicas(newest, step) & self.daemons.reach(newest, step);
         let rivals = (close.when(office.holder == Some(newest) && elected.is_empty()))
-            .filter(|node| s.outranks(node, newest) && self.can_lead(node, step));
+            .filter(|node| settings.outranks(node, newest) && self.can_lead(node, step));
         let by_rank = |node, _: &Step<'_, W>| {
-            let above = s.config.electable.filter(|other| s.outranks(other, node));
-            s.timeouts(above.len() + 1)
+            let above = settings
+                .config
+                .electable
+                .filter(|other| settings.outranks(other, node));
+            settings.timeouts(above.len() + 1)
         };
-        w.takeover.keep_each(rivals, &by_rank, step);
+        waits.takeover.keep_each(rivals, &by_rank, step);
     }
 
     /// Follows the first two heartbeats to a silent primary, which decide the arbiters' votes and
     /// how long a winner waits. Later ones have an unknown phase.
     fn send_heartbeats(&self, elected: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (s, w, newest) = (&self.settings, &self.waits, self.db.newest(step));
-        let concerned = (s.config.electable | self.arbiters()).without(newest);
+        let (settings, waits, newest) = (&self.settings, &self.waits, self.db.newest(step));
+        let concerned = (settings.config.electable | self.arbiters()).without(newest);
         let live = self.daemons.live(step) & concerned;
         let is_silent = |node| self.daemons.silent(node, step).contains(newest);
         let unheard = (live - step.get(self.own.handed)).filter(is_silent);
@@ -153,10 +159,14 @@ impl<const W: usize> Mongodb<W> {
         let missed = (step.get(self.own.missed) & unheard) | (concerned - live);
         step.put_private(self.own.missed, missed);
         let waiting = unheard | elected.filter(|node| self.misses_a_member(node, step));
-        let sent = (w.heartbeat.nodes(step) & waiting) | (unheard - missed);
-        let first = Delay::after(s.heartbeat_timeout, s.heartbeat_interval);
-        w.heartbeat.keep(sent, first, step);
-        (w.heartbeat_interval).keep(w.heartbeat_interval.nodes(step) & unheard, first, step);
+        let sent = (waits.heartbeat.nodes(step) & waiting) | (unheard - missed);
+        let first = Delay::after(settings.heartbeat_timeout, settings.heartbeat_interval);
+        waits.heartbeat.keep(sent, first, step);
+        (waits.heartbeat_interval).keep(
+            waits.heartbeat_interval.nodes(step) & unheard,
+            first,
+            step,
+        );
     }
 
     pub(super) fn misses_a_member(&self, node: Node, step: &Step<'_, W>) -> bool {
@@ -180,14 +190,14 @@ impl<const W: usize> Mongodb<W> {
     }
 
     fn wins(&self, node: Node, step: &mut Step<'_, W>) {
-        let (s, pause) = (&self.settings, self.waits.heartbeat_interval);
+        let (settings, pause) = (&self.settings, self.waits.heartbeat_interval);
         step.put(self.own.elected, NodeSet::single(node));
         self.db.step_down(self.peers(node, step), step);
         if self.misses_a_member(node, step) {
             // A heartbeat that is under way keeps its deadline.
             let delay = match pause.nodes(step).contains(node) {
-                true => Delay::Fixed(s.heartbeat_timeout),
-                false => Delay::phase(s.heartbeat_timeout),
+                true => Delay::Fixed(settings.heartbeat_timeout),
+                false => Delay::phase(settings.heartbeat_timeout),
             };
             pause.keep(pause.nodes(step).without(node), delay, step);
             self.send_heartbeat(node, delay, step);
@@ -225,41 +235,48 @@ impl<const W: usize> Mongodb<W> {
 
     /// The secondary that a primary would ask to stand at once, if it may step down at all.
     pub(super) fn heir(&self, primary: Node, step: &Step<'_, W>) -> Option<Node> {
-        let level = self.db.replicas(primary, step) & self.daemons.live(step);
+        let caught_up = self.db.replicas(primary, step) & self.daemons.live(step);
         let majority = self.config(primary, step).write_majority(primary);
-        let is_safe = (level & majority.of).len() >= majority.count;
-        let near = level & self.eligible(step) & self.daemons.reach(primary, step);
+        let is_safe = (caught_up & majority.of).len() >= majority.count;
+        let near = caught_up & self.eligible(step) & self.daemons.reach(primary, step);
         self.settings.preferred(near.when(is_safe))
     }
 
-    /// The heir stands. Arbiters still take the old primary for healthy, and one that is shutting
-    /// down does not vote.
-    pub(super) fn hand_over(&self, primary: Node, heir: Node, step: &mut Step<'_, W>) {
-        let vetoing = self.arbiters().when(!self.settings.outranks(heir, primary));
-        let votes = self.peers(heir, step) - vetoing - self.daemons.stopped(step);
-        if self.config(heir, step).is_majority(votes) && self.can_lead(heir, step) {
-            step.insert_private(self.own.handed, heir);
-            self.wins(heir, step);
+    /// The successor stands. Arbiters still take the old primary for healthy, and one that is
+    /// shutting down does not vote.
+    pub(super) fn hand_over(&self, primary: Node, successor: Node, step: &mut Step<'_, W>) {
+        let vetoing = self
+            .arbiters()
+            .when(!self.settings.outranks(successor, primary));
+        let votes = self.peers(successor, step) - vetoing - self.daemons.stopped(step);
+        if self.config(successor, step).is_majority(votes) && self.can_lead(successor, step) {
+            step.insert_private(self.own.handed, successor);
+            self.wins(successor, step);
         }
     }
 
-    /// Takes the timers of elections; was it one?
+    /// Handles an election timer. Returns whether `timer` is one.
     pub(super) fn fire_election(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
-        let (s, w) = (&self.settings, &self.waits);
-        if let Some(node) = w.election.over(timer, step) {
+        let (settings, waits) = (&self.settings, &self.waits);
+        if let Some(node) = waits.election.over(timer, step) {
             self.stands(node, step);
-        } else if let Some(node) = w.takeover.over(timer, step) {
+        } else if let Some(node) = waits.takeover.over(timer, step) {
             self.wins(node, step);
-        } else if let Some(node) = w.promote.over(timer, step) {
+        } else if let Some(node) = waits.promote.over(timer, step) {
             self.promoted(node, step);
-        } else if let Some(node) = w.catch_up_timeout.over(timer, step) {
+        } else if let Some(node) = waits.catch_up_timeout.over(timer, step) {
             self.stop_waiting(node, step);
-        } else if let Some(node) = w.heartbeat_interval.over(timer, step) {
-            self.send_heartbeat(node, Delay::Fixed(s.heartbeat_timeout), step);
-        } else if let Some(node) = w.heartbeat.over(timer, step) {
-            let may_yet_win = w.election.nodes(step) - step.get(self.own.missed);
-            let pausing = w.heartbeat_interval.nodes(step) | (may_yet_win & NodeSet::single(node));
-            (w.heartbeat_interval).keep(pausing, Delay::Fixed(s.heartbeat_interval), step);
+        } else if let Some(node) = waits.heartbeat_interval.over(timer, step) {
+            self.send_heartbeat(node, Delay::Fixed(settings.heartbeat_timeout), step);
+        } else if let Some(node) = waits.heartbeat.over(timer, step) {
+            let may_yet_win = waits.election.nodes(step) - step.get(self.own.missed);
+            let pausing =
+                waits.heartbeat_interval.nodes(step) | (may_yet_win & NodeSet::single(node));
+            (waits.heartbeat_interval).keep(
+                pausing,
+                Delay::Fixed(settings.heartbeat_interval),
+                step,
+            );
             step.insert_private(self.own.missed, node);
         } else {
             return false;

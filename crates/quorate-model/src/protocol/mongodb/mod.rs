@@ -70,7 +70,7 @@ pub struct Mongodb<const W: usize> {
     waits: SetWaits,
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "MongoDB replica set",
     version: "5.0 to 8.3",
@@ -110,7 +110,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 4] = names(ABOUT.actions);
 
 signals! {
-    /// What scenarios may name, besides the signals of the replication.
+    /// The signals that scenarios can use, besides the signals of the replication.
     struct Signals {
         /// Members that run, and have learnt that a forced reconfiguration dropped them.
         removed,
@@ -119,7 +119,7 @@ signals! {
 
 variables! {
     struct Own {
-        /// The winner of an election until it accepts writes; the same if it won by a handover.
+        /// The winner of an election until it accepts writes; `handed` if it won by a handover.
         elected: SetId,
         handed: SetId,
         /// Members whose last election could not succeed.
@@ -153,7 +153,7 @@ variables! {
 }
 
 impl<const W: usize> Mongodb<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let daemons = Daemons::of(site, "process")?;
         let settings = Settings::read(site, blueprint)?;
@@ -194,12 +194,12 @@ impl<const W: usize> Mongodb<W> {
 
     /// The members to which heartbeats carry what a node knows, also through others.
     fn informed_by(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let (mut asked, mut found) = (NodeSet::EMPTY, self.peers(node, step));
-        while let Some(next) = (found - asked).first() {
-            asked.insert(next);
-            found |= self.peers(next, step);
+        let (mut visited, mut informed) = (NodeSet::EMPTY, self.peers(node, step));
+        while let Some(next) = (informed - visited).first() {
+            visited.insert(next);
+            informed |= self.peers(next, step);
         }
-        found
+        informed
     }
 
     /// The primaries that a newer term has reached.
@@ -220,16 +220,16 @@ impl<const W: usize> Mongodb<W> {
     }
 
     fn settle(&self, step: &mut Step<'_, W>) {
-        let (db, s, w) = (&self.db, &self.settings, &self.waits);
+        let (db, settings, waits) = (&self.db, &self.settings, &self.waits);
         let (newest, live) = (db.newest(step), self.daemons.live(step));
         if (db.primaries(step) & db.servers.stopped(step)).contains(newest)
-            && let Some(heir) = self.heir(newest, step)
+            && let Some(successor) = self.heir(newest, step)
         {
-            self.hand_over(newest, heir, step);
+            self.hand_over(newest, successor, step);
         }
         let dropped = step.get(self.own.dropped);
         let removed =
-            (dropped & live).filter(|n| !self.daemons.answering(n, step).is_subset(dropped));
+            (dropped & live).filter(|node| !self.daemons.answering(node, step).is_subset(dropped));
         step.put(self.signals.removed, removed);
         db.demote(db.servers.ended(step) | removed | self.deposed(step), step);
         let serving = db.servers.live(step) - removed - step.get(db.signals.broken);
@@ -237,25 +237,25 @@ impl<const W: usize> Mongodb<W> {
         db.acknowledge(&|primary, step| self.quorum(primary, step), step);
         let primaries = step.get(db.signals.primary);
         let alone = primaries.filter(|node| !self.has_majority(node, step));
-        (w.step_down).keep(alone, Delay::Fixed(s.election_timeout), step);
+        (waits.step_down).keep(alone, Delay::Fixed(settings.election_timeout), step);
         let informed = self.daemons.reach(newest, step) | step.get(self.own.indirect);
         let astray = (db.astray(step) & serving & informed).when(primaries.contains(newest));
-        (w.follow).keep(astray, Delay::phase(s.heartbeat_interval), step);
+        (waits.follow).keep(astray, Delay::phase(settings.heartbeat_interval), step);
         // A restart forgets the period in which it may not stand.
-        let resting = w.rest.nodes(step) - self.daemons.ended(step);
-        (w.rest).keep(resting, Delay::Fixed(s.step_down_period), step);
+        let resting = waits.rest.nodes(step) - self.daemons.ended(step);
+        (waits.rest).keep(resting, Delay::Fixed(settings.step_down_period), step);
         self.campaign(step);
     }
 
     fn step_down(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let primary = self.db.newest(step);
         let is_meant = nodes.is_empty() || nodes.contains(primary);
-        if let Some(heir) = self.heir(primary, step).filter(|_| is_meant) {
+        if let Some(successor) = self.heir(primary, step).filter(|_| is_meant) {
             step.plan();
             let (rest, period) = (self.waits.rest, self.settings.step_down_period);
             rest.keep(rest.nodes(step).with(primary), Delay::Fixed(period), step);
             self.db.step_down(NodeSet::single(primary), step);
-            self.hand_over(primary, heir, step);
+            self.hand_over(primary, successor, step);
         }
     }
 
@@ -300,16 +300,16 @@ impl<const W: usize> Mongodb<W> {
             self.daemons.live(step) - dropped,
             self.settings.config.without(dropped),
         );
-        let able = live.filter(|node| self.has_majority(node, step));
-        if able.is_empty() {
+        let quorate = live.filter(|node| self.has_majority(node, step));
+        if quorate.is_empty() {
             let votes = |node| (self.peers(node, step) & config.voters).len();
-            let most = live.iter().map(votes).max()?;
+            let max_votes = live.iter().map(votes).max()?;
             return Some(
-                Reason::keyed("mongodb.no_majority", live).with([most, config.voters.len()]),
+                Reason::keyed("mongodb.no_majority", live).with([max_votes, config.voters.len()]),
             );
         }
-        if !able.intersects(config.electable - step.get(self.db.signals.broken)) {
-            return Some(Reason::keyed("mongodb.no_candidate", able));
+        if !quorate.intersects(config.electable - step.get(self.db.signals.broken)) {
+            return Some(Reason::keyed("mongodb.no_candidate", quorate));
         }
         let quorum = self.quorum(newest, step);
         let reason = self.db.why_commits_wait(quorum, step)?;
@@ -328,16 +328,16 @@ impl<const W: usize> Mongodb<W> {
 
 impl<const W: usize> Replication<W> for Mongodb<W> {
     fn watched(&self) -> Vec<SetId> {
-        let own = vec![self.own.elected];
-        [self.db.watched(), self.daemons.reads(), own].concat()
+        let elected = vec![self.own.elected];
+        [self.db.watched(), self.daemons.reads(), elected].concat()
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
-        self.db.flows(state, found);
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
+        self.db.flows(state, flows);
         for winner in state.set(self.own.elected) {
             let reach = state.set(self.daemons.world.reach.at(winner));
             let seen = state.set(self.db.signals.readable) & reach;
-            found.push(Flow::among(seen, NodeSet::EMPTY));
+            flows.push(Flow::among(seen, NodeSet::EMPTY));
         }
     }
 
@@ -394,11 +394,11 @@ impl<const W: usize> Automaton<W> for Mongodb<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let w = &self.waits;
-        let plain = [w.rest, w.sync_source, w.is_self, w.handover];
-        if let Some(node) = w.step_down.over(timer, step) {
+        let waits = &self.waits;
+        let plain = [waits.rest, waits.sync_source, waits.is_self, waits.handover];
+        if let Some(node) = waits.step_down.over(timer, step) {
             self.db.step_down(NodeSet::single(node), step);
-        } else if let Some(node) = w.follow.over(timer, step) {
+        } else if let Some(node) = waits.follow.over(timer, step) {
             self.db.follow(NodeSet::single(node), step);
         } else if !self.fire_election(timer, step)
             && plain.iter().all(|wait| wait.over(timer, step).is_none())

@@ -85,7 +85,7 @@ fn priority(item: &Item) -> Result<f64> {
 
 impl<const W: usize> Settings<W> {
     pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, members) = (site.parameters, site.members());
+        let (params, members) = (site.parameters, site.members());
         let data = members - site.nodes_or("arbiters", NodeSet::EMPTY, blueprint)?;
         let votes = by_node::numbers(site, blueprint, "votes", &site.nodes, 1)?;
         let voters = members.filter(|node| votes[node.index()] > 0);
@@ -100,23 +100,23 @@ impl<const W: usize> Settings<W> {
             electable: members.filter(|node| priority[node.index()] > 0.0),
         };
         if config.electable.is_empty() {
-            let error = p.error("priority", "no member may be the primary");
+            let error = params.error("priority", "no member may be the primary");
             return Err(error.help("give a member with data a vote and a priority above 0"));
         }
         // An arbiter must not keep a primary in office that can acknowledge nothing.
         let is_tight = !voters.is_subset(data) && (voters & data).len() <= config.majority();
-        let copies = match p.text_if_any("w") {
-            Some(_) => p.word(
+        let copies = match params.text_if_any("w") {
+            Some(_) => params.word(
                 "w",
                 &[("default", is_tight.then_some(1)), ("majority", None)],
             )?,
-            None => Some(p.integer("w", 1, data.len() as i64)? as usize),
+            None => Some(params.integer("w", 1, data.len() as i64)? as usize),
         };
-        let election_timeout = p.positive_duration("election_timeout")?;
-        let offset = election_timeout.seconds() * p.share("election_offset")?;
+        let election_timeout = params.positive_duration("election_timeout")?;
+        let offset = election_timeout.seconds() * params.share("election_offset")?;
         let if_positive = |time: Nanos| (time > Nanos::ZERO).then_some(time);
-        let chaining_allowed = p.flag("chaining_allowed")?;
-        let chained = p.share("chained")?;
+        let chaining_allowed = params.flag("chaining_allowed")?;
+        let chained = params.share("chained")?;
         Ok(Settings {
             config,
             order: site.nodes.clone(),
@@ -124,25 +124,26 @@ impl<const W: usize> Settings<W> {
             copies,
             election_timeout,
             election_offset: Nanos::from_seconds(offset),
-            heartbeat_interval: p.positive_duration("heartbeat_interval")?,
-            heartbeat_timeout: p.positive_duration("heartbeat_timeout")?,
-            catch_up_timeout: match p.item("catch_up_timeout").value {
+            heartbeat_interval: params.positive_duration("heartbeat_interval")?,
+            heartbeat_timeout: params.positive_duration("heartbeat_timeout")?,
+            catch_up_timeout: match params.item("catch_up_timeout").value {
                 Value::Integer(-1) => None,
-                _ => Some(p.duration("catch_up_timeout")?),
+                _ => Some(params.duration("catch_up_timeout")?),
             },
             promote: site.delay("promote", blueprint)?,
-            handover: if_positive(p.duration("handover")?),
-            step_down_period: p.positive_duration("step_down_period")?,
-            is_self_timeout: if_positive(p.duration("is_self_timeout")?),
-            is_self_blocks: p.share("is_self_blocks")?,
+            handover: if_positive(params.duration("handover")?),
+            step_down_period: params.positive_duration("step_down_period")?,
+            is_self_timeout: if_positive(params.duration("is_self_timeout")?),
+            is_self_blocks: params.share("is_self_blocks")?,
             chaining_allowed,
             chained: if chaining_allowed { chained } else { 0.0 },
-            sync_source: (site.delay("link_timeout", blueprint)?).plus(p.duration("link_retry")?),
+            sync_source: (site.delay("link_timeout", blueprint)?)
+                .plus(params.duration("link_retry")?),
         })
     }
 
-    pub fn outranks(&self, one: Node, other: Node) -> bool {
-        self.priority[one.index()] > self.priority[other.index()]
+    pub fn outranks(&self, node: Node, other: Node) -> bool {
+        self.priority[node.index()] > self.priority[other.index()]
     }
 
     /// The first of those with the highest priority.
@@ -157,7 +158,7 @@ impl<const W: usize> Settings<W> {
         })
     }
 
-    /// So many election timeouts, and the random offset.
+    /// `count` election timeouts, plus the random offset.
     pub fn timeouts(&self, count: usize) -> Delay {
         Delay::after(
             self.election_timeout.times(count as u64),

@@ -4,7 +4,7 @@ use super::Mongodb;
 use crate::automaton::{Delay, Node, NodeSet, Step};
 
 impl<const W: usize> Mongodb<W> {
-    /// Those of `among` to which the log of a primary can travel.
+    /// The members of `among` that the oplog of a primary can reach.
     pub(super) fn fed(&self, primary: Node, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let direct = among & self.daemons.reach(primary, step);
         if direct == among || !self.settings.chaining_allowed {
@@ -14,11 +14,12 @@ impl<const W: usize> Mongodb<W> {
         self.db.relayed(primary, among, &|_, _| relays, step)
     }
 
-    /// Updates the streams of the members that `serve`.
+    /// Updates the streams of the `serving` members.
     pub(super) fn replicate(&self, serving: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (db, w, newest) = (&self.db, &self.waits, self.db.newest(step));
+        let (db, waits, newest) = (&self.db, &self.waits, self.db.newest(step));
         let interrupted = self.lose_sources(serving, step);
-        let waiting = w.sync_source.nodes(step) | w.is_self.nodes(step) | w.handover.nodes(step);
+        let waiting =
+            waits.sync_source.nodes(step) | waits.is_self.nodes(step) | waits.handover.nodes(step);
         let mut held = NodeSet::EMPTY;
         if !waiting.is_empty() {
             // A connection that waits goes on as soon as the other end answers again.
@@ -26,22 +27,22 @@ impl<const W: usize> Mongodb<W> {
             let troubled = serving.when(!self.daemons.silent(newest, step).is_empty()) | deaf;
             let unused = Delay::Fixed(self.settings.heartbeat_interval);
             for (wait, stay) in [
-                (w.sync_source, troubled),
-                (w.is_self, deaf),
-                (w.handover, serving),
+                (waits.sync_source, troubled),
+                (waits.is_self, deaf),
+                (waits.handover, serving),
             ] {
                 wait.keep(wait.nodes(step) & stay, unused, step);
                 held |= wait.nodes(step);
             }
         }
-        let tend = |held: NodeSet<W>, step: &mut Step<'_, W>| {
+        let update = |held: NodeSet<W>, step: &mut Step<'_, W>| {
             let links = |primary, all, step: &Step<'_, W>| self.fed(primary, all - held, step);
             db.tend_with(serving, &links, step);
         };
         if !interrupted.is_empty() {
-            tend(held | interrupted, step);
+            update(held | interrupted, step);
         }
-        tend(held, step);
+        update(held, step);
         let far = serving - self.daemons.reach(newest, step);
         let indirect = match step.has(db.signals.primary, newest) && !far.is_empty() {
             true => self.fed(newest, serving - held, step) & far,
@@ -57,7 +58,7 @@ impl<const W: usize> Mongodb<W> {
     ///
     /// Who copies from whom is drawn only here, so a healthy set has one state.
     fn lose_sources(&self, serving: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
-        let (s, newest) = (&self.settings, self.db.newest(step));
+        let (settings, newest) = (&self.settings, self.db.newest(step));
         let direct = self.db.replicas(newest, step) - step.get(self.own.indirect);
         // A graceful shutdown closes the connections before the node goes down.
         let silent = self.db.servers.silent(newest, step) - self.db.servers.stopped(step);
@@ -70,10 +71,10 @@ impl<const W: usize> Mongodb<W> {
             return NodeSet::EMPTY;
         }
         let (mut stalled, mut interrupted) = (cut, NodeSet::EMPTY);
-        if direct.len() > 1 && step.chance(s.chained) {
+        if direct.len() > 1 && step.chance(settings.chained) {
             let pick = |among: NodeSet<W>, step: &mut Step<'_, W>| {
-                let place = step.choose(&vec![1.0; among.len()]);
-                among.iter().nth(place).expect("one of them")
+                let index = step.choose(&vec![1.0; among.len()]);
+                among.iter().nth(index).expect("one of them")
             };
             let follower = pick(direct, step);
             let source = pick(direct.without(follower), step);
@@ -86,26 +87,43 @@ impl<const W: usize> Mongodb<W> {
                 stalled.remove(follower);
             }
         }
-        let waits = self.waits.sync_source;
-        waits.keep(waits.nodes(step) | (stalled & serving), s.sync_source, step);
+        let wait = self.waits.sync_source;
+        wait.keep(
+            wait.nodes(step) | (stalled & serving),
+            settings.sync_source,
+            step,
+        );
         interrupted
     }
 
     /// Sets how long the members that a winner reaches take to choose it as their source.
     pub(super) fn gather(&self, primary: Node, seen: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (s, w) = (&self.settings, &self.waits);
+        let (settings, waits) = (&self.settings, &self.waits);
         // The end of a chain has the new primary as its source already.
         let settled = step.get(self.own.chained).with(primary);
         step.put_private(self.own.chained, NodeSet::EMPTY);
-        (w.sync_source).keep(w.sync_source.nodes(step) - settled, s.sync_source, step);
+        (waits.sync_source).keep(
+            waits.sync_source.nodes(step) - settled,
+            settings.sync_source,
+            step,
+        );
         let searching = seen - settled;
         let deaf = searching.filter(|node| self.misses_a_member(node, step));
-        let is_blocked =
-            s.is_self_timeout.is_some() && !deaf.is_empty() && step.chance(s.is_self_blocks);
+        let is_blocked = settings.is_self_timeout.is_some()
+            && !deaf.is_empty()
+            && step.chance(settings.is_self_blocks);
         let by_handover = step.has(self.own.handed, primary);
         for (wait, time, nodes) in [
-            (w.is_self, s.is_self_timeout, deaf.when(is_blocked)),
-            (w.handover, s.handover, searching.when(by_handover)),
+            (
+                waits.is_self,
+                settings.is_self_timeout,
+                deaf.when(is_blocked),
+            ),
+            (
+                waits.handover,
+                settings.handover,
+                searching.when(by_handover),
+            ),
         ] {
             if let Some(time) = time {
                 wait.keep(nodes, Delay::Fixed(time), step);
