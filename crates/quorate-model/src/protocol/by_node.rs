@@ -8,7 +8,7 @@ use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::reader;
 
-/// Whole numbers from 0 to `high`, by the index of the node; 1 where nothing is said.
+/// Reads integers from 0 to `high`, indexed by node. The default is 1.
 pub fn numbers<const W: usize>(
     site: &Site<'_>,
     blueprint: &Blueprint<W>,
@@ -19,30 +19,30 @@ pub fn numbers<const W: usize>(
     numbers_or(site, blueprint, path, members, high, 1)
 }
 
-/// The same with another number where nothing is said.
+/// Like [`numbers`], with the given default.
 pub fn numbers_or<const W: usize>(
     site: &Site<'_>,
     blueprint: &Blueprint<W>,
     path: &str,
     members: &[Node],
     high: i64,
-    otherwise: u64,
+    default: u64,
 ) -> Result<Vec<u64>> {
     let number = |item: &Item| reader::integer(item, 0, high).map(|n| n as u64);
-    values(site, blueprint, path, members, otherwise, number)
+    values(site, blueprint, path, members, default, number)
 }
 
-/// The same for numbers that `number` reads.
+/// Like [`numbers_or`], with `number` as the parser of each value.
 pub(crate) fn values<const W: usize, T: Copy>(
     site: &Site<'_>,
     blueprint: &Blueprint<W>,
     path: &str,
     members: &[Node],
-    otherwise: T,
+    default: T,
     number: impl Fn(&Item) -> Result<T>,
 ) -> Result<Vec<T>> {
     let item = site.parameters.item(path);
-    let mut numbers = vec![otherwise; blueprint.nodes()];
+    let mut numbers = vec![default; blueprint.nodes()];
     match &item.value {
         Value::Array(list) => {
             if list.len() != members.len() {
@@ -59,9 +59,11 @@ pub(crate) fn values<const W: usize, T: Copy>(
         }
         Value::Table(table) => {
             for entry in &table.entries {
-                let known = |node: &Node| blueprint.node_name(*node) == entry.key;
-                let node = members.iter().copied().find(known).ok_or_else(|| {
-                    let names = members.iter().map(|n| blueprint.node_name(*n).to_owned());
+                let is_named = |node: &Node| blueprint.node_name(*node) == entry.key;
+                let node = members.iter().copied().find(is_named).ok_or_else(|| {
+                    let names = members
+                        .iter()
+                        .map(|node| blueprint.node_name(*node).to_owned());
                     let message = format!("`{}` has no member `{}`", site.name, entry.key);
                     ScenarioError::at(&entry.key_origin, message, "unknown member")
                         .maybe_help(suggestion(&entry.key, names))

@@ -13,7 +13,7 @@ use quorate_core::variables;
 /// comes first: measured connections resumed after 6.7, 13.5, 26.9 and 54 s (`tests/measure/stack`).
 const FIRST_INTERVAL: Nanos = Nanos(210_000_000);
 const LONGEST_INTERVAL: Nanos = Nanos(120_000_000_000);
-/// After so many, the interval is the longest.
+/// The count stops here, where the interval has reached its cap: 210 ms * 2^10 exceeds 120 s.
 const MOST_COUNTED: u64 = 11;
 
 variables! {

@@ -42,7 +42,7 @@ const PLACEMENTS: [(&str, Placement); 4] = [
     ("groups", Placement::Groups),
 ];
 
-/// Pieces at most: each change of a node looks at every copyset.
+/// Limits the pieces, because each change of a node scans every copyset.
 const MAX_PIECES: i64 = 100_000;
 
 /// Pieces of data and where their copies lie.
@@ -56,7 +56,7 @@ pub struct Copysets<const W: usize> {
     lost: Level,
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Replica placement on many nodes",
     version: "",
@@ -83,30 +83,30 @@ pub const ABOUT: About = About {
 impl<const W: usize> Copysets<W> {
     /// Reads the parameters and places the copies.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let name = site.name;
-        let copies = p.integer("copies", 1, 1024)? as usize;
+        let copies = params.integer("copies", 1, 1024)? as usize;
         if copies > site.nodes.len() {
             let nodes = site.nodes.len();
             let message = format!("{copies} replicas do not fit on {nodes} nodes");
-            return Err(p.error("copies", message));
+            return Err(params.error("copies", message));
         }
-        let needed = p.integer("needed", 1, copies as i64)? as usize;
+        let needed = params.integer("needed", 1, copies as i64)? as usize;
         let alive = OptionalSet::read(site, "alive", site.members())?;
         if !alive.is_given() {
-            return Err(p
+            return Err(params
                 .error("alive", "`alive` is not set, so no node can hold a replica")
                 .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
         }
-        let mut shuffle = Shuffle(p.integer("seed", 0, i64::MAX)? as u64);
-        let sets = match p.word("placement", &PLACEMENTS)? {
+        let mut shuffle = Shuffle(params.integer("seed", 0, i64::MAX)? as u64);
+        let sets = match params.word("placement", &PLACEMENTS)? {
             Placement::Random => {
-                let pieces = p.integer("pieces", 1, MAX_PIECES)? as usize;
+                let pieces = params.integer("pieces", 1, MAX_PIECES)? as usize;
                 random(&site.nodes, copies, pieces, &mut shuffle)
             }
             Placement::Copysets => {
-                let least = copies.max(2) as i64 - 1;
-                let width = p.integer("scatter_width", least, 1024)? as usize;
+                let min_width = copies.max(2) as i64 - 1;
+                let width = params.integer("scatter_width", min_width, 1024)? as usize;
                 let rounds = width.div_ceil(copies.max(2) - 1);
                 permuted(&site.nodes, copies, rounds, &mut shuffle)
             }
@@ -189,7 +189,7 @@ fn permuted<const W: usize>(
 }
 
 fn chained<const W: usize>(nodes: &[Node], copies: usize) -> Sets<W> {
-    let at = |place: usize| nodes[place % nodes.len()];
+    let at = |index: usize| nodes[index % nodes.len()];
     (0..nodes.len())
         .map(|first| (first..first + copies).map(at).collect())
         .collect()
@@ -200,8 +200,8 @@ fn groups<const W: usize>(nodes: &[Node], copies: usize) -> Sets<W> {
     whole.map(|group| group.iter().copied().collect()).collect()
 }
 
-/// A source of orders: SplitMix64 (Steele, Lea and Flood 2014). This is no chance of the
-/// model: a placement is a part of the design, and stays what it is.
+/// SplitMix64 (Steele, Lea and Flood 2014), independent of the simulation's random streams: a
+/// placement is part of the design, so it stays fixed.
 struct Shuffle(u64);
 
 impl Shuffle {
@@ -213,13 +213,13 @@ impl Shuffle {
         z ^ (z >> 31)
     }
 
-    /// Brings so many random elements to the front (Fisher and Yates).
+    /// Moves `count` random elements to the front (Fisher and Yates).
     fn first(&mut self, order: &mut [Node], count: usize) {
-        for place in 0..count {
-            let rest = (order.len() - place) as u64;
-            // The bias is rest / 2^64.
-            let other = place + (self.next() % rest) as usize;
-            order.swap(place, other);
+        for index in 0..count {
+            let remaining = (order.len() - index) as u64;
+            // The modulo bias is remaining / 2^64.
+            let other = index + (self.next() % remaining) as usize;
+            order.swap(index, other);
         }
     }
 }

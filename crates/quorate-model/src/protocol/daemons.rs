@@ -1,4 +1,4 @@
-//! One process on several nodes, as it looks over the network: it answers, refuses, or says nothing.
+//! One process on several nodes, as seen over the network: it answers, refuses or is silent.
 
 use super::Site;
 use crate::automaton::{Node, NodeSet, SetId, Step};
@@ -24,25 +24,31 @@ impl<const W: usize> Daemons<W> {
         })
     }
 
-    /// All that the other methods look at.
+    /// The signals that the other methods read.
     pub fn reads(&self) -> Vec<SetId> {
-        let p = &self.process;
-        let mut reads = vec![p.works, p.present, p.frozen, p.stopped, self.world.running];
+        let process = &self.process;
+        let mut reads = vec![
+            process.works,
+            process.present,
+            process.frozen,
+            process.stopped,
+            self.world.running,
+        ];
         reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
         reads
     }
 
-    /// Where it works.
+    /// Members on which the process works.
     pub fn live(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.process.works) & self.members
     }
 
-    /// Where it has lost its memory, or is about to: a frozen one has not.
+    /// Members whose process has lost its memory or is about to. Excludes frozen ones.
     pub fn ended(&self, step: &Step<'_, W>) -> NodeSet<W> {
         self.members - (step.get(self.process.present) - self.stopped(step))
     }
 
-    /// Where it was stopped in good order.
+    /// Members whose process was stopped gracefully.
     pub fn stopped(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.process.stopped) & self.members
     }
@@ -52,20 +58,20 @@ impl<const W: usize> Daemons<W> {
         step.get(self.world.reach.at(node))
     }
 
-    /// Those that work and have a path to one of these nodes, which need not be members.
+    /// Live members with a path to one of `nodes`, which need not be members.
     pub fn reaching(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         self.live(step)
             .filter(|node| self.reach(node, step).intersects(nodes))
     }
 
-    /// Those that answer a node.
+    /// Members that answer the node `to`.
     pub fn answering(&self, to: Node, step: &Step<'_, W>) -> NodeSet<W> {
         self.live(step) & self.reach(to, step)
     }
 
-    /// Those for which a node waits in vain: no kernel says that the port is closed.
+    /// Members on which requests from `to` time out, because no kernel refuses the connection.
     pub fn silent(&self, to: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let there = self.reach(to, step) & step.get(self.world.running);
-        self.members - (there - step.get(self.process.frozen))
+        let reachable = self.reach(to, step) & step.get(self.world.running);
+        self.members - (reachable - step.get(self.process.frozen))
     }
 }

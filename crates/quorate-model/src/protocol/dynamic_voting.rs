@@ -72,7 +72,7 @@ pub struct DynamicVoting<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Replicas that are serving; all of them are up to date.
         primary,
@@ -81,7 +81,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Dynamic voting",
     version: "",
@@ -100,20 +100,20 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 1] = names(ABOUT.actions);
 
 impl<const W: usize> DynamicVoting<W> {
-    /// Reads the parameters and registers what the instance needs.
+    /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let name = site.name;
         let members = site.members();
         let alive = OptionalSet::read(site, "alive", members)?;
         if !alive.is_given() {
-            return Err(p
+            return Err(params
                 .error("alive", "`alive` is not set, so no replica can serve")
                 .help("name the nodes that can take part, e.g. alive = \"node.running\""));
         }
         Ok(DynamicVoting {
             name: name.to_owned(),
-            rule: p.word("rule", &RULES)?,
+            rule: params.word("rule", &RULES)?,
             members,
             order: site.nodes.clone(),
             alive,
@@ -126,7 +126,7 @@ impl<const W: usize> DynamicVoting<W> {
         self.alive.value(step) & self.members
     }
 
-    /// Does this rule presume that the network never splits?
+    /// Whether the rule assumes that the network never splits.
     fn is_blind(&self) -> bool {
         matches!(self.rule, Rule::AvailableCopy | Rule::NaiveAvailableCopy)
     }
@@ -165,18 +165,18 @@ impl<const W: usize> DynamicVoting<W> {
         let electorate = step.get(self.signals.electorate);
         let serving = !step.get(self.signals.primary).is_empty();
         let here = group & electorate;
-        let most = 2 * here.len() > electorate.len();
+        let majority = 2 * here.len() > electorate.len();
         match self.rule {
-            Rule::Dynamic => most,
+            Rule::Dynamic => majority,
             Rule::DynamicLinear | Rule::Hybrid => {
                 let half = 2 * here.len() == electorate.len();
                 let first = self.order.iter().find(|node| electorate.contains(**node));
-                most || half && first.is_some_and(|node| here.contains(*node))
+                majority || half && first.is_some_and(|node| here.contains(*node))
             }
             Rule::AvailableCopy => !here.is_empty(),
             Rule::NaiveAvailableCopy if serving => !here.is_empty(),
             Rule::NaiveAvailableCopy => group == self.members,
-            Rule::PrimaryComponent if serving => most,
+            Rule::PrimaryComponent if serving => majority,
             Rule::PrimaryComponent => electorate.is_subset(group),
         }
     }
@@ -198,7 +198,7 @@ impl<const W: usize> DynamicVoting<W> {
             None => {
                 step.put(self.signals.primary, NodeSet::EMPTY);
                 if self.rule == Rule::NaiveAvailableCopy {
-                    // Nobody knows any more; one meaning has one value.
+                    // This rule keeps no record; a canonical value avoids duplicate states.
                     step.put(self.signals.electorate, self.members);
                 }
             }
@@ -212,12 +212,12 @@ impl<const W: usize> DynamicVoting<W> {
         }
         let electorate = step.get(self.signals.electorate);
         let groups = self.groups(step);
-        let most = groups.iter().map(|group| (*group & electorate).len()).max();
+        let max_votes = groups.iter().map(|group| (*group & electorate).len()).max();
         let key = match self.rule {
             Rule::NaiveAvailableCopy | Rule::PrimaryComponent => "dynamic_voting.not_all_copies",
             _ => "dynamic_voting.no_quorum",
         };
-        vec![Reason::keyed(key, electorate).with([most.unwrap_or(0), electorate.len()])]
+        vec![Reason::keyed(key, electorate).with([max_votes.unwrap_or(0), electorate.len()])]
     }
 
     fn lay_out(&self, step: &mut Step<'_, W>) {

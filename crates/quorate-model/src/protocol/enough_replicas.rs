@@ -1,5 +1,5 @@
-//! `min-replicas-to-write` of Redis: a master without enough replicas that have answered lately
-//! takes no writes. So a master that is cut off stops by itself what would be lost.
+//! `min-replicas-to-write` of Redis: a master refuses writes unless enough replicas have answered
+//! recently. This limits the writes that an isolated master can lose.
 
 use super::Site;
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
@@ -14,19 +14,19 @@ pub struct EnoughReplicas {
 /// The replicas of a master.
 #[derive(Clone, Copy)]
 pub struct Connected {
-    /// Those that answer.
+    /// Replicas that answer.
     pub linked: usize,
-    /// Those that are gone without a word: they count until their last answer is too old.
+    /// Replicas that went silent. They count until their last answer is too old.
     pub silent: usize,
 }
 
 impl EnoughReplicas {
     pub fn read(site: &Site<'_>) -> Result<Self> {
-        let p = site.parameters;
-        let lag = p.duration("min_replicas_max_lag")?;
+        let params = site.parameters;
+        let lag = params.duration("min_replicas_max_lag")?;
         Ok(EnoughReplicas {
             // A lag of zero turns the check off.
-            wanted: p.integer("min_replicas_to_write", 0, 1024)? as usize
+            wanted: params.integer("min_replicas_to_write", 0, 1024)? as usize
                 * usize::from(lag > Nanos::ZERO),
             // Replicas answer every second, and whole seconds are compared.
             lag: Delay::Uniform {
@@ -36,12 +36,12 @@ impl EnoughReplicas {
         })
     }
 
-    /// Does any master have to ask?
+    /// Whether the check is enabled.
     pub fn matter(&self) -> bool {
         self.wanted > 0
     }
 
-    /// Puts a master among those that refuse writes, or takes it out.
+    /// Adds a master to the set that refuses writes, or removes it.
     pub fn tend<const W: usize>(
         &self,
         master: Node,

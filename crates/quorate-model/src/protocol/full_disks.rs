@@ -17,7 +17,7 @@ impl FullDisks {
         FullDisks { reads, seen }
     }
 
-    /// Returns whether they have changed.
+    /// Records the full disks, and returns whether they have changed.
     pub fn observe<const W: usize>(&self, step: &mut Step<'_, W>) -> bool {
         let Some(seen) = self.seen else { return false };
         let (before, now) = (step.get(seen), union(&self.reads, step));

@@ -1,11 +1,11 @@
-//! Numbers that only grow and of which only the order matters, such as terms and the ages of logs: one
-//! for each member, as the number of newer ones that somebody has. So one situation is one state, and
-//! what is the same for nearly all members takes no time.
+//! Monotonic numbers of which only the order matters, such as terms and log positions. Each member
+//! stores an age: the count of newer numbers in use. This form is canonical, and members that have
+//! the newest number cost no time.
 
 use crate::automaton::variables::Variable;
 use crate::automaton::{Blueprint, Counters, Node, NodeSet, SetId, Step};
 
-/// One row of such numbers.
+/// One generation number for each member.
 #[derive(Clone, Copy)]
 pub struct Generations {
     pub row: Counters,
@@ -36,46 +36,46 @@ impl Generations {
         }
     }
 
-    /// Does `one` have a newer number than `other`?
-    pub fn is_newer<const W: usize>(self, one: Node, other: Node, step: &Step<'_, W>) -> bool {
-        self.age(one, step) < self.age(other, step)
+    /// Whether `node` has a newer number than `other`.
+    pub fn is_newer<const W: usize>(self, node: Node, other: Node, step: &Step<'_, W>) -> bool {
+        self.age(node, step) < self.age(other, step)
     }
 
-    /// Those that have a newer number than `node`, and those that have the same.
+    /// The members of `others` with a newer number than `node`, and those with the same.
     pub fn against<const W: usize>(
         self,
         node: Node,
         others: NodeSet<W>,
         step: &Step<'_, W>,
     ) -> (NodeSet<W>, NodeSet<W>) {
-        let (own, old) = (self.age(node, step), step.get(self.old));
+        let (node_age, old) = (self.age(node, step), step.get(self.old));
         let newest = others - old;
-        if own == 0 {
+        if node_age == 0 {
             return (NodeSet::EMPTY, newest);
         }
         let (mut newer, mut same) = (newest, NodeSet::EMPTY);
         for other in others & old {
             let age = self.age(other, step);
-            if age < own {
+            if age < node_age {
                 newer.insert(other);
-            } else if age == own {
+            } else if age == node_age {
                 same.insert(other);
             }
         }
         (newer, same)
     }
 
-    /// Those of some members that have the newest number among them.
+    /// The members of `nodes` that have the newest number among them.
     pub fn newest<const W: usize>(self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let newest = nodes - step.get(self.old);
         if !newest.is_empty() {
             return newest;
         }
-        let least = nodes.iter().map(|node| self.age(node, step)).min();
-        nodes.filter(|node| Some(self.age(node, step)) == least)
+        let min_age = nodes.iter().map(|node| self.age(node, step)).min();
+        nodes.filter(|node| Some(self.age(node, step)) == min_age)
     }
 
-    /// `node` takes over the number of `other` if that is newer; was it?
+    /// Gives `node` the number of `other` if that is newer, and returns whether it was.
     pub fn follow<const W: usize>(self, node: Node, other: Node, step: &mut Step<'_, W>) -> bool {
         let is_newer = self.is_newer(other, node, step);
         if is_newer {
@@ -84,7 +84,7 @@ impl Generations {
         is_newer
     }
 
-    /// These get the number of `node`.
+    /// Gives the number of `node` to the members `to`.
     pub fn copy<const W: usize>(self, node: Node, to: NodeSet<W>, step: &mut Step<'_, W>) {
         let age = self.age(node, step);
         let others = if age == 0 {
@@ -97,7 +97,7 @@ impl Generations {
         }
     }
 
-    /// These get a number that is newer than any.
+    /// Gives `nodes` a number that is newer than all others.
     pub fn renew<const W: usize>(
         self,
         nodes: NodeSet<W>,
@@ -105,7 +105,7 @@ impl Generations {
         step: &mut Step<'_, W>,
     ) {
         if step.get(self.old) == members {
-            // The newest one of all is gone, and its place is free.
+            // No member has age 0, so a newer age is free.
             let ages = members.iter().map(|node| self.age(node, step));
             let newest = ages.min().unwrap_or(1) - 1;
             return nodes.iter().for_each(|node| self.put(node, newest, step));
@@ -136,6 +136,7 @@ impl Generations {
             seen |= 1 << age.min(63);
             oldest = oldest.max(age);
         }
+        // The ages 1..=oldest are all in use, so there is no gap.
         if !nobody_is_newest && oldest < 63 && seen == (1 << (oldest + 1)) - 2 {
             return;
         }
@@ -190,23 +191,23 @@ pub(super) mod tests {
             let mut step = Step::new(&mut state, &interest, &mut driver);
             let mut plain = [0u64; MEMBERS];
             for (act, a, b) in acts {
-                let (one, other) = (Node(a as u16), Node(b as u16));
+                let (node, other) = (Node(a as u16), Node(b as u16));
                 match act {
                     0 => {
-                        numbers.advance(one, members, &mut step);
+                        numbers.advance(node, members, &mut step);
                         plain[a] += 1;
                     }
                     1 => {
-                        let newer = numbers.follow(one, other, &mut step);
+                        let newer = numbers.follow(node, other, &mut step);
                         prop_assert_eq!(newer, plain[b] > plain[a]);
                         plain[a] = plain[a].max(plain[b]);
                     }
                     2 => {
-                        numbers.copy(one, NodeSet::single(other), &mut step);
+                        numbers.copy(node, NodeSet::single(other), &mut step);
                         plain[b] = plain[a];
                     }
                     3 => {
-                        numbers.renew(NodeSet::single(one).with(other), members, &mut step);
+                        numbers.renew(NodeSet::single(node).with(other), members, &mut step);
                         let newest = plain.iter().max().unwrap() + 1;
                         (plain[a], plain[b]) = (newest, newest);
                     }
@@ -218,14 +219,14 @@ pub(super) mod tests {
                         plain = plain.map(|n| order.partition_point(|other| *other < n) as u64);
                     }
                 }
-                for one in members {
-                    let (newer, same) = numbers.against(one, members, &step);
+                for node in members {
+                    let (newer, same) = numbers.against(node, members, &step);
                     for other in members {
-                        let (a, b) = (plain[one.index()], plain[other.index()]);
+                        let (a, b) = (plain[node.index()], plain[other.index()]);
                         prop_assert_eq!(newer.contains(other), b > a);
                         prop_assert_eq!(same.contains(other), b == a);
-                        let both = NodeSet::single(one).with(other);
-                        prop_assert_eq!(numbers.newest(both, &step).contains(one), a >= b);
+                        let both = NodeSet::single(node).with(other);
+                        prop_assert_eq!(numbers.newest(both, &step).contains(node), a >= b);
                     }
                 }
             }

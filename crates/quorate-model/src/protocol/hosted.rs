@@ -73,10 +73,10 @@ pub(crate) fn names<'a>(
     taken: super::Meanings,
     has_vms: bool,
 ) -> Result<&'a [String]> {
-    let p = site.parameters;
-    let names = p.names(family);
+    let params = site.parameters;
+    let names = params.names(family);
     if names.is_empty() && !has_vms {
-        let error = p.error("process", format!("`{}` has no {family}", site.name));
+        let error = params.error("process", format!("`{}` has no {family}", site.name));
         return Err(error.help(format!(
             "add [protocol.{0}.{family}.NAME], or manager = \"{0}\" to a group of VMs",
             site.name
@@ -86,7 +86,7 @@ pub(crate) fn names<'a>(
         let is_signal = taken.iter().any(|(signal, _)| signal == name);
         if is_signal || site.processes.iter().any(|(process, _)| process == name) {
             let message = format!("`{name}` is already the name of a signal or a process");
-            let error = p.error(&format!("{family}.{name}.start"), message);
+            let error = params.error(&format!("{family}.{name}.start"), message);
             return Err(error.help(format!("rename the {family}; it needs no [process] table")));
         }
     }
@@ -101,10 +101,10 @@ impl<const W: usize> Hosted<W> {
         name: &str,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let (p, members) = (site.parameters, site.members());
+        let (params, members) = (site.parameters, site.members());
         let path = |what: &str| format!("{family}.{name}.{what}");
         let full = format!("{}.{name}", site.name);
-        let failure = p.distribution(&path("failure"), site.files)?;
+        let failure = params.distribution(&path("failure"), site.files)?;
         let life = (failure != Distribution::Never).then(|| {
             let timer = blueprint.timer(&full, "failure", TimerClass::Chance);
             (timer, blueprint.life_of_part(&failure, true))
@@ -112,7 +112,7 @@ impl<const W: usize> Hosted<W> {
         Ok(Hosted {
             name: name.to_owned(),
             boot: site.delay(&path("start"), blueprint)?,
-            start_failure: p.share(&path("start_failure"))?,
+            start_failure: params.share(&path("start_failure"))?,
             needs: OptionalSet::read(site, &path("needs"), members)?,
             life,
             software: Software::of(site, name),
@@ -121,12 +121,12 @@ impl<const W: usize> Hosted<W> {
         })
     }
 
-    pub fn reads(&self, found: &mut Vec<SetId>) {
-        self.needs.signals(found);
-        found.extend(self.software.iter().flat_map(Software::reads));
+    pub fn reads(&self, reads: &mut Vec<SetId>) {
+        self.needs.signals(reads);
+        reads.extend(self.software.iter().flat_map(Software::reads));
     }
 
-    /// It has been running on these nodes for a long time.
+    /// Sets up the steady state, in which it runs on `nodes`.
     pub fn lay_out(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.put_private(self.cells.home, nodes);
         step.put_private(self.cells.alive, nodes);
@@ -147,12 +147,12 @@ impl<const W: usize> Hosted<W> {
         }
     }
 
-    /// Would a start on this node fail?
+    /// Draws whether a start on `node` fails.
     pub fn start_fails(&self, node: Node, step: &mut Step<'_, W>) -> bool {
         !self.needs.value(step).contains(node) || step.chance(self.start_failure)
     }
 
-    /// It no longer exists on these nodes.
+    /// Ends its instances on `nodes`.
     pub fn end(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for node in nodes & step.get(self.cells.alive) {
             for id in [self.cells.alive, self.cells.starting, self.cells.hung] {
@@ -174,13 +174,13 @@ impl<const W: usize> Hosted<W> {
         (started - step.get(self.cells.hung)) & self.needs.value(step)
     }
 
-    /// Writes its signal; it can only work on the nodes of `able`.
-    pub fn publish(&self, mut able: NodeSet<W>, step: &mut Step<'_, W>) {
+    /// Writes its signal; it can only work on the nodes of `usable`.
+    pub fn publish(&self, mut usable: NodeSet<W>, step: &mut Step<'_, W>) {
         if let Some(software) = &self.software {
             software.reset_except(step.get(self.cells.alive), step);
-            able -= software.broken(step);
+            usable -= software.broken(step);
         }
-        step.put(self.signals.works, self.healthy(step) & able);
+        step.put(self.signals.works, self.healthy(step) & usable);
         if let Some((timer, life)) = self.life {
             keep(
                 timer,
@@ -193,7 +193,7 @@ impl<const W: usize> Hosted<W> {
 
     /// Handles its own timers. Returns the node on which a start has finished.
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
-        if self.life.is_some_and(|(own, _)| own == timer) {
+        if self.life.is_some_and(|(failure, _)| failure == timer) {
             step.mark(Mark::Fault);
             self.end(step.get(self.cells.alive), step);
         }
@@ -241,7 +241,7 @@ pub(crate) fn least_loaded<'a, const W: usize>(
 ) -> Option<Node> {
     let load = |node: &Node| {
         all.clone()
-            .filter(|one| step.has(one.cells.home, *node))
+            .filter(|hosted| step.has(hosted.cells.home, *node))
             .count()
     };
     nodes.iter().min_by_key(load)

@@ -10,6 +10,6 @@ pub struct Membership {
     pub views: Sets,
     /// Nodes whose ring has quorum.
     pub quorate: SetId,
-    /// Nodes whose service has said good-bye when it ended, until it starts again.
+    /// Nodes whose service left gracefully, until it starts again.
     pub left: SetId,
 }

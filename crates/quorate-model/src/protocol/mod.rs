@@ -72,7 +72,7 @@ macro_rules! protocols {
             $(($kind, crate::data::text($kind, "parameters.toml"))),*
         ];
 
-        /// What users are told of a kind of protocol.
+        /// The user documentation of a kind of protocol.
         pub fn about(kind: &str) -> Option<&'static About> {
             match kind {
                 $($kind => Some(&$module::ABOUT),)*
@@ -131,37 +131,38 @@ protocols! {
     "wsfc" => wsfc::Wsfc,
 }
 
-/// Names with what they say.
+/// Names with their descriptions.
 pub type Meanings = &'static [(&'static str, &'static str)];
 
-/// What users are told of a protocol: `quorate protocols` and docs/reference/protocols.md are made from it.
+/// The user documentation of a protocol, from which `quorate protocols` and
+/// docs/reference/protocols.md are generated.
 pub struct About {
-    /// The real system, or what stands for many.
+    /// The real system, or the class of systems.
     pub system: &'static str,
     /// Its version that the model was checked against; none for textbook models.
     pub version: &'static str,
     /// What is modelled.
     pub models: &'static str,
-    /// What one might expect and is not modelled. All of it stands in the protocol's file.
+    /// Notable omissions. The protocol's module documentation has the full list.
     pub leaves_out: &'static str,
     /// Where the facts come from: this project's lab, the source, the documentation, papers.
     pub evidence: &'static str,
     /// The faults that it understands, as fault scripts and loads name them.
     pub faults: &'static str,
-    /// Signals, by what stands before them: NAME is that of the instance.
+    /// Signals, grouped by prefix. NAME is the name of the instance.
     pub signals: &'static [(&'static str, Meanings)],
     /// What operators can do.
     pub actions: Meanings,
 }
 
-/// The names alone.
-const fn names<const N: usize>(of: Meanings) -> [&'static str; N] {
-    assert!(of.len() == N);
+/// The names without their descriptions.
+const fn names<const N: usize>(meanings: Meanings) -> [&'static str; N] {
+    assert!(meanings.len() == N);
     let mut names = [""; N];
-    let mut place = 0;
-    while place < N {
-        names[place] = of[place].0;
-        place += 1;
+    let mut index = 0;
+    while index < N {
+        names[index] = meanings[index].0;
+        index += 1;
     }
     names
 }
@@ -177,11 +178,11 @@ pub trait Protocol<const W: usize>: Automaton<W> + upcast::Upcast<W> {
         Ok(())
     }
 
-    /// Shows it the scenario's processes, if it must know what systemd does after an exit.
+    /// Reads the scenario's processes, for protocols that depend on systemd's restart policy.
     #[doc(hidden)]
     fn read_units(&mut self, _units: &[ProcessSpec]) {}
 
-    /// What it tells others of who is there, if that is its business.
+    /// The membership signals, if the protocol is a membership service.
     fn membership(&self) -> Option<Membership> {
         None
     }
@@ -192,7 +193,7 @@ pub trait Protocol<const W: usize>: Automaton<W> + upcast::Upcast<W> {
         Vec::new()
     }
 
-    /// Shows it the pools of all protocols, once they are linked.
+    /// Reads the pools of all protocols, once they are linked.
     #[doc(hidden)]
     fn read_pools(&mut self, _pools: &[pool::Pool<W>]) {}
 
@@ -252,7 +253,7 @@ pub struct Site<'a> {
     pub groups: &'a [Group],
     /// Finds files that distributions name.
     pub files: &'a dyn Files,
-    /// Processes that were asked for and are not there; they are told together.
+    /// Processes that protocols need and the scenario lacks. They are reported in one error.
     pub missing: &'a RefCell<Vec<Missing>>,
 }
 
@@ -264,18 +265,18 @@ pub struct Missing {
 }
 
 impl Missing {
-    /// One error for all of them, if there are any.
+    /// Combines the missing processes into one error, if there are any.
     pub fn together(all: Vec<Missing>) -> Option<Box<ScenarioError>> {
-        let unique = |of: fn(&Missing) -> &str| {
-            let mut found: Vec<&str> = Vec::new();
-            for text in all.iter().map(of) {
-                if !found.contains(&text) {
-                    found.push(text);
+        let unique = |field: fn(&Missing) -> &str| {
+            let mut texts: Vec<&str> = Vec::new();
+            for text in all.iter().map(field) {
+                if !texts.contains(&text) {
+                    texts.push(text);
                 }
             }
-            found.join(", ")
+            texts.join(", ")
         };
-        let (needs, tables) = (unique(|one| &one.needs), unique(|one| &one.table));
+        let (needs, tables) = (unique(|item| &item.needs), unique(|item| &item.table));
         let several = tables.contains(',');
         let first = all.into_iter().next()?.error;
         Some(match several {
@@ -285,9 +286,9 @@ impl Missing {
     }
 }
 
-/// The purpose of a timer that never runs. It stands for the person that a rule of the protocol
-/// waits for ([`Reason::until_somebody_acts`](crate::automaton::Reason::until_somebody_acts)):
-/// what a service waits for is told by timers.
+/// The purpose of a timer that never runs. Timers identify what a service waits for, and this one
+/// represents the operator that a rule of the protocol needs
+/// ([`Reason::until_somebody_acts`](crate::automaton::Reason::until_somebody_acts)).
 pub const SOMEBODY: &str = "somebody";
 
 impl Site<'_> {
@@ -320,24 +321,26 @@ impl Site<'_> {
     /// The sets that it shares with the VMs that name it as their `manager`, if there are any.
     pub(crate) fn vms<const W: usize>(&self, blueprint: &Blueprint<W>) -> Option<ManagedVms> {
         let mut managers = blueprint.vm_managers.iter();
-        managers.find(|one| one.0 == self.name).map(|one| one.1)
+        managers
+            .find(|entry| entry.0 == self.name)
+            .map(|entry| entry.1)
     }
 
-    /// Some rules of the protocol wait for a person.
+    /// Registers the [`SOMEBODY`] timer, for a protocol with rules that wait for an operator.
     pub fn may_need_somebody<const W: usize>(&self, blueprint: &mut Blueprint<W>) {
         blueprint.timer(self.name, SOMEBODY, TimerClass::Reaction);
     }
 
-    /// The same for a parameter that may be empty, and then means `otherwise`.
+    /// Like [`fixed_nodes`](Self::fixed_nodes), but an empty parameter means `default`.
     pub fn nodes_or<const W: usize>(
         &self,
         path: &str,
-        otherwise: NodeSet<W>,
+        default: NodeSet<W>,
         blueprint: &Blueprint<W>,
     ) -> Result<NodeSet<W>> {
         match self.parameters.set(path)? {
             Some(_) => self.fixed_nodes(path, blueprint),
-            None => Ok(otherwise),
+            None => Ok(default),
         }
     }
 
@@ -366,8 +369,9 @@ impl Site<'_> {
                 .collect(),
             ..Groups::default()
         };
-        let set = Set::compile(&located.expression, blueprint, &groups)
-            .map_err(|e| in_expression(&located.origin, &e.span, e.message, e.help))?;
+        let set = Set::compile(&located.expression, blueprint, &groups).map_err(|error| {
+            in_expression(&located.origin, &error.span, error.message, error.help)
+        })?;
         let mut signals = Vec::new();
         set.signals(&mut signals);
         // Without signals the value is the same in every state.
@@ -386,7 +390,7 @@ impl Site<'_> {
         Ok(blueprint.delay(&self.parameters.distribution(path, self.files)?))
     }
 
-    /// The same for a parameter that may be empty.
+    /// Like [`delay`](Self::delay), but `None` for an empty parameter.
     pub fn delay_if_any<const W: usize>(
         &self,
         path: &str,
@@ -406,8 +410,8 @@ impl Site<'_> {
     /// The membership service that the parameter `path` names.
     pub fn membership(&self, path: &str) -> Result<Membership> {
         let name = self.parameters.text(path)?;
-        let found = self.memberships.iter().find(|(known, _)| *known == name);
-        found.map(|(_, membership)| *membership).ok_or_else(|| {
+        let entry = self.memberships.iter().find(|(key, _)| *key == name);
+        entry.map(|(_, membership)| *membership).ok_or_else(|| {
             let message = format!("`{}` needs a membership service `{name}`", self.name);
             self.parameters.error(path, message).help(format!(
                 "add [protocol.{name}] with kind = \"corosync\" before it, or name another one with {path} = \"...\""
@@ -418,8 +422,8 @@ impl Site<'_> {
     /// The signals of the process that the parameter `path` names.
     pub fn process(&self, path: &str) -> Result<ProcessSignals> {
         let name = self.parameters.text(path)?;
-        let found = self.processes.iter().find(|(known, _)| *known == name);
-        if let Some((_, signals)) = found {
+        let entry = self.processes.iter().find(|(key, _)| *key == name);
+        if let Some((_, signals)) = entry {
             return Ok(*signals);
         }
         let needs = format!("`{}` needs a process `{name}`", self.name);
@@ -430,7 +434,7 @@ impl Site<'_> {
             needs,
             table,
         });
-        // The model is refused when all that is missing is known: any signals will do until then.
+        // Placeholders: the model is rejected once all missing processes have been collected.
         let any = self.signals.up;
         Ok(ProcessSignals {
             works: any,
