@@ -196,21 +196,21 @@ impl<const W: usize> Ceph<W> {
     fn new_layout(&self, step: &Step<'_, W>) -> Option<NodeSet<W>> {
         let (holders, out) = (step.get(self.own.holders), step.get(self.signals.out));
         let inside = self.osds.members - out;
-        let gains_copies = self.pool.left(holders, out) < self.pool.copies(inside);
+        let gains_copies = self.pool.copies_left(holders, out) < self.pool.copies(inside);
         (gains_copies || !inside.is_subset(holders)).then_some(inside)
     }
 
     /// Whether every placement group has a copy up with its latest writes.
     fn has_latest_writes(&self, step: &Step<'_, W>) -> bool {
         let missing = self.down(step) | step.get(self.own.stale);
-        self.pool.left(step.get(self.own.holders), missing) > 0
+        self.pool.copies_left(step.get(self.own.holders), missing) > 0
     }
 
     /// The fewest copies that are up of any placement group, whether backfill has moved it or not.
-    fn fewest_copies(&self, step: &Step<'_, W>) -> usize {
+    fn min_copies_up(&self, step: &Step<'_, W>) -> usize {
         let moved = Some(step.get(self.signals.backfilling)).filter(|to| !to.is_empty());
         let layouts = moved.into_iter().chain([step.get(self.own.holders)]);
-        let left = layouts.map(|hosts| self.pool.left(hosts, self.down(step)));
+        let left = layouts.map(|hosts| self.pool.copies_left(hosts, self.down(step)));
         left.min().unwrap_or_default()
     }
 
@@ -239,7 +239,7 @@ impl<const W: usize> Ceph<W> {
             }
         }
         if has_source {
-            let is_written = self.fewest_copies(step) >= self.pool.min_size;
+            let is_written = self.min_copies_up(step) >= self.pool.min_size;
             step.put_private(
                 vars.stale,
                 (step.get(vars.stale) & down) | down.when(is_written),
@@ -248,7 +248,7 @@ impl<const W: usize> Ceph<W> {
     }
 
     /// The hosts that are marked up, but do not answer one that is too.
-    fn unanswering(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    fn unresponsive(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let up = step.get(self.signals.up);
         up - (self.osds.live(step) & self.reaching_all(step))
     }
@@ -267,10 +267,10 @@ impl<const W: usize> Ceph<W> {
         self.follow_down_out(step);
         self.follow_data(step);
         let members = self.osds.members;
-        let is_active = self.unanswering(step).is_empty()
+        let is_active = self.unresponsive(step).is_empty()
             && !step.is_armed(self.own.peering)
             && self.has_latest_writes(step)
-            && self.fewest_copies(step) >= self.pool.min_size;
+            && self.min_copies_up(step) >= self.pool.min_size;
         let clients = self.reaching_all(step) & step.get(self.osds.world.running);
         step.put(self.signals.available, clients.when(is_active));
         let is_clean =
@@ -323,13 +323,13 @@ impl<const W: usize> Automaton<W> for Ceph<W> {
             step.get(self.signals.up) - self.healthy(step),
             self.down(step),
         );
-        let (left, monitors) = (self.fewest_copies(step), &self.monitors);
+        let (left, monitors) = (self.min_copies_up(step), &self.monitors);
         let is_stuck = |to| self.pool.overfills(to);
-        let reason = if !self.unanswering(step).is_empty() && self.majority(step).is_empty() {
+        let reason = if !self.unresponsive(step).is_empty() && self.majority(step).is_empty() {
             let (live, all) = (monitors.live(step), monitors.members);
             Reason::keyed("ceph.no_quorum", all - live).with([live.len(), all.len()])
-        } else if failed.is_empty() && !self.unanswering(step).is_empty() {
-            Reason::keyed("ceph.path_cut", self.unanswering(step))
+        } else if failed.is_empty() && !self.unresponsive(step).is_empty() {
+            Reason::keyed("ceph.path_cut", self.unresponsive(step))
         } else if left < self.pool.min_size && self.new_layout(step).is_some_and(is_stuck) {
             Reason::keyed("ceph.too_full", down).with([left, self.pool.min_size])
         } else if left < self.pool.min_size {

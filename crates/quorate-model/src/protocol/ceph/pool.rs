@@ -129,7 +129,7 @@ impl<const W: usize> Pool<W> {
     }
 
     /// The fewest copies that a placement group has left of data that was spread over `holders`.
-    pub fn left(&self, holders: NodeSet<W>, missing: NodeSet<W>) -> usize {
+    pub fn copies_left(&self, holders: NodeSet<W>, missing: NodeSet<W>) -> usize {
         (self.copies(holders)).saturating_sub(self.copies(holders & missing))
     }
 
