@@ -1,21 +1,21 @@
 //! Where the clients' new connections go, if they use a DNS name or a list of hosts.
 
 use super::Client;
-use super::leg::{Door, frozen};
+use super::leg::{EntryKind, frozen};
 use super::settings::ARP_FAILURE;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 
 impl<const W: usize> Client<W> {
     /// The nodes at which a new connection arrives in time.
     pub(super) fn entries(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        match self.first.door {
-            Door::Dns => {
+        match self.first.entry_kind {
+            EntryKind::Dns => {
                 self.dns
                     .as_ref()
                     .map_or(NodeSet::EMPTY, |dns| step.get(dns.resolved))
                     & self.first.reached(None, step)
             }
-            Door::Hosts => {
+            EntryKind::Hosts => {
                 let waits = self
                     .hosts_ahead(step)
                     .iter()
@@ -25,7 +25,7 @@ impl<const W: usize> Client<W> {
                     .at_most(1)
                     .when(wait < self.settings.timeout)
             }
-            Door::Any | Door::Address => self.first.entries(None, step),
+            EntryKind::Any | EntryKind::Address => self.first.entries(None, step),
         }
     }
 
@@ -102,14 +102,14 @@ impl<const W: usize> Client<W> {
 
     /// The silent hosts that use up a request's time before it gets to one that works.
     pub(super) fn hosts_in_the_way(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let is_list = self.first.door == Door::Hosts && !self.settings.is_pooled;
+        let is_list = self.first.entry_kind == EntryKind::Hosts && !self.settings.is_pooled;
         self.hosts_ahead(step).when(
             is_list && self.entries(step).is_empty() && !self.first.entries(None, step).is_empty(),
         )
     }
 
     /// Points the DNS name at a healthy node, if there is one, and if possible at the one that an operator chose.
-    pub(super) fn rename(&self, step: &mut Step<'_, W>) {
+    pub(super) fn resolve_name(&self, step: &mut Step<'_, W>) {
         let Some(dns) = &self.dns else { return };
         let healthy = self.first.entries(None, step);
         if let Some(node) = (healthy & step.get(self.own.next_record))

@@ -18,7 +18,7 @@ pub type Caller = Option<Node>;
 
 /// How a caller finds the first node.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Door {
+pub enum EntryKind {
     Any,
     Address,
     Dns,
@@ -93,7 +93,7 @@ pub struct Discovery<const W: usize> {
 pub struct Leg<const W: usize> {
     pub written: Vec<Written>,
     pub discovery: Option<Discovery<W>>,
-    pub door: Door,
+    pub entry_kind: EntryKind,
     holders: Linked<W>,
     receiver: Linked<W>,
     pub balancers: Option<Balancers<W>>,
@@ -112,13 +112,15 @@ pub struct Leg<const W: usize> {
 
 impl<const W: usize> Leg<W> {
     pub fn new(leg: &path::Leg<'_>, site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Self {
-        let (door, holders, receiver) = match &leg.entrance {
-            Entrance::Any => (Door::Any, None, None),
-            Entrance::Dns => (Door::Dns, None, None),
-            Entrance::Hosts => (Door::Hosts, None, None),
-            Entrance::Address { holders, receiver } => {
-                (Door::Address, Some(holders.clone()), Some(receiver.clone()))
-            }
+        let (entry_kind, holders, receiver) = match &leg.entrance {
+            Entrance::Any => (EntryKind::Any, None, None),
+            Entrance::Dns => (EntryKind::Dns, None, None),
+            Entrance::Hosts => (EntryKind::Hosts, None, None),
+            Entrance::Address { holders, receiver } => (
+                EntryKind::Address,
+                Some(holders.clone()),
+                Some(receiver.clone()),
+            ),
         };
         let process = |name: Option<&str>| {
             let entry = site.processes.iter().find(|entry| Some(entry.0) == name);
@@ -128,7 +130,7 @@ impl<const W: usize> Leg<W> {
         let spec = leg.balancer.map(|(spec, _)| spec);
         let balancing = process(spec.and_then(|spec| spec.parameters.text_if_any("process")));
         let systems = leg.written(site.protocols);
-        let is_direct = spec.is_none() && matches!(door, Door::Any | Door::Hosts);
+        let is_direct = spec.is_none() && matches!(entry_kind, EntryKind::Any | EntryKind::Hosts);
         let discovery = systems.iter().filter(|_| is_direct).find_map(|system| {
             let names = operations::of(&system.kind).discovery.as_ref()?;
             let process = process(system.parameters.text_if_any(&names.process))?;
@@ -148,7 +150,7 @@ impl<const W: usize> Leg<W> {
                 .map(|system| Written::new(system, site, blueprint))
                 .collect(),
             discovery,
-            door,
+            entry_kind,
             holders: Linked::new(holders),
             receiver: Linked::new(receiver),
             balancers: spec.map(|spec| Balancers {
@@ -227,7 +229,8 @@ impl<const W: usize> Leg<W> {
 
     /// The discovery daemons, if they are the hosts of the clients' list.
     pub fn listed_daemons(&self) -> Option<Discovery<W>> {
-        self.discovery.filter(|_| self.door == Door::Hosts)
+        self.discovery
+            .filter(|_| self.entry_kind == EntryKind::Hosts)
     }
 
     /// The process that a caller connects to.
@@ -307,8 +310,8 @@ impl<const W: usize> Leg<W> {
                 .iter()
                 .any(|tier| tier.members.contains(*node))
         };
-        match (self.door, caller.filter(is_local)) {
-            (Door::Address, _) => self.receiver(step) & self.reached(caller, step),
+        match (self.entry_kind, caller.filter(is_local)) {
+            (EntryKind::Address, _) => self.receiver(step) & self.reached(caller, step),
             (_, Some(node)) => NodeSet::single(node),
             (_, None) if self.balancers.is_some() => self.forwarding(caller, step),
             (_, None) => match self.open(caller, step) & self.ok(step) {

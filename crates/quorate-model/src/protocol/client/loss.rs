@@ -57,7 +57,7 @@ impl<const W: usize> Loss<W> {
         !self.gray.path(Some(entry), Some(server), step).is_healthy()
     }
 
-    fn is_calm(&self, step: &Step<'_, W>) -> bool {
+    fn is_unimpaired(&self, step: &Step<'_, W>) -> bool {
         (self.gray.impairments.iter()).all(|impairment| step.get(impairment.nodes).is_empty())
     }
 
@@ -74,7 +74,7 @@ impl<const W: usize> Client<W> {
 
     pub(super) fn watch_loss(&self, step: &mut Step<'_, W>) {
         let Some(loss) = &self.loss else { return };
-        if loss.is_calm(step) {
+        if loss.is_unimpaired(step) {
             return loss.forget(step);
         }
         let is_losing = self.is_losing(step);

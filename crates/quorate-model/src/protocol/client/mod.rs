@@ -51,7 +51,7 @@ use crate::automaton::{
 };
 use crate::scenario::error::Result;
 use crate::scenario::path::{self, Path};
-use leg::{Door, Leg};
+use leg::{EntryKind, Leg};
 use loss::Loss;
 use pooled::{Phase, Pooled};
 use quorate_core::{signals, variables};
@@ -60,7 +60,7 @@ use retries::Retries;
 use settings::Settings;
 
 /// The level `success` when every request succeeds.
-const WHOLE: u64 = 1_000_000;
+const FULL_SUCCESS: u64 = 1_000_000;
 
 pub struct Client<const W: usize> {
     name: String,
@@ -179,9 +179,10 @@ impl<const W: usize> Client<W> {
             .map_or(first.domain, |tier| tier.members);
         let expiry = settings
             .unreachable_after
-            .filter(|_| first.door == Door::Hosts);
+            .filter(|_| first.entry_kind == EntryKind::Hosts);
         Ok(Client {
-            dns: (first.door == Door::Dns).then(|| DnsSignals::register(name, fronts, blueprint)),
+            dns: (first.entry_kind == EntryKind::Dns)
+                .then(|| DnsSignals::register(name, fronts, blueprint)),
             arp: expiry.map(|delay| (Waits::register(name, "arp", blueprint), delay)),
             retries: (first.balancers.is_some() && !settings.is_pooled)
                 .then(|| Retries::new(name, blueprint)),
@@ -191,7 +192,7 @@ impl<const W: usize> Client<W> {
             settings,
             up: site.signals.up,
             signals,
-            success: blueprint.level(&format!("{name}.success"), WHOLE),
+            success: blueprint.level(&format!("{name}.success"), FULL_SUCCESS),
             own: Own::register(name, blueprint),
             pooled: Pooled::new(name, blueprint),
             retransmissions: Retransmissions::new(name, blueprint),
@@ -204,7 +205,7 @@ impl<const W: usize> Client<W> {
         self.watch_hosts(step);
         if self.settings.is_pooled {
             self.keep_stale_connections(step);
-            self.tend(step);
+            self.update_connection(step);
         }
         let (phase, (entry, server)) = (self.phase(step), self.ends(step));
         let current = NodeSet::from_iter(entry);
@@ -212,9 +213,9 @@ impl<const W: usize> Client<W> {
             (Phase::Closed, _) => {
                 let entries = self.entries(step);
                 self.follow_retries(entries, step);
-                (entries, self.of_new(entries, step))
+                (entries, self.outcome_of_new(entries, step))
             }
-            (Phase::Open, Some((_, server))) => (current, self.of_open(server, step)),
+            (Phase::Open, Some((_, server))) => (current, self.outcome_of_open(server, step)),
             // A server that cannot commit still answers reads.
             (Phase::Unanswered, Some((entry, server))) if self.can_reply(entry, step) => {
                 let target = NodeSet::single(server) & self.first.stalling(step);
@@ -236,8 +237,8 @@ impl<const W: usize> Client<W> {
         step.put(self.signals.hanging, current.when(hangs));
         // The level counts only while the service is up; leaving it whole saves states.
         let success = match outcome.served.is_empty() {
-            true => WHOLE,
-            false => (outcome.success * WHOLE as f64 + 0.5) as u64,
+            true => FULL_SUCCESS,
+            false => (outcome.success * FULL_SUCCESS as f64 + 0.5) as u64,
         };
         step.put_level(self.success, success);
     }
@@ -279,7 +280,7 @@ impl<const W: usize> Automaton<W> for Client<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.rename(step);
+        self.resolve_name(step);
         if self.settings.is_pooled {
             self.reconnect(step);
         }
@@ -296,7 +297,7 @@ impl<const W: usize> Automaton<W> for Client<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         if timer == self.own.dns {
-            self.rename(step);
+            self.resolve_name(step);
         } else if let Some(host) = self.arp.and_then(|(expiry, _)| expiry.over(timer, step)) {
             step.insert_private(self.own.unreachable, host);
         } else if !self.retries.iter().any(|retries| retries.fire(timer, step))

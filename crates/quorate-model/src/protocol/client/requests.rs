@@ -23,13 +23,13 @@ impl<const W: usize> Outcome<W> {
 
 impl<const W: usize> Client<W> {
     /// New connections of the clients, divided evenly among `entries`.
-    pub(super) fn of_new(&self, entries: NodeSet<W>, step: &Step<'_, W>) -> Outcome<W> {
+    pub(super) fn outcome_of_new(&self, entries: NodeSet<W>, step: &Step<'_, W>) -> Outcome<W> {
         let calls = |server| self.calls_succeed(server, step);
         self.follow(&self.first, (None, entries), &calls, step)
     }
 
     /// Requests on the open connection to `server`. Packet loss stalls that instead of failing them.
-    pub(super) fn of_open(&self, server: Node, step: &Step<'_, W>) -> Outcome<W> {
+    pub(super) fn outcome_of_open(&self, server: Node, step: &Step<'_, W>) -> Outcome<W> {
         let success = self.calls_succeed(server, step);
         let target = NodeSet::single(server);
         Outcome {

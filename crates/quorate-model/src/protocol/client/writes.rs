@@ -1,7 +1,7 @@
 //! The servers to which the clients can send writes. Only there can writes be lost.
 
 use super::Client;
-use super::leg::{Caller, Door, Leg};
+use super::leg::{Caller, EntryKind, Leg};
 use crate::automaton::{NodeSet, Step};
 
 impl<const W: usize> Client<W> {
@@ -13,8 +13,8 @@ impl<const W: usize> Client<W> {
             let Some(stale) = written.stale else { continue };
             let (entry, server) = self.ends(step);
             let connected = step.get(written.kept) | NodeSet::from_iter(server);
-            let kept =
-                (connected & step.get(stale)).filter(|server| match (&leg.balancers, leg.door) {
+            let kept = (connected & step.get(stale)).filter(|server| {
+                match (&leg.balancers, leg.entry_kind) {
                     (Some(_), _) => entry
                         .map_or_else(|| self.entries(step), NodeSet::single)
                         .iter()
@@ -22,9 +22,10 @@ impl<const W: usize> Client<W> {
                             self.is_kept(entry, server, step)
                                 && leg.behind(entry, step).contains(server)
                         }),
-                    (None, Door::Address) => leg.receiver(step).contains(server),
+                    (None, EntryKind::Address) => leg.receiver(step).contains(server),
                     (None, _) => leg.reached(None, step).contains(server),
-                });
+                }
+            });
             step.put_private(written.kept, kept);
         }
     }
@@ -56,11 +57,11 @@ impl<const W: usize> Client<W> {
     /// Where the new connections of a caller can end. It cannot tell a replaced primary from the current one.
     fn receivers(&self, leg: &Leg<W>, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
         let open = leg.open(caller, step);
-        let entries = match (&leg.balancers, leg.door, leg.discovery) {
-            (_, Door::Hosts, Some(_)) => return open & self.announced(step),
+        let entries = match (&leg.balancers, leg.entry_kind, leg.discovery) {
+            (_, EntryKind::Hosts, Some(_)) => return open & self.announced(step),
             (_, _, Some(discovery)) => return open & step.get(discovery.announced),
-            (None, Door::Any, _) => return open,
-            (None, Door::Hosts, _) => {
+            (None, EntryKind::Any, _) => return open,
+            (None, EntryKind::Hosts, _) => {
                 let current = (open & leg.ok(step)).first();
                 return open.filter(|host| current.is_none_or(|current| host <= current));
             }

@@ -1,6 +1,6 @@
 //! The outcome of an attempt to open a pooled connection.
 
-use super::{Client, Door, Ends, Phase, frozen};
+use super::{Client, Ends, EntryKind, Phase, frozen};
 use crate::automaton::{Nanos, Node, NodeSet, Step};
 
 /// What an attempt to connect would do now.
@@ -49,8 +49,8 @@ impl<const W: usize> Client<W> {
 
     pub(super) fn attempt(&self, step: &Step<'_, W>) -> Attempt {
         let leg = &self.first;
-        let entries = match leg.door {
-            Door::Hosts if leg.listed_daemons().is_some() => {
+        let entries = match leg.entry_kind {
+            EntryKind::Hosts if leg.listed_daemons().is_some() => {
                 if let Some(host) = self.unasked_daemons(step).first() {
                     return Attempt::Waits((Some(host), None));
                 }
@@ -61,7 +61,7 @@ impl<const W: usize> Client<W> {
                         .or(announced.first()),
                 )
             }
-            Door::Hosts => {
+            EntryKind::Hosts => {
                 let (silent, healthy) = (self.silent_hosts(step), leg.entries(None, step));
                 let skipped = step.get(self.pooled.skipped).when(!healthy.is_empty());
                 ((silent - skipped) | healthy).at_most(1)
@@ -74,7 +74,7 @@ impl<const W: usize> Client<W> {
         }
         let entry = entries.first();
         let behind = entry.and_then(|entry| self.unresponsive(entry, step).first());
-        let has_address = matches!(leg.door, Door::Address | Door::Dns);
+        let has_address = matches!(leg.entry_kind, EntryKind::Address | EntryKind::Dns);
         match self.wait((entry, behind), step) {
             Some(_) if entry.is_some() || has_address => Attempt::Waits((entry, behind)),
             _ => Attempt::Fails,

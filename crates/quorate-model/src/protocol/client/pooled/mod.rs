@@ -2,7 +2,7 @@
 
 mod attempts;
 
-use super::leg::{Door, frozen, listening};
+use super::leg::{EntryKind, frozen, listening};
 use super::{Client, keep};
 use crate::automaton::{Blueprint, Counter, Delay, Node, NodeSet, SetId, Step, Timer};
 use crate::world::process::ProcessSignals;
@@ -129,7 +129,7 @@ impl<const W: usize> Client<W> {
     fn arrives(&self, entry: Node, step: &Step<'_, W>) -> bool {
         let leg = &self.first;
         leg.reached(None, step).contains(entry)
-            && (leg.door != Door::Address || leg.receiver(step).contains(entry))
+            && (leg.entry_kind != EntryKind::Address || leg.receiver(step).contains(entry))
     }
 
     /// Whether the client's packets arrive at a node that does not know the connection.
@@ -137,7 +137,7 @@ impl<const W: usize> Client<W> {
         match self.arrives(entry, step) {
             true => step.has(self.pooled.dropped, entry),
             false => {
-                matches!(self.first.door, Door::Address | Door::Any)
+                matches!(self.first.entry_kind, EntryKind::Address | EntryKind::Any)
                     && !self.entries(step).is_empty()
             }
         }
@@ -147,7 +147,7 @@ impl<const W: usize> Client<W> {
     pub(super) fn can_reply(&self, entry: Node, step: &Step<'_, W>) -> bool {
         let leg = &self.first;
         leg.reached(None, step).contains(entry)
-            && (leg.door != Door::Address || leg.holders(step).contains(entry))
+            && (leg.entry_kind != EntryKind::Address || leg.holders(step).contains(entry))
     }
 
     /// Whether the server behind a load balancer, or the one without, keeps a request waiting.
@@ -203,7 +203,7 @@ impl<const W: usize> Client<W> {
         let troubled = servers.filter(|server| {
             self.has_ended(entry, server, step)
                 || self.stalls(entry, server, step)
-                || self.of_open(server, step).served.is_empty()
+                || self.outcome_of_open(server, step).served.is_empty()
                 || (self.loss.as_ref()).is_some_and(|loss| loss.impairs(entry, server, step))
         });
         if !troubled.is_empty() {
@@ -216,7 +216,7 @@ impl<const W: usize> Client<W> {
     }
 
     /// Brings the connection up to date.
-    pub(super) fn tend(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_connection(&self, step: &mut Step<'_, W>) {
         if self.must_reconnect(step) {
             self.reconnect(step);
             // A new connection may stall at once, but does not fail.
@@ -273,7 +273,7 @@ impl<const W: usize> Client<W> {
             step.insert_private(self.pooled.unacknowledged, server);
         }
         // A pool discards a connection after an error.
-        next == Phase::Open && self.of_open(server, step).served.is_empty()
+        next == Phase::Open && self.outcome_of_open(server, step).served.is_empty()
     }
 
     fn keep_timers(&self, step: &mut Step<'_, W>) {
@@ -370,8 +370,8 @@ impl<const W: usize> Client<W> {
     pub(super) fn obstacle(&self, step: &Step<'_, W>) -> Option<(&'static str, Node)> {
         let (entry, server) = self.ends(step).0.zip(self.ends(step).1)?;
         let is_lost = step.has(self.pooled.dropped, entry) || !self.can_reply(entry, step);
-        let entries = match self.first.door {
-            Door::Hosts => self.first.entries(None, step),
+        let entries = match self.first.entry_kind {
+            EntryKind::Hosts => self.first.entries(None, step),
             _ => self.entries(step),
         };
         let works = |entry| !(self.useful(entry, step) - self.first.stalling(step)).is_empty();
