@@ -15,17 +15,17 @@ impl<const W: usize> Cloudstack<W> {
                 } else {
                     self.settings.ping
                 };
-                if !self.is_taken(host, step) && !step.has(self.own.shut, host) {
+                if !self.is_reset_or_fenced(host, step) && !step.has(self.own.shut, host) {
                     step.arm(self.timers.host.at(host), first);
                 }
             }
         }
         for host in reachable - step.get(self.signals.agents) {
             step.insert(self.signals.agents, host);
-            self.speaks_again(host, step);
+            self.on_reconnect(host, step);
         }
         self.resume(step);
-        for host in step.get(self.signals.fencing) & self.answers(step) {
+        for host in step.get(self.signals.fencing) & self.responsive_bmcs(step) {
             if !step.is_armed(self.timers.host.at(host)) && self.is_managed(step) {
                 step.arm(self.timers.host.at(host), self.settings.fence);
             }
@@ -65,7 +65,7 @@ impl<const W: usize> Cloudstack<W> {
     }
 
     /// Whether the host has been reset or fencing has begun; a reconnect cancels neither.
-    fn is_taken(&self, host: Node, step: &Step<'_, W>) -> bool {
+    fn is_reset_or_fenced(&self, host: Node, step: &Step<'_, W>) -> bool {
         [
             self.signals.fencing,
             self.signals.fenced,
@@ -75,10 +75,10 @@ impl<const W: usize> Cloudstack<W> {
         .any(|set| step.has(*set, host))
     }
 
-    fn speaks_again(&self, host: Node, step: &mut Step<'_, W>) {
+    fn on_reconnect(&self, host: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.alert, host);
         step.remove_private(self.own.shut, host);
-        if self.is_taken(host, step) {
+        if self.is_reset_or_fenced(host, step) {
             // Its agent reports that the machines are gone.
             return self.schedule(host, step);
         }
@@ -160,12 +160,12 @@ impl<const W: usize> Cloudstack<W> {
     /// The BMC has been asked to reset a host that shows no life.
     fn reset(&self, host: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.suspect, host);
-        if !self.answers(step).contains(host) {
+        if !self.responsive_bmcs(step).contains(host) {
             step.insert(self.signals.fencing, host);
             return;
         }
         step.insert(self.signals.recovered, host);
-        self.reboots(host, step);
+        self.reboot(host, step);
         step.arm(self.timers.host.at(host), self.settings.wait);
     }
 
@@ -178,7 +178,7 @@ impl<const W: usize> Cloudstack<W> {
     }
 
     fn fence(&self, host: Node, step: &mut Step<'_, W>) {
-        if !self.answers(step).contains(host) {
+        if !self.responsive_bmcs(step).contains(host) {
             return;
         }
         step.remove(self.signals.fencing, host);
@@ -187,7 +187,7 @@ impl<const W: usize> Cloudstack<W> {
             NodeCommand::SwitchOff,
             NodeSet::single(host),
         ));
-        self.give_away(host, step);
+        self.release_vms(host, step);
     }
 
     /// An operator powers on hosts that were fenced, and enables their HA again.

@@ -16,11 +16,11 @@ impl<const W: usize> Cloudstack<W> {
         for host in before - now {
             // Over NFS they only stand still while their host lives.
             if self.settings.storage != Storage::Nfs || !up.contains(host) {
-                self.end(host, step);
+                self.stop_vms(host, step);
             }
         }
         for host in (self.hosts - now) - up {
-            self.end(host, step);
+            self.stop_vms(host, step);
         }
         self.follow_heartbeats(up - now, step);
         for host in now - before {
@@ -56,7 +56,7 @@ impl<const W: usize> Cloudstack<W> {
     }
 
     /// A host is switched off and on again, by its agent or its BMC.
-    pub(super) fn reboots(&self, host: Node, step: &mut Step<'_, W>) {
+    pub(super) fn reboot(&self, host: Node, step: &mut Step<'_, W>) {
         let nodes = NodeSet::single(host);
         step.act_by_itself();
         step.order(Command::Nodes(NodeCommand::SwitchOff, nodes));
@@ -64,7 +64,7 @@ impl<const W: usize> Cloudstack<W> {
     }
 
     /// Marks all VMs of a host as down.
-    fn end(&self, host: Node, step: &mut Step<'_, W>) {
+    fn stop_vms(&self, host: Node, step: &mut Step<'_, W>) {
         let vars = &self.own;
         for (running, down) in [(vars.ha, vars.ha_down), (vars.plain, vars.plain_down)] {
             let ended = step.count(running.at(host));
@@ -77,8 +77,8 @@ impl<const W: usize> Cloudstack<W> {
     }
 
     /// Releases the VMs of a host that management has declared down, for a restart elsewhere.
-    pub(super) fn give_away(&self, host: Node, step: &mut Step<'_, W>) {
-        self.end(host, step);
+    pub(super) fn release_vms(&self, host: Node, step: &mut Step<'_, W>) {
+        self.stop_vms(host, step);
         self.schedule(host, step);
         if let Some(vms) = self.vms.filter(|_| self.settings.storage != Storage::Local) {
             step.insert(vms.released, host);
@@ -133,7 +133,7 @@ impl<const W: usize> Cloudstack<W> {
         }
         if step.count(self.own.tries) < self.settings.tries {
             step.arm(self.timers.restart, self.settings.restart);
-        } else if self.room(step) > 0 {
+        } else if self.free_capacity(step) > 0 {
             // The workers have given up, so the owners start the VMs.
             step.arm(self.timers.restart, self.settings.owner);
         }
@@ -145,7 +145,7 @@ impl<const W: usize> Cloudstack<W> {
     }
 
     /// How many more VMs these hosts can run.
-    pub(super) fn room(&self, step: &Step<'_, W>) -> u64 {
+    pub(super) fn free_capacity(&self, step: &Step<'_, W>) -> u64 {
         let free = |host| {
             let runs = step.count(self.own.ha.at(host)) + step.count(self.own.plain.at(host));
             self.settings.capacity.saturating_sub(runs)

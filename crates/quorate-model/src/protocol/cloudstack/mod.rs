@@ -347,7 +347,7 @@ impl<const W: usize> Cloudstack<W> {
     }
 
     /// Hosts whose BMC answers: it has the power of its machine.
-    fn answers(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    fn responsive_bmcs(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let powered = step.get(self.world.powered) - step.get(self.world.unplugged);
         self.oobm.value(step) & powered & self.hosts
     }
@@ -472,7 +472,7 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
         } else if let Some(host) = self.timers.owner.node(timer) {
             self.owner_starts(host, step);
         } else if let Some(host) = self.timers.heartbeat.node(timer) {
-            self.reboots(host, step);
+            self.reboot(host, step);
         } else if timer == self.timers.restart {
             self.restart(step);
         } else if let Some(vms) = self.vms.filter(|_| timer == self.timers.restart_vms) {
@@ -504,7 +504,7 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
         match action {
             "down" => {
                 for host in nodes - self.reachable(step) {
-                    self.give_away(host, step);
+                    self.release_vms(host, step);
                 }
             }
             "power_on" => self.power_on(nodes & step.get(self.signals.fenced), step),

@@ -6,7 +6,7 @@ use crate::automaton::{NodeSet, Reason, Step};
 impl<const W: usize> Cloudstack<W> {
     pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let mut reasons = Vec::new();
-        let mute = step.get(self.signals.fencing) - self.answers(step);
+        let mute = step.get(self.signals.fencing) - self.responsive_bmcs(step);
         if !mute.is_empty() {
             reasons.push(Reason::keyed("cloudstack.cannot_fence", mute));
         }
@@ -15,7 +15,7 @@ impl<const W: usize> Cloudstack<W> {
         if (waiting > 0 || !stranded.is_empty()) && !self.is_managed(step) {
             reasons.push(Reason::keyed("cloudstack.no_management", stranded));
         } else if waiting > 0 {
-            reasons.extend(self.no_room(waiting, step));
+            reasons.extend(self.no_capacity(waiting, step));
         }
         let (alert, sound) = (step.get(self.signals.alert), self.sound(step));
         let stuck = [
@@ -43,7 +43,7 @@ impl<const W: usize> Cloudstack<W> {
     }
 
     /// The reason why no host takes the queued VMs.
-    fn no_room(&self, waiting: usize, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+    fn no_capacity(&self, waiting: usize, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         if self.settings.targets.is_empty() {
             return Some(
                 Reason::keyed("cloudstack.no_tagged_host", NodeSet::EMPTY).with([waiting]),
@@ -52,7 +52,7 @@ impl<const W: usize> Cloudstack<W> {
         if self.settings.storage == Storage::Local {
             return None;
         }
-        let (targets, room) = (self.targets(step), self.room(step));
+        let (targets, room) = (self.targets(step), self.free_capacity(step));
         let numbers = [waiting, room as usize, targets.len()];
         (room < waiting as u64)
             .then(|| Reason::keyed("cloudstack.no_capacity", targets).with(numbers))
