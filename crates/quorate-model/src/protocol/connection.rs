@@ -14,7 +14,7 @@ use quorate_core::variables;
 const FIRST_INTERVAL: Nanos = Nanos(210_000_000);
 const LONGEST_INTERVAL: Nanos = Nanos(120_000_000_000);
 /// The count stops here, where the interval has reached its cap: 210 ms * 2^10 exceeds 120 s.
-const MOST_COUNTED: u64 = 11;
+const MAX_COUNT: u64 = 11;
 
 variables! {
     /// The retransmissions of one connection for each node.
@@ -49,7 +49,7 @@ impl Retransmissions {
     pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
         let node = self.retransmission.over(timer, step)?;
         let sent = self.sent.at(node);
-        step.set_count(sent, (step.count(sent) + 1).min(MOST_COUNTED));
+        step.set_count(sent, (step.count(sent) + 1).min(MAX_COUNT));
         Some(node)
     }
 }

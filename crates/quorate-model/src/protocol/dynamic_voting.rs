@@ -38,7 +38,7 @@ use crate::scenario::error::Result;
 use quorate_core::signals;
 
 /// The smallest electorate of the hybrid rule.
-const HYBRID_LEAST: usize = 3;
+const HYBRID_MIN: usize = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Rule {
@@ -127,7 +127,7 @@ impl<const W: usize> DynamicVoting<W> {
     }
 
     /// Whether the rule assumes that the network never splits.
-    fn is_blind(&self) -> bool {
+    fn ignores_partitions(&self) -> bool {
         matches!(self.rule, Rule::AvailableCopy | Rule::NaiveAvailableCopy)
     }
 
@@ -136,7 +136,7 @@ impl<const W: usize> DynamicVoting<W> {
         let mut rest = self.alive(step);
         let mut groups = Vec::new();
         while let Some(first) = rest.first() {
-            let group = if self.is_blind() {
+            let group = if self.ignores_partitions() {
                 rest
             } else {
                 self.group_of(first, rest, step)
@@ -184,7 +184,7 @@ impl<const W: usize> DynamicVoting<W> {
     fn serve(&self, group: NodeSet<W>, step: &mut Step<'_, W>) {
         let before = step.get(self.signals.electorate);
         let kept =
-            self.rule == Rule::Hybrid && before.len() == HYBRID_LEAST && group.len() < HYBRID_LEAST;
+            self.rule == Rule::Hybrid && before.len() == HYBRID_MIN && group.len() < HYBRID_MIN;
         if !kept {
             step.put(self.signals.electorate, group);
         }
@@ -253,13 +253,13 @@ impl<const W: usize> Automaton<W> for DynamicVoting<W> {
     }
 
     fn voting(&self) -> Option<&dyn Voting<W>> {
-        (!self.is_blind()).then_some(self)
+        (!self.ignores_partitions()).then_some(self)
     }
 
     fn reads(&self) -> Vec<SetId> {
         let mut reads = Vec::new();
         self.alive.signals(&mut reads);
-        if !self.is_blind() {
+        if !self.ignores_partitions() {
             reads.extend(self.members.iter().map(|node| self.reach.at(node)));
         }
         reads
