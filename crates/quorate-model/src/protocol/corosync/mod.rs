@@ -68,10 +68,10 @@ use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
 use links::Links;
-use qdevice::{Device, Scene};
+use qdevice::{Device, Liveness};
 use quorate_core::{signals, variables};
 use settings::{MAX_MEMBERS, Timing};
-use totem::{Around, Fired, Totem};
+use totem::{Context, Fired, Totem};
 use votes::Votes;
 
 const EXPECTED_VOTES: &str = "expected_votes";
@@ -205,8 +205,8 @@ impl<const W: usize> Corosync<W> {
         })
     }
 
-    fn around(&self, step: &Step<'_, W>) -> Around<'_, W> {
-        Around {
+    fn context(&self, step: &Step<'_, W>) -> Context<'_, W> {
+        Context {
             links: &self.links,
             votes: &self.votes,
             timing: &self.timing,
@@ -220,8 +220,8 @@ impl<const W: usize> Corosync<W> {
         (step.get(self.process.stopped) - step.get(self.process.present)) & self.members
     }
 
-    fn scene(&self, step: &Step<'_, W>) -> Scene<W> {
-        Scene {
+    fn liveness(&self, step: &Step<'_, W>) -> Liveness<W> {
+        Liveness {
             answering: step.get(self.totem.answering),
             present: step.get(self.process.present),
             up: step.get(self.world.up),
@@ -229,7 +229,7 @@ impl<const W: usize> Corosync<W> {
     }
 
     /// Records the inputs, and returns whether they have changed since the last reaction.
-    fn anything_new(&self, step: &mut Step<'_, W>) -> bool {
+    fn refresh_inputs(&self, step: &mut Step<'_, W>) -> bool {
         let seen = &self.seen;
         let process = &self.process;
         let mut changed = false;
@@ -263,7 +263,7 @@ impl<const W: usize> Corosync<W> {
         for node in self.members {
             self.forget(node, step);
         }
-        self.anything_new(step);
+        self.refresh_inputs(step);
         let running = step.get(self.process.works) & self.members;
         step.put_private(self.processes.started, running);
         step.put_private(self.totem.answering, running);
@@ -272,8 +272,8 @@ impl<const W: usize> Corosync<W> {
             self.links.begin(node, peers, step);
             self.votes.start(node, step);
         }
-        let around = self.around(step);
-        self.totem.regroup(&around, step);
+        let context = self.context(step);
+        self.totem.regroup(&context, step);
         let totem = &self.totem;
         if let Some(device) = &self.device {
             let rings = |node: Node, step: &Step<'_, W>| totem.group_of(node, step);
@@ -285,7 +285,7 @@ impl<const W: usize> Corosync<W> {
             rest -= ring;
             self.votes.form(ring, step);
         }
-        self.totem.regroup(&around, step);
+        self.totem.regroup(&context, step);
         self.publish(step);
     }
 
@@ -328,14 +328,14 @@ impl<const W: usize> Corosync<W> {
     }
 
     /// A process has come up: a ring of its own, and the first pings.
-    fn comes_up(&self, node: Node, step: &mut Step<'_, W>) {
+    fn on_start(&self, node: Node, step: &mut Step<'_, W>) {
         step.insert_private(self.processes.started, node);
         let answering = step.get(self.totem.answering);
         step.put_private(self.totem.answering, answering.with(node));
         self.votes.start(node, step);
         self.watch_links(NodeSet::single(node), step);
         if let Some(device) = &self.device {
-            device.comes_up(node, step);
+            device.on_start(node, step);
         }
     }
 
@@ -350,11 +350,11 @@ impl<const W: usize> Corosync<W> {
 
     /// Updates the rings, the device and the signals after a change.
     fn follow_up(&self, step: &mut Step<'_, W>) {
-        let around = self.around(step);
-        self.totem.regroup(&around, step);
-        self.totem.tend(&around, step);
+        let context = self.context(step);
+        self.totem.regroup(&context, step);
+        self.totem.tend(&context, step);
         if let Some(device) = &self.device {
-            device.follow(self.scene(step), step);
+            device.follow(self.liveness(step), step);
         }
         self.publish(step);
     }
@@ -370,7 +370,7 @@ impl<const W: usize> Corosync<W> {
             .map_or(NodeSet::EMPTY, |device| step.get(device.known.waiting));
         let started = step.get(self.processes.started);
         let before = step.get(signals.quorate) & started;
-        let mut forming = self.totem.standing_still(step);
+        let mut forming = self.totem.stalled(step);
         for node in self.members - started {
             step.put(self.processes.told.at(node), NodeSet::EMPTY);
         }
@@ -420,7 +420,7 @@ impl<const W: usize> Corosync<W> {
 
     /// The targets of an operator action: one of `nodes` from each ring, or by default a member of
     /// the largest ring.
-    fn chosen(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    fn action_targets(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let answering = step.get(self.totem.answering);
         let mut chosen = NodeSet::EMPTY;
         if nodes.is_empty() {
@@ -482,16 +482,16 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
-        if self.anything_new(step) {
+        if self.refresh_inputs(step) {
             self.follow_processes(step);
             self.follow_up(step);
         }
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let around = self.around(step);
+        let context = self.context(step);
         if let Some(node) = self.processes.start.node(timer) {
-            self.comes_up(node, step);
+            self.on_start(node, step);
         } else if let Some(node) = self.votes.window_of(timer) {
             self.votes.window_is_over(node, step);
         } else if let Some(matters) =
@@ -508,7 +508,7 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
             .is_some_and(|device| device.fire(timer, &self.votes, step))
         {
             // The device has handled its timer.
-        } else if let Fired::Agreed(leader) = self.totem.fire(timer, &around, step) {
+        } else if let Fired::Agreed(leader) = self.totem.fire(timer, &context, step) {
             self.ring_formed(leader, step);
         }
         self.follow_up(step);
@@ -522,7 +522,7 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
         let Some((action, nodes)) = command.action_for(&self.name) else {
             return;
         };
-        for node in self.chosen(nodes, step) {
+        for node in self.action_targets(nodes, step) {
             match action {
                 EXPECTED_VOTES => self.votes.expect_present(node, step),
                 CANCEL_WAIT_FOR_ALL => self.votes.cancel_wait_for_all(node, step),

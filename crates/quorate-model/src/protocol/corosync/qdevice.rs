@@ -132,7 +132,7 @@ variables! {
 
 /// The liveness of the members at a change.
 #[derive(Clone, Copy)]
-pub struct Scene<const W: usize> {
+pub struct Liveness<const W: usize> {
     /// Run and answer.
     pub answering: NodeSet<W>,
     /// Have a process, though it may stand still.
@@ -201,7 +201,7 @@ impl<const W: usize> Device<W> {
         }
     }
 
-    fn note(&self, id: SetId, node: Node, member: bool, step: &mut Step<'_, W>) {
+    fn assign(&self, id: SetId, node: Node, member: bool, step: &mut Step<'_, W>) {
         let now = step.get(id);
         let next = if member {
             now.with(node)
@@ -212,19 +212,19 @@ impl<const W: usize> Device<W> {
     }
 
     /// Arms and cancels the timers after a change in which members run and reach qnetd.
-    pub fn follow(&self, scene: Scene<W>, step: &mut Step<'_, W>) {
+    pub fn follow(&self, liveness: Liveness<W>, step: &mut Step<'_, W>) {
         let reach = self.server.value(step);
         for node in self.members {
-            let is_running = scene.answering.contains(node);
+            let is_running = liveness.answering.contains(node);
             let reaches = is_running && reach.contains(node);
             let (held, trusts) = (
                 step.has(self.known.held, node),
                 step.has(self.known.trusting, node),
             );
-            if !scene.present.contains(node) {
-                self.process_is_gone(
+            if !liveness.present.contains(node) {
+                self.on_exit(
                     node,
-                    held && scene.up.contains(node) && reach.contains(node),
+                    held && liveness.up.contains(node) && reach.contains(node),
                     step,
                 );
             }
@@ -251,9 +251,9 @@ impl<const W: usize> Device<W> {
         }
     }
 
-    fn process_is_gone(&self, node: Node, closes: bool, step: &mut Step<'_, W>) {
-        self.note(self.known.trusting, node, false, step);
-        self.note(self.known.waiting, node, false, step);
+    fn on_exit(&self, node: Node, closes: bool, step: &mut Step<'_, W>) {
+        self.assign(self.known.trusting, node, false, step);
+        self.assign(self.known.waiting, node, false, step);
         for timers in [
             self.timers.report,
             self.timers.lost,
@@ -271,7 +271,7 @@ impl<const W: usize> Device<W> {
     /// qnetd no longer knows a member.
     fn drop_session(&self, node: Node, step: &mut Step<'_, W>) {
         for id in [self.known.held, self.known.judged, self.known.given] {
-            self.note(id, node, false, step);
+            self.assign(id, node, false, step);
         }
         step.put_private(self.known.reported.at(node), NodeSet::EMPTY);
         step.cancel(self.timers.dropped.at(node));
@@ -279,7 +279,7 @@ impl<const W: usize> Device<W> {
     }
 
     /// A process has started: it connects at once.
-    pub fn comes_up(&self, node: Node, step: &mut Step<'_, W>) {
+    pub fn on_start(&self, node: Node, step: &mut Step<'_, W>) {
         if self.server.value(step).contains(node) {
             self.drop_session(node, step);
             step.arm(self.timers.connect.at(node), self.settings.answer);
@@ -290,7 +290,7 @@ impl<const W: usize> Device<W> {
     pub fn ring_formed(&self, ring: NodeSet<W>, step: &mut Step<'_, W>) {
         let reach = self.server.value(step);
         for node in ring & step.get(self.known.trusting) {
-            self.note(self.known.waiting, node, true, step);
+            self.assign(self.known.waiting, node, true, step);
             step.arm(self.timers.sync.at(node), self.settings.sync);
             if reach.contains(node) {
                 step.arm(self.timers.report.at(node), self.settings.answer);
@@ -302,8 +302,8 @@ impl<const W: usize> Device<W> {
     pub fn fire(&self, timer: Timer, votes: &Votes<W>, step: &mut Step<'_, W>) -> bool {
         if let Some(node) = self.timers.connect.node(timer) {
             self.drop_session(node, step);
-            self.note(self.known.held, node, true, step);
-            self.note(self.known.trusting, node, true, step);
+            self.assign(self.known.held, node, true, step);
+            self.assign(self.known.trusting, node, true, step);
             step.arm(self.timers.report.at(node), self.settings.answer);
         } else if let Some(node) = self.timers.report.node(timer) {
             if self.server.value(step).contains(node) && step.has(self.known.held, node) {
@@ -320,14 +320,14 @@ impl<const W: usize> Device<W> {
                 self.decide(any, votes, step);
             }
         } else if let Some(node) = self.timers.lost.node(timer) {
-            self.note(self.known.trusting, node, false, step);
+            self.assign(self.known.trusting, node, false, step);
             let keeps = self.settings.algorithm == Algorithm::LastManStanding
                 && self.settings.wait_for_all
                 && step.has(votes.known.quorate, node);
-            self.tell(node, keeps && step.has(votes.known.cast, node), votes, step);
+            self.deliver_vote(node, keeps && step.has(votes.known.cast, node), votes, step);
         } else if let Some(node) = self.timers.sync.node(timer) {
-            self.note(self.known.trusting, node, false, step);
-            self.tell(node, false, votes, step);
+            self.assign(self.known.trusting, node, false, step);
+            self.deliver_vote(node, false, votes, step);
         } else {
             return false;
         }
@@ -352,29 +352,29 @@ impl<const W: usize> Device<W> {
                     step.arm(self.timers.again.at(node), self.settings.again);
                 }
                 None => {}
-                Some(granted) => self.give(node, granted, votes, step),
+                Some(granted) => self.record_verdict(node, granted, votes, step),
             }
         }
     }
 
-    fn give(&self, node: Node, granted: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
+    fn record_verdict(&self, node: Node, granted: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
         step.cancel(self.timers.again.at(node));
         let newcomer = !step.has(self.known.judged, node);
         // A newcomer's first denial is not recorded.
         if granted || !newcomer || self.settings.algorithm == Algorithm::FiftyFifty {
-            self.note(self.known.judged, node, true, step);
-            self.note(self.known.given, node, granted, step);
+            self.assign(self.known.judged, node, true, step);
+            self.assign(self.known.given, node, granted, step);
         }
         let is_connected =
             self.server.value(step).contains(node) && step.has(self.known.trusting, node);
         if is_connected && step.get(self.known.reported.at(node)) == votes.ring(node, step) {
-            self.tell(node, granted, votes, step);
+            self.deliver_vote(node, granted, votes, step);
         }
     }
 
     /// A member gets an answer, or gives up waiting for one.
-    fn tell(&self, node: Node, granted: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
-        self.note(self.known.waiting, node, false, step);
+    fn deliver_vote(&self, node: Node, granted: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
+        self.assign(self.known.waiting, node, false, step);
         step.cancel(self.timers.sync.at(node));
         if step.has(votes.known.cast, node) != granted {
             step.assign(votes.known.cast, node, granted);

@@ -57,7 +57,7 @@ variables! {
 }
 
 /// The parts of Corosync that totem reads.
-pub struct Around<'a, const W: usize> {
+pub struct Context<'a, const W: usize> {
     pub links: &'a Links,
     pub votes: &'a Votes<W>,
     pub timing: &'a Timing,
@@ -131,7 +131,7 @@ impl Totem {
     }
 
     /// Members whose ring delivers nothing: the token is lost, or they gather.
-    pub fn standing_still<const W: usize>(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    pub fn stalled<const W: usize>(&self, step: &Step<'_, W>) -> NodeSet<W> {
         self.halted(step) | step.get(self.gathering)
     }
 
@@ -144,11 +144,11 @@ impl Totem {
     fn lost<const W: usize>(
         &self,
         nodes: NodeSet<W>,
-        around: &Around<'_, W>,
+        context: &Context<'_, W>,
         step: &Step<'_, W>,
     ) -> NodeSet<W> {
         nodes.iter().fold(NodeSet::EMPTY, |all, node| {
-            all | (around.votes.ring(node, step) - step.get(self.unit.at(node)))
+            all | (context.votes.ring(node, step) - step.get(self.unit.at(node)))
         })
     }
 
@@ -156,19 +156,19 @@ impl Totem {
     fn cycle<const W: usize>(
         &self,
         group: NodeSet<W>,
-        around: &Around<'_, W>,
+        context: &Context<'_, W>,
         step: &Step<'_, W>,
     ) -> Option<Cycle> {
-        (around.timing.broken_path).cycle(group, step.get(self.answering), around.reach, step)
+        (context.timing.broken_path).cycle(group, step.get(self.answering), context.reach, step)
     }
 
     /// Finds who shares a ring and who could form one.
-    pub fn regroup<const W: usize>(&self, around: &Around<'_, W>, step: &mut Step<'_, W>) {
+    pub fn regroup<const W: usize>(&self, context: &Context<'_, W>, step: &mut Step<'_, W>) {
         let answering = step.get(self.answering);
         let passing = |node: Node, step: &Step<'_, W>| {
-            around
+            context
                 .links
-                .passing(node, answering, around.reach, step)
+                .passing(node, answering, context.reach, step)
                 .with(node)
         };
         let mut groups: Vec<(NodeSet<W>, NodeSet<W>)> = Vec::new();
@@ -176,8 +176,8 @@ impl Totem {
         while let Some(seed) = rest.first() {
             let (mut unit, mut all_reach) = (NodeSet::single(seed), passing(seed, step));
             let mut any_reach = all_reach;
-            let ring = around.votes.ring(seed, step);
-            let peers = (rest & ring).filter(|node| around.votes.ring(node, step).contains(seed));
+            let ring = context.votes.ring(seed, step);
+            let peers = (rest & ring).filter(|node| context.votes.ring(node, step).contains(seed));
             for node in peers.without(seed) {
                 let reached = passing(node, step);
                 if all_reach.contains(node) && unit.is_subset(reached) {
@@ -192,7 +192,7 @@ impl Totem {
                     ring
                 } else {
                     let before = step.get(self.left_out);
-                    (around.timing.broken_path).survivors(peers, before, passing, step)
+                    (context.timing.broken_path).survivors(peers, before, passing, step)
                 };
                 left_out |= peers - unit;
                 all_reach = (unit.iter()).fold(answering, |all, node| all & passing(node, step));
@@ -221,39 +221,40 @@ impl Totem {
     }
 
     /// Starts gather phases and token timeouts after a change of groups or rings.
-    pub fn tend<const W: usize>(&self, around: &Around<'_, W>, step: &mut Step<'_, W>) {
+    pub fn tend<const W: usize>(&self, context: &Context<'_, W>, step: &mut Step<'_, W>) {
         let (mut rest, mut disturbed) = (step.get(self.answering), NodeSet::EMPTY);
         let has_broken_path = rest
             .iter()
-            .any(|node| !rest.is_subset(step.get(around.reach.at(node)).with(node)));
+            .any(|node| !rest.is_subset(step.get(context.reach.at(node)).with(node)));
         while let Some(first) = rest.first() {
             let group = self.group_of(first, step);
             rest -= group;
-            let lost = self.lost(group, around, step);
+            let lost = self.lost(group, context, step);
             let one_ring = step.get(self.unit.at(first)) == group;
             if group.intersects(step.get(self.gathering)) {
-                self.tend_gather(group, around, step);
-                if step.has(self.delayed, first) && self.cycle(group, around, step).is_none() {
+                self.tend_gather(group, context, step);
+                if step.has(self.delayed, first) && self.cycle(group, context, step).is_none() {
                     // The outsider is gone, so the next round is the last.
                     step.cancel(self.form.at(first));
-                    self.start_consensus(group, around, step);
+                    self.start_consensus(group, context, step);
                 }
             } else if !one_ring {
-                self.gather(group, GatherCause::Merge, around, step);
-            } else if lost.intersects(around.left) {
-                self.gather(group, GatherCause::Leave, around, step);
+                self.gather(group, GatherCause::Merge, context, step);
+            } else if lost.intersects(context.left) {
+                self.gather(group, GatherCause::Leave, context, step);
             } else if lost.is_empty() {
                 self.resume(group, step);
-                if has_broken_path && group.len() > 1 && self.cycle(group, around, step).is_some() {
+                if has_broken_path && group.len() > 1 && self.cycle(group, context, step).is_some()
+                {
                     disturbed.insert(first);
                 }
             } else {
-                self.miss_token(group, around, step);
+                self.miss_token(group, context, step);
             }
         }
         let window = |leader, step: &Step<'_, W>| {
-            let cycle = self.cycle(self.group_of(leader, step), around, step);
-            cycle.map_or(around.timing.consensus, |cycle| cycle.window)
+            let cycle = self.cycle(self.group_of(leader, step), context, step);
+            cycle.map_or(context.timing.consensus, |cycle| cycle.window)
         };
         self.interruption.keep_each(disturbed, &window, step);
     }
@@ -262,19 +263,19 @@ impl Totem {
     fn miss_token<const W: usize>(
         &self,
         group: NodeSet<W>,
-        around: &Around<'_, W>,
+        context: &Context<'_, W>,
         step: &mut Step<'_, W>,
     ) {
         let Some(first) = (group - self.halted(step)).first() else {
             return;
         };
-        let ring = around.votes.ring(first, step);
+        let ring = context.votes.ring(first, step);
         let busy = step.get(self.busy);
         let shared = |slot: &Node| {
             let others = step.get(self.halted.at(*slot)) & ring;
             others
                 .iter()
-                .any(|other| around.votes.ring(other, step).contains(first))
+                .any(|other| context.votes.ring(other, step).contains(first))
         };
         let slot = match busy.iter().find(shared) {
             Some(slot) => slot,
@@ -287,7 +288,7 @@ impl Totem {
                 };
                 step.put_private(self.busy, busy.with(free));
                 step.put_private(self.halted.at(free), NodeSet::EMPTY);
-                step.arm(self.token.at(free), around.timing.token_loss);
+                step.arm(self.token.at(free), context.timing.token_loss);
                 free
             }
         };
@@ -300,20 +301,20 @@ impl Totem {
         &self,
         group: NodeSet<W>,
         cause: GatherCause,
-        around: &Around<'_, W>,
+        context: &Context<'_, W>,
         step: &mut Step<'_, W>,
     ) {
         self.resume(group, step);
-        let awaited = self.lost(group, around, step) - group - around.left;
+        let awaited = self.lost(group, context, step) - group - context.left;
         step.put_private(self.gathering, step.get(self.gathering) | group);
         self.wait_for(group, (awaited, NodeSet::EMPTY), step);
         for node in group {
             step.cancel(self.form.at(node));
         }
         if awaited.is_empty() {
-            self.agree(group, cause, around, step);
+            self.agree(group, cause, context, step);
         } else {
-            self.start_consensus(group, around, step);
+            self.start_consensus(group, context, step);
         }
     }
 
@@ -333,12 +334,12 @@ impl Totem {
     fn start_consensus<const W: usize>(
         &self,
         group: NodeSet<W>,
-        around: &Around<'_, W>,
+        context: &Context<'_, W>,
         step: &mut Step<'_, W>,
     ) {
         step.put_private(self.delayed, step.get(self.delayed) - group);
         for node in group {
-            step.arm(self.consensus.at(node), around.timing.consensus);
+            step.arm(self.consensus.at(node), context.timing.consensus);
         }
     }
 
@@ -347,19 +348,19 @@ impl Totem {
         &self,
         group: NodeSet<W>,
         cause: GatherCause,
-        around: &Around<'_, W>,
+        context: &Context<'_, W>,
         step: &mut Step<'_, W>,
     ) {
         let Some(leader) = group.first() else { return };
         for node in group {
             step.cancel(self.consensus.at(node));
         }
-        if let Some(cycle) = self.cycle(group, around, step) {
+        if let Some(cycle) = self.cycle(group, context, step) {
             step.put_private(self.delayed, step.get(self.delayed) | group);
             return step.arm(self.form.at(leader), cycle.stall);
         }
         step.put_private(self.delayed, step.get(self.delayed) - group);
-        let timing = around.timing;
+        let timing = context.timing;
         let delay = match cause {
             GatherCause::Loss => timing.form,
             GatherCause::Leave => timing.leave,
@@ -375,7 +376,7 @@ impl Totem {
     fn tend_gather<const W: usize>(
         &self,
         group: NodeSet<W>,
-        around: &Around<'_, W>,
+        context: &Context<'_, W>,
         step: &mut Step<'_, W>,
     ) {
         let old = group & step.get(self.gathering);
@@ -387,8 +388,8 @@ impl Totem {
             late |= step.get(self.late.at(node));
         }
         let before = (awaited, late);
-        awaited = (awaited | self.lost(newcomers, around, step)) - group - around.left;
-        late = (late | (joined - group)) - group - around.left - awaited;
+        awaited = (awaited | self.lost(newcomers, context, step)) - group - context.left;
+        late = (late | (joined - group)) - group - context.left - awaited;
         if newcomers.is_empty() && joined == group && before == (awaited, late) {
             return;
         }
@@ -407,9 +408,9 @@ impl Totem {
             } else {
                 GatherCause::Merge
             };
-            self.agree(group, cause, around, step);
+            self.agree(group, cause, context, step);
         } else if !waiting || !newcomers.is_empty() {
-            self.start_consensus(group, around, step);
+            self.start_consensus(group, context, step);
         }
     }
 
@@ -417,7 +418,7 @@ impl Totem {
     pub fn fire<const W: usize>(
         &self,
         timer: Timer,
-        around: &Around<'_, W>,
+        context: &Context<'_, W>,
         step: &mut Step<'_, W>,
     ) -> Fired {
         if let Some(slot) = self.token.node(timer) {
@@ -427,7 +428,7 @@ impl Totem {
             while let Some(first) = rest.first() {
                 let group = self.group_of(first, step).with(first);
                 rest -= group;
-                self.gather(group, GatherCause::Loss, around, step);
+                self.gather(group, GatherCause::Loss, context, step);
             }
             return Fired::Gathered;
         }
@@ -436,9 +437,9 @@ impl Totem {
             let late = step.get(self.late.at(node));
             self.wait_for(group, (late, NodeSet::EMPTY), step);
             if late.is_empty() {
-                self.agree(group, GatherCause::Loss, around, step);
+                self.agree(group, GatherCause::Loss, context, step);
             } else {
-                self.start_consensus(group, around, step);
+                self.start_consensus(group, context, step);
             }
             return Fired::Gathered;
         }
@@ -446,7 +447,7 @@ impl Totem {
             let group = self.group_of(leader, step);
             step.put_private(self.gathering, step.get(self.gathering) | group);
             self.wait_for(group, (NodeSet::EMPTY, NodeSet::EMPTY), step);
-            self.start_consensus(group, around, step);
+            self.start_consensus(group, context, step);
             return Fired::Gathered;
         }
         match self.form.node(timer) {

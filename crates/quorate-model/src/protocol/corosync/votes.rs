@@ -41,7 +41,7 @@ pub struct Rules {
 /// The state of votequorum on every member.
 pub struct Votes<const W: usize> {
     rules: Rules,
-    places: Vec<usize>,
+    positions: Vec<usize>,
     members: usize,
     pub known: Known,
     /// The expected votes that each member (row) knows of each other.
@@ -70,7 +70,7 @@ variables! {
 
 /// Whether the quorum may decrease.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Fall {
+enum Decrease {
     Never,
     Allowed,
 }
@@ -86,13 +86,13 @@ struct NodeInfo {
 impl<const W: usize> Votes<W> {
     /// Registers the state of these members.
     pub fn new(name: &str, rules: Rules, members: &[Node], blueprint: &mut Blueprint<W>) -> Self {
-        let mut places = vec![0; blueprint.nodes()];
+        let mut positions = vec![0; blueprint.nodes()];
         for (index, node) in members.iter().enumerate() {
-            places[node.index()] = index;
+            positions[node.index()] = index;
         }
         Votes {
             rules,
-            places,
+            positions,
             members: members.len(),
             known: Known::register(name, blueprint),
             expected: blueprint.counters(members.len() * members.len()),
@@ -110,8 +110,8 @@ impl<const W: usize> Votes<W> {
     }
 
     fn expected(&self, node: Node, of: Node) -> Counter {
-        let row = self.places[node.index()] * self.members;
-        self.expected.nth(row + self.places[of.index()])
+        let row = self.positions[node.index()] * self.members;
+        self.expected.nth(row + self.positions[of.index()])
     }
 
     /// Clears the state of a process that has ended.
@@ -122,7 +122,7 @@ impl<const W: usize> Votes<W> {
         step.put(self.known.view.at(node), NodeSet::EMPTY);
         step.put_private(self.known.before.at(node), NodeSet::EMPTY);
         for index in 0..self.members {
-            let row = self.places[node.index()] * self.members;
+            let row = self.positions[node.index()] * self.members;
             step.set_count(self.expected.nth(row + index), 0);
         }
         for counters in [self.known.quorum, self.known.lowest, self.known.highest] {
@@ -137,7 +137,7 @@ impl<const W: usize> Votes<W> {
         step.set_count(self.expected(node, node), self.rules.expected);
         step.assign(self.known.waiting, node, self.rules.wait_for_all);
         let alone = NodeSet::single(node);
-        self.recalculate(node, alone, Fall::Never, false, step);
+        self.recalculate(node, alone, Decrease::Never, false, step);
         self.form(alone, step);
     }
 
@@ -157,11 +157,11 @@ impl<const W: usize> Votes<W> {
         for (sender, info) in messages {
             heard.insert(sender);
             for (node, stayed) in ring.iter().zip(&stayed) {
-                self.hear(node, (sender, info), *stayed | heard, step);
+                self.handle_node_info(node, (sender, info), *stayed | heard, step);
             }
         }
         for node in ring {
-            self.recalculate(node, ring, Fall::Never, false, step);
+            self.recalculate(node, ring, Decrease::Never, false, step);
         }
     }
 
@@ -198,16 +198,16 @@ impl<const W: usize> Votes<W> {
 
     /// `message_handler_req_exec_votequorum_nodeinfo` on `node`, which now knows that
     /// `here` are members.
-    fn hear(
+    fn handle_node_info(
         &self,
         node: Node,
         (sender, info): (Node, NodeInfo),
         here: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) {
-        let mut decrease = Fall::Never;
+        let mut decrease = Decrease::Never;
         if info.quorate && !step.has(self.known.quorate, node) {
-            decrease = Fall::Allowed;
+            decrease = Decrease::Allowed;
             step.set_count(self.expected(node, node), info.expected);
         }
         let expected = if info.quorate {
@@ -228,7 +228,7 @@ impl<const W: usize> Votes<W> {
         let ring = self.ring(node, step);
         for other in ring {
             if self.ring(other, step).contains(node) {
-                self.hear(other, (node, info), self.ring(other, step), step);
+                self.handle_node_info(other, (node, info), self.ring(other, step), step);
             }
         }
     }
@@ -239,7 +239,7 @@ impl<const W: usize> Votes<W> {
         &self,
         node: Node,
         here: NodeSet<W>,
-        decrease: Fall,
+        decrease: Decrease,
         by_nodes: bool,
         step: &mut Step<'_, W>,
     ) {
@@ -256,7 +256,7 @@ impl<const W: usize> Votes<W> {
                 step.set_count(self.expected(node, member), counted);
             }
         }
-        self.judge(node, here, total, step);
+        self.update_quorate(node, here, total, step);
     }
 
     /// The rule by which a ring has no quorum.
@@ -264,7 +264,7 @@ impl<const W: usize> Votes<W> {
         let node = ring
             .first()
             .filter(|node| !step.has(self.known.quorate, *node))?;
-        let (needed, total) = self.calculate(node, ring, Fall::Never, None, step);
+        let (needed, total) = self.calculate(node, ring, Decrease::Never, None, step);
         let expected = step.count(self.expected(node, node));
         let [total, expected, needed] = [total, expected, needed].map(|votes| votes as usize);
         Some(if total >= needed {
@@ -326,7 +326,7 @@ impl<const W: usize> Votes<W> {
         &self,
         node: Node,
         here: NodeSet<W>,
-        decrease: Fall,
+        decrease: Decrease,
         expected: Option<u64>,
         step: &Step<'_, W>,
     ) -> (u64, u64) {
@@ -341,7 +341,7 @@ impl<const W: usize> Votes<W> {
         };
         let expected = expected.unwrap_or_else(highest);
         let mut quorum = (expected.max(total) + 2) / 2;
-        if decrease == Fall::Never {
+        if decrease == Decrease::Never {
             quorum = quorum.max(step.count(self.known.quorum.at(node)));
         }
         if self.rules.two_node && here.len() + usize::from(casts) <= 2 {
@@ -351,7 +351,7 @@ impl<const W: usize> Votes<W> {
     }
 
     /// `are_we_quorate`.
-    fn judge(&self, node: Node, here: NodeSet<W>, total: u64, step: &mut Step<'_, W>) {
+    fn update_quorate(&self, node: Node, here: NodeSet<W>, total: u64, step: &mut Step<'_, W>) {
         let expected = step.count(self.expected(node, node));
         if self.rules.wait_for_all && step.has(self.known.waiting, node) {
             if total != expected {
@@ -415,7 +415,7 @@ impl<const W: usize> Votes<W> {
     pub fn window_is_over(&self, node: Node, step: &mut Step<'_, W>) {
         if step.has(self.known.quorate, node) {
             let here = self.ring(node, step);
-            self.recalculate(node, here, Fall::Allowed, true, step);
+            self.recalculate(node, here, Decrease::Allowed, true, step);
         }
     }
 
@@ -423,7 +423,7 @@ impl<const W: usize> Votes<W> {
     /// least that corosync takes: its ring expects no more.
     pub fn expect_present(&self, node: Node, step: &mut Step<'_, W>) {
         let ring = self.ring(node, step);
-        let (_, total) = self.calculate(node, ring, Fall::Allowed, None, step);
+        let (_, total) = self.calculate(node, ring, Decrease::Allowed, None, step);
         for other in ring {
             if self.ring(other, step) != ring {
                 continue;
@@ -431,7 +431,7 @@ impl<const W: usize> Votes<W> {
             for member in ring {
                 step.set_count(self.expected(other, member), total);
             }
-            self.recalculate(other, ring, Fall::Allowed, false, step);
+            self.recalculate(other, ring, Decrease::Allowed, false, step);
         }
     }
 
@@ -446,7 +446,7 @@ impl<const W: usize> Votes<W> {
         for other in ring {
             if self.ring(other, step) == ring {
                 step.remove(self.known.waiting, other);
-                self.recalculate(other, ring, Fall::Never, false, step);
+                self.recalculate(other, ring, Decrease::Never, false, step);
             }
         }
     }
