@@ -12,7 +12,7 @@ const GROWTH: f64 = 1.25;
 
 /// The steps of one device.
 #[derive(Clone, Debug)]
-pub struct Ladder {
+pub struct ChangeSteps {
     /// Seconds since the loss at which each step ends; the last has no end.
     ends_s: Vec<f64>,
     changes: f64,
@@ -20,10 +20,10 @@ pub struct Ladder {
     rate: f64,
 }
 
-impl Ladder {
+impl ChangeSteps {
     /// For a device of `size` bytes of which `changes` bytes per second become out of
     /// date, and which is copied at `rate` bytes per second.
-    pub fn new(size: f64, changes: f64, rate: f64) -> Ladder {
+    pub fn new(size: f64, changes: f64, rate: f64) -> ChangeSteps {
         let full_s = size / changes;
         let mut ends_s = Vec::new();
         let mut end_s = FIRST_S;
@@ -31,7 +31,7 @@ impl Ladder {
             ends_s.push(end_s);
             end_s *= GROWTH;
         }
-        Ladder {
+        ChangeSteps {
             ends_s,
             changes,
             size,
@@ -81,16 +81,16 @@ mod tests {
 
     #[test]
     fn the_amount_follows_the_time_within_an_eighth() {
-        let ladder = Ladder::new(1e11, 1e6, 1e8);
+        let change_steps = ChangeSteps::new(1e11, 1e6, 1e8);
         let (mut at_s, mut step) = (0.0, 0);
-        while let Some(length) = ladder.length(step) {
-            let copied = ladder.resync(step).seconds() * 1e8;
+        while let Some(length) = change_steps.length(step) {
+            let copied = change_steps.resync(step).seconds() * 1e8;
             let (low, high) = (at_s * 1e6, (at_s + length.seconds()) * 1e6);
             assert!(copied >= low && copied <= high);
             assert!(step == 0 || (high / low - 1.25).abs() < 1e-6);
             at_s += length.seconds();
             step += 1;
         }
-        assert!((ladder.resync(ladder.last()).seconds() - 1000.0).abs() < 1e-9);
+        assert!((change_steps.resync(change_steps.last()).seconds() - 1000.0).abs() < 1e-9);
     }
 }

@@ -18,11 +18,11 @@ impl<const W: usize> Drbd<W> {
     pub(super) fn follow_links(&self, step: &mut Step<'_, W>) {
         let (before, now) = (step.get(self.own.up), self.up(step));
         for node in before - now {
-            self.goes_down(node, step);
+            self.on_down(node, step);
         }
         step.put_private(self.own.up, now);
         for node in now - before {
-            self.comes_up(node, step);
+            self.on_up(node, step);
         }
         for (index, &a) in self.order.iter().enumerate() {
             for &b in &self.order[index + 1..] {
@@ -34,7 +34,7 @@ impl<const W: usize> Drbd<W> {
         self.follow_unfenced(step);
     }
 
-    fn goes_down(&self, node: Node, step: &mut Step<'_, W>) {
+    fn on_down(&self, node: Node, step: &mut Step<'_, W>) {
         let is_graceful = step.has(self.world.up, node) || self.stopped.value(step).contains(node);
         let peers = step.get(self.own.linked.at(node));
         let mut survivors = step.get(self.own.survivors).without(node);
@@ -60,14 +60,14 @@ impl<const W: usize> Drbd<W> {
         }
         if is_graceful {
             for peer in peers {
-                self.says_goodbye(node, peer, step);
+                self.disconnect_gracefully(node, peer, step);
             }
         }
     }
 
     /// With a fencing policy or quorum, a secondary that leaves a primary outdates itself (DS
     /// outdate_on_disconnect).
-    fn says_goodbye(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
+    fn disconnect_gracefully(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
         let is_notified = step.has(self.world.running, peer)
             && step.has(self.world.reach.at(node), peer)
             && step.has(self.own.linked.at(peer), node);
@@ -85,7 +85,7 @@ impl<const W: usize> Drbd<W> {
         self.unlink(peer, node, step);
     }
 
-    fn comes_up(&self, node: Node, step: &mut Step<'_, W>) {
+    fn on_up(&self, node: Node, step: &mut Step<'_, W>) {
         let Some((normal, degraded)) = self.settings.wait else {
             return;
         };
@@ -102,7 +102,7 @@ impl<const W: usize> Drbd<W> {
     fn follow_joining(&self, fresh: NodeSet<W>, step: &mut Step<'_, W>) {
         let joining = (step.get(self.own.joining) | fresh) & step.get(self.own.up);
         let meets = |node: Node, peer: Node, step: &Step<'_, W>| {
-            let (a, b) = if self.place[node.index()] < self.place[peer.index()] {
+            let (a, b) = if self.position[node.index()] < self.position[peer.index()] {
                 (node, peer)
             } else {
                 (peer, node)
@@ -187,7 +187,7 @@ impl<const W: usize> Drbd<W> {
         step.put_private(self.own.linked.at(node), linked);
         step.cancel(self.pairs.loss.nth(self.pair(node, peer)));
         let stale = step.get(self.own.inconsistent) | step.get(self.signals.outdated);
-        self.knows_outdated(node, stale & NodeSet::single(peer), step);
+        self.record_outdated(node, stale & NodeSet::single(peer), step);
         for (target, source) in [(node, peer), (peer, node)] {
             if step.count(self.own.source.at(target)) == u64::from(source.0) + 1 {
                 step.cancel(self.timers.sync.at(target));
@@ -202,7 +202,7 @@ impl<const W: usize> Drbd<W> {
         for peer in lost & step.get(self.world.running) {
             if self.can_talk(node, peer, step) && !step.has(self.signals.primary, peer) {
                 step.insert(self.signals.outdated, peer);
-                self.knows_outdated(node, NodeSet::single(peer), step);
+                self.record_outdated(node, NodeSet::single(peer), step);
             }
         }
         step.insert_private(self.own.unfenced, node);

@@ -87,7 +87,7 @@ pub struct Drbd<const W: usize> {
     name: String,
     order: Vec<Node>,
     /// The index of each node in `order`, by node.
-    place: Vec<usize>,
+    position: Vec<usize>,
     members: NodeSet<W>,
     /// Members with a disk.
     data: NodeSet<W>,
@@ -250,9 +250,9 @@ impl<const W: usize> Drbd<W> {
         }
         let settings = Settings::read(site, blueprint)?;
         site.may_need_somebody(blueprint);
-        let mut place = vec![usize::MAX; blueprint.nodes()];
+        let mut position = vec![usize::MAX; blueprint.nodes()];
         for (index, node) in site.nodes.iter().enumerate() {
-            place[node.index()] = index;
+            position[node.index()] = index;
         }
         let pairs = site.nodes.len() * site.nodes.len();
         let pairs = Pairs::register(name, pairs, blueprint);
@@ -266,7 +266,7 @@ impl<const W: usize> Drbd<W> {
         Ok(Drbd {
             name: name.to_owned(),
             order: site.nodes.clone(),
-            place,
+            position,
             members,
             data: members - settings.diskless,
             settings,
@@ -285,7 +285,7 @@ impl<const W: usize> Drbd<W> {
 
     /// The index of an ordered pair of nodes.
     fn pair(&self, of: Node, with: Node) -> usize {
-        self.place[of.index()] * self.order.len() + self.place[with.index()]
+        self.position[of.index()] * self.order.len() + self.position[with.index()]
     }
 
     /// The inverse of `pair`.
@@ -514,7 +514,7 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
             self.lost(node, peer, step);
         } else if let Some(pair) = self.pairs.connect.position(timer) {
             let (a, b) = self.ends(pair);
-            self.meet(a, b, step);
+            self.connect(a, b, step);
         } else if let Some(pair) = self.pairs.apart.position(timer) {
             self.drift(pair, step);
         } else if let Some(node) = timers.sync.node(timer) {

@@ -49,7 +49,7 @@ impl<const W: usize> Drbd<W> {
         for node in (consistent & step.get(self.signals.outdated)) - held {
             let current = self.answering(node, step) & self.up_to_date(step);
             if let Some(source) = current.iter().find(|peer| self.is_newer(*peer, node, step)) {
-                self.follows(node, source, step);
+                self.start_resync(node, source, step);
             } else if !(current - step.get(self.own.behind.at(node))).is_empty() {
                 step.remove(self.signals.outdated, node);
             }

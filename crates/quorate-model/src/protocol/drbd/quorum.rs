@@ -115,7 +115,7 @@ impl<const W: usize> Drbd<W> {
     }
 
     /// Records that `node` knows `peers` to be outdated.
-    pub(super) fn knows_outdated(&self, node: Node, peers: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub(super) fn record_outdated(&self, node: Node, peers: NodeSet<W>, step: &mut Step<'_, W>) {
         if self.settings.quorum != Quorum::Off {
             let outdated = self.own.known_outdated.at(node);
             step.put_private(outdated, step.get(outdated) | (peers & self.data));

@@ -1,6 +1,6 @@
 //! The parameters of a mirrored device, read and checked.
 
-use super::amount::Ladder;
+use super::amount::ChangeSteps;
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::{Blueprint, Delay, Distribution, Life, Nanos, NodeSet};
 use crate::protocol::Site;
@@ -96,7 +96,7 @@ const QUORUM: [(&str, Quorum); 3] = [
 pub struct Settings<const W: usize> {
     pub protocol: Protocol,
     pub diskless: NodeSet<W>,
-    pub ladder: Ladder,
+    pub change_steps: ChangeSteps,
     /// Resynchronisation of what a crashed primary may have written alone.
     pub activity_log: Nanos,
     /// From the silence of a peer to the end of the connection.
@@ -151,7 +151,7 @@ impl<const W: usize> Settings<W> {
             lag: params.duration("lag")?,
             protocol: params.word("protocol", &PROTOCOLS)?,
             diskless,
-            ladder: Ladder::new(size, changes, rate),
+            change_steps: ChangeSteps::new(size, changes, rate),
             activity_log: Nanos::from_seconds(params.bytes("activity_log")?.min(size) / rate),
             loss: loss(site)?,
             retry: Delay::phase(params.positive_duration("net.connect_int")?),

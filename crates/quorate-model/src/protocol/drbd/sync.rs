@@ -13,7 +13,7 @@ impl<const W: usize> Drbd<W> {
             for node in fresh - step.get(self.own.inconsistent) {
                 let missing = self.data - fresh;
                 for peer in missing - step.get(self.own.behind.at(node)) {
-                    self.part_ways(node, peer, step);
+                    self.diverge(node, peer, step);
                 }
                 step.put_private(
                     self.own.behind.at(node),
@@ -29,7 +29,7 @@ impl<const W: usize> Drbd<W> {
     }
 
     /// From now on a node has changes that a peer lacks.
-    fn part_ways(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
+    fn diverge(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
         let pair = self.pair(node, peer);
         step.set_count(self.pairs.steps_apart.nth(pair), 0);
         self.wait_for_next(pair, step);
@@ -37,7 +37,7 @@ impl<const W: usize> Drbd<W> {
 
     fn wait_for_next(&self, pair: usize, step: &mut Step<'_, W>) {
         let now = step.count(self.pairs.steps_apart.nth(pair));
-        if let Some(length) = self.settings.ladder.length(now) {
+        if let Some(length) = self.settings.change_steps.length(now) {
             step.arm(self.pairs.apart.nth(pair), Delay::Fixed(length));
         }
     }
@@ -50,7 +50,7 @@ impl<const W: usize> Drbd<W> {
     }
 
     /// A peer has all changes of a node.
-    fn agree(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
+    fn mark_in_sync(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
         let behind = step.get(self.own.behind.at(node)).without(peer);
         step.put_private(self.own.behind.at(node), behind);
         let pair = self.pair(node, peer);
@@ -67,9 +67,9 @@ impl<const W: usize> Drbd<W> {
     }
 
     /// Connects two nodes, unless the handshake finds an unresolved split brain.
-    pub(super) fn meet(&self, a: Node, b: Node, step: &mut Step<'_, W>) {
+    pub(super) fn connect(&self, a: Node, b: Node, step: &mut Step<'_, W>) {
         let disks = self.disks(step);
-        if disks.contains(a) && disks.contains(b) && !self.shake_hands(a, b, step) {
+        if disks.contains(a) && disks.contains(b) && !self.handshake(a, b, step) {
             for (node, peer) in [(a, b), (b, a)] {
                 let refused = step.get(self.own.refused.at(node)).with(peer);
                 step.put_private(self.own.refused.at(node), refused);
@@ -90,7 +90,7 @@ impl<const W: usize> Drbd<W> {
     }
 
     /// Decides the direction of the resync. Returns false for an unresolved split brain.
-    fn shake_hands(&self, a: Node, b: Node, step: &mut Step<'_, W>) -> bool {
+    fn handshake(&self, a: Node, b: Node, step: &mut Step<'_, W>) -> bool {
         let inconsistent = step.get(self.own.inconsistent);
         let has_source = |node: Node| step.count(self.own.source.at(node)) > 0;
         match (inconsistent.contains(a), inconsistent.contains(b)) {
@@ -101,26 +101,26 @@ impl<const W: usize> Drbd<W> {
             // An older generation is no source; `follow_outdated` outdates it.
             (true, false) if self.is_newer(a, b, step) => return true,
             (false, true) if self.is_newer(b, a, step) => return true,
-            (true, false) => return self.follows(a, b, step),
-            (false, true) => return self.follows(b, a, step),
+            (true, false) => return self.start_resync(a, b, step),
+            (false, true) => return self.start_resync(b, a, step),
             (false, false) => {}
         }
         let ahead = |node: Node, peer: Node| step.has(self.own.behind.at(node), peer);
         match (ahead(a, b), ahead(b, a)) {
             (true, true) => match self.loser(a, b, step) {
-                Some(loser) if loser == a => self.gives_up(a, b, step),
-                Some(_) => self.gives_up(b, a, step),
+                Some(loser) if loser == a => self.discard_changes(a, b, step),
+                Some(_) => self.discard_changes(b, a, step),
                 None => false,
             },
-            (true, false) => self.follows(b, a, step),
-            (false, true) => self.follows(a, b, step),
-            (false, false) => self.replays_log(a, b, step),
+            (true, false) => self.start_resync(b, a, step),
+            (false, true) => self.start_resync(a, b, step),
+            (false, false) => self.replay_activity_log(a, b, step),
         }
     }
 
     /// The activity log of a crashed primary is copied from it, or, with protocol C, from an
     /// UpToDate peer that has been running ever since (DS drbd_uuid_compare).
-    fn replays_log(&self, a: Node, b: Node, step: &mut Step<'_, W>) -> bool {
+    fn replay_activity_log(&self, a: Node, b: Node, step: &mut Step<'_, W>) -> bool {
         let hot = step.get(self.own.hot);
         let (crashed, peer) = match (hot.contains(a), hot.contains(b)) {
             (true, false) => (a, b),
@@ -129,14 +129,14 @@ impl<const W: usize> Drbd<W> {
         };
         let survived = step.get(self.own.survivors) & self.up_to_date(step);
         if self.settings.protocol == Protocol::C && survived.contains(peer) {
-            self.follows(crashed, peer, step)
+            self.start_resync(crashed, peer, step)
         } else {
-            self.follows(peer, crashed, step)
+            self.start_resync(peer, crashed, step)
         }
     }
 
     /// Makes `target` a sync target of `source`. Returns true, as a successful handshake.
-    pub(super) fn follows(&self, target: Node, source: Node, step: &mut Step<'_, W>) -> bool {
+    pub(super) fn start_resync(&self, target: Node, source: Node, step: &mut Step<'_, W>) -> bool {
         let inconsistent = step.get(self.own.inconsistent).with(target);
         step.put_private(self.own.inconsistent, inconsistent);
         self.copy(target, source, step);
@@ -144,15 +144,15 @@ impl<const W: usize> Drbd<W> {
     }
 
     /// A node throws its own changes away.
-    fn gives_up(&self, loser: Node, winner: Node, step: &mut Step<'_, W>) -> bool {
+    fn discard_changes(&self, loser: Node, winner: Node, step: &mut Step<'_, W>) -> bool {
         for peer in step.get(self.own.behind.at(loser)) {
-            self.agree(loser, peer, step);
+            self.mark_in_sync(loser, peer, step);
         }
         step.insert(self.signals.discarding, loser);
         step.remove_private(self.own.yielding, loser);
         step.remove_private(self.own.newest, loser);
         self.reconnect(loser, step);
-        self.follows(loser, winner, step)
+        self.start_resync(loser, winner, step)
     }
 
     /// Whose changes are thrown away after a split brain.
@@ -171,14 +171,14 @@ impl<const W: usize> Drbd<W> {
         let primary = |node: Node| step.has(self.signals.primary, node);
         match (primary(a), primary(b)) {
             (true, true) => None,
-            (false, false) => self.loser_of_none(a, b, step),
+            (false, false) => self.loser_without_primary(a, b, step),
             (first, _) => {
                 let secondary = if first { b } else { a };
                 match self.settings.one_primary {
                     OnePrimary::Disconnect => None,
                     OnePrimary::DiscardSecondary => Some(secondary),
                     OnePrimary::Consensus => self
-                        .loser_of_none(a, b, step)
+                        .loser_without_primary(a, b, step)
                         .filter(|node| *node == secondary),
                 }
             }
@@ -186,7 +186,7 @@ impl<const W: usize> Drbd<W> {
     }
 
     /// The verdict of after-sb-0pri.
-    fn loser_of_none(&self, a: Node, b: Node, step: &Step<'_, W>) -> Option<Node> {
+    fn loser_without_primary(&self, a: Node, b: Node, step: &Step<'_, W>) -> Option<Node> {
         let young = |node: Node| step.has(self.own.youngest, node);
         let younger = match (young(a), young(b)) {
             (true, _) => Some(a),
@@ -213,7 +213,7 @@ impl<const W: usize> Drbd<W> {
         let lacks = step.has(self.own.behind.at(source), target);
         let steps = step.count(self.pairs.steps_apart.nth(self.pair(source, target)));
         let mut time = if lacks {
-            self.settings.ladder.resync(steps)
+            self.settings.change_steps.resync(steps)
         } else {
             Nanos::ZERO
         };
@@ -263,10 +263,10 @@ impl<const W: usize> Drbd<W> {
         for node in self.data.without(target) {
             // The target now has the other nodes' changes that the source has.
             if node == source || !step.has(self.own.behind.at(node), source) {
-                self.agree(node, target, step);
+                self.mark_in_sync(node, target, step);
             }
             if !step.has(self.own.behind.at(source), node) {
-                self.agree(target, node, step);
+                self.mark_in_sync(target, node, step);
             } else if !step.has(self.own.behind.at(target), node) {
                 step.insert_private(self.own.behind.at(target), node);
                 let steps = step.count(self.pairs.steps_apart.nth(self.pair(source, node)));
@@ -289,7 +289,7 @@ impl<const W: usize> Drbd<W> {
         let consistent = self.disks(step) - step.get(self.own.inconsistent);
         for peer in self.answering(source, step) & consistent {
             if self.is_newer(source, peer, step) && !step.has(self.signals.outdated, peer) {
-                self.follows(peer, source, step);
+                self.start_resync(peer, source, step);
             }
         }
     }
@@ -354,11 +354,11 @@ impl<const W: usize> Drbd<W> {
             let linked = step.get(self.own.linked.at(node));
             // Its data becomes the newest generation among the connected nodes.
             for peer in linked & self.disks(step) & step.get(self.own.inconsistent) {
-                self.agree(peer, node, step);
+                self.mark_in_sync(peer, node, step);
             }
             // Without quorum, it declares the missing peers outdated (DS drbd_set_role).
             if !self.has_quorum(node, step) {
-                self.knows_outdated(node, self.data - linked.with(node), step);
+                self.record_outdated(node, self.data - linked.with(node), step);
             }
         }
     }
@@ -379,7 +379,7 @@ impl<const W: usize> Drbd<W> {
                 step.cancel(self.pairs.apart.nth(self.pair(peer, node)));
                 step.set_count(
                     self.pairs.steps_apart.nth(self.pair(peer, node)),
-                    self.settings.ladder.last(),
+                    self.settings.change_steps.last(),
                 );
             }
             step.mark(Mark::Return);
@@ -390,7 +390,7 @@ impl<const W: usize> Drbd<W> {
         step.cancel(self.timers.sync.at(node));
         step.set_count(self.own.source.at(node), 0);
         for peer in step.get(self.own.behind.at(node)) {
-            self.agree(node, peer, step);
+            self.mark_in_sync(node, peer, step);
         }
         step.mark(Mark::Fault);
         step.arm(timers.at(node), *replacement);
