@@ -76,7 +76,7 @@ impl<const W: usize> FailoverManager<W> {
         let nodes = match (api.nodes.is_given(), self.managers.is_given()) {
             (true, _) => api.nodes.value(step),
             (false, true) => step.get(api.own.hosts) | self.managers.value(step),
-            (false, false) => self.everybody,
+            (false, false) => self.all_nodes,
         };
         nodes & step.get(self.db.servers.world.running)
     }

@@ -32,7 +32,7 @@ use std::cmp::Reverse;
 
 /// The number of exits that are simulated: one more than systemd's default start limit. A unit that
 /// outlasts them is assumed to restart repmgrd until its upstream answers.
-const EXITS: u64 = 6;
+const MAX_EXITS: u64 = 6;
 
 pub(super) struct Election<const W: usize> {
     /// By the index of the node.
@@ -163,7 +163,7 @@ impl<const W: usize> FailoverManager<W> {
                 step.remove_all(self.signals.exited, NodeSet::single(node).when(is_over));
             } else if fresh.contains(node) {
                 step.insert(self.signals.exited, node);
-                if let Some(name) = self.daemon().filter(|_| exits < EXITS) {
+                if let Some(name) = self.daemon().filter(|_| exits < MAX_EXITS) {
                     step.set_count(election.own.exits.at(node), exits + 1);
                     let local = NodeSet::single(node);
                     step.order(Command::Process(

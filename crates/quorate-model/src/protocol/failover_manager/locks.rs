@@ -57,7 +57,7 @@ impl<const W: usize> FailoverManager<W> {
 
     /// The locks that a monitor holds or can take.
     fn within_reach(&self, locks: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let others = self.everybody.without(monitor).iter();
+        let others = self.all_nodes.without(monitor).iter();
         others.fold(self.answering(monitor, step), |free, other| {
             free - step.get(locks.held.at(other))
         })
@@ -103,10 +103,10 @@ impl<const W: usize> FailoverManager<W> {
             return monitors;
         };
         let ended = self.db.servers.ended(step);
-        for node in self.everybody {
+        for node in self.all_nodes {
             step.remove_all(locks.held.at(node), ended);
         }
-        for node in self.everybody - monitors {
+        for node in self.all_nodes - monitors {
             step.put(locks.held.at(node), self.silent_locks(locks, node, step));
             if step.get(locks.held.at(node)).is_empty() {
                 step.remove(locks.owners, node);
@@ -130,7 +130,7 @@ impl<const W: usize> FailoverManager<W> {
             .acquire_locks
             .keep(contenders, Delay::phase(self.settings.interval), step);
         let silent =
-            (self.everybody).filter(|node| !self.silent_locks(locks, node, step).is_empty());
+            (self.all_nodes).filter(|node| !self.silent_locks(locks, node, step).is_empty());
         locks
             .lock_timeout
             .keep(silent, Delay::Fixed(locks.timeout), step);

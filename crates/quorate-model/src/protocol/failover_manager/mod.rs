@@ -64,7 +64,7 @@ use settings::{Restart, Settings};
 pub struct FailoverManager<const W: usize> {
     name: String,
     first: Node,
-    everybody: NodeSet<W>,
+    all_nodes: NodeSet<W>,
     db: Streaming<W>,
     managers: OptionalSet<W>,
     cordoned: OptionalSet<W>,
@@ -218,7 +218,7 @@ impl<const W: usize> FailoverManager<W> {
             name: name.to_owned(),
             first: *first
                 .ok_or_else(|| params.error("witness", "no member is left to hold the data"))?,
-            everybody: blueprint.all_nodes(),
+            all_nodes: blueprint.all_nodes(),
             db: Streaming::new(site, servers, diverged, blueprint)?,
             managers: match params.flag("needs_managers")? {
                 true => OptionalSet::required(site, "managers", help)?,
@@ -318,7 +318,7 @@ impl<const W: usize> Automaton<W> for FailoverManager<W> {
 
     fn reads(&self) -> Vec<SetId> {
         let (mut reads, world) = (self.db.reads(), &self.db.servers.world);
-        reads.extend(self.everybody.iter().map(|node| world.reach.at(node)));
+        reads.extend(self.all_nodes.iter().map(|node| world.reach.at(node)));
         self.managers.signals(&mut reads);
         self.cordoned.signals(&mut reads);
         if let Some(api) = &self.api {
@@ -395,7 +395,7 @@ impl<const W: usize> Automaton<W> for FailoverManager<W> {
             return;
         };
         let named_or = |others| if nodes.is_empty() { others } else { nodes };
-        let (all, members) = (self.everybody, self.db.servers.members);
+        let (all, members) = (self.all_nodes, self.db.servers.members);
         // A drain that names no protocol comes from a cluster manager, and affects only pods.
         let is_for_all =
             matches!(command, Command::Operator { protocol, .. } if protocol.is_empty());

@@ -116,7 +116,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     /// The replicas to which a drain or a preference moves the primary once they stream.
-    fn heirs(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    fn successors(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let (db, settings, primary) = (&self.db, &self.settings, self.db.newest(step));
         let (cordoned, relays) = (
             self.cordoned_servers(step),
@@ -145,7 +145,7 @@ impl<const W: usize> FailoverManager<W> {
         let leaving = step.get(self.own.yielding).when(!promoting.is_empty());
         let busy = primary & step.get(db.signals.primary) | promoting | leaving;
         step.put(self.signals.drained, self.cordoned_servers(step) - busy);
-        let successors = self.heirs(step).when(promoting.is_empty());
+        let successors = self.successors(step).when(promoting.is_empty());
         step.retain(self.own.relay, primary.when(!successors.is_empty()));
         // In an event of its own, so that the log is seen to reach a replica that has just caught up.
         let is_ready = successors.intersects(step.get(db.signals.streaming));
@@ -155,7 +155,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     pub(super) fn hand_over(&self, step: &mut Step<'_, W>) {
-        self.switch_over(self.heirs(step), step);
+        self.switch_over(self.successors(step), step);
     }
 
     /// Schedules the rejoin of old primaries, and of replicas that have missed a failover.

@@ -13,7 +13,7 @@ use quorate_core::variables;
 
 /// The most attempts that are simulated individually. With more, the offset of the next one is
 /// drawn when the source is back.
-const FEW_ATTEMPTS: u64 = 12;
+const MAX_TIMED_ATTEMPTS: u64 = 12;
 
 /// Attempts that last longer than 30 days count as endless.
 const ENDLESS: Nanos = Nanos(30 * 86_400 * Nanos::SECOND.0);
@@ -40,7 +40,7 @@ impl Reconnect {
     }
 
     /// From the first attempt to the last.
-    fn patience(&self) -> Option<Nanos> {
+    fn retry_window(&self) -> Option<Nanos> {
         let time = self.period.0.checked_mul(self.attempts.checked_sub(1)?);
         time.map(Nanos).filter(|time| *time <= ENDLESS)
     }
@@ -76,8 +76,8 @@ impl<const W: usize> FailoverManager<W> {
         let cut = (replicas & live) - reachable - connected - before - step.get(stopped);
         step.put(reconnect.retrying, before | cut);
         let trying = (before | cut) & live;
-        let retry_window = reconnect.patience();
-        let simulates_each = retry_window.is_some() && reconnect.attempts <= FEW_ATTEMPTS;
+        let retry_window = reconnect.retry_window();
+        let simulates_each = retry_window.is_some() && reconnect.attempts <= MAX_TIMED_ATTEMPTS;
         // Otherwise a timer runs only for the first retry, and once the source is reachable.
         let waiting = trying
             & (reconnect.connect_retry.nodes(step) | cut | reachable | trying.when(simulates_each));
