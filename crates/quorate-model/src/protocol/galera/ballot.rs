@@ -23,7 +23,7 @@ impl<const W: usize> Voting<W> for Galera<W> {
                 .decided(false, "no_primary_component")
                 .noting(voters != self.members, "shrunk");
         };
-        let (last, left) = (self.last_primary(head, step), self.goodbyes(here, step));
+        let (last, left) = (self.last_primary(head, step), self.leavers(here, step));
         let quorate = self.settings.quorum(here, left, last);
         Ballot::weighted(last - left, here, &weight)
             .decided(quorate, "ignored")

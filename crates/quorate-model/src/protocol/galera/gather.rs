@@ -53,7 +53,7 @@ impl<const W: usize> Galera<W> {
     }
 
     /// Starts to merge the members of a component, which have made contact, into one view.
-    pub(super) fn meet(&self, leader: Node, step: &mut Step<'_, W>) {
+    pub(super) fn merge(&self, leader: Node, step: &mut Step<'_, W>) {
         let joined = self.component(leader, step);
         if joined.is_empty() || !step.has(self.known.alive, leader) {
             return;
@@ -137,17 +137,17 @@ impl<const W: usize> Galera<W> {
                 step.put(self.slots.joined.at(slot), staying);
                 step.put(self.slots.dead.at(slot), dead);
             }
-            self.take_back(slot, first, component, step);
+            self.readmit(slot, first, component, step);
             while let Some(node) = rest.first() {
                 let part = rest & self.component(node, step);
                 rest -= part;
-                self.go_apart(part, joined - part, step);
+                self.split_formation(part, joined - part, step);
             }
         }
     }
 
     /// A part of a formation that lost the others begins again by itself.
-    fn go_apart(&self, part: NodeSet<W>, others: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn split_formation(&self, part: NodeSet<W>, others: NodeSet<W>, step: &mut Step<'_, W>) {
         let extra = step.choose(self.settings.after_crash.of(part.len()));
         let delay = self.settings.rounds(1, self.settings.overhead);
         if let Some(slot) = self.open_slot(part, delay, extra, step) {
@@ -157,10 +157,10 @@ impl<const W: usize> Galera<W> {
 
     /// Members of the same view that are back in reach take part (again), unless
     /// they have been declared gone or are a new incarnation.
-    fn take_back(&self, slot: Node, first: Node, component: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn readmit(&self, slot: Node, first: Node, component: NodeSet<W>, step: &mut Step<'_, W>) {
         let joined = step.get(self.slots.joined.at(slot));
         let dead = step.get(self.slots.dead.at(slot));
-        let returning = (self.together(first, step) | (dead & component))
+        let returning = (self.view_peers(first, step) | (dead & component))
             - joined
             - step.get(self.slots.gone.at(slot));
         for node in returning {

@@ -96,7 +96,7 @@ impl<const W: usize> Galera<W> {
             return NodeSet::EMPTY;
         };
         let is_distant = |node| {
-            let direct = self.together(node, step) & step.get(self.reach.at(node));
+            let direct = self.view_peers(node, step) & step.get(self.reach.at(node));
             !gray.too_far(node, direct, step).is_empty()
         };
         let impaired = union(&gray.network_reads(), step) & step.get(self.known.alive);

@@ -4,7 +4,7 @@ use super::Galera;
 use crate::automaton::{Delay, Node, NodeSet, ProcessCommand, Step};
 
 /// If more members than this miss the same peers, only their first inactivity check is simulated.
-const CHECK_ONE_BY_ONE: usize = 64;
+const MAX_SEPARATE_CHECKS: usize = 64;
 
 /// Why a view is formed.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -49,7 +49,7 @@ impl<const W: usize> Galera<W> {
         step.put(vars.present, present);
         let leaving = (was_alive - alive) & self.stopped(step);
         if !leaving.is_empty() {
-            self.say_goodbye(leaving, alive, step);
+            self.leave_gracefully(leaving, alive, step);
         }
         for node in (was_present - present) - leaving {
             self.forget(node, step);
@@ -60,10 +60,10 @@ impl<const W: usize> Galera<W> {
         self.find_components(alive, step);
         self.notice_detours(alive, step);
         for node in alive - was_alive {
-            self.comes_alive(node, step);
+            self.on_alive(node, step);
         }
         if !leaving.is_empty() {
-            self.close_ranks(alive, step);
+            self.gather_after_leave(alive, step);
         }
         true
     }
@@ -146,7 +146,7 @@ impl<const W: usize> Galera<W> {
     }
 
     /// The members that a node delivers together with, itself included.
-    pub(super) fn together(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn view_peers(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         // If each is in the view of the other, both still are in the view that
         // they installed together last: every later one would have been joint.
         let mutual = self.known.view.cohort(node, step.state());
@@ -155,20 +155,20 @@ impl<const W: usize> Galera<W> {
 
     /// Removes and returns the first member of `rest` with its equivalence class: the members that
     /// have the same view, component and formation, and miss the same peers. Usually that is all.
-    pub(super) fn take_alike(
+    pub(super) fn take_equivalent(
         &self,
         rest: &mut NodeSet<W>,
         step: &Step<'_, W>,
     ) -> Option<(Node, NodeSet<W>)> {
         let (vars, node) = (&self.known, rest.first()?);
-        let mut class = self.together(node, step) & *rest & step.get(vars.alive);
+        let mut class = self.view_peers(node, step) & *rest & step.get(vars.alive);
         if !step.has(vars.alive, node) {
             class = NodeSet::EMPTY;
-        } else if step.has(vars.bereft, node) {
+        } else if step.has(vars.saw_leave, node) {
             let left = step.get(vars.left.at(node));
             class = class.filter(|member| step.get(vars.left.at(member)) == left);
         } else {
-            class -= step.get(vars.bereft);
+            class -= step.get(vars.saw_leave);
         }
         for slot in step.get(self.slots.busy) {
             let joined = step.get(self.slots.joined.at(slot));
@@ -192,7 +192,7 @@ impl<const W: usize> Galera<W> {
     /// The members that any of `nodes` has [lost](Self::lost).
     pub(super) fn lost_by_any(&self, mut nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let mut lost = NodeSet::EMPTY;
-        while let Some((node, _)) = self.take_alike(&mut nodes, step) {
+        while let Some((node, _)) = self.take_equivalent(&mut nodes, step) {
             lost |= self.lost(node, step);
         }
         lost
@@ -208,7 +208,7 @@ impl<const W: usize> Galera<W> {
     }
 
     /// Whether exactly the live members form one view and one component, with nothing pending.
-    pub(super) fn is_calm(&self, step: &Step<'_, W>) -> bool {
+    pub(super) fn is_stable(&self, step: &Step<'_, W>) -> bool {
         let (vars, state) = (&self.known, step.state());
         let alive = step.get(vars.alive);
         let under_way = [
@@ -236,7 +236,7 @@ impl<const W: usize> Galera<W> {
         }
         let mut rest = serving - stalled;
         while let Some(node) = rest.first() {
-            let view_peers = self.together(node, step);
+            let view_peers = self.view_peers(node, step);
             if view_peers != self.view(node, step) {
                 stalled |= view_peers;
             }
@@ -246,7 +246,7 @@ impl<const W: usize> Galera<W> {
     }
 
     /// Handles a process that has started as a new incarnation, or has thawed.
-    fn comes_alive(&self, node: Node, step: &mut Step<'_, W>) {
+    fn on_alive(&self, node: Node, step: &mut Step<'_, W>) {
         let vars = &self.known;
         if !self.view(node, step).is_empty() {
             step.insert(vars.thawed, node);
@@ -261,14 +261,14 @@ impl<const W: usize> Galera<W> {
     }
 
     /// Orderly leavers tell their peers and delete gvwstate.dat.
-    fn say_goodbye(&self, leaving: NodeSet<W>, alive: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn leave_gracefully(&self, leaving: NodeSet<W>, alive: NodeSet<W>, step: &mut Step<'_, W>) {
         let vars = &self.known;
         for node in leaving {
             let component = self.component(node, step);
             for peer in component & alive {
                 if self.view(peer, step).contains(node) {
                     step.insert(vars.left.at(peer), node);
-                    step.insert_private(vars.bereft, peer);
+                    step.insert_private(vars.saw_leave, peer);
                 }
             }
             // Where all leave at one instant, the last sees itself alone first.
@@ -286,10 +286,10 @@ impl<const W: usize> Galera<W> {
     }
 
     /// After a graceful leave the others form a view at once.
-    fn close_ranks(&self, alive: NodeSet<W>, step: &mut Step<'_, W>) {
-        for node in alive & step.get(self.known.bereft) {
+    fn gather_after_leave(&self, alive: NodeSet<W>, step: &mut Step<'_, W>) {
+        for node in alive & step.get(self.known.saw_leave) {
             if self.slot_of(node, step).is_none() {
-                let view_peers = self.together(node, step);
+                let view_peers = self.view_peers(node, step);
                 self.gather(view_peers, FormationCause::Leave, step);
             }
         }
@@ -309,7 +309,7 @@ impl<const W: usize> Galera<W> {
             step.remove(id, node);
         }
         let alone = NodeSet::single(node);
-        self.forget_goodbyes(alone, step);
+        self.forget_leavers(alone, step);
         vars.view.leave(alone, step);
         self.end_hang(alone, step);
         let all_timers = &self.timers;
@@ -331,7 +331,7 @@ impl<const W: usize> Galera<W> {
         let (mut missing, mut wrote) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let observers = step.get(vars.view.all) & alive;
         let mut rest = observers;
-        while let Some((node, class)) = self.take_alike(&mut rest, step) {
+        while let Some((node, class)) = self.take_equivalent(&mut rest, step) {
             let unexplained = self.unexplained(node, step);
             missing |= unexplained;
             if step.get(vars.prim).intersects(class) {
@@ -359,7 +359,7 @@ impl<const W: usize> Galera<W> {
             }
         }
         step.put(vars.missing, missing);
-        self.found_again((before - missing) & alive, step);
+        self.on_peers_return((before - missing) & alive, step);
         self.time_the_cut(missing, step);
         self.tend_checks(observers, step);
     }
@@ -374,11 +374,11 @@ impl<const W: usize> Galera<W> {
         if silent.is_empty() {
             observers = NodeSet::EMPTY;
         }
-        while let Some((node, class)) = self.take_alike(&mut observers, step) {
+        while let Some((node, class)) = self.take_equivalent(&mut observers, step) {
             if !self.unexplained(node, step).intersects(silent) {
                 continue;
             }
-            if W == 1 || class.len() <= CHECK_ONE_BY_ONE {
+            if W == 1 || class.len() <= MAX_SEPARATE_CHECKS {
                 checking |= class;
             } else {
                 checking.insert(node);
@@ -429,10 +429,10 @@ impl<const W: usize> Galera<W> {
 
     /// Peers that came back before anybody suspected them: the writes hang on
     /// until the connections have recovered.
-    fn found_again(&self, peers: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn on_peers_return(&self, peers: NodeSet<W>, step: &mut Step<'_, W>) {
         let vars = &self.known;
         for peer in peers {
-            let view_peers = self.together(peer, step);
+            let view_peers = self.view_peers(peer, step);
             let alone = view_peers.len() < 2 || !self.lost(peer, step).is_empty();
             if alone || self.slot_of(peer, step).is_some() {
                 continue;
@@ -481,7 +481,7 @@ impl<const W: usize> Galera<W> {
         let slot = match self.slot_of(observer, step) {
             Some(slot) => slot,
             None => {
-                let view_peers = self.together(observer, step);
+                let view_peers = self.view_peers(observer, step);
                 match self.gather(view_peers, FormationCause::Crash, step) {
                     Some(slot) => slot,
                     None => return,
@@ -501,7 +501,7 @@ impl<const W: usize> Galera<W> {
             let component = self.component(leader, step);
             rest -= component;
             let is_one =
-                step.has(self.known.view.all, leader) && self.together(leader, step) == component;
+                step.has(self.known.view.all, leader) && self.view_peers(leader, step) == component;
             if is_one || self.is_gathering(component, step) {
                 continue;
             }

@@ -195,7 +195,7 @@ variables! {
         view: Groups,
         /// The peers that left each member's view gracefully; then the members with such a peer.
         left: Sets,
-        bereft: SetId,
+        saw_leave: SetId = "bereft",
         /// The last primary view of each member, and its rank among all primary views.
         last: Groups,
         sequence: Generations,
@@ -230,7 +230,7 @@ variables! {
         /// Not empty when the present cut is longer than gmcast.peer_timeout.
         long_cut: SetId,
         /// Absent nodes whose cache coverage timer is paused, because no member writes.
-        coverage_rests: SetId,
+        coverage_paused: SetId = "coverage_rests",
     }
 }
 
@@ -350,24 +350,24 @@ impl<const W: usize> Galera<W> {
 
     /// Updates formations, donors and signals after a change.
     fn follow_up(&self, step: &mut Step<'_, W>) {
-        let is_calm = self.is_calm(step);
-        if !is_calm {
+        let is_stable = self.is_stable(step);
+        if !is_stable {
             self.tend_gathers(step);
             self.watch(step);
             self.seek_contact(step);
         }
         self.match_donors(step);
-        self.publish(is_calm, step);
+        self.publish(is_stable, step);
     }
 
     /// Writes the signals. `is_stable` skips the search for [stalled](Self::stalled) members.
-    fn publish(&self, is_calm: bool, step: &mut Step<'_, W>) {
+    fn publish(&self, is_stable: bool, step: &mut Step<'_, W>) {
         let vars = &self.known;
         let running = step.get(vars.alive) & self.data;
         let serving = running & step.get(vars.prim) & step.get(vars.synced);
         let outside = (running & step.get(vars.opened)) - step.get(vars.prim);
         let mut writable = serving - self.held_up(serving, step);
-        if !is_calm {
+        if !is_stable {
             writable -= self.stalled(serving, step);
         }
         if self.slow.is_given() {
@@ -389,7 +389,7 @@ impl<const W: usize> Galera<W> {
             signals.ready,
             step.get(vars.opened) & step.get(vars.present),
         );
-        self.rest_coverage(serving.is_empty(), step);
+        self.pause_coverage(serving.is_empty(), step);
     }
 }
 
@@ -481,9 +481,9 @@ impl<const W: usize> Automaton<W> for Galera<W> {
         } else if let Some(slot) = timers.install.node(timer) {
             self.install_expired(slot, step);
         } else if let Some(node) = timers.contact.node(timer) {
-            self.meet(node, step);
+            self.merge(node, step);
         } else if let Some(node) = timers.transfer.node(timer) {
-            self.transfer_goes_on(node, step);
+            self.advance_transfer(node, step);
         } else if let Some(node) = timers.bootstrap.node(timer) {
             self.bootstrap(node, step);
         } else if let Some(node) = timers.wait_prim.node(timer) {

@@ -50,7 +50,7 @@ impl<const W: usize> Galera<W> {
         let vars = &self.known;
         let survivors =
             (chosen & step.get(vars.alive) & step.get(vars.opened)) - step.get(vars.prim);
-        let size = |node: &Node| (self.together(*node, step) & survivors).len();
+        let size = |node: &Node| (self.view_peers(*node, step) & survivors).len();
         let largest = survivors.iter().map(|node| size(&node)).max()?;
         survivors.iter().find(|node| size(node) == largest)
     }
@@ -93,7 +93,7 @@ impl<const W: usize> Galera<W> {
         let nodes = if self.view(node, step).is_empty() {
             NodeSet::single(node)
         } else {
-            self.together(node, step)
+            self.view_peers(node, step)
         };
         for slot in step.get(self.slots.busy) {
             if step.get(self.slots.joined.at(slot)).intersects(nodes) {

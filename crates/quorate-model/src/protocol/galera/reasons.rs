@@ -4,13 +4,13 @@ use super::Galera;
 use crate::automaton::{NodeSet, Reason, Step};
 
 /// How members without a primary component get one back.
-enum Way<const W: usize> {
+enum Recovery<const W: usize> {
     /// Automatically, by rule 2 or 3.
-    ByThemselves,
+    Automatic,
     /// When the given members are back.
-    With(NodeSet<W>),
+    Awaits(NodeSet<W>),
     /// Only by an operator's bootstrap.
-    Person,
+    Manual,
 }
 
 impl<const W: usize> Galera<W> {
@@ -37,23 +37,23 @@ impl<const W: usize> Galera<W> {
         if servers.is_empty() {
             return Vec::new();
         }
-        match self.way_back(here, step) {
-            Way::ByThemselves => Vec::new(),
+        match self.recovery(here, step) {
+            Recovery::Automatic => Vec::new(),
             // A reunited majority is not enough: it cannot know what the others did.
-            Way::With(missing) if self.is_no_matter_of_votes(here, step) => {
+            Recovery::Awaits(missing) if self.needs_all_members(here, step) => {
                 let all = self.last_of(here, step).len();
                 vec![
                     Reason::keyed("galera.members_missing", missing)
                         .with([all - missing.len(), all]),
                 ]
             }
-            Way::With(_) => self.no_majority(servers, step).into_iter().collect(),
-            Way::Person => vec![self.nobody_bootstraps(servers, step)],
+            Recovery::Awaits(_) => self.no_majority(servers, step).into_iter().collect(),
+            Recovery::Manual => vec![self.needs_bootstrap(servers, step)],
         }
     }
 
     /// Whether all of `here` were restarted, or they would have enough votes.
-    fn is_no_matter_of_votes(&self, here: NodeSet<W>, step: &Step<'_, W>) -> bool {
+    fn needs_all_members(&self, here: NodeSet<W>, step: &Step<'_, W>) -> bool {
         let last = self.last_of(here, step);
         let votes = |nodes| self.settings.votes(nodes);
         let restarted = (here & step.get(self.known.memory)).is_empty();
@@ -87,16 +87,16 @@ impl<const W: usize> Galera<W> {
         newest.map_or(NodeSet::EMPTY, |node| self.last_primary(node, step))
     }
 
-    fn way_back(&self, here: NodeSet<W>, step: &Step<'_, W>) -> Way<W> {
+    fn recovery(&self, here: NodeSet<W>, step: &Step<'_, W>) -> Recovery<W> {
         let (identified, last) = (self.identified(here, step), self.last_of(here, step));
         let restarted = (here & step.get(self.known.memory)).is_empty();
         let missing = last - identified;
         if last.is_empty() || missing.intersects(here) || restarted && !here.is_subset(last) {
-            Way::Person
+            Recovery::Manual
         } else if missing.is_empty() {
-            Way::ByThemselves
+            Recovery::Automatic
         } else {
-            Way::With(missing)
+            Recovery::Awaits(missing)
         }
     }
 
@@ -108,7 +108,7 @@ impl<const W: usize> Galera<W> {
         Some(Reason::keyed("galera.no_majority", nodes).with([here, votes(last)]))
     }
 
-    fn nobody_bootstraps(&self, servers: NodeSet<W>, step: &Step<'_, W>) -> Reason<'_, W> {
+    fn needs_bootstrap(&self, servers: NodeSet<W>, step: &Step<'_, W>) -> Reason<'_, W> {
         let safe = servers & step.get(self.known.safe);
         let reason = match safe.is_empty() {
             true => Reason::keyed("galera.unsafe_to_bootstrap", servers).with([servers.len()]),

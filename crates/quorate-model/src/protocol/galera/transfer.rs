@@ -98,7 +98,7 @@ impl<const W: usize> Galera<W> {
     }
 
     /// The next stage of a transfer: hand-shake, copy, catching up, Synced.
-    pub(super) fn transfer_goes_on(&self, joiner: Node, step: &mut Step<'_, W>) {
+    pub(super) fn advance_transfer(&self, joiner: Node, step: &mut Step<'_, W>) {
         let transfers = &self.transfers;
         let settings = &self.settings;
         let full = step.has(transfers.full, joiner);
@@ -177,8 +177,8 @@ impl<const W: usize> Galera<W> {
 
     /// Pauses or resumes the coverage timers: without a primary component, no writes fill the
     /// cache.
-    pub(super) fn rest_coverage(&self, pause: bool, step: &mut Step<'_, W>) {
-        let id = self.known.coverage_rests;
+    pub(super) fn pause_coverage(&self, pause: bool, step: &mut Step<'_, W>) {
+        let id = self.known.coverage_paused;
         let (absent, paused) = (step.get(self.transfers.absent), step.get(id));
         if pause && paused.is_empty() {
             for node in absent {

@@ -11,7 +11,7 @@ impl<const W: usize> Galera<W> {
         let here = self.known.sequence.newest(primary, step);
         if let Some(head) = here.first() {
             let last = self.last_primary(head, step);
-            let left = self.goodbyes(here, step);
+            let left = self.leavers(here, step);
             nodes -= self.settle_conflict(primary - here, here, step);
             if !broken && self.settings.quorum(here, left, last) {
                 self.install_primary(nodes, step);
@@ -41,9 +41,9 @@ impl<const W: usize> Galera<W> {
         vars.sequence.close_gaps(self.members, step);
     }
 
-    pub(super) fn goodbyes(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn leavers(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let left = |node| step.get(self.known.left.at(node));
-        (nodes & step.get(self.known.bereft))
+        (nodes & step.get(self.known.saw_leave))
             .iter()
             .fold(NodeSet::EMPTY, |all, node| all | left(node))
     }
@@ -70,15 +70,15 @@ impl<const W: usize> Galera<W> {
 
     /// Makes `nodes` the view of each of them.
     fn install(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        self.forget_goodbyes(nodes, step);
+        self.forget_leavers(nodes, step);
         self.known.view.form(nodes, step);
     }
 
-    pub(super) fn forget_goodbyes(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub(super) fn forget_leavers(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let vars = &self.known;
-        for node in nodes & step.get(vars.bereft) {
+        for node in nodes & step.get(vars.saw_leave) {
             step.put_private(vars.left.at(node), NodeSet::EMPTY);
-            step.remove_private(vars.bereft, node);
+            step.remove_private(vars.saw_leave, node);
         }
     }
 
