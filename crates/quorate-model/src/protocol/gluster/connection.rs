@@ -8,14 +8,14 @@ use crate::automaton::{Delay, Node, NodeSet, Step, Timer};
 #[derive(Clone, Copy)]
 pub(super) struct Bricks<const W: usize> {
     /// On a machine that runs.
-    there: NodeSet<W>,
+    running: NodeSet<W>,
     pub working: NodeSet<W>,
 }
 
 impl<const W: usize> Gluster<W> {
-    pub(super) fn look_at_bricks(&self, step: &Step<'_, W>) -> Bricks<W> {
+    pub(super) fn brick_states(&self, step: &Step<'_, W>) -> Bricks<W> {
         Bricks {
-            there: self.all_bricks & step.get(self.world.running),
+            running: self.all_bricks & step.get(self.world.running),
             working: self.working(step),
         }
     }
@@ -23,7 +23,7 @@ impl<const W: usize> Gluster<W> {
     /// One timer for each client and brick: until a silent brick is given up, or
     /// until one that is not connected answers.
     pub(super) fn link_timer(&self, client: usize, brick: Node) -> Timer {
-        let pair = client * self.bricks.len() + self.place[brick.index()];
+        let pair = client * self.bricks.len() + self.position[brick.index()];
         Timer(self.first_link.0 + pair as u32)
     }
 
@@ -45,7 +45,7 @@ impl<const W: usize> Gluster<W> {
             return mounted;
         }
         let awake = self.is_awake(conn.node, step);
-        let (path, answers) = self.truth(conn.node, awake, bricks, step);
+        let (path, answers) = self.connectivity(conn.node, awake, bricks, step);
         let same = path == step.get(conn.path)
             && answers == step.get(conn.answers)
             && awake == step.has(self.known.awake, conn.node);
@@ -66,7 +66,7 @@ impl<const W: usize> Gluster<W> {
 
     /// The bricks to which there is a path, and those that answer on it. A client
     /// that stands still sees nothing.
-    pub(super) fn truth(
+    pub(super) fn connectivity(
         &self,
         client: Node,
         awake: bool,
@@ -76,7 +76,7 @@ impl<const W: usize> Gluster<W> {
         if !awake {
             return (NodeSet::EMPTY, NodeSet::EMPTY);
         }
-        let path = bricks.there & step.get(self.world.reach.at(client));
+        let path = bricks.running & step.get(self.world.reach.at(client));
         (path, path & bricks.working)
     }
 
@@ -125,7 +125,7 @@ impl<const W: usize> Gluster<W> {
         }
         Some(if !step.has(conn.stale, brick) {
             settings.connect_link
-        } else if step.has(self.known.dark, brick) {
+        } else if step.has(self.known.node_failed, brick) {
             settings.connect_boot
         } else {
             settings.connect_restart

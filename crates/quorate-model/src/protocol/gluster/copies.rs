@@ -56,21 +56,21 @@ impl<const W: usize> Gluster<W> {
         };
         // A brick cannot heal while a client still writes without it.
         let seen = step.get(signals.seen);
-        let before = step.get(self.known.mending);
-        let mut mending = NodeSet::EMPTY;
+        let before = step.get(self.known.healing);
+        let mut healing = NodeSet::EMPTY;
         for brick in accused & working & seen {
             let reach = step.get(self.world.reach.at(brick));
             if ((sources & working) - self.arbiter).intersects(reach) {
-                mending.insert(brick);
+                healing.insert(brick);
             }
         }
-        for brick in before - mending {
+        for brick in before - healing {
             step.cancel(self.timers.heal.at(brick));
         }
-        for brick in mending - before {
+        for brick in healing - before {
             self.start_healing(brick, step);
         }
-        step.put(self.known.mending, mending);
+        step.put(self.known.healing, healing);
         step.put(self.known.accused, accused);
         step.put(signals.bricks, working);
         step.put(signals.healing, accused & working);
@@ -92,7 +92,7 @@ impl<const W: usize> Gluster<W> {
     fn start_healing(&self, brick: Node, step: &mut Step<'_, W>) {
         let (vars, settings) = (&self.known, &self.settings);
         let delay = if !step.has(vars.same_process, brick) {
-            if step.has(vars.dark, brick) {
+            if step.has(vars.node_failed, brick) {
                 settings.heal_boot
             } else {
                 settings.heal_restart
@@ -107,7 +107,7 @@ impl<const W: usize> Gluster<W> {
 
     /// Nothing is left to heal on this brick.
     pub(super) fn healed(&self, brick: Node, step: &mut Step<'_, W>) {
-        step.remove(self.known.mending, brick);
+        step.remove(self.known.healing, brick);
         for witness in self.all_bricks {
             step.remove(self.known.accuses.at(witness), brick);
         }
@@ -135,7 +135,7 @@ impl<const W: usize> Gluster<W> {
             step.put(id, left);
         }
         // The command heals at once, as the crawl after the start of a brick does.
-        for id in [self.known.same_process, self.known.dark] {
+        for id in [self.known.same_process, self.known.node_failed] {
             step.put(id, step.get(id) - losers);
         }
         self.follow_up(step);

@@ -108,7 +108,7 @@ pub struct Gluster<const W: usize> {
     /// The brick that has names and no data.
     arbiter: NodeSet<W>,
     /// The index of each node in `bricks`.
-    place: Vec<usize>,
+    position: Vec<usize>,
     clients: Vec<Client>,
     brick: ProcessSignals,
     mount: Option<ProcessSignals>,
@@ -191,7 +191,7 @@ variables! {
         /// Bricks whose process exists, as seen at the last reaction.
         present: SetId,
         /// Bricks that last went down together with their node.
-        dark: SetId,
+        node_failed: SetId = "dark",
         /// Bricks that clients have lost and found as the same process.
         same_process: SetId,
         /// Bricks that glusterd keeps down for want of peers, and nodes last seen up.
@@ -207,7 +207,7 @@ variables! {
         accuses: Sets,
         accused: SetId,
         /// Bricks whose healing is under way.
-        mending: SetId,
+        healing: SetId = "mending",
     }
 }
 
@@ -235,9 +235,9 @@ impl<const W: usize> Gluster<W> {
         if let Some(mount) = mount {
             require_process(site, "mount", mount, clients, blueprint)?;
         }
-        let mut place = vec![0; blueprint.nodes()];
+        let mut position = vec![0; blueprint.nodes()];
         for (index, node) in site.nodes.iter().enumerate() {
-            place[node.index()] = index;
+            position[node.index()] = index;
         }
         let settings = Settings::new(site, blueprint, site.nodes.len())?;
         site.may_need_somebody(blueprint);
@@ -259,7 +259,7 @@ impl<const W: usize> Gluster<W> {
                 true => site.nodes.last().copied().into_iter().collect(),
                 false => NodeSet::EMPTY,
             },
-            place,
+            position,
             clients: clients
                 .iter()
                 .map(|node| {
@@ -303,10 +303,13 @@ impl<const W: usize> Gluster<W> {
         let ended = before - present;
         step.put(self.known.present, present);
         if !ended.is_empty() {
-            let dark = ended - step.get(self.world.up);
-            step.put(self.known.dark, (step.get(self.known.dark) - ended) | dark);
+            let node_failed = ended - step.get(self.world.up);
+            step.put(
+                self.known.node_failed,
+                (step.get(self.known.node_failed) - ended) | node_failed,
+            );
         }
-        let bricks = self.look_at_bricks(step);
+        let bricks = self.brick_states(step);
         let mut changed = bricks.working != step.get(self.signals.bricks);
         changed |= self.observe_disks(step);
         // A change of the paths between bricks can change the sources of a heal.
@@ -459,13 +462,13 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
         let present = self.all_bricks & step.get(self.brick.present);
         step.put(vars.present, present);
         step.put(vars.seen_up, self.all_bricks & step.get(self.world.up));
-        let bricks = self.look_at_bricks(step);
+        let bricks = self.brick_states(step);
         for client in &self.clients {
             if !self.is_mounted(client.node, step) {
                 continue;
             }
             let awake = self.is_awake(client.node, step);
-            let (path, answers) = self.truth(client.node, awake, bricks, step);
+            let (path, answers) = self.connectivity(client.node, awake, bricks, step);
             step.insert(vars.mounted, client.node);
             step.assign(vars.awake, client.node, awake);
             step.put(client.path, path);
