@@ -27,7 +27,7 @@ impl<const W: usize> GroupReplication<W> {
                 );
             } else if let Some(node) = best.filter(|_| may("bootstrap")) {
                 self.expel(self.servers.members, step);
-                self.joins(node, step);
+                self.join(node, step);
                 step.insert(self.own.recovered, node);
             }
         }

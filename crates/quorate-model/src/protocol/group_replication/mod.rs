@@ -178,15 +178,15 @@ variables! {
 }
 
 /// MySQL's limit on the size of a group.
-const MOST: usize = 9;
+const MAX_MEMBERS: usize = 9;
 
 impl<const W: usize> GroupReplication<W> {
     /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let (params, name) = (site.parameters, site.name);
-        if site.nodes.len() > MOST {
+        if site.nodes.len() > MAX_MEMBERS {
             let message = format!(
-                "a group has at most {MOST} members, not {}",
+                "a group has at most {MAX_MEMBERS} members, not {}",
                 site.nodes.len()
             );
             return Err(ScenarioError::at(params.origin(), message, "too many")
@@ -249,7 +249,7 @@ impl<const W: usize> GroupReplication<W> {
             step.put(self.own.first, NodeSet::EMPTY);
         } else if step.get(self.own.first).is_empty() {
             let share = 1.0 / majority.len() as f64;
-            let drawn = step.choose(&[share; MOST][..majority.len()]);
+            let drawn = step.choose(&[share; MAX_MEMBERS][..majority.len()]);
             step.put(
                 self.own.first,
                 majority.iter().skip(drawn).take(1).collect(),
@@ -334,7 +334,7 @@ impl<const W: usize> GroupReplication<W> {
         let (vars, waits, settings) = (&self.own, &self.waits, &self.settings);
         let (live, majority) = (self.servers.live(step), step.get(vars.majority));
         for node in self.servers.reaching(majority, step) & step.get(vars.unaware) {
-            self.fails(node, step);
+            self.enter_error(node, step);
         }
         let blocked = ((step.get(vars.active) | step.get(vars.unaware)) & live) - majority;
         step.put(self.signals.blocked, blocked);
@@ -365,7 +365,7 @@ impl<const W: usize> GroupReplication<W> {
     }
 
     /// Moves a server that finds itself out of the group to the state ERROR.
-    fn fails(&self, node: Node, step: &mut Step<'_, W>) {
+    fn enter_error(&self, node: Node, step: &mut Step<'_, W>) {
         for id in [self.own.active, self.own.recovered, self.own.unaware] {
             step.remove(id, node);
         }
@@ -389,7 +389,7 @@ impl<const W: usize> GroupReplication<W> {
         }
     }
 
-    fn joins(&self, node: Node, step: &mut Step<'_, W>) {
+    fn join(&self, node: Node, step: &mut Step<'_, W>) {
         for id in [
             self.own.joining,
             self.own.pausing,
@@ -546,9 +546,9 @@ impl<const W: usize> Automaton<W> for GroupReplication<W> {
         } else if let Some(node) = waits.expel.over(timer, step) {
             self.expel(NodeSet::single(node), step);
         } else if let Some(node) = waits.majority_timeout.over(timer, step) {
-            self.fails(node, step);
+            self.enter_error(node, step);
         } else if let Some(node) = waits.join.over(timer, step) {
-            self.joins(node, step);
+            self.join(node, step);
         } else if let Some(node) = waits.join_timeout.over(timer, step) {
             self.next_try(node, self.own.pausing, step);
         } else if let Some(node) = waits.rejoin_pause.over(timer, step) {
