@@ -2,7 +2,7 @@
 //! DOWN state.
 
 use super::Haproxy;
-use super::servers::Truth;
+use super::servers::ServerStates;
 use crate::automaton::gray::Path;
 use crate::automaton::{Delay, Nanos, Node, Step};
 use crate::protocol::Site;
@@ -65,7 +65,7 @@ impl Checks {
         })
     }
 
-    pub fn top(&self) -> u64 {
+    pub fn max_health(&self) -> u64 {
         self.rise + self.fall - 1
     }
 
@@ -82,13 +82,13 @@ impl Checks {
     fn interval(&self, health: u64) -> Nanos {
         match health {
             0 => self.downinter,
-            health if health == self.top() => self.inter,
+            health if health == self.max_health() => self.inter,
             _ => self.fastinter,
         }
     }
 
     /// The time since its start at which a stage of a stalled connection ends.
-    fn edge(&self, stage: u64) -> Nanos {
+    fn stage_end(&self, stage: u64) -> Nanos {
         let factor = (1u64 << (stage + 1).min(40)) - 1;
         FIRST_RETRANSMISSION.times(factor).min(self.connect)
     }
@@ -97,21 +97,27 @@ impl Checks {
     fn stage_length(&self, stage: u64) -> Nanos {
         let before = stage
             .checked_sub(1)
-            .map_or(Nanos::ZERO, |previous| self.edge(previous));
-        self.edge(stage) - before
+            .map_or(Nanos::ZERO, |previous| self.stage_end(previous));
+        self.stage_end(stage) - before
     }
 
     fn is_last(&self, stage: u64) -> bool {
-        stage >= LOST || self.edge(stage) >= self.connect
+        stage >= LOST || self.stage_end(stage) >= self.connect
     }
 }
 
 impl<const W: usize> Haproxy<W> {
     /// Whether further checks would change nothing: the health is at the matching limit.
-    fn settled(&self, view: usize, server: Node, truth: Truth<W>, step: &Step<'_, W>) -> bool {
+    fn settled(
+        &self,
+        view: usize,
+        server: Node,
+        actual: ServerStates<W>,
+        step: &Step<'_, W>,
+    ) -> bool {
         let health = step.count(self.health.nth(self.pair(view, server)));
-        let end = if truth.answers.contains(server) {
-            self.checks.top()
+        let end = if actual.answers.contains(server) {
+            self.checks.max_health()
         } else {
             0
         };
@@ -123,10 +129,10 @@ impl<const W: usize> Haproxy<W> {
         &self,
         view: usize,
         server: Node,
-        before: Truth<W>,
+        before: ServerStates<W>,
         step: &mut Step<'_, W>,
     ) {
-        let truth = self.truth(view, step);
+        let actual = self.actual(view, step);
         let balancer = &self.views[view];
         let pair = self.pair(view, server);
         let timer = self.timer(pair);
@@ -134,22 +140,28 @@ impl<const W: usize> Haproxy<W> {
             let waits = step.count(self.stage.nth(pair)) == ANSWER;
             if waits
                 && self.checks.late_answers
-                && !truth.mute.contains(server)
-                && !truth.vanished.contains(server)
+                && !actual.mute.contains(server)
+                && !actual.vanished.contains(server)
             {
                 // The answer that the check waited for comes at once.
-                self.check_ends(view, server, truth.answers.contains(server), step);
+                self.check_ends(view, server, actual.answers.contains(server), step);
             }
-        } else if self.settled(view, server, truth, step) {
+        } else if self.settled(view, server, actual, step) {
             step.cancel(timer);
         } else if !step.is_armed(timer) {
-            self.join_the_cycle(view, server, before, step);
+            self.resume_checks(view, server, before, step);
         }
     }
 
     /// Draws the unknown offset of checks that were not simulated. If each of them stalled until
     /// its timeout, one may be in progress.
-    fn join_the_cycle(&self, view: usize, server: Node, before: Truth<W>, step: &mut Step<'_, W>) {
+    fn resume_checks(
+        &self,
+        view: usize,
+        server: Node,
+        before: ServerStates<W>,
+        step: &mut Step<'_, W>,
+    ) {
         let pair = self.pair(view, server);
         let pause = self.checks.interval(step.count(self.health.nth(pair)));
         let under_way = if before.vanished.contains(server) {
@@ -191,7 +203,7 @@ impl<const W: usize> Haproxy<W> {
             step.remove(balancer.stalled, server);
             return;
         }
-        let truth = self.truth(view, step);
+        let actual = self.actual(view, step);
         let pair = self.pair(view, server);
         let stage = step
             .has(balancer.stalled, server)
@@ -200,15 +212,15 @@ impl<const W: usize> Haproxy<W> {
             self.check_ends(view, server, false, step);
             return;
         }
-        let (next, length) = if truth.vanished.contains(server) {
+        let (next, length) = if actual.vanished.contains(server) {
             let next = stage.map_or(0, |stage| stage + 1);
             (next, self.checks.stage_length(next))
-        } else if truth.mute.contains(server) {
+        } else if actual.mute.contains(server) {
             (ANSWER, self.checks.answer)
         } else if step.chance(self.check_loss(view, server, step)) {
             return self.lose_check(view, server, step);
         } else {
-            self.check_ends(view, server, truth.answers.contains(server), step);
+            self.check_ends(view, server, actual.answers.contains(server), step);
             return;
         };
         step.insert(balancer.stalled, server);
@@ -229,7 +241,7 @@ impl<const W: usize> Haproxy<W> {
         let counter = self.health.nth(pair);
         let (health, rise) = (step.count(counter), self.checks.rise);
         let health = match passed {
-            true if health + 1 >= rise => self.checks.top(),
+            true if health + 1 >= rise => self.checks.max_health(),
             true => health + 1,
             false if health > rise => health - 1,
             false => 0,
@@ -237,8 +249,8 @@ impl<const W: usize> Haproxy<W> {
         step.set_count(counter, health);
         step.remove(balancer.stalled, server);
         step.assign(balancer.believed, server, health >= rise);
-        let truth = self.truth(view, step);
-        if self.settled(view, server, truth, step) {
+        let actual = self.actual(view, step);
+        if self.settled(view, server, actual, step) {
             step.cancel(self.timer(pair));
         } else {
             step.arm(self.timer(pair), Delay::Fixed(self.checks.interval(health)));

@@ -5,7 +5,7 @@
 //! Checks and clients have different timeouts: a slow server can be UP and useless, or DOWN and
 //! usable.
 
-use super::servers::Truth;
+use super::servers::ServerStates;
 use super::{Haproxy, View, register_checks};
 use crate::automaton::gray::{Gray, Path, Wired};
 use crate::automaton::{Blueprint, Delay, Distribution, Node, NodeSet, SetId, Step, Timer};
@@ -61,25 +61,25 @@ impl<const W: usize> Haproxy<W> {
     }
 
     /// `usable`: the servers that answer most requests before the client gives up.
-    pub(super) fn impaired_truth(
+    pub(super) fn impaired_states(
         &self,
         net: &Impaired<W>,
         view: usize,
         usable: NodeSet<W>,
         step: &Step<'_, W>,
-    ) -> Truth<W> {
+    ) -> ServerStates<W> {
         let wired = step.get(net.wired.reach.at(self.views[view].node));
         let reachable = (self.all_servers & wired & step.get(self.world.running))
             .filter(|server| self.path(view, server, step).round_trip().loss < 1.0);
-        let truth = self.behind.truth(self.all_servers, reachable, step);
-        let late =
-            (truth.answers).filter(|server| self.check_loss(view, server, step) > 1.0 - NEGLIGIBLE);
-        Truth {
-            answers: truth.answers - late,
-            mute: truth.mute | late,
-            good: truth.good & usable,
-            silent: truth.silent | (truth.open - usable),
-            ..truth
+        let actual = self.behind.actual(self.all_servers, reachable, step);
+        let late = (actual.answers)
+            .filter(|server| self.check_loss(view, server, step) > 1.0 - NEGLIGIBLE);
+        ServerStates {
+            answers: actual.answers - late,
+            mute: actual.mute | late,
+            good: actual.good & usable,
+            silent: actual.silent | (actual.open - usable),
+            ..actual
         }
     }
 

@@ -80,7 +80,7 @@ use crate::world::process::ProcessSignals;
 use check::Checks;
 use gray::Impaired;
 use quorate_core::{signals, variables};
-use servers::{Servers, Truth};
+use servers::{ServerStates, Servers};
 use sessions::Sessions;
 
 /// Balancers in front of the same servers.
@@ -89,7 +89,7 @@ pub struct Haproxy<const W: usize> {
     servers: Vec<Node>,
     all_servers: NodeSet<W>,
     /// The index of each node in `servers`.
-    place: Vec<usize>,
+    position: Vec<usize>,
     /// Servers that get requests only if no other is UP: the first alone, or all.
     backups: NodeSet<W>,
     all_backups: bool,
@@ -106,9 +106,9 @@ pub struct Haproxy<const W: usize> {
     retries: u64,
     connect_timeout: Nanos,
     /// Whether a server that fails at once gets every request, as with `leastconn`.
-    draws: bool,
+    errors_attract: bool,
     /// Whether a hung server fills up and gets no more requests.
-    fills: bool,
+    hung_fills_up: bool,
     /// How long a request waits where all are full, and a timer for each balancer.
     queue: Option<(Nanos, Timers)>,
     world: WorldSignals,
@@ -225,7 +225,7 @@ variables! {
         /// Servers with connections that clients keep.
         held: SetId,
         /// Not empty where requests have waited for too long in the queue.
-        tired: SetId,
+        queue_expired: SetId = "tired",
     }
 }
 
@@ -237,16 +237,16 @@ impl<const W: usize> Haproxy<W> {
         let members = site.members();
         let all_servers = site.fixed_nodes("servers", blueprint)?;
         let servers: Vec<Node> = all_servers.iter().collect();
-        let mut place = vec![0; blueprint.nodes()];
+        let mut position = vec![0; blueprint.nodes()];
         for (index, server) in servers.iter().enumerate() {
-            place[server.index()] = index;
+            position[server.index()] = index;
         }
         let checks = Checks::read(site)?;
         let by_turns = params.word("balance", &BALANCES)?;
         let always = params.word("redispatch_first", &[("roundrobin", false), ("any", true)])?;
         let backups = site.nodes_or("backup", NodeSet::EMPTY, blueprint)? & all_servers;
         let busy = params.flag("requests.busy")?;
-        let draws = busy && params.text("balance")? == "leastconn";
+        let errors_attract = busy && params.text("balance")? == "leastconn";
         let maxconn = params.integer("maxconn", 0, i64::from(u32::MAX))?;
         let sessions = Sessions::read(site)?;
         let retries = params.integer("retries", 0, 1000)?;
@@ -277,13 +277,13 @@ impl<const W: usize> Haproxy<W> {
         let first_session = (sessions.followed)
             .then(|| register_checks((name, "session_by"), &views, &servers, blueprint))
             .flatten();
-        let fills = busy && maxconn > 0;
+        let hung_fills_up = busy && maxconn > 0;
         let queue_timeout = match params.text_if_any("timeout.queue") {
             Some("") => connect_timeout,
             _ => params.positive_duration("timeout.queue")?,
         };
         let purpose = format!("{name}.queue");
-        let queue = fills.then(|| {
+        let queue = hung_fills_up.then(|| {
             let timers = blueprint.timers_per_node(&purpose, TimerClass::Reaction);
             (queue_timeout, timers)
         });
@@ -293,7 +293,7 @@ impl<const W: usize> Haproxy<W> {
             name: name.to_owned(),
             servers,
             all_servers,
-            place,
+            position,
             backups,
             all_backups: params.flag("allbackups")?,
             behind: Servers::read(site, all_servers, blueprint)?,
@@ -305,8 +305,8 @@ impl<const W: usize> Haproxy<W> {
             disabled: blueprint.private_set(&format!("{name}.disabled")),
             retries: retries as u64,
             connect_timeout,
-            draws,
-            fills: draws || fills,
+            errors_attract,
+            hung_fills_up: errors_attract || hung_fills_up,
             queue,
             world: site.signals,
             process,
@@ -321,7 +321,7 @@ impl<const W: usize> Haproxy<W> {
     }
 
     fn pair(&self, view: usize, server: Node) -> usize {
-        view * self.servers.len() + self.place[server.index()]
+        view * self.servers.len() + self.position[server.index()]
     }
 
     fn timer(&self, pair: usize) -> Timer {
@@ -346,12 +346,12 @@ impl<const W: usize> Haproxy<W> {
     }
 
     /// The `used` servers that get new requests while the others have connections open.
-    fn drawn(&self, used: NodeSet<W>, truth: Truth<W>) -> NodeSet<W> {
-        let at_once = (used & truth.open) - truth.good - truth.silent;
-        let answering = used - truth.silent;
-        if self.draws && !at_once.is_empty() {
+    fn drawn(&self, used: NodeSet<W>, actual: ServerStates<W>) -> NodeSet<W> {
+        let at_once = (used & actual.open) - actual.good - actual.silent;
+        let answering = used - actual.silent;
+        if self.errors_attract && !at_once.is_empty() {
             at_once
-        } else if self.fills && !answering.is_empty() {
+        } else if self.hung_fills_up && !answering.is_empty() {
             answering
         } else {
             used
@@ -364,24 +364,28 @@ impl<const W: usize> Haproxy<W> {
         let Some((queue_timeout, timers)) = self.queue else {
             return false;
         };
-        let View { node, tired, .. } = self.views[view];
+        let View {
+            node,
+            queue_expired,
+            ..
+        } = self.views[view];
         let timer = timers.at(node);
         if !all_hang {
             step.cancel(timer);
-            step.put(tired, NodeSet::EMPTY);
-        } else if step.get(tired).is_empty() && !step.is_armed(timer) {
+            step.put(queue_expired, NodeSet::EMPTY);
+        } else if step.get(queue_expired).is_empty() && !step.is_armed(timer) {
             step.arm(timer, Delay::Fixed(queue_timeout));
         }
-        all_hang && step.get(tired).is_empty()
+        all_hang && step.get(queue_expired).is_empty()
     }
 
     fn works(&self, view: usize, step: &Step<'_, W>) -> bool {
         step.has(self.process.works, self.views[view].node)
     }
 
-    fn seen(&self, view: usize, step: &Step<'_, W>) -> Truth<W> {
+    fn seen(&self, view: usize, step: &Step<'_, W>) -> ServerStates<W> {
         let view = &self.views[view];
-        Truth {
+        ServerStates {
             answers: step.get(view.answers),
             vanished: step.get(view.vanished),
             mute: step.get(view.mute),
@@ -391,21 +395,21 @@ impl<const W: usize> Haproxy<W> {
         }
     }
 
-    fn remember(&self, view: usize, truth: Truth<W>, step: &mut Step<'_, W>) {
+    fn remember(&self, view: usize, actual: ServerStates<W>, step: &mut Step<'_, W>) {
         let view = &self.views[view];
-        step.put(view.answers, truth.answers);
-        step.put(view.vanished, truth.vanished);
-        step.put(view.mute, truth.mute);
-        step.put(view.good, truth.good);
-        step.put(view.silent, truth.silent);
-        step.put(view.open, truth.open);
+        step.put(view.answers, actual.answers);
+        step.put(view.vanished, actual.vanished);
+        step.put(view.mute, actual.mute);
+        step.put(view.good, actual.good);
+        step.put(view.silent, actual.silent);
+        step.put(view.open, actual.open);
     }
 
     /// Balancers that have run for a long time believe what is true.
     fn lay_out(&self, step: &mut Step<'_, W>) {
         for view in 0..self.views.len() {
-            let truth = self.truth(view, step);
-            self.remember(view, truth, step);
+            let actual = self.actual(view, step);
+            self.remember(view, actual, step);
             let works = self.works(view, step);
             let balancer = &self.views[view];
             let node = NodeSet::single(balancer.node);
@@ -414,12 +418,19 @@ impl<const W: usize> Haproxy<W> {
             step.put(balancer.works, alive);
             step.put(
                 balancer.believed,
-                if works { truth.answers } else { NodeSet::EMPTY },
+                if works {
+                    actual.answers
+                } else {
+                    NodeSet::EMPTY
+                },
             );
-            for server in truth.answers {
-                step.set_count(self.health.nth(self.pair(view, server)), self.checks.top());
+            for server in actual.answers {
+                step.set_count(
+                    self.health.nth(self.pair(view, server)),
+                    self.checks.max_health(),
+                );
             }
-            for server in self.all_servers - truth.answers {
+            for server in self.all_servers - actual.answers {
                 step.set_count(self.health.nth(self.pair(view, server)), 0);
             }
         }
@@ -437,10 +448,10 @@ impl<const W: usize> Haproxy<W> {
             self.start(view, step);
         } else if works && !worked {
             // Woken up: what its checks waited for has an answer or timed out.
-            let truth = self.truth(view, step);
+            let actual = self.actual(view, step);
             step.put(balancer.stalled, NodeSet::EMPTY);
             for server in self.all_servers {
-                self.watch(view, server, truth, step);
+                self.watch(view, server, actual, step);
             }
         }
         step.put(
@@ -462,7 +473,7 @@ impl<const W: usize> Haproxy<W> {
             balancer.kept,
             balancer.stalled,
             balancer.held,
-            balancer.tired,
+            balancer.queue_expired,
         ] {
             step.put(id, NodeSet::EMPTY);
         }
@@ -507,7 +518,7 @@ impl<const W: usize> Haproxy<W> {
     fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let views = (0..self.views.len()).filter(|view| self.works(*view, step));
         let views: Vec<usize> = views.collect();
-        let answered = |view: &usize| !self.truth(*view, step).answers.is_empty();
+        let answered = |view: &usize| !self.actual(*view, step).answers.is_empty();
         if views.is_empty() || views.iter().any(answered) {
             return Vec::new();
         }
@@ -528,14 +539,14 @@ impl<const W: usize> Haproxy<W> {
             if !self.works(view, step) {
                 continue;
             }
-            let truth = self.seen(view, step);
+            let actual = self.seen(view, step);
             let believed = step.get(balancer.believed);
             // An operator disables no server without another one to take its requests.
             let enabled =
                 Some(believed - step.get(self.disabled)).filter(|servers| !servers.is_empty());
-            let used = self.drawn(self.used(enabled.unwrap_or(believed)), truth);
-            receiving |= if self.redispatch && used.intersects(truth.open) {
-                used & truth.open
+            let used = self.drawn(self.used(enabled.unwrap_or(believed)), actual);
+            receiving |= if self.redispatch && used.intersects(actual.open) {
+                used & actual.open
             } else {
                 used
             };
@@ -543,7 +554,7 @@ impl<const W: usize> Haproxy<W> {
             step.put(balancer.kept, self.kept(step.get(balancer.believed), used));
             balancers.insert(balancer.node);
             pool |= used;
-            let answered = used.intersects(truth.good);
+            let answered = used.intersects(actual.good);
             if answered
                 && !self
                     .refusing
@@ -551,19 +562,19 @@ impl<const W: usize> Haproxy<W> {
             {
                 serving.insert(balancer.node);
             }
-            let all_hang = !used.is_empty() && (used - truth.silent).is_empty();
+            let all_hang = !used.is_empty() && (used - actual.silent).is_empty();
             if self.waits(view, all_hang, step) {
                 slow |= used;
             } else if self.redispatch && answered {
-                failing |= (used & truth.open) - truth.good;
-                slow |= (used & truth.vanished) - truth.open;
+                failing |= (used & actual.open) - actual.good;
+                slow |= (used & actual.vanished) - actual.open;
             } else {
-                failing |= used - truth.good;
+                failing |= used - actual.good;
             }
-            self.follow_sessions(view, used, truth, step);
+            self.follow_sessions(view, used, actual, step);
             let held = step.get(balancer.held);
             sessions |= held;
-            stuck |= held - truth.good - self.behind.only_refusing(truth, step);
+            stuck |= held - actual.good - self.behind.only_refusing(actual, step);
         }
         for (id, value) in [
             (self.signals.pool, pool),
@@ -620,14 +631,14 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
-        // Gray failures can change without a change of `Truth`.
+        // Gray failures can change without a change of `ServerStates`.
         let mut changed =
             self.impaired.is_some() || self.refusing.or(self.behind.refusing).is_some();
         for (view, balancer) in self.views.iter().enumerate() {
             let worked = !step.get(balancer.works).is_empty();
             let ended = !step.get(balancer.alive).is_empty()
                 && !step.has(self.process.present, balancer.node);
-            let (before, now) = (self.seen(view, step), self.truth(view, step));
+            let (before, now) = (self.seen(view, step), self.actual(view, step));
             if worked == self.works(view, step) && !ended && before == now {
                 continue;
             }
@@ -651,7 +662,7 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         if let Some(node) = self.queue.and_then(|(_, timers)| timers.node(timer)) {
             for view in self.views.iter().filter(|view| view.node == node) {
-                step.insert(view.tired, node);
+                step.insert(view.queue_expired, node);
             }
             return self.publish(step);
         }

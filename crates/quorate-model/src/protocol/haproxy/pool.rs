@@ -50,7 +50,7 @@ impl<const W: usize> Haproxy<W> {
                         true => self.connect_timeout,
                         false => self.connect_timeout.times(self.retries + 1),
                     }),
-                    server_timeout: Some(self.sessions.patience),
+                    server_timeout: Some(self.sessions.server_timeout),
                 },
             },
         }

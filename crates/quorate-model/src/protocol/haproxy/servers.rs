@@ -27,7 +27,7 @@ pub struct Servers<const W: usize> {
 
 /// How the servers look from one balancer.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub struct Truth<const W: usize> {
+pub struct ServerStates<const W: usize> {
     /// Pass a check.
     pub answers: NodeSet<W>,
     /// Behind a black hole.
@@ -98,14 +98,19 @@ impl<const W: usize> Servers<W> {
     }
 
     /// Servers that refuse new connections, but still answer on the open ones.
-    pub fn only_refusing(&self, truth: Truth<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    pub fn only_refusing(&self, actual: ServerStates<W>, step: &Step<'_, W>) -> NodeSet<W> {
         (self.refusing.zip(self.front)).map_or(NodeSet::EMPTY, |(refusing, front)| {
-            (step.get(refusing) & step.get(front.works)) - truth.vanished
+            (step.get(refusing) & step.get(front.works)) - actual.vanished
         })
     }
 
     /// `reachable`: the servers of `all` that run and can be reached.
-    pub fn truth(&self, all: NodeSet<W>, reachable: NodeSet<W>, step: &Step<'_, W>) -> Truth<W> {
+    pub fn actual(
+        &self,
+        all: NodeSet<W>,
+        reachable: NodeSet<W>,
+        step: &Step<'_, W>,
+    ) -> ServerStates<W> {
         let vanished = all - reachable;
         let reachable = self
             .refusing
@@ -137,7 +142,7 @@ impl<const W: usize> Servers<W> {
             true => (open, NodeSet::EMPTY),
             false => (answers, mute),
         };
-        Truth {
+        ServerStates {
             answers,
             vanished,
             mute,
@@ -176,12 +181,12 @@ fn front(site: &Site<'_>) -> Result<Option<ProcessSignals>> {
 
 impl<const W: usize> Haproxy<W> {
     /// How the servers look from a balancer now.
-    pub(super) fn truth(&self, view: usize, step: &Step<'_, W>) -> Truth<W> {
+    pub(super) fn actual(&self, view: usize, step: &Step<'_, W>) -> ServerStates<W> {
         let reach = step.get(self.world.reach.at(self.views[view].node));
         let reachable = self.all_servers & reach & step.get(self.world.running);
         match &self.impaired {
-            Some(net) => self.impaired_truth(net, view, reachable, step),
-            None => self.behind.truth(self.all_servers, reachable, step),
+            Some(net) => self.impaired_states(net, view, reachable, step),
+            None => self.behind.actual(self.all_servers, reachable, step),
         }
     }
 }

@@ -2,7 +2,7 @@
 //! when the balancer marks a server DOWN, unless it is told to end them.
 
 use super::Haproxy;
-use super::servers::Truth;
+use super::servers::ServerStates;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 use crate::protocol::Site;
 use crate::scenario::error::Result;
@@ -16,7 +16,7 @@ pub struct Sessions {
     /// `on-marked-up shutdown-backup-sessions`.
     leave_backups: bool,
     /// `timeout server`: ends a session that gets no answer.
-    pub patience: Nanos,
+    pub server_timeout: Nanos,
 }
 
 impl Sessions {
@@ -27,7 +27,7 @@ impl Sessions {
             followed: params.flag("sessions")?,
             end_when_down: word("on_marked_down", "shutdown-sessions")?,
             leave_backups: word("on_marked_up", "shutdown-backup-sessions")?,
-            patience: params.positive_duration("timeout.server")?,
+            server_timeout: params.positive_duration("timeout.server")?,
         })
     }
 }
@@ -45,7 +45,7 @@ impl<const W: usize> Haproxy<W> {
         &self,
         view: usize,
         used: NodeSet<W>,
-        truth: Truth<W>,
+        actual: ServerStates<W>,
         step: &mut Step<'_, W>,
     ) {
         if !self.sessions.followed {
@@ -53,20 +53,20 @@ impl<const W: usize> Haproxy<W> {
         }
         let balancer = &self.views[view];
         // A disconnected client reconnects at once, to a server that accepts connections.
-        let mut held = step.get(balancer.held) | used & truth.open;
+        let mut held = step.get(balancer.held) | used & actual.open;
         // A process that has ended has closed them.
-        held &= truth.open | truth.vanished | self.behind.only_refusing(truth, step);
+        held &= actual.open | actual.vanished | self.behind.only_refusing(actual, step);
         held &= step.get(balancer.kept);
         step.put(balancer.held, held);
         for server in self.all_servers {
             let Some(timer) = self.session_timer(self.pair(view, server)) else {
                 return;
             };
-            let waits = held.contains(server) && (truth.vanished | truth.silent).contains(server);
+            let waits = held.contains(server) && (actual.vanished | actual.silent).contains(server);
             if !waits {
                 step.cancel(timer);
             } else if !step.is_armed(timer) {
-                step.arm(timer, Delay::Fixed(self.sessions.patience));
+                step.arm(timer, Delay::Fixed(self.sessions.server_timeout));
             }
         }
     }
