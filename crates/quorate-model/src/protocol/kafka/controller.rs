@@ -113,8 +113,8 @@ impl<const W: usize> Kafka<W> {
     pub(super) fn elect_unclean(&self, among: NodeSet<W>, step: &mut Step<'_, W>) {
         let new = self.first_fit(among, step);
         if !new.is_empty() {
-            if !new.is_subset(step.get(self.own.level)) {
-                step.put(self.own.level, NodeSet::EMPTY);
+            if !new.is_subset(step.get(self.own.caught_up)) {
+                step.put(self.own.caught_up, NodeSet::EMPTY);
             }
             step.put(self.signals.isr, new);
             step.put(self.signals.eligible, NodeSet::EMPTY);

@@ -158,7 +158,7 @@ variables! {
         known_isr: Sets,
         same_epoch: Sets,
         /// Brokers that really have the leader's whole log.
-        level: SetId,
+        caught_up: SetId = "level",
         session: Waits,
         heartbeat: Waits,
         lag_time: Waits,

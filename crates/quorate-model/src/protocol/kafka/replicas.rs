@@ -48,8 +48,9 @@ impl<const W: usize> Kafka<W> {
         let (mut acknowledging, mut stalled) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let (mut lagging, mut joining) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let stopped = step.get(signals.readable) & self.brokers.stopped(step);
-        self.last_writes.record(stopped, step.get(vars.level), step);
-        let mut level = step.get(vars.level) - self.brokers.ended(step);
+        self.last_writes
+            .record(stopped, step.get(vars.caught_up), step);
+        let mut caught_up = step.get(vars.caught_up) - self.brokers.ended(step);
         for node in acting {
             let (isr, fetching) = (step.get(vars.known_isr.at(node)), self.fetching(node, step));
             let accepts = !self.acks_all || isr.len() >= self.min_insync;
@@ -59,7 +60,7 @@ impl<const W: usize> Kafka<W> {
                 acknowledging.insert(node);
             }
             if leader.contains(node) {
-                level = (level & fetching) | level.when(!accepts) | (isr & fetching);
+                caught_up = (caught_up & fetching) | caught_up.when(!accepts) | (isr & fetching);
             }
             // Only the controller changes the ISR, at the leader's request.
             if step.has(vars.connected, node) {
@@ -67,12 +68,12 @@ impl<const W: usize> Kafka<W> {
             }
         }
         vars.lag_time.keep(lagging, self.lag_time, step);
-        let catch_up = |node, _: &Step<'_, W>| match level.contains(node) {
+        let catch_up = |node, _: &Step<'_, W>| match caught_up.contains(node) {
             true => Delay::phase(FETCH_WAIT),
             false => self.catch_up,
         };
         vars.catch_up.keep_each(joining, &catch_up, step);
-        step.put(vars.level, level);
+        step.put(vars.caught_up, caught_up);
         step.put(signals.readable, leader);
         step.put(signals.writable, acknowledging & leader);
         step.put(signals.stale, acknowledging - leader);
@@ -87,18 +88,18 @@ impl<const W: usize> Replication<W> for Kafka<W> {
             signals.readable,
             signals.writable,
             signals.stale,
-            self.own.level,
+            self.own.caught_up,
         ]
     }
 
     fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
-        let (signals, level) = (&self.signals, state.set(self.own.level));
+        let (signals, caught_up) = (&self.signals, state.set(self.own.caught_up));
         let running = state.set(self.brokers.process.works);
         flows.extend(self.last_writes.flows(running, state));
         for leader in state.set(signals.readable) {
             flows.push(Flow {
-                synchronous: level.when(self.acks_all).with(leader),
-                ..Flow::of(leader, level, state.set(signals.writable))
+                synchronous: caught_up.when(self.acks_all).with(leader),
+                ..Flow::of(leader, caught_up, state.set(signals.writable))
             });
         }
         for deposed in state.set(signals.stale) {
