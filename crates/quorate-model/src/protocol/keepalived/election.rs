@@ -15,12 +15,15 @@ impl<const W: usize> Keepalived<W> {
 
     /// Of two holders the one of higher rank stays.
     pub(super) fn rank(&self, node: Node, step: &Step<'_, W>) -> (u16, u16) {
-        (self.priority(node, step), self.settings.place[node.index()])
+        (
+            self.priority(node, step),
+            self.settings.position[node.index()],
+        )
     }
 
     /// Brings every backup and every pair of holders in line with who hears whom.
     pub(super) fn settle(&self, step: &mut Step<'_, W>) {
-        self.tell_group(step);
+        self.publish_to_group(step);
         let live = self.live(step);
         let speaking = step.get(self.signals.master) & live;
         for backup in step.get(self.signals.backup) & live {
@@ -52,11 +55,11 @@ impl<const W: usize> Keepalived<W> {
         if self.settings.preempt_delay[i].0 == 0 {
             return (!lower).then_some(best);
         }
-        let preempt_timer = self.timers.patience.at(backup);
+        let preempt_timer = self.timers.preempt_delay.at(backup);
         if !lower {
             step.cancel(preempt_timer);
-            step.remove(self.own.impatient, backup);
-        } else if step.has(self.own.impatient, backup) {
+            step.remove(self.own.may_preempt, backup);
+        } else if step.has(self.own.may_preempt, backup) {
             return None;
         } else if !step.is_armed(preempt_timer) {
             step.arm(preempt_timer, Delay::Fixed(self.settings.preempt_delay[i]));
@@ -123,7 +126,7 @@ impl<const W: usize> Keepalived<W> {
     /// Handles the due time of a holder's advertisement, whether or not it arrives. The schedule is
     /// simulated while any timer depends on it, so that backups which lose the holder at different
     /// times share the same offset.
-    pub(super) fn beats(&self, holder: Node, step: &mut Step<'_, W>) {
+    pub(super) fn on_advert_due(&self, holder: Node, step: &mut Step<'_, W>) {
         let timed = self.timed_by(holder, step);
         let waiting = timed & step.get(self.own.awaiting_missed_advertisement);
         step.put(
@@ -143,7 +146,7 @@ impl<const W: usize> Keepalived<W> {
     /// Of equal backups the highest address wins the race, by a nanosecond.
     pub(super) fn arm_skew(&self, backup: Node, step: &mut Step<'_, W>) {
         let priority = self.priority(backup, step);
-        let lower_addresses = u64::from(self.settings.place[backup.index()]);
+        let lower_addresses = u64::from(self.settings.position[backup.index()]);
         let race = Nanos((self.members.len() as u64).saturating_sub(lower_addresses));
         step.set_count(self.own.skewed_by.at(backup), u64::from(priority));
         step.arm(
@@ -176,7 +179,7 @@ impl<const W: usize> Keepalived<W> {
         let rivals =
             step.get(self.signals.master) & self.live(step) & step.get(self.world.reach.at(node));
         let rank = self.rank(node, step);
-        self.drop_roles_but_memory(node, step);
+        self.drop_roles_keep_timing(node, step);
         if rivals.iter().any(|rival| self.rank(rival, step) > rank) {
             // A better one answers at once.
             step.insert(self.signals.backup, node);
@@ -242,7 +245,7 @@ impl<const W: usize> Keepalived<W> {
         } else if follows(holder, rival) {
             holder
         } else {
-            return (self.settings.strangers, step.chance(0.5));
+            return (self.settings.first_advert, step.chance(0.5));
         };
         let interval = self.settings.advert_int;
         let priority = step.count(self.own.skewed_by.at(later)) as u16;
@@ -256,7 +259,7 @@ impl<const W: usize> Keepalived<W> {
     /// A holder that was frozen meets the others when it has read what was queued; a machine that
     /// stood still has nothing to read, and sends what is overdue.
     pub(super) fn meet_after(&self, node: Node, delay: Delay, step: &mut Step<'_, W>) {
-        let machine = step.has(self.seen.stood, node);
+        let machine = step.has(self.seen.frozen, node);
         let speaking =
             step.get(self.signals.master) & self.live(step) & step.get(self.world.reach.at(node));
         if speaking.len() > 1
@@ -270,7 +273,7 @@ impl<const W: usize> Keepalived<W> {
     }
 
     /// Holders have heard each other: the lower ones step down.
-    pub(super) fn met(&self, holder: Node, step: &mut Step<'_, W>) {
+    pub(super) fn resolve_masters(&self, holder: Node, step: &mut Step<'_, W>) {
         let speaking = step.get(self.signals.master) & self.live(step);
         if !speaking.contains(holder) {
             return;
@@ -301,26 +304,30 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    fn drop_roles_but_memory(&self, node: Node, step: &mut Step<'_, W>) {
+    fn drop_roles_keep_timing(&self, node: Node, step: &mut Step<'_, W>) {
         self.stop_timers(node, step);
         let vars = &self.own;
         for id in [
             self.signals.master,
             self.signals.backup,
-            vars.impatient,
+            vars.may_preempt,
             vars.unheard,
             vars.notified,
         ] {
             step.remove(id, node);
         }
-        for timers in [self.timers.take, self.timers.meet, self.timers.patience] {
+        for timers in [
+            self.timers.take,
+            self.timers.meet,
+            self.timers.preempt_delay,
+        ] {
             step.cancel(timers.at(node));
         }
     }
 
     /// Neither holder nor backup any more, and no timer of either runs.
     pub(super) fn drop_roles(&self, node: Node, step: &mut Step<'_, W>) {
-        self.drop_roles_but_memory(node, step);
+        self.drop_roles_keep_timing(node, step);
         step.set_count(self.own.heard.at(node), 0);
         step.set_count(self.own.skewed_by.at(node), 0);
     }

@@ -15,7 +15,7 @@ impl<const W: usize> Keepalived<W> {
     }
 
     /// Publishes the nodes on which this instance has no fault of its own.
-    pub(super) fn tell_group(&self, step: &mut Step<'_, W>) {
+    pub(super) fn publish_to_group(&self, step: &mut Step<'_, W>) {
         let mut sound = step.get(self.world.carrier) & self.members;
         if let Some(script) = self.script.as_ref().filter(|script| script.weightless) {
             sound -= step.get(script.failing);

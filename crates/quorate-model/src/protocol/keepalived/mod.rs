@@ -160,7 +160,7 @@ variables! {
         /// Nodes whose timer ran out while they were frozen.
         overdue: SetId,
         /// Backups whose `preempt_delay` is over.
-        impatient: SetId,
+        may_preempt: SetId = "impatient",
         /// Holders that a better one does not hear before they hear it.
         unheard: SetId,
         /// Holders whose script moves the address.
@@ -187,7 +187,7 @@ variables! {
         boot: Timers = "start",
         /// From the loss of carrier to FAULT.
         link: Timers,
-        patience: Timers = "preempt_delay",
+        preempt_delay: Timers = "preempt_delay",
     }
 }
 
@@ -203,7 +203,7 @@ variables! {
         tracked: SetId,
         group: SetId,
         /// Nodes that were frozen.
-        stood: SetId,
+        frozen: SetId = "stood",
         reach: Sets,
     }
 }
@@ -255,7 +255,7 @@ impl<const W: usize> Keepalived<W> {
     }
 
     /// Nodes with a daemon, frozen or not, as far as this automaton knows.
-    fn known(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    fn daemons(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.signals.master)
             | step.get(self.signals.backup)
             | step.get(self.signals.fault)
@@ -269,7 +269,7 @@ impl<const W: usize> Keepalived<W> {
             let failed = live - script.passing(step);
             step.put(script.failing, failed);
         }
-        self.tell_group(step);
+        self.publish_to_group(step);
         let eligible = live & step.get(self.signals.sound) & self.group.value(step);
         let best = eligible.iter().max_by_key(|node| self.rank(*node, step));
         let holder = best.map_or(NodeSet::EMPTY, NodeSet::single);
@@ -290,7 +290,7 @@ impl<const W: usize> Keepalived<W> {
     }
 
     /// Whether any input has changed since the last reaction. Most reactions end here.
-    fn anything_new(&self, step: &Step<'_, W>) -> bool {
+    fn inputs_changed(&self, step: &Step<'_, W>) -> bool {
         let same = |now: NodeSet<W>, seen: SetId| now & self.members == step.get(seen);
         let same_checks = self.script.as_ref().is_none_or(|script| {
             same(script.passing(step), self.seen.pass) && same(script.hanging(step), self.seen.hang)
@@ -301,7 +301,7 @@ impl<const W: usize> Keepalived<W> {
         let world = same_checks
             && same_processes
             && same_group
-            && step.get(self.world.up) - step.get(self.world.running) == step.get(self.seen.stood)
+            && step.get(self.world.up) - step.get(self.world.running) == step.get(self.seen.frozen)
             && same(step.get(self.process.works), self.seen.works)
             && same(step.get(self.process.present), self.seen.present)
             && same(step.get(self.world.up), self.seen.up)
@@ -325,8 +325,8 @@ impl<const W: usize> Keepalived<W> {
             self.tracked.ok.value(step) & self.members,
         );
         step.put(self.seen.group, self.group.value(step) & self.members);
-        let stood = step.get(self.world.up) - step.get(self.world.running);
-        step.put(self.seen.stood, stood);
+        let frozen = step.get(self.world.up) - step.get(self.world.running);
+        step.put(self.seen.frozen, frozen);
         for node in self.members {
             step.put(
                 self.seen.reach.at(node),
@@ -343,7 +343,7 @@ impl<const W: usize> Keepalived<W> {
     fn follow_daemons(&self, step: &mut Step<'_, W>) {
         let (works, seen) = (self.live(step), step.get(self.seen.works));
         let up = step.get(self.world.up);
-        let daemons = self.known(step);
+        let daemons = self.daemons(step);
         for node in daemons - works {
             // systemd sends SIGCONT after SIGTERM, so a frozen daemon leaves as well.
             let gets_sigterm = seen.contains(node) || step.has(self.world.running, node);
@@ -385,7 +385,7 @@ impl<const W: usize> Keepalived<W> {
     /// FAULT follows the loss of carrier, BACKUP its return.
     fn follow_links(&self, step: &mut Step<'_, W>) {
         let carrier = step.get(self.world.carrier);
-        for node in self.live(step) & (self.known(step) - step.get(self.own.starting)) {
+        for node in self.live(step) & (self.daemons(step) - step.get(self.own.starting)) {
             let link = self.timers.link.at(node);
             if carrier.contains(node) {
                 step.cancel(link);
@@ -453,7 +453,7 @@ impl<const W: usize> Keepalived<W> {
 
     /// SIGKILL of one of the two processes, which the process table does not know.
     fn killed(&self, target: KillTarget, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        for node in nodes & self.known(step) & step.get(self.seen.works) {
+        for node in nodes & self.daemons(step) & step.get(self.seen.works) {
             let present = step.has(self.process.present, node);
             match target {
                 KillTarget::Parent if !present => {
@@ -472,9 +472,9 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    fn ran_out(&self, timer: Timer, step: &mut Step<'_, W>) {
+    fn on_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
         if let Some(holder) = self.timers.beat.node(timer) {
-            self.beats(holder, step);
+            self.on_advert_due(holder, step);
         } else if let Some(node) = self.timers.skew.node(timer) {
             self.skew_is_over(node, step);
         } else if let Some(node) = self.timers.take.node(timer) {
@@ -492,15 +492,15 @@ impl<const W: usize> Keepalived<W> {
         } else if let Some(node) = self.timers.wait.node(timer) {
             self.arm_skew(node, step);
         } else if let Some(node) = self.timers.meet.node(timer) {
-            self.met(node, step);
+            self.resolve_masters(node, step);
         } else if let Some(node) = self.timers.boot.node(timer) {
             self.booted(node, step);
         } else if let Some(node) = self.timers.link.node(timer) {
             if step.has(self.process.works, node) {
                 self.enter_fault(node, step);
             }
-        } else if let Some(node) = self.timers.patience.node(timer) {
-            step.insert(self.own.impatient, node);
+        } else if let Some(node) = self.timers.preempt_delay.node(timer) {
+            step.insert(self.own.may_preempt, node);
         } else if let Some(script) = &self.script
             && let Some(node) = script.runs.check.node(timer)
         {
@@ -575,7 +575,7 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
-        if self.anything_new(step) {
+        if self.inputs_changed(step) {
             self.follow_daemons(step);
             self.follow_links(step);
             self.watch_checks(step);
@@ -590,7 +590,7 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        self.ran_out(timer, step);
+        self.on_timer(timer, step);
         self.yield_to_better(step);
         self.settle(step);
     }

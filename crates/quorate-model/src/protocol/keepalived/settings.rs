@@ -22,7 +22,7 @@ pub struct Settings {
     passing: i64,
     failing: i64,
     /// The index among the members, which decides between equal priorities.
-    pub place: Vec<u16>,
+    pub position: Vec<u16>,
     pub nopreempt: Vec<bool>,
     /// Zero where there is none.
     pub preempt_delay: Vec<Nanos>,
@@ -35,7 +35,7 @@ pub struct Settings {
     pub start_flush: Delay,
     pub start_settle: Delay,
     /// Time to the first of two advertisements of unrelated phase.
-    pub strangers: Delay,
+    pub first_advert: Delay,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -60,14 +60,14 @@ impl Settings {
         let adverts = params.integer("down_timer_adverts", 1, 100)? as u64;
         let base = priorities(site, blueprint)?;
         let weight = params.integer("track_script.weight", -253, 253)?;
-        let mut place = vec![0; blueprint.nodes()];
+        let mut position = vec![0; blueprint.nodes()];
         for (index, node) in site.nodes.iter().enumerate() {
-            place[node.index()] = index as u16;
+            position[node.index()] = index as u16;
         }
         let mut delay = |path: &str| -> Result<Delay> {
             Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
-        let (nopreempt, preempt_delay) = preemption(site, place.len())?;
+        let (nopreempt, preempt_delay) = preemption(site, position.len())?;
         Ok(Settings {
             advert_int,
             down: advert_int.times(adverts),
@@ -79,7 +79,7 @@ impl Settings {
             base,
             passing: weight.max(0),
             failing: weight.min(0),
-            place,
+            position,
             nopreempt,
             preempt_delay,
             take: delay("overhead.take")?,
@@ -92,7 +92,7 @@ impl Settings {
             respawn: delay("respawn")?,
             start_flush: delay("start.flush")?,
             start_settle: delay("start.settle")?,
-            strangers: strangers(advert_int, blueprint),
+            first_advert: first_advert(advert_int, blueprint),
         })
     }
 
@@ -119,7 +119,7 @@ impl Settings {
 }
 
 /// The smaller of two independent uniform phases: F(x) = 1 - (1 - x/a)^2.
-fn strangers<const W: usize>(advert_int: Nanos, blueprint: &mut Blueprint<W>) -> Delay {
+fn first_advert<const W: usize>(advert_int: Nanos, blueprint: &mut Blueprint<W>) -> Delay {
     const POINTS: u32 = 256;
     let sorted = (0..POINTS)
         .map(|i| 1.0 - (1.0 - (f64::from(i) + 0.5) / f64::from(POINTS)).sqrt())
