@@ -263,7 +263,7 @@ impl<const W: usize> Kubernetes<W> {
     }
 
     /// The controllers that have an API server.
-    fn able(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    fn candidates(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.signals.api) & self.controllers.live(step)
     }
 
@@ -315,7 +315,7 @@ impl<const W: usize> Kubernetes<W> {
         if let Some(pressure) = &self.pressure {
             pressure.tend(self.kubelets.live(step), step);
         }
-        let (able, ended) = (self.able(step), self.controllers.ended(step));
+        let (able, ended) = (self.candidates(step), self.controllers.ended(step));
         let acting = self.election.tend(able, ended, step);
         step.put(self.signals.controller, acting);
         let mut cluster = self.cluster(step);
@@ -360,7 +360,7 @@ impl<const W: usize> Kubernetes<W> {
         if !cluster.pressured.is_empty() {
             reasons.push(Reason::keyed("kubernetes.disk_pressure", cluster.pressured));
         }
-        if self.able(step).is_empty() {
+        if self.candidates(step).is_empty() {
             reasons.push(Reason::keyed("kubernetes.no_controller", control).follows());
         }
         for workload in &self.workloads {

@@ -19,9 +19,9 @@ impl<const W: usize> Workload<W> {
             Reason::keyed("kubernetes.force_detach_disabled", undetached),
         ];
         let replacements = [
-            self.tell_old_pods(cluster, step),
-            self.tell_order(cluster, step),
-            self.tell_scheduler(cluster, step),
+            self.explain_old_pods(cluster, step),
+            self.explain_order(cluster, step),
+            self.explain_scheduler(cluster, step),
         ];
         let all = replacements.into_iter().flatten();
         all.chain(plain.into_iter().filter(|reason| !reason.nodes.is_empty()))
@@ -29,7 +29,7 @@ impl<const W: usize> Workload<W> {
             .collect()
     }
 
-    fn tell_old_pods(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+    fn explain_old_pods(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let old = self.blocking(cluster, step);
         let reason = if self.settings.volume == Volume::Local {
             Reason::keyed("kubernetes.local_volume", step.get(self.signals.stuck))
@@ -43,7 +43,7 @@ impl<const W: usize> Workload<W> {
         (!reason.nodes.is_empty()).then_some(reason)
     }
 
-    fn tell_order(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+    fn explain_order(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let mut pods = self.ledger.pods(step).enumerate();
         let (ordinal, first) = pods.find(|(_, pod)| !self.is_ready(*pod, step))?;
         let is_starting = first.is_on(self.own.start.nodes(step) & cluster.ready);
@@ -53,7 +53,7 @@ impl<const W: usize> Workload<W> {
             .then(|| Reason::keyed("kubernetes.ordered_ready", nodes).with([ordinal]))
     }
 
-    fn tell_scheduler(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+    fn explain_scheduler(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let pending = || {
             let pods = self.ledger.pods(step);
             pods.filter(|pod| pod.phase == Phase::Pending)

@@ -50,20 +50,20 @@ pub struct Scheduler<const W: usize> {
     pub zones: Zones<W>,
     pub per_node: u64,
     pub anti_affinity: AntiAffinity,
-    pub apart_by: Topology,
+    pub anti_affinity_key: Topology,
     pub spread: Option<Spread>,
 }
 
 impl<const W: usize> Scheduler<W> {
     /// Replaces all rules with that of a DaemonSet.
     pub fn one_per_node(&mut self) {
-        (self.anti_affinity, self.apart_by) = (AntiAffinity::Required, Topology::Hostname);
+        (self.anti_affinity, self.anti_affinity_key) = (AntiAffinity::Required, Topology::Hostname);
         self.spread = None;
     }
 
     /// Whether a pod excludes all others from its zone, even while it is terminating.
     pub fn reserves_zones(&self) -> bool {
-        self.anti_affinity == AntiAffinity::Required && self.apart_by == Topology::Zone
+        self.anti_affinity == AntiAffinity::Required && self.anti_affinity_key == Topology::Zone
     }
 
     /// The nodes that share a node's label; none if it lacks the label.
@@ -90,7 +90,7 @@ impl<const W: usize> Scheduler<W> {
         free = non_empty(free & usable, Obstacle::Volume)?;
         if self.anti_affinity == AntiAffinity::Required {
             let taken = view.bound.hosts(step) | view.terminating;
-            let is_apart = |node| !self.domain(self.apart_by, node).intersects(taken);
+            let is_apart = |node| !self.domain(self.anti_affinity_key, node).intersects(taken);
             free = non_empty(free.filter(is_apart), Obstacle::AntiAffinity)?;
         }
         if let Some(spread) = self.spread.filter(|spread| spread.is_required) {
@@ -139,7 +139,8 @@ impl<const W: usize> Scheduler<W> {
             let in_zone = bound.among(*zone & self.zones.labelled, step);
             (*zone & free).iter().map(move |node| {
                 let on_node = bound.on(node, step);
-                let affinity = u64::from(prefers && self.apart_by == Topology::Zone) * in_zone;
+                let affinity =
+                    u64::from(prefers && self.anti_affinity_key == Topology::Zone) * in_zone;
                 let soft = self.spread.filter(|spread| !spread.is_required);
                 let skew = soft.map_or(0, |spread| match spread.topology {
                     Topology::Hostname => on_node,

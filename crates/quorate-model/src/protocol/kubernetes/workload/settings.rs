@@ -37,7 +37,7 @@ pub struct Settings<const W: usize> {
     pub failure_threshold: u64,
 }
 
-const MOST_REPLICAS: i64 = 10_000;
+const MAX_REPLICAS: i64 = 10_000;
 
 const KINDS: [(&str, Kind); 3] = [
     ("Deployment", Kind::Deployment),
@@ -75,7 +75,7 @@ impl Reader<'_> {
 
     fn count(&self, key: &str, min: i64) -> Result<u64> {
         let params = self.site.parameters;
-        Ok(params.integer(&self.path(key), min, MOST_REPLICAS)? as u64)
+        Ok(params.integer(&self.path(key), min, MAX_REPLICAS)? as u64)
     }
 
     fn word<T: Copy>(&self, key: &str, words: &[(&str, T)]) -> Result<T> {
@@ -130,7 +130,10 @@ impl Reader<'_> {
         let spreads = |spread: Spread| spread.topology == Topology::Zone;
         let uses = [
             ("volume", settings.volume == Volume::Zonal),
-            ("anti_affinity_key", scheduler.apart_by == Topology::Zone),
+            (
+                "anti_affinity_key",
+                scheduler.anti_affinity_key == Topology::Zone,
+            ),
             (
                 "topology_spread.max_skew",
                 scheduler.spread.is_some_and(spreads),
@@ -163,7 +166,7 @@ impl<const W: usize> Settings<W> {
             zones: zones.clone(),
             per_node: reader.count("per_node", 1)?,
             anti_affinity: reader.word("anti_affinity", &ANTI_AFFINITIES)?,
-            apart_by: reader.word("anti_affinity_key", &TOPOLOGIES)?,
+            anti_affinity_key: reader.word("anti_affinity_key", &TOPOLOGIES)?,
             spread: reader.spread()?,
         };
         let (kind, mut replicas) = (reader.word("kind", &KINDS)?, reader.count("replicas", 1)?);
