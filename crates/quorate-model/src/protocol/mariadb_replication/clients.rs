@@ -41,7 +41,7 @@ impl<const W: usize> MariadbReplication<W> {
                     step.put_private(self.own.established, established);
                 }
                 Some(server) => self.notice(node, server, step),
-                None => self.fails_over(node, step),
+                None => self.fail_over(node, step),
             }
         }
     }
@@ -55,7 +55,7 @@ impl<const W: usize> MariadbReplication<W> {
         let refuses = self.refuses(client, server, step);
         // A machine that is back resets the old connections.
         if !step.is_armed(detect) || refuses && !refused {
-            step.arm(detect, self.patience(client, server, step));
+            step.arm(detect, self.detection_delay(client, server, step));
             if refuses {
                 step.insert_private(self.own.refused, client);
             }
@@ -63,7 +63,7 @@ impl<const W: usize> MariadbReplication<W> {
     }
 
     /// How long a client waits for a server that does not answer.
-    fn patience(&self, client: Node, server: Node, step: &Step<'_, W>) -> Delay {
+    fn detection_delay(&self, client: Node, server: Node, step: &Step<'_, W>) -> Delay {
         if self.refuses(client, server, step) {
             self.settings.refused
         } else if step.has(self.own.established, client) {
@@ -74,7 +74,7 @@ impl<const W: usize> MariadbReplication<W> {
     }
 
     /// A client gives its server up and takes the next one that answers.
-    pub(super) fn fails_over(&self, client: Node, step: &mut Step<'_, W>) {
+    pub(super) fn fail_over(&self, client: Node, step: &mut Step<'_, W>) {
         let current = self.server(client, step);
         if current.is_some_and(|server| self.can_use(client, server, step)) {
             return;
@@ -102,19 +102,19 @@ impl<const W: usize> MariadbReplication<W> {
             step.put_private(self.own.home, returned.with(client));
         } else {
             step.put_private(self.own.home, returned.without(client));
-            self.stays_away(client, step);
+            self.schedule_failback(client, step);
         }
     }
 
     /// Connections stay where they are until they may try the first server again.
-    fn stays_away(&self, client: Node, step: &mut Step<'_, W>) {
+    fn schedule_failback(&self, client: Node, step: &mut Step<'_, W>) {
         if let Some(away) = self.settings.away {
             step.arm(self.timers.away.at(client), Delay::Fixed(away));
         }
     }
 
     /// The slowest connection has been away long enough to try the first server again.
-    pub(super) fn returns(&self, client: Node, step: &mut Step<'_, W>) {
+    pub(super) fn fail_back(&self, client: Node, step: &mut Step<'_, W>) {
         let first = self.order[0];
         if self.can_use(client, first, step) {
             step.set_count(self.own.server.at(client), u64::from(first.0) + 1);

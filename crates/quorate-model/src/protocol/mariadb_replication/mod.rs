@@ -460,11 +460,11 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
         } else if let Some(stream) = self.by_stream.catch_up.position(timer) {
             self.caught_up(stream, step);
         } else if let Some(stream) = self.by_stream.give_up.position(timer) {
-            self.gives_up(stream, step);
+            self.give_up(stream, step);
         } else if let Some(node) = timers.detect.node(timer) {
-            self.fails_over(node, step);
+            self.fail_over(node, step);
         } else if let Some(node) = timers.away.node(timer) {
-            self.returns(node, step);
+            self.fail_back(node, step);
         } else if let Some(node) = timers.semi_sync.node(timer) {
             step.remove_private(self.own.waiting, node);
         } else if timer == self.conflict {

@@ -12,7 +12,7 @@ impl<const W: usize> MariadbReplication<W> {
         let (before, now) = (step.get(self.own.works), self.works(step));
         for node in before - now {
             if !step.has(self.process.stopped, node) {
-                self.dies(node, step);
+                self.on_crash(node, step);
             }
         }
         step.put_private(self.own.works, now);
@@ -36,7 +36,7 @@ impl<const W: usize> MariadbReplication<W> {
     }
 
     /// The replica has used up its attempts (`master-retry-count`).
-    pub(super) fn gives_up(&self, stream: usize, step: &mut Step<'_, W>) {
+    pub(super) fn give_up(&self, stream: usize, step: &mut Step<'_, W>) {
         let (_, replica) = self.streams[stream];
         if !step.has(self.signals.stopped, replica) {
             step.insert(self.signals.stopped, replica);
@@ -45,7 +45,7 @@ impl<const W: usize> MariadbReplication<W> {
     }
 
     /// A server dies: what it has acknowledged last may be nowhere else.
-    fn dies(&self, source: Node, step: &mut Step<'_, W>) {
+    fn on_crash(&self, source: Node, step: &mut Step<'_, W>) {
         if !step.has(self.signals.written, source) {
             return;
         }
@@ -169,7 +169,7 @@ impl<const W: usize> MariadbReplication<W> {
         step.set_count(self.by_stream.flows.nth(stream), 1);
         step.remove_private(self.own.waiting, source);
         step.cancel(self.timers.semi_sync.at(source));
-        self.pass_on(step);
+        self.propagate(step);
     }
 
     /// The streams that carry changes now: source and replica.
@@ -183,7 +183,7 @@ impl<const W: usize> MariadbReplication<W> {
     }
 
     /// Propagates writes along the flowing streams: a replica gets all that its source has.
-    fn pass_on(&self, step: &mut Step<'_, W>) {
+    fn propagate(&self, step: &mut Step<'_, W>) {
         for origin in self.members {
             let mut lacking = step.get(self.own.ahead.at(origin));
             for _ in 0..self.order.len() {
@@ -211,7 +211,7 @@ impl<const W: usize> MariadbReplication<W> {
             let lacking = step.get(self.own.ahead.at(origin)) | (self.members - current);
             step.put_private(self.own.ahead.at(origin), lacking);
         }
-        self.pass_on(step);
+        self.propagate(step);
     }
 
     /// Rebuilds `nodes` as copies of the first server that is not among them.
