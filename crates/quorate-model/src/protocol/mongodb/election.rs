@@ -5,7 +5,7 @@ use crate::automaton::{Delay, Nanos, Node, NodeSet, Step, Timer};
 
 /// The primary or primary-elect, and the members that know of it.
 #[derive(Clone, Copy)]
-struct Office<const W: usize> {
+struct Leadership<const W: usize> {
     holder: Option<Node>,
     hearing: NodeSet<W>,
 }
@@ -48,7 +48,7 @@ impl<const W: usize> Mongodb<W> {
         self.daemons.members - self.db.servers.members
     }
 
-    fn office(&self, step: &Step<'_, W>) -> Office<W> {
+    fn leadership(&self, step: &Step<'_, W>) -> Leadership<W> {
         let (newest, live) = (self.db.newest(step), self.daemons.live(step));
         let leads =
             step.has(self.db.signals.primary, newest) && !step.has(self.own.dropped, newest);
@@ -56,23 +56,23 @@ impl<const W: usize> Mongodb<W> {
         let hearing = holder.map_or(NodeSet::EMPTY, |holder| {
             (live & self.daemons.reach(holder, step)) | step.get(self.own.indirect)
         });
-        Office { holder, hearing }
+        Leadership { holder, hearing }
     }
 
     /// Whether a majority would vote for a node, apart from the arbiters in `vetoing`.
     fn is_backed(
         &self,
         node: Node,
-        office: Office<W>,
+        leadership: Leadership<W>,
         vetoing: NodeSet<W>,
         step: &Step<'_, W>,
     ) -> bool {
         // Members that replicate from a primary have a newer oplog, and refuse.
-        let mut refusing = office.hearing;
+        let mut refusing = leadership.hearing;
         if step.get(self.own.elected).is_empty() {
             refusing -= self.waits.sync_source.nodes(step);
         }
-        if office
+        if leadership
             .holder
             .is_some_and(|holder| self.settings.outranks(node, holder))
         {
@@ -81,7 +81,7 @@ impl<const W: usize> Mongodb<W> {
         let peers = self.peers(node, step);
         // Without chaining it cannot fetch from another secondary first, so the newest one wins.
         let is_outrun = !self.settings.chaining_allowed && {
-            let rivals = (peers & self.eligible(step)) - office.hearing;
+            let rivals = (peers & self.eligible(step)) - leadership.hearing;
             let newer = self.db.ahead(node, rivals, step);
             newer.iter().any(|rival| self.can_lead(rival, step))
         };
@@ -112,12 +112,13 @@ impl<const W: usize> Mongodb<W> {
             .promote
             .keep(elected - catching_up, settings.promote, step);
 
-        let office = self.office(step);
-        let standing = eligible - office.hearing;
+        let leadership = self.leadership(step);
+        let standing = eligible - leadership.hearing;
         let overdue = step.get(self.own.overdue) & standing;
         step.put_private(self.own.overdue, overdue);
         // An election that cannot succeed is not repeated; its phase is drawn when it can.
-        let hopeless = overdue.filter(|node| !self.is_backed(node, office, NodeSet::EMPTY, step));
+        let hopeless =
+            overdue.filter(|node| !self.is_backed(node, leadership, NodeSet::EMPTY, step));
         let is_alone = (self.daemons.members - step.get(self.own.dropped)).len() == 1;
         let delay = |node, step: &Step<'_, W>| {
             if is_alone {
@@ -135,7 +136,7 @@ impl<const W: usize> Mongodb<W> {
         waits.election.keep_each(standing - hopeless, &delay, step);
 
         let close = eligible & self.db.replicas(newest, step) & self.daemons.reach(newest, step);
-        let rivals = (close.when(office.holder == Some(newest) && elected.is_empty()))
+        let rivals = (close.when(leadership.holder == Some(newest) && elected.is_empty()))
             .filter(|node| settings.outranks(node, newest) && self.can_lead(node, step));
         let by_rank = |node, _: &Step<'_, W>| {
             let above = settings
@@ -189,7 +190,7 @@ impl<const W: usize> Mongodb<W> {
         step.insert_private(self.own.missed, node);
     }
 
-    fn wins(&self, node: Node, step: &mut Step<'_, W>) {
+    fn win_election(&self, node: Node, step: &mut Step<'_, W>) {
         let (settings, pause) = (&self.settings, self.waits.heartbeat_interval);
         step.put(self.own.elected, NodeSet::single(node));
         self.db.step_down(self.peers(node, step), step);
@@ -204,16 +205,16 @@ impl<const W: usize> Mongodb<W> {
         }
     }
 
-    fn stands(&self, node: Node, step: &mut Step<'_, W>) {
-        let office = self.office(step);
-        let is_hopeless = !self.is_backed(node, office, NodeSet::EMPTY, step);
+    fn start_election(&self, node: Node, step: &mut Step<'_, W>) {
+        let leadership = self.leadership(step);
+        let is_hopeless = !self.is_backed(node, leadership, NodeSet::EMPTY, step);
         let overdue = step.get(self.own.overdue).without(node);
         step.put_private(
             self.own.overdue,
             overdue | NodeSet::single(node).when(is_hopeless),
         );
-        if self.is_backed(node, office, self.unaware(node, step), step) {
-            self.wins(node, step);
+        if self.is_backed(node, leadership, self.unaware(node, step), step) {
+            self.win_election(node, step);
         }
     }
 
@@ -234,7 +235,7 @@ impl<const W: usize> Mongodb<W> {
     }
 
     /// The secondary that a primary would ask to stand at once, if it may step down at all.
-    pub(super) fn heir(&self, primary: Node, step: &Step<'_, W>) -> Option<Node> {
+    pub(super) fn successor(&self, primary: Node, step: &Step<'_, W>) -> Option<Node> {
         let caught_up = self.db.replicas(primary, step) & self.daemons.live(step);
         let majority = self.config(primary, step).write_majority(primary);
         let is_safe = (caught_up & majority.of).len() >= majority.count;
@@ -251,7 +252,7 @@ impl<const W: usize> Mongodb<W> {
         let votes = self.peers(successor, step) - vetoing - self.daemons.stopped(step);
         if self.config(successor, step).is_majority(votes) && self.can_lead(successor, step) {
             step.insert_private(self.own.handed, successor);
-            self.wins(successor, step);
+            self.win_election(successor, step);
         }
     }
 
@@ -259,9 +260,9 @@ impl<const W: usize> Mongodb<W> {
     pub(super) fn fire_election(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
         let (settings, waits) = (&self.settings, &self.waits);
         if let Some(node) = waits.election.over(timer, step) {
-            self.stands(node, step);
+            self.start_election(node, step);
         } else if let Some(node) = waits.takeover.over(timer, step) {
-            self.wins(node, step);
+            self.win_election(node, step);
         } else if let Some(node) = waits.promote.over(timer, step) {
             self.promoted(node, step);
         } else if let Some(node) = waits.catch_up_timeout.over(timer, step) {

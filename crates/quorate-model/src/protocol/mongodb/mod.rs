@@ -223,7 +223,7 @@ impl<const W: usize> Mongodb<W> {
         let (db, settings, waits) = (&self.db, &self.settings, &self.waits);
         let (newest, live) = (db.newest(step), self.daemons.live(step));
         if (db.primaries(step) & db.servers.stopped(step)).contains(newest)
-            && let Some(successor) = self.heir(newest, step)
+            && let Some(successor) = self.successor(newest, step)
         {
             self.hand_over(newest, successor, step);
         }
@@ -250,7 +250,7 @@ impl<const W: usize> Mongodb<W> {
     fn step_down(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let primary = self.db.newest(step);
         let is_meant = nodes.is_empty() || nodes.contains(primary);
-        if let Some(successor) = self.heir(primary, step).filter(|_| is_meant) {
+        if let Some(successor) = self.successor(primary, step).filter(|_| is_meant) {
             step.plan();
             let (rest, period) = (self.waits.rest, self.settings.step_down_period);
             rest.keep(rest.nodes(step).with(primary), Delay::Fixed(period), step);
