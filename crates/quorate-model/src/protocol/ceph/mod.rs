@@ -70,7 +70,7 @@ pub(crate) struct Ceph<const W: usize> {
     min_in_ratio: f64,
     times: Times,
     signals: Signals,
-    own: Own,
+    vars: Variables,
 }
 
 struct Times {
@@ -101,7 +101,7 @@ signals! {
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The hosts over which the data was last spread completely.
         holders: SetId,
         /// Hosts that have missed writes.
@@ -184,7 +184,7 @@ impl<const W: usize> Ceph<W> {
                 read_lease: site.delay("read_lease", blueprint)?,
             },
             signals,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
         })
     }
 
@@ -194,7 +194,7 @@ impl<const W: usize> Ceph<W> {
 
     /// The hosts over which the data is to be spread, if that would improve on its present layout.
     fn new_layout(&self, step: &Step<'_, W>) -> Option<NodeSet<W>> {
-        let (holders, out) = (step.get(self.own.holders), step.get(self.signals.out));
+        let (holders, out) = (step.get(self.vars.holders), step.get(self.signals.out));
         let inside = self.osds.members - out;
         let gains_copies = self.pool.copies_left(holders, out) < self.pool.copies(inside);
         (gains_copies || !inside.is_subset(holders)).then_some(inside)
@@ -202,20 +202,20 @@ impl<const W: usize> Ceph<W> {
 
     /// Whether every placement group has a copy up with its latest writes.
     fn has_latest_writes(&self, step: &Step<'_, W>) -> bool {
-        let missing = self.down(step) | step.get(self.own.stale);
-        self.pool.copies_left(step.get(self.own.holders), missing) > 0
+        let missing = self.down(step) | step.get(self.vars.stale);
+        self.pool.copies_left(step.get(self.vars.holders), missing) > 0
     }
 
     /// The fewest copies that are up of any placement group, whether backfill has moved it or not.
     fn min_copies_up(&self, step: &Step<'_, W>) -> usize {
         let moved = Some(step.get(self.signals.backfilling)).filter(|to| !to.is_empty());
-        let layouts = moved.into_iter().chain([step.get(self.own.holders)]);
+        let layouts = moved.into_iter().chain([step.get(self.vars.holders)]);
         let left = layouts.map(|hosts| self.pool.copies_left(hosts, self.down(step)));
         left.min().unwrap_or_default()
     }
 
     fn begin_backfill(&self, to: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (vars, holders) = (&self.own, step.get(self.own.holders));
+        let (vars, holders) = (&self.vars, step.get(self.vars.holders));
         // An OSD that went silent may still serve reads, for all that the others know.
         let wait = match (holders - to).intersects(step.get(vars.reported)) {
             true => self.times.read_lease,
@@ -228,7 +228,7 @@ impl<const W: usize> Ceph<W> {
     }
 
     fn follow_data(&self, step: &mut Step<'_, W>) {
-        let (vars, down) = (&self.own, self.down(step));
+        let (vars, down) = (&self.vars, self.down(step));
         let has_source = self.has_latest_writes(step);
         let target = (self.new_layout(step)).filter(|to| has_source && !self.pool.overfills(*to));
         if target.unwrap_or_default() != step.get(self.signals.backfilling) {
@@ -268,13 +268,13 @@ impl<const W: usize> Ceph<W> {
         self.follow_data(step);
         let members = self.osds.members;
         let is_active = self.unresponsive(step).is_empty()
-            && !step.is_armed(self.own.peering)
+            && !step.is_armed(self.vars.peering)
             && self.has_latest_writes(step)
             && self.min_copies_up(step) >= self.pool.min_size;
         let clients = self.reaching_all(step) & step.get(self.osds.world.running);
         step.put(self.signals.available, clients.when(is_active));
         let is_clean =
-            is_active && self.down(step).is_empty() && step.get(self.own.holders) == members;
+            is_active && self.down(step).is_empty() && step.get(self.vars.holders) == members;
         step.put(self.signals.clean, members.when(is_clean));
     }
 }
@@ -292,7 +292,7 @@ impl<const W: usize> Automaton<W> for Ceph<W> {
 
     fn begin(&self, step: &mut Step<'_, W>) {
         step.put(self.signals.up, self.osds.members);
-        step.put_private(self.own.holders, self.osds.members);
+        step.put_private(self.vars.holders, self.osds.members);
         self.update(step);
     }
 
@@ -302,8 +302,8 @@ impl<const W: usize> Automaton<W> for Ceph<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         self.map_timer(timer, step);
-        if timer == self.own.backfill {
-            step.put_private(self.own.holders, step.get(self.signals.backfilling));
+        if timer == self.vars.backfill {
+            step.put_private(self.vars.holders, step.get(self.signals.backfilling));
         }
         self.update(step);
     }
@@ -314,7 +314,7 @@ impl<const W: usize> Automaton<W> for Ceph<W> {
 
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Command::Nodes(_, nodes) = command {
-            step.insert_all(self.own.in_maintenance, *nodes & self.osds.members);
+            step.insert_all(self.vars.in_maintenance, *nodes & self.osds.members);
         }
     }
 

@@ -20,9 +20,9 @@ impl<const W: usize> Ceph<W> {
     /// The loss of a member stops the monitors until an election. One that joins is taken in at once.
     pub(super) fn follow_monitors(&self, step: &mut Step<'_, W>) {
         let (before, now) = (step.get(self.signals.quorum), self.majority(step));
-        let is_electing = !before.is_subset(now) || step.is_armed(self.own.election);
+        let is_electing = !before.is_subset(now) || step.is_armed(self.vars.election);
         let elects = is_electing && !now.is_empty();
-        keep(self.own.election, elects, self.times.election, step);
+        keep(self.vars.election, elects, self.times.election, step);
         step.put(self.signals.quorum, now.when(!is_electing));
     }
 
@@ -48,14 +48,14 @@ impl<const W: usize> Ceph<W> {
         for host in (hosts & step.get(self.signals.up)).when(self.has_quorum(step)) {
             if self.share_before_last(step.get(self.signals.up)) >= self.min_up_ratio {
                 step.remove(self.signals.up, host);
-                step.arm(self.own.peering, self.times.peering);
+                step.arm(self.vars.peering, self.times.peering);
             }
         }
     }
 
     /// Marks OSDs down whose failure has been reported, and up and in when they work again.
     pub(super) fn follow_osds(&self, step: &mut Step<'_, W>) {
-        let (vars, healthy) = (&self.own, self.healthy(step));
+        let (vars, healthy) = (&self.vars, self.healthy(step));
         let booted = (healthy - step.get(self.signals.up)).when(self.has_quorum(step));
         step.insert_all(self.signals.up, booted);
         step.remove_all(self.signals.out, booted);
@@ -81,7 +81,7 @@ impl<const W: usize> Ceph<W> {
 
     /// Marks OSDs out that have been down for long enough.
     pub(super) fn follow_down_out(&self, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         // `mon_osd_down_out_subtree_limit` keeps a whole rack or zone in.
         let lost_zones = self
             .pool
@@ -116,7 +116,7 @@ impl<const W: usize> Ceph<W> {
     }
 
     pub(super) fn map_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         if let Some(host) = (vars.grace.over(timer, step)).or_else(|| vars.beacon.over(timer, step))
         {
             step.insert_private(vars.reported, host);

@@ -84,7 +84,7 @@ impl<const W: usize> Client<W> {
             Some(_) => self.settings.discovery_connect,
             None => self.settings.connect_timeout,
         };
-        if step.has(self.own.unreachable, host) {
+        if step.has(self.vars.unreachable, host) {
             timeout.min(ARP_FAILURE)
         } else {
             timeout
@@ -95,8 +95,8 @@ impl<const W: usize> Client<W> {
     pub(super) fn watch_hosts(&self, step: &mut Step<'_, W>) {
         if let Some((expiry, delay)) = self.arp {
             let dead = self.listed_hosts() - self.first.reached(None, step);
-            step.retain(self.own.unreachable, dead);
-            expiry.keep(dead - step.get(self.own.unreachable), delay, step);
+            step.retain(self.vars.unreachable, dead);
+            expiry.keep(dead - step.get(self.vars.unreachable), delay, step);
         }
     }
 
@@ -112,13 +112,13 @@ impl<const W: usize> Client<W> {
     pub(super) fn resolve_name(&self, step: &mut Step<'_, W>) {
         let Some(dns) = &self.dns else { return };
         let healthy = self.first.entries(None, step);
-        if let Some(node) = (healthy & step.get(self.own.next_record))
+        if let Some(node) = (healthy & step.get(self.vars.next_record))
             .first()
             .or(healthy.first())
         {
             step.put(dns.resolved, NodeSet::single(node));
         }
-        step.put_private(self.own.next_record, NodeSet::EMPTY);
+        step.put_private(self.vars.next_record, NodeSet::EMPTY);
     }
 
     /// An operator points the name at one of these nodes, or at any other.
@@ -126,10 +126,10 @@ impl<const W: usize> Client<W> {
         let Some(dns) = &self.dns else { return };
         let others = step.get(dns.resolvable) - step.get(dns.resolved);
         step.put_private(
-            self.own.next_record,
+            self.vars.next_record,
             if nodes.is_empty() { others } else { nodes },
         );
-        step.arm(self.own.dns, Delay::Fixed(self.settings.ttl));
+        step.arm(self.vars.dns, Delay::Fixed(self.settings.ttl));
     }
 
     pub(super) fn watch_name(&self, step: &mut Step<'_, W>) {
@@ -137,7 +137,11 @@ impl<const W: usize> Client<W> {
         let healthy = self.first.entries(None, step);
         step.put(dns.resolvable, healthy);
         let is_wrong = !healthy.is_empty() && !healthy.intersects(step.get(dns.resolved));
-        let is_changing = is_wrong || !step.get(self.own.next_record).is_empty();
-        super::keep(self.own.dns, is_changing.then_some(self.settings.dns), step);
+        let is_changing = is_wrong || !step.get(self.vars.next_record).is_empty();
+        super::keep(
+            self.vars.dns,
+            is_changing.then_some(self.settings.dns),
+            step,
+        );
     }
 }

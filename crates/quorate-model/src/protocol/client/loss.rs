@@ -15,11 +15,11 @@ pub struct Loss<const W: usize> {
     detector: Detector,
     /// An exponential delay with a mean of 1 s, which is scaled to the rate of stalls.
     unit: Delay,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The entry, while retransmissions are lost.
         losing: SetId,
         /// The start of the next stall, or the last loss of this one.
@@ -38,7 +38,7 @@ impl<const W: usize> Loss<W> {
                 timeout,
             },
             unit: blueprint.delay(&Distribution::Exponential { mean: 1.0 }),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
         })
     }
 
@@ -62,14 +62,14 @@ impl<const W: usize> Loss<W> {
     }
 
     pub fn forget(&self, step: &mut Step<'_, W>) {
-        step.cancel(self.own.loss);
-        step.put_private(self.own.losing, NodeSet::EMPTY);
+        step.cancel(self.vars.loss);
+        step.put_private(self.vars.losing, NodeSet::EMPTY);
     }
 }
 
 impl<const W: usize> Client<W> {
     pub(super) fn is_losing(&self, step: &Step<'_, W>) -> bool {
-        (self.loss.as_ref()).is_some_and(|loss| !step.get(loss.own.losing).is_empty())
+        (self.loss.as_ref()).is_some_and(|loss| !step.get(loss.vars.losing).is_empty())
     }
 
     pub(super) fn watch_loss(&self, step: &mut Step<'_, W>) {
@@ -84,15 +84,15 @@ impl<const W: usize> Client<W> {
             None => loss.forget(step),
             Some(_) if is_losing => {}
             Some(stalls) => {
-                super::keep(loss.own.loss, Some(loss.unit), step);
-                step.pace(loss.own.loss, stalls.rate);
+                super::keep(loss.vars.loss, Some(loss.unit), step);
+                step.pace(loss.vars.loss, stalls.rate);
             }
         }
     }
 
     /// Begins or ends the losses of a stall, if this is their timer.
     pub(super) fn lose(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
-        let Some(loss) = self.loss.as_ref().filter(|loss| timer == loss.own.loss) else {
+        let Some(loss) = self.loss.as_ref().filter(|loss| timer == loss.vars.loss) else {
             return false;
         };
         if self.is_losing(step) {
@@ -104,7 +104,7 @@ impl<const W: usize> Client<W> {
                 .silences(&loss.worse_hop((entry, server), step))
         {
             let length = Nanos::from_seconds(stalls.draw(step)) - loss.detector.interval;
-            step.insert_private(loss.own.losing, entry);
+            step.insert_private(loss.vars.losing, entry);
             step.arm(timer, Delay::Fixed(length));
             step.mark(Mark::Fault);
         }

@@ -70,7 +70,7 @@ pub struct Client<const W: usize> {
     up: SetId,
     signals: Signals,
     success: Level,
-    own: Own,
+    vars: Variables,
     pooled: Pooled,
     retransmissions: Retransmissions,
     loss: Option<Loss<W>>,
@@ -106,7 +106,7 @@ signals! {
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The nodes at which an operator has pointed the DNS name, until its TTL is over.
         next_record: SetId,
         /// Dead hosts whose ARP entry has expired.
@@ -193,7 +193,7 @@ impl<const W: usize> Client<W> {
             up: site.signals.up,
             signals,
             success: blueprint.level(&format!("{name}.success"), FULL_SUCCESS),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             pooled: Pooled::new(name, blueprint),
             retransmissions: Retransmissions::new(name, blueprint),
             loss: loss.flatten(),
@@ -296,10 +296,10 @@ impl<const W: usize> Automaton<W> for Client<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if timer == self.own.dns {
+        if timer == self.vars.dns {
             self.resolve_name(step);
         } else if let Some(host) = self.arp.and_then(|(expiry, _)| expiry.over(timer, step)) {
-            step.insert_private(self.own.unreachable, host);
+            step.insert_private(self.vars.unreachable, host);
         } else if !self.retries.iter().any(|retries| retries.fire(timer, step))
             && !self.lose(timer, step)
         {

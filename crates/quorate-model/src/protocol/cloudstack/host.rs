@@ -15,7 +15,7 @@ impl<const W: usize> Cloudstack<W> {
                 } else {
                     self.settings.ping
                 };
-                if !self.is_reset_or_fenced(host, step) && !step.has(self.own.shut, host) {
+                if !self.is_reset_or_fenced(host, step) && !step.has(self.vars.shut, host) {
                     step.arm(self.timers.host.at(host), first);
                 }
             }
@@ -39,7 +39,7 @@ impl<const W: usize> Cloudstack<W> {
 
     /// Continues with hosts whose checks could not change anything for a while.
     fn resume(&self, step: &mut Step<'_, W>) {
-        let (vars, settings) = (&self.own, &self.settings);
+        let (vars, settings) = (&self.vars, &self.settings);
         if !self.is_managed(step) {
             return;
         }
@@ -77,20 +77,20 @@ impl<const W: usize> Cloudstack<W> {
 
     fn on_reconnect(&self, host: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.alert, host);
-        step.remove_private(self.own.shut, host);
+        step.remove_private(self.vars.shut, host);
         if self.is_reset_or_fenced(host, step) {
             // Its agent reports that the machines are gone.
             return self.schedule(host, step);
         }
-        step.remove_private(self.own.tried, host);
+        step.remove_private(self.vars.tried, host);
         step.cancel(self.timers.host.at(host));
         step.remove(self.signals.suspect, host);
         for set in [
-            self.own.resetting,
-            self.own.investigating,
-            self.own.unmanaged,
-            self.own.ineligible,
-            self.own.degraded,
+            self.vars.resetting,
+            self.vars.investigating,
+            self.vars.unmanaged,
+            self.vars.ineligible,
+            self.vars.degraded,
         ] {
             step.remove_private(set, host);
         }
@@ -103,7 +103,7 @@ impl<const W: usize> Cloudstack<W> {
         if !self.is_managed(step) {
             // `follow_hosts` resumes fencing.
             if !step.has(self.signals.fencing, host) {
-                step.insert_private(self.own.unmanaged, host);
+                step.insert_private(self.vars.unmanaged, host);
             }
             return;
         }
@@ -120,8 +120,8 @@ impl<const W: usize> Cloudstack<W> {
 
     /// After the ping timeout, asks the neighbours whether they see the host's storage heartbeat.
     fn investigate(&self, host: Node, step: &mut Step<'_, W>) {
-        if !step.has(self.own.investigating, host) {
-            step.insert_private(self.own.investigating, host);
+        if !step.has(self.vars.investigating, host) {
+            step.insert_private(self.vars.investigating, host);
             return step.arm(self.timers.host.at(host), self.settings.investigation);
         }
         if self.sound(step).contains(host) || !self.has_neighbour(step) {
@@ -134,25 +134,25 @@ impl<const W: usize> Cloudstack<W> {
     /// Health check, ten activity checks, reset: one after the other.
     fn check(&self, host: Node, step: &mut Step<'_, W>) {
         let timer = self.timers.host.at(host);
-        if !self.has_neighbour(step) && !step.has(self.own.resetting, host) {
+        if !self.has_neighbour(step) && !step.has(self.vars.resetting, host) {
             // Ineligible: the checks start over once another host is up (CS ActivityCheckTask).
             step.remove(self.signals.suspect, host);
-            step.insert_private(self.own.ineligible, host);
+            step.insert_private(self.vars.ineligible, host);
         } else if !step.has(self.signals.suspect, host) {
             step.insert(self.signals.suspect, host);
             step.arm(timer, self.settings.checks);
-        } else if step.has(self.own.resetting, host) {
-            step.remove_private(self.own.resetting, host);
+        } else if step.has(self.vars.resetting, host) {
+            step.remove_private(self.vars.resetting, host);
             self.reset(host, step);
         } else if self.sound(step).contains(host) {
-            step.insert_private(self.own.degraded, host);
-        } else if step.has(self.own.tried, host) {
+            step.insert_private(self.vars.degraded, host);
+        } else if step.has(self.vars.tried, host) {
             // One recovery is all that is tried (recover.failure.threshold 1).
-            step.remove_private(self.own.tried, host);
+            step.remove_private(self.vars.tried, host);
             step.remove(self.signals.suspect, host);
             step.insert(self.signals.fencing, host);
         } else {
-            step.insert_private(self.own.resetting, host);
+            step.insert_private(self.vars.resetting, host);
             step.arm(timer, self.settings.reset);
         }
     }
@@ -172,7 +172,7 @@ impl<const W: usize> Cloudstack<W> {
     fn recovery_is_over(&self, host: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.recovered, host);
         if !self.reachable(step).contains(host) {
-            step.insert_private(self.own.tried, host);
+            step.insert_private(self.vars.tried, host);
             step.arm(self.timers.host.at(host), self.settings.health);
         }
     }

@@ -10,8 +10,8 @@ use std::collections::BinaryHeap;
 impl<const W: usize> Cloudstack<W> {
     /// Machines end with their host, or with its storage.
     pub(super) fn follow_machines(&self, step: &mut Step<'_, W>) {
-        let (before, now) = (step.get(self.own.sound), self.sound(step));
-        step.put_private(self.own.sound, now);
+        let (before, now) = (step.get(self.vars.sound), self.sound(step));
+        step.put_private(self.vars.sound, now);
         let up = step.get(self.world.running);
         for host in before - now {
             // Over NFS they only stand still while their host lives.
@@ -24,7 +24,7 @@ impl<const W: usize> Cloudstack<W> {
         }
         self.follow_heartbeats(up - now, step);
         for host in now - before {
-            let down = step.count(self.own.plain_down.at(host)) > 0;
+            let down = step.count(self.vars.plain_down.at(host)) > 0;
             if down && !step.is_armed(self.timers.owner.at(host)) {
                 step.arm(self.timers.owner.at(host), self.settings.owner);
             }
@@ -45,7 +45,7 @@ impl<const W: usize> Cloudstack<W> {
         };
         for host in self.hosts {
             let timer = self.timers.heartbeat.at(host);
-            let machines = step.count(self.own.ha.at(host)) + step.count(self.own.plain.at(host));
+            let machines = step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host));
             let hangs = without.contains(host) && machines > 0;
             if !hangs {
                 step.cancel(timer);
@@ -65,7 +65,7 @@ impl<const W: usize> Cloudstack<W> {
 
     /// Marks all VMs of a host as down.
     fn stop_vms(&self, host: Node, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         for (running, down) in [(vars.ha, vars.ha_down), (vars.plain, vars.plain_down)] {
             let ended = step.count(running.at(host));
             if ended > 0 {
@@ -102,11 +102,11 @@ impl<const W: usize> Cloudstack<W> {
         if self.settings.storage == Storage::Local {
             // Only their own host can run them.
             if self.sound(step).contains(host) {
-                let down = step.count(self.own.ha_down.at(host));
-                step.set_count(self.own.ha_down.at(host), 0);
+                let down = step.count(self.vars.ha_down.at(host));
+                step.set_count(self.vars.ha_down.at(host), 0);
                 step.set_count(
-                    self.own.plain_down.at(host),
-                    step.count(self.own.plain_down.at(host)) + down,
+                    self.vars.plain_down.at(host),
+                    step.count(self.vars.plain_down.at(host)) + down,
                 );
                 step.arm(self.timers.owner.at(host), self.settings.owner);
             }
@@ -118,20 +118,20 @@ impl<const W: usize> Cloudstack<W> {
         if let Some(vms) = self.vms.filter(has_ended) {
             step.insert(vms.released, host);
         }
-        let down = step.count(self.own.ha_down.at(host));
+        let down = step.count(self.vars.ha_down.at(host));
         if down > 0 {
-            step.set_count(self.own.ha_down.at(host), 0);
-            step.set_count(self.own.queue, step.count(self.own.queue) + down);
-            step.set_count(self.own.tries, 0);
+            step.set_count(self.vars.ha_down.at(host), 0);
+            step.set_count(self.vars.queue, step.count(self.vars.queue) + down);
+            step.set_count(self.vars.tries, 0);
         }
     }
 
     pub(super) fn follow_queue(&self, step: &mut Step<'_, W>) {
-        let waits = step.count(self.own.queue) > 0;
+        let waits = step.count(self.vars.queue) > 0;
         if !waits || !self.is_managed(step) || step.is_armed(self.timers.restart) {
             return;
         }
-        if step.count(self.own.tries) < self.settings.tries {
+        if step.count(self.vars.tries) < self.settings.tries {
             step.arm(self.timers.restart, self.settings.restart);
         } else if self.free_capacity(step) > 0 {
             // The workers have given up, so the owners start the VMs.
@@ -147,7 +147,7 @@ impl<const W: usize> Cloudstack<W> {
     /// How many more VMs these hosts can run.
     pub(super) fn free_capacity(&self, step: &Step<'_, W>) -> u64 {
         let free = |host| {
-            let runs = step.count(self.own.ha.at(host)) + step.count(self.own.plain.at(host));
+            let runs = step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host));
             self.settings.capacity.saturating_sub(runs)
         };
         self.targets(step).iter().map(free).sum()
@@ -159,9 +159,9 @@ impl<const W: usize> Cloudstack<W> {
             return;
         }
         let targets = self.targets(step);
-        let mut left = step.count(self.own.queue);
+        let mut left = step.count(self.vars.queue);
         let load =
-            |host: Node| step.count(self.own.ha.at(host)) + step.count(self.own.plain.at(host));
+            |host: Node| step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host));
         let mut by_load: BinaryHeap<_> = targets
             .iter()
             .map(|host| Reverse((load(host), host)))
@@ -171,15 +171,15 @@ impl<const W: usize> Cloudstack<W> {
             && load < self.settings.capacity
         {
             by_load.push(Reverse((load + 1, host)));
-            step.set_count(self.own.ha.at(host), step.count(self.own.ha.at(host)) + 1);
+            step.set_count(self.vars.ha.at(host), step.count(self.vars.ha.at(host)) + 1);
             left -= 1;
         }
-        step.set_count(self.own.queue, left);
+        step.set_count(self.vars.queue, left);
         let tries = match left {
             0 => 0,
-            _ => (step.count(self.own.tries) + 1).min(self.settings.tries),
+            _ => (step.count(self.vars.tries) + 1).min(self.settings.tries),
         };
-        step.set_count(self.own.tries, tries);
+        step.set_count(self.vars.tries, tries);
         if left > 0 && tries < self.settings.tries {
             step.arm(self.timers.restart, self.settings.retry);
         }
@@ -188,11 +188,11 @@ impl<const W: usize> Cloudstack<W> {
     /// The owner of machines without HA has noticed that their host is back.
     pub(super) fn owner_starts(&self, host: Node, step: &mut Step<'_, W>) {
         if self.sound(step).contains(host) {
-            let down = step.count(self.own.plain_down.at(host));
-            step.set_count(self.own.plain_down.at(host), 0);
+            let down = step.count(self.vars.plain_down.at(host));
+            step.set_count(self.vars.plain_down.at(host), 0);
             step.set_count(
-                self.own.plain.at(host),
-                step.count(self.own.plain.at(host)) + down,
+                self.vars.plain.at(host),
+                step.count(self.vars.plain.at(host)) + down,
             );
         }
     }

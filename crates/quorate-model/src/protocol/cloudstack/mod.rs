@@ -77,7 +77,7 @@ pub struct Cloudstack<const W: usize> {
     world: WorldSignals,
     signals: Signals,
     levels: Levels,
-    own: Own,
+    vars: Variables,
     timers: CloudTimers,
 }
 
@@ -188,7 +188,7 @@ pub const ABOUT: About = About {
 
 variables! {
     /// The placement of VMs and the HA state of each host.
-    struct Own {
+    struct Variables {
         /// Hosts that were up with storage last time.
         sound: SetId,
         /// The BMC has been asked for a reset.
@@ -324,7 +324,7 @@ impl<const W: usize> Cloudstack<W> {
             world: site.signals,
             signals: Signals::register(name, hosts, blueprint),
             levels,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             timers: CloudTimers::register(name, blueprint),
         })
     }
@@ -354,10 +354,10 @@ impl<const W: usize> Cloudstack<W> {
 
     fn lay_out(&self, step: &mut Step<'_, W>) {
         step.put(self.signals.agents, self.reachable(step));
-        step.put_private(self.own.sound, self.sound(step));
+        step.put_private(self.vars.sound, self.sound(step));
         for host in self.hosts - self.settings.empty {
-            step.set_count(self.own.ha.at(host), self.settings.ha_vms);
-            step.set_count(self.own.plain.at(host), self.settings.plain_vms);
+            step.set_count(self.vars.ha.at(host), self.settings.ha_vms);
+            step.set_count(self.vars.plain.at(host), self.settings.plain_vms);
         }
         self.publish(step);
     }
@@ -365,13 +365,13 @@ impl<const W: usize> Cloudstack<W> {
     fn publish(&self, step: &mut Step<'_, W>) {
         let sound = self.sound(step);
         let on = |host: Node, step: &Step<'_, W>| {
-            step.count(self.own.ha.at(host)) + step.count(self.own.plain.at(host))
+            step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host))
         };
         let running = sound.iter().map(|host| on(host, step)).sum();
         step.put_level(self.levels.running, running);
-        let waiting = step.count(self.own.queue);
+        let waiting = step.count(self.vars.queue);
         step.put_level(self.levels.waiting, waiting);
-        let down = |host: &Node| step.count(self.own.ha_down.at(*host)) > 0;
+        let down = |host: &Node| step.count(self.vars.ha_down.at(*host)) > 0;
         let stranded: NodeSet<W> = self.hosts.iter().filter(down).collect();
         step.put(self.signals.stranded, stranded);
     }
@@ -490,8 +490,8 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
             // Host HA spares a host only in maintenance mode, which planned maintenance uses.
             let spared = *order == NodeCommand::Hold || !self.settings.host_ha;
             let connected = *nodes & step.get(self.signals.agents);
-            let shut = step.get(self.own.shut) | connected.when(spared);
-            return step.put_private(self.own.shut, shut);
+            let shut = step.get(self.vars.shut) | connected.when(spared);
+            return step.put_private(self.vars.shut, shut);
         }
         let Some((action, nodes)) = command.action_for(&self.name) else {
             return;

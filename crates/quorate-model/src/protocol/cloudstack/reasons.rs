@@ -10,7 +10,7 @@ impl<const W: usize> Cloudstack<W> {
         if !mute.is_empty() {
             reasons.push(Reason::keyed("cloudstack.cannot_fence", mute));
         }
-        let waiting = step.count(self.own.queue) as usize;
+        let waiting = step.count(self.vars.queue) as usize;
         let stranded = step.get(self.signals.stranded);
         if (waiting > 0 || !stranded.is_empty()) && !self.is_managed(step) {
             reasons.push(Reason::keyed("cloudstack.no_management", stranded));
@@ -21,11 +21,11 @@ impl<const W: usize> Cloudstack<W> {
         let stuck = [
             ("cloudstack.host_in_alert", alert & sound),
             ("cloudstack.not_investigated", (alert - sound) & stranded),
-            ("cloudstack.shut_down", step.get(self.own.shut) & stranded),
+            ("cloudstack.shut_down", step.get(self.vars.shut) & stranded),
         ];
         let stuck = stuck.into_iter().filter(|(_, hosts)| !hosts.is_empty());
         reasons.extend(stuck.map(|(key, hosts)| Reason::keyed(key, hosts)));
-        let down = |host: &_| step.count(self.own.plain_down.at(*host)) > 0;
+        let down = |host: &_| step.count(self.vars.plain_down.at(*host)) > 0;
         let plain: NodeSet<W> = (self.hosts - self.sound(step))
             .iter()
             .filter(down)
@@ -33,7 +33,7 @@ impl<const W: usize> Cloudstack<W> {
         if !plain.is_empty() {
             let machines = plain
                 .iter()
-                .map(|host| step.count(self.own.plain_down.at(host)));
+                .map(|host| step.count(self.vars.plain_down.at(host)));
             reasons.push(
                 Reason::keyed("cloudstack.machines_without_ha", plain)
                     .with([machines.sum::<u64>() as usize]),

@@ -15,7 +15,7 @@ impl<const W: usize> Voting<W> for Corosync<W> {
         let server = self.device.as_ref().map(|device| &device.server);
         let served = server.map_or(NodeSet::EMPTY, |server| server.value(step));
         let is_forming = present != ring || step.has(self.signals.forming, node);
-        let cast = step.get(self.votes.known.cast) & answering;
+        let cast = step.get(self.votes.vars.cast) & answering;
         // Both sides of a new partition still hold the device's votes, and one will lose them.
         let is_contested = is_forming && cast.contains(node) && (cast - present).intersects(served);
         let has_device = cast.contains(node) && !is_contested;

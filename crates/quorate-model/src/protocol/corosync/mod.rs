@@ -367,7 +367,7 @@ impl<const W: usize> Corosync<W> {
         let waiting = self
             .device
             .as_ref()
-            .map_or(NodeSet::EMPTY, |device| step.get(device.known.waiting));
+            .map_or(NodeSet::EMPTY, |device| step.get(device.vars.waiting));
         let started = step.get(self.processes.started);
         let before = step.get(signals.quorate) & started;
         let mut forming = self.totem.stalled(step);
@@ -382,7 +382,7 @@ impl<const W: usize> Corosync<W> {
                 before.contains(node)
             } else {
                 step.put(self.processes.told.at(node), ring);
-                step.has(self.votes.known.quorate, node)
+                step.has(self.votes.vars.quorate, node)
             };
             if is_quorate {
                 quorate.insert(node);

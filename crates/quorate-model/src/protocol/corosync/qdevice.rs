@@ -101,12 +101,12 @@ pub struct Device<const W: usize> {
     settings: DeviceSettings,
     members: NodeSet<W>,
     pub server: Server<W>,
-    pub known: Known,
+    pub vars: Variables,
     timers: DeviceTimers,
 }
 
 variables! {
-    pub struct Known {
+    pub struct Variables {
         /// Members that qnetd considers connected; then members that consider themselves connected.
         held: SetId,
         trusting: SetId,
@@ -154,7 +154,7 @@ impl<const W: usize> Device<W> {
             settings,
             members,
             server,
-            known: Known::register(&format!("{name}.qdevice"), blueprint),
+            vars: Variables::register(&format!("{name}.qdevice"), blueprint),
             timers: DeviceTimers::register(name, blueprint),
         }
     }
@@ -169,17 +169,17 @@ impl<const W: usize> Device<W> {
         step: &mut Step<'_, W>,
     ) {
         let connected = self.server.value(step) & answering;
-        for id in [self.known.held, self.known.trusting, self.known.judged] {
+        for id in [self.vars.held, self.vars.trusting, self.vars.judged] {
             step.put_private(id, connected);
         }
-        step.put_private(self.known.waiting, NodeSet::EMPTY);
+        step.put_private(self.vars.waiting, NodeSet::EMPTY);
         for node in self.members {
             let ring = if connected.contains(node) {
                 rings(node, step)
             } else {
                 NodeSet::EMPTY
             };
-            step.put_private(self.known.reported.at(node), ring);
+            step.put_private(self.vars.reported.at(node), ring);
             for timers in [
                 self.timers.report,
                 self.timers.lost,
@@ -195,9 +195,9 @@ impl<const W: usize> Device<W> {
             .iter()
             .filter(|node| self.verdict(*node, step) == Some(true))
             .collect();
-        step.put_private(self.known.given, given);
+        step.put_private(self.vars.given, given);
         for node in self.members {
-            step.assign(votes.known.cast, node, given.contains(node));
+            step.assign(votes.vars.cast, node, given.contains(node));
         }
     }
 
@@ -218,8 +218,8 @@ impl<const W: usize> Device<W> {
             let is_running = liveness.answering.contains(node);
             let reaches = is_running && reach.contains(node);
             let (held, trusts) = (
-                step.has(self.known.held, node),
-                step.has(self.known.trusting, node),
+                step.has(self.vars.held, node),
+                step.has(self.vars.trusting, node),
             );
             if !liveness.present.contains(node) {
                 self.on_exit(
@@ -228,7 +228,7 @@ impl<const W: usize> Device<W> {
                     step,
                 );
             }
-            if held && !reaches && step.has(self.known.held, node) {
+            if held && !reaches && step.has(self.vars.held, node) {
                 self.start(self.timers.dropped.at(node), self.settings.dropped, step);
             }
             if is_running && trusts && !reaches {
@@ -252,8 +252,8 @@ impl<const W: usize> Device<W> {
     }
 
     fn on_exit(&self, node: Node, closes: bool, step: &mut Step<'_, W>) {
-        self.assign(self.known.trusting, node, false, step);
-        self.assign(self.known.waiting, node, false, step);
+        self.assign(self.vars.trusting, node, false, step);
+        self.assign(self.vars.waiting, node, false, step);
         for timers in [
             self.timers.report,
             self.timers.lost,
@@ -270,10 +270,10 @@ impl<const W: usize> Device<W> {
 
     /// qnetd no longer knows a member.
     fn drop_session(&self, node: Node, step: &mut Step<'_, W>) {
-        for id in [self.known.held, self.known.judged, self.known.given] {
+        for id in [self.vars.held, self.vars.judged, self.vars.given] {
             self.assign(id, node, false, step);
         }
-        step.put_private(self.known.reported.at(node), NodeSet::EMPTY);
+        step.put_private(self.vars.reported.at(node), NodeSet::EMPTY);
         step.cancel(self.timers.dropped.at(node));
         step.cancel(self.timers.again.at(node));
     }
@@ -289,8 +289,8 @@ impl<const W: usize> Device<W> {
     /// A ring has formed.
     pub fn ring_formed(&self, ring: NodeSet<W>, step: &mut Step<'_, W>) {
         let reach = self.server.value(step);
-        for node in ring & step.get(self.known.trusting) {
-            self.assign(self.known.waiting, node, true, step);
+        for node in ring & step.get(self.vars.trusting) {
+            self.assign(self.vars.waiting, node, true, step);
             step.arm(self.timers.sync.at(node), self.settings.sync);
             if reach.contains(node) {
                 step.arm(self.timers.report.at(node), self.settings.answer);
@@ -302,12 +302,12 @@ impl<const W: usize> Device<W> {
     pub fn fire(&self, timer: Timer, votes: &Votes<W>, step: &mut Step<'_, W>) -> bool {
         if let Some(node) = self.timers.connect.node(timer) {
             self.drop_session(node, step);
-            self.assign(self.known.held, node, true, step);
-            self.assign(self.known.trusting, node, true, step);
+            self.assign(self.vars.held, node, true, step);
+            self.assign(self.vars.trusting, node, true, step);
             step.arm(self.timers.report.at(node), self.settings.answer);
         } else if let Some(node) = self.timers.report.node(timer) {
-            if self.server.value(step).contains(node) && step.has(self.known.held, node) {
-                step.put_private(self.known.reported.at(node), votes.ring(node, step));
+            if self.server.value(step).contains(node) && step.has(self.vars.held, node) {
+                step.put_private(self.vars.reported.at(node), votes.ring(node, step));
                 self.decide(node, votes, step);
             }
         } else if let Some(node) = self.timers.again.node(timer) {
@@ -315,18 +315,18 @@ impl<const W: usize> Device<W> {
         } else if let Some(node) = self.timers.dropped.node(timer) {
             self.drop_session(node, step);
             if let (Algorithm::FiftyFifty, Some(any)) =
-                (self.settings.algorithm, step.get(self.known.held).first())
+                (self.settings.algorithm, step.get(self.vars.held).first())
             {
                 self.decide(any, votes, step);
             }
         } else if let Some(node) = self.timers.lost.node(timer) {
-            self.assign(self.known.trusting, node, false, step);
+            self.assign(self.vars.trusting, node, false, step);
             let keeps = self.settings.algorithm == Algorithm::LastManStanding
                 && self.settings.wait_for_all
-                && step.has(votes.known.quorate, node);
-            self.deliver_vote(node, keeps && step.has(votes.known.cast, node), votes, step);
+                && step.has(votes.vars.quorate, node);
+            self.deliver_vote(node, keeps && step.has(votes.vars.cast, node), votes, step);
         } else if let Some(node) = self.timers.sync.node(timer) {
-            self.assign(self.known.trusting, node, false, step);
+            self.assign(self.vars.trusting, node, false, step);
             self.deliver_vote(node, false, votes, step);
         } else {
             return false;
@@ -337,7 +337,7 @@ impl<const W: usize> Device<W> {
     /// Lets qnetd decide after a change of `node`: for it alone (lms) or for all (ffsplit).
     fn decide(&self, node: Node, votes: &Votes<W>, step: &mut Step<'_, W>) {
         let clients = match self.settings.algorithm {
-            Algorithm::FiftyFifty => step.get(self.known.held),
+            Algorithm::FiftyFifty => step.get(self.vars.held),
             Algorithm::LastManStanding => NodeSet::single(node),
         };
         // Denials go before grants, so that two sides never hold the vote of ffsplit at once.
@@ -359,32 +359,32 @@ impl<const W: usize> Device<W> {
 
     fn record_verdict(&self, node: Node, granted: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
         step.cancel(self.timers.again.at(node));
-        let newcomer = !step.has(self.known.judged, node);
+        let newcomer = !step.has(self.vars.judged, node);
         // A newcomer's first denial is not recorded.
         if granted || !newcomer || self.settings.algorithm == Algorithm::FiftyFifty {
-            self.assign(self.known.judged, node, true, step);
-            self.assign(self.known.given, node, granted, step);
+            self.assign(self.vars.judged, node, true, step);
+            self.assign(self.vars.given, node, granted, step);
         }
         let is_connected =
-            self.server.value(step).contains(node) && step.has(self.known.trusting, node);
-        if is_connected && step.get(self.known.reported.at(node)) == votes.ring(node, step) {
+            self.server.value(step).contains(node) && step.has(self.vars.trusting, node);
+        if is_connected && step.get(self.vars.reported.at(node)) == votes.ring(node, step) {
             self.deliver_vote(node, granted, votes, step);
         }
     }
 
     /// A member gets an answer, or gives up waiting for one.
     fn deliver_vote(&self, node: Node, granted: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
-        self.assign(self.known.waiting, node, false, step);
+        self.assign(self.vars.waiting, node, false, step);
         step.cancel(self.timers.sync.at(node));
-        if step.has(votes.known.cast, node) != granted {
-            step.assign(votes.known.cast, node, granted);
+        if step.has(votes.vars.cast, node) != granted {
+            step.assign(votes.vars.cast, node, granted);
             votes.announce(node, step);
         }
     }
 
     /// Whether a connected member gets the votes; `None` while undecided.
     fn verdict(&self, node: Node, step: &Step<'_, W>) -> Option<bool> {
-        let held = step.get(self.known.held);
+        let held = step.get(self.vars.held);
         match self.settings.algorithm {
             Algorithm::FiftyFifty => self
                 .reports_agree(held, step)
@@ -394,7 +394,7 @@ impl<const W: usize> Device<W> {
     }
 
     fn report_of(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.known.reported.at(node))
+        step.get(self.vars.reported.at(node))
     }
 
     fn reports_agree(&self, held: NodeSet<W>, step: &Step<'_, W>) -> bool {
@@ -408,7 +408,7 @@ impl<const W: usize> Device<W> {
 
     /// The ring that gets the vote of ffsplit; none: empty.
     fn best_half(&self, held: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let (all, given) = (self.members.len(), step.get(self.known.given));
+        let (all, given) = (self.members.len(), step.get(self.vars.given));
         let preferred = match self.settings.tie_breaker {
             Preferred::Lowest => self.members.first(),
             Preferred::Highest => self.members.iter().last(),
@@ -443,7 +443,7 @@ impl<const W: usize> Device<W> {
         if elsewhere.is_empty() {
             return Some(true);
         }
-        if !step.has(self.known.judged, node) && elsewhere.intersects(step.get(self.known.given)) {
+        if !step.has(self.vars.judged, node) && elsewhere.intersects(step.get(self.vars.given)) {
             return Some(false);
         }
         let size = |of: Node| (self.report_of(of, step) & held).len();

@@ -43,14 +43,14 @@ pub struct Votes<const W: usize> {
     rules: Rules,
     positions: Vec<usize>,
     members: usize,
-    pub known: Known,
+    pub vars: Variables,
     /// The expected votes that each member (row) knows of each other.
     expected: Counters,
 }
 
 variables! {
     /// What the members know.
-    pub struct Known {
+    pub struct Variables {
         /// The ring of each member, and the one before (for ties).
         pub view: Sets,
         before: Sets = "view_before",
@@ -94,19 +94,19 @@ impl<const W: usize> Votes<W> {
             rules,
             positions,
             members: members.len(),
-            known: Known::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             expected: blueprint.counters(members.len() * members.len()),
         }
     }
 
     /// The ring of a member; empty where the process does not run.
     pub fn ring(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.known.view.at(node))
+        step.get(self.vars.view.at(node))
     }
 
     /// The member whose `last_man_standing_window` this timer is, if any.
     pub fn window_of(&self, timer: Timer) -> Option<Node> {
-        self.known.window.node(timer)
+        self.vars.window.node(timer)
     }
 
     fn expected(&self, node: Node, of: Node) -> Counter {
@@ -116,26 +116,26 @@ impl<const W: usize> Votes<W> {
 
     /// Clears the state of a process that has ended.
     pub fn forget(&self, node: Node, step: &mut Step<'_, W>) {
-        for id in [self.known.quorate, self.known.waiting, self.known.cast] {
+        for id in [self.vars.quorate, self.vars.waiting, self.vars.cast] {
             step.remove(id, node);
         }
-        step.put(self.known.view.at(node), NodeSet::EMPTY);
-        step.put_private(self.known.before.at(node), NodeSet::EMPTY);
+        step.put(self.vars.view.at(node), NodeSet::EMPTY);
+        step.put_private(self.vars.before.at(node), NodeSet::EMPTY);
         for index in 0..self.members {
             let row = self.positions[node.index()] * self.members;
             step.set_count(self.expected.nth(row + index), 0);
         }
-        for counters in [self.known.quorum, self.known.lowest, self.known.highest] {
+        for counters in [self.vars.quorum, self.vars.lowest, self.vars.highest] {
             step.set_count(counters.at(node), 0);
         }
-        step.cancel(self.known.window.at(node));
+        step.cancel(self.vars.window.at(node));
     }
 
     /// `votequorum_exec_init_fn`: the process has read its configuration. It still is in
     /// no ring; the first one, of itself alone, comes right after.
     pub fn start(&self, node: Node, step: &mut Step<'_, W>) {
         step.set_count(self.expected(node, node), self.rules.expected);
-        step.assign(self.known.waiting, node, self.rules.wait_for_all);
+        step.assign(self.vars.waiting, node, self.rules.wait_for_all);
         let alone = NodeSet::single(node);
         self.recalculate(node, alone, Decrease::Never, false, step);
         self.form(alone, step);
@@ -173,25 +173,25 @@ impl<const W: usize> Votes<W> {
             step.set_count(self.expected(node, left), 0);
         }
         if self.rules.last_man_standing {
-            let (size, quorum) = (ring.len() as u64, step.count(self.known.quorum.at(node)));
+            let (size, quorum) = (ring.len() as u64, step.count(self.vars.quorum.at(node)));
             let lowest = self.lowest_is_here(node, stayed, step);
             let tie = self.rules.tie_breaker.is_some() && lowest;
             let has_shrunk = !old.is_subset(ring);
             if (size >= quorum && has_shrunk) || (size <= quorum && tie) {
-                step.arm(self.known.window.at(node), self.rules.window);
+                step.arm(self.vars.window.at(node), self.rules.window);
             }
         }
         if self.rules.tie_breaker.is_some() {
-            step.put_private(self.known.before.at(node), old);
+            step.put_private(self.vars.before.at(node), old);
         }
-        step.put(self.known.view.at(node), ring);
+        step.put(self.vars.view.at(node), ring);
         stayed
     }
 
     fn info(&self, node: Node, step: &Step<'_, W>) -> NodeInfo {
         NodeInfo {
-            quorate: step.has(self.known.quorate, node),
-            waiting: step.has(self.known.waiting, node),
+            quorate: step.has(self.vars.quorate, node),
+            waiting: step.has(self.vars.waiting, node),
             expected: step.count(self.expected(node, node)),
         }
     }
@@ -206,7 +206,7 @@ impl<const W: usize> Votes<W> {
         step: &mut Step<'_, W>,
     ) {
         let mut decrease = Decrease::Never;
-        if info.quorate && !step.has(self.known.quorate, node) {
+        if info.quorate && !step.has(self.vars.quorate, node) {
             decrease = Decrease::Allowed;
             step.set_count(self.expected(node, node), info.expected);
         }
@@ -218,7 +218,7 @@ impl<const W: usize> Votes<W> {
         step.set_count(self.expected(node, sender), expected);
         self.recalculate(node, here, decrease, false, step);
         if self.rules.wait_for_all && info.quorate && !info.waiting {
-            step.remove(self.known.waiting, node);
+            step.remove(self.vars.waiting, node);
         }
     }
 
@@ -250,7 +250,7 @@ impl<const W: usize> Votes<W> {
         }
         let counted = by_nodes.then(|| here.len() as u64 + u64::from(self.rules.device_votes > 0));
         let (quorum, total) = self.calculate(node, here, decrease, counted, step);
-        step.set_count(self.known.quorum.at(node), quorum);
+        step.set_count(self.vars.quorum.at(node), quorum);
         if let Some(counted) = counted {
             for member in here {
                 step.set_count(self.expected(node, member), counted);
@@ -263,7 +263,7 @@ impl<const W: usize> Votes<W> {
     pub fn reason(&self, ring: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let node = ring
             .first()
-            .filter(|node| !step.has(self.known.quorate, *node))?;
+            .filter(|node| !step.has(self.vars.quorate, *node))?;
         let (needed, total) = self.calculate(node, ring, Decrease::Never, None, step);
         let expected = step.count(self.expected(node, node));
         let [total, expected, needed] = [total, expected, needed].map(|votes| votes as usize);
@@ -306,7 +306,7 @@ impl<const W: usize> Votes<W> {
         };
         let ballot = ballot
             .with(absent)
-            .needing(step.count(self.known.quorum.at(node)));
+            .needing(step.count(self.vars.quorum.at(node)));
         let breaks_tie = ballot.is_tie() && rules.tie_breaker.is_some();
         ballot
             .noting(rules.two_node, "two_node")
@@ -330,7 +330,7 @@ impl<const W: usize> Votes<W> {
         expected: Option<u64>,
         step: &Step<'_, W>,
     ) -> (u64, u64) {
-        let casts = step.has(self.known.cast, node);
+        let casts = step.has(self.vars.cast, node);
         let device = if casts { self.rules.device_votes } else { 0 };
         let total = self.votes(here) + device;
         let highest = || {
@@ -342,7 +342,7 @@ impl<const W: usize> Votes<W> {
         let expected = expected.unwrap_or_else(highest);
         let mut quorum = (expected.max(total) + 2) / 2;
         if decrease == Decrease::Never {
-            quorum = quorum.max(step.count(self.known.quorum.at(node)));
+            quorum = quorum.max(step.count(self.vars.quorum.at(node)));
         }
         if self.rules.two_node && here.len() + usize::from(casts) <= 2 {
             quorum = 1;
@@ -353,18 +353,18 @@ impl<const W: usize> Votes<W> {
     /// `are_we_quorate`.
     fn update_quorate(&self, node: Node, here: NodeSet<W>, total: u64, step: &mut Step<'_, W>) {
         let expected = step.count(self.expected(node, node));
-        if self.rules.wait_for_all && step.has(self.known.waiting, node) {
+        if self.rules.wait_for_all && step.has(self.vars.waiting, node) {
             if total != expected {
                 return;
             }
-            step.remove(self.known.waiting, node);
+            step.remove(self.vars.waiting, node);
         }
-        let quorum = step.count(self.known.quorum.at(node));
+        let quorum = step.count(self.vars.quorum.at(node));
         let enough = total >= quorum;
         if enough && self.rules.tie_breaker.is_some() {
             let ends = [
-                (self.known.lowest, here.first()),
-                (self.known.highest, last(here)),
+                (self.vars.lowest, here.first()),
+                (self.vars.highest, last(here)),
             ];
             for (counters, end) in ends {
                 let id = end.map_or(0, |member| u64::from(member.0) + 1);
@@ -372,9 +372,9 @@ impl<const W: usize> Votes<W> {
             }
         }
         let quorate = enough || self.wins_tie(node, here, (total, expected, quorum), step);
-        step.assign(self.known.quorate, node, quorate);
+        step.assign(self.vars.quorate, node, quorate);
         if self.rules.wait_for_all {
-            step.assign(self.known.waiting, node, !quorate);
+            step.assign(self.vars.waiting, node, !quorate);
         }
     }
 
@@ -389,7 +389,7 @@ impl<const W: usize> Votes<W> {
         let Some(tie_breaker) = &self.rules.tie_breaker else {
             return false;
         };
-        let (ring, before) = (self.ring(node, step), step.get(self.known.before.at(node)));
+        let (ring, before) = (self.ring(node, step), step.get(self.vars.before.at(node)));
         // The other side might have a quorum without a tie.
         let others = before.len() as i64 - ring.len() as i64;
         if total != expected / 2 || others >= quorum as i64 {
@@ -397,7 +397,7 @@ impl<const W: usize> Votes<W> {
         }
         match tie_breaker {
             TieBreaker::Lowest => self.lowest_is_here(node, here, step),
-            TieBreaker::Highest => is_here(step.count(self.known.highest.at(node)), here),
+            TieBreaker::Highest => is_here(step.count(self.vars.highest.at(node)), here),
             TieBreaker::List(list) => {
                 let first = list
                     .iter()
@@ -408,12 +408,12 @@ impl<const W: usize> Votes<W> {
     }
 
     fn lowest_is_here(&self, node: Node, here: NodeSet<W>, step: &Step<'_, W>) -> bool {
-        is_here(step.count(self.known.lowest.at(node)), here)
+        is_here(step.count(self.vars.lowest.at(node)), here)
     }
 
     /// Ends the last_man_standing window: the expected votes drop to the members present.
     pub fn window_is_over(&self, node: Node, step: &mut Step<'_, W>) {
-        if step.has(self.known.quorate, node) {
+        if step.has(self.vars.quorate, node) {
             let here = self.ring(node, step);
             self.recalculate(node, here, Decrease::Allowed, true, step);
         }
@@ -445,7 +445,7 @@ impl<const W: usize> Votes<W> {
         }
         for other in ring {
             if self.ring(other, step) == ring {
-                step.remove(self.known.waiting, other);
+                step.remove(self.vars.waiting, other);
                 self.recalculate(other, ring, Decrease::Never, false, step);
             }
         }

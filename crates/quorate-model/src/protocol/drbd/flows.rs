@@ -31,10 +31,11 @@ impl<const W: usize> Replication<W> for Drbd<W> {
             .when(self.settings.protocol == Protocol::A);
         // These disks are equal, also if one has just caught up and the other is off.
         if (ahead | writable).is_empty() {
-            flows.push(Flow::among(state.set(self.own.newest), NodeSet::EMPTY));
+            flows.push(Flow::among(state.set(self.vars.newest), NodeSet::EMPTY));
         }
         for node in current | writable {
-            let linked = state.set(self.own.linked.at(node)) & state.set(self.world.reach.at(node));
+            let linked =
+                state.set(self.vars.linked.at(node)) & state.set(self.world.reach.at(node));
             let copies = linked.with(node) & current & running;
             if (ahead & current).contains(node) {
                 flows.push(Flow::of(

@@ -50,7 +50,7 @@ impl<const W: usize> Drbd<W> {
             return NodeSet::EMPTY;
         };
         let slow = gray.disks_slower_than(gray.client_timeout, step) & self.disks(step);
-        let mut peers = step.get(self.own.linked.at(primary));
+        let mut peers = step.get(self.vars.linked.at(primary));
         if self.settings.protocol != Protocol::C {
             peers &= self.stuck(step);
         }
@@ -75,7 +75,7 @@ impl<const W: usize> Drbd<W> {
     }
 
     fn writing_to(&self, peer: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.linked.at(peer))
+        step.get(self.vars.linked.at(peer))
             & step.get(self.signals.primary)
             & step.get(self.world.running)
     }

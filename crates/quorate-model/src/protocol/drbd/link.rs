@@ -16,11 +16,11 @@ impl<const W: usize> Drbd<W> {
 
     /// Nodes that have come up or gone down, and pairs that can or cannot talk.
     pub(super) fn follow_links(&self, step: &mut Step<'_, W>) {
-        let (before, now) = (step.get(self.own.up), self.up(step));
+        let (before, now) = (step.get(self.vars.up), self.up(step));
         for node in before - now {
             self.on_down(node, step);
         }
-        step.put_private(self.own.up, now);
+        step.put_private(self.vars.up, now);
         for node in now - before {
             self.on_up(node, step);
         }
@@ -36,25 +36,25 @@ impl<const W: usize> Drbd<W> {
 
     fn on_down(&self, node: Node, step: &mut Step<'_, W>) {
         let is_graceful = step.has(self.world.up, node) || self.stopped.value(step).contains(node);
-        let peers = step.get(self.own.linked.at(node));
-        let mut survivors = step.get(self.own.survivors).without(node);
+        let peers = step.get(self.vars.linked.at(node));
+        let mut survivors = step.get(self.vars.survivors).without(node);
         if step.has(self.signals.primary, node) && !is_graceful {
-            step.insert_private(self.own.hot, node);
+            step.insert_private(self.vars.hot, node);
             survivors |= peers & self.up(step);
             self.crashed(node, step);
         }
-        step.put_private(self.own.survivors, survivors);
+        step.put_private(self.vars.survivors, survivors);
         // Only the last member keeps its quorum. A graceful shutdown disconnects the others first.
         if peers.intersects(if is_graceful { self.data } else { self.members }) {
-            step.put_private(self.own.quorumless.at(node), NodeSet::EMPTY);
+            step.put_private(self.vars.quorumless.at(node), NodeSet::EMPTY);
         }
-        step.put_private(self.own.linked.at(node), NodeSet::EMPTY);
-        step.remove_private(self.own.unfenced, node);
-        step.remove_private(self.own.waiting, node);
+        step.put_private(self.vars.linked.at(node), NodeSet::EMPTY);
+        step.remove_private(self.vars.unfenced, node);
+        step.remove_private(self.vars.waiting, node);
         for timers in [self.timers.sync, self.timers.fence_peer, self.timers.wait] {
             step.cancel(timers.at(node));
         }
-        step.set_count(self.own.source.at(node), 0);
+        step.set_count(self.vars.source.at(node), 0);
         for peer in self.members.without(node) {
             step.cancel(self.pairs.loss.nth(self.pair(node, peer)));
         }
@@ -70,7 +70,7 @@ impl<const W: usize> Drbd<W> {
     fn disconnect_gracefully(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
         let is_notified = step.has(self.world.running, peer)
             && step.has(self.world.reach.at(node), peer)
-            && step.has(self.own.linked.at(peer), node);
+            && step.has(self.vars.linked.at(peer), node);
         if !is_notified {
             return;
         }
@@ -89,8 +89,8 @@ impl<const W: usize> Drbd<W> {
         let Some((normal, degraded)) = self.settings.wait else {
             return;
         };
-        step.insert_private(self.own.waiting, node);
-        let was_alone = !step.get(self.own.behind.at(node)).is_empty();
+        step.insert_private(self.vars.waiting, node);
+        let was_alone = !step.get(self.vars.behind.at(node)).is_empty();
         let limit = if was_alone { degraded } else { normal };
         if limit.0 > 0 {
             step.arm(self.timers.wait.at(node), Delay::Fixed(limit));
@@ -100,7 +100,7 @@ impl<const W: usize> Drbd<W> {
     /// A node that has just come up learns the age of its data from the handshakes with its
     /// reachable peers. It cannot be promoted until then.
     fn follow_joining(&self, fresh: NodeSet<W>, step: &mut Step<'_, W>) {
-        let joining = (step.get(self.own.joining) | fresh) & step.get(self.own.up);
+        let joining = (step.get(self.vars.joining) | fresh) & step.get(self.vars.up);
         let meets = |node: Node, peer: Node, step: &Step<'_, W>| {
             let (a, b) = if self.position[node.index()] < self.position[peer.index()] {
                 (node, peer)
@@ -114,27 +114,27 @@ impl<const W: usize> Drbd<W> {
             peers.iter().any(|peer| meets(*node, peer, step))
         };
         let still_joining: NodeSet<W> = joining.iter().filter(is_joining).collect();
-        step.put_private(self.own.joining, still_joining);
+        step.put_private(self.vars.joining, still_joining);
     }
 
     /// The init script waits no longer once all peers are there.
     fn follow_waiting(&self, step: &mut Step<'_, W>) {
-        for node in step.get(self.own.waiting) {
-            let missing = self.members.without(node) - step.get(self.own.linked.at(node));
+        for node in step.get(self.vars.waiting) {
+            let missing = self.members.without(node) - step.get(self.vars.linked.at(node));
             if missing.is_empty() {
-                step.remove_private(self.own.waiting, node);
+                step.remove_private(self.vars.waiting, node);
                 step.cancel(self.timers.wait.at(node));
             }
         }
     }
 
     fn follow_pair(&self, a: Node, b: Node, fresh: NodeSet<W>, step: &mut Step<'_, W>) {
-        let up = step.get(self.own.up);
+        let up = step.get(self.vars.up);
         let talk = up.contains(a) && up.contains(b) && self.can_talk(a, b, step);
         for (node, peer) in [(a, b), (b, a)] {
             let loss = self.pairs.loss.nth(self.pair(node, peer));
-            let linked = step.has(self.own.linked.at(node), peer);
-            let gone = !step.has(self.own.linked.at(peer), node);
+            let linked = step.has(self.vars.linked.at(node), peer);
+            let gone = !step.has(self.vars.linked.at(peer), node);
             if linked && (!talk || gone) {
                 if !step.is_armed(loss) {
                     step.arm(loss, self.settings.loss);
@@ -145,8 +145,8 @@ impl<const W: usize> Drbd<W> {
         }
         let connect = self.pairs.connect.nth(self.pair(a, b));
         let disconnected =
-            !step.has(self.own.linked.at(a), b) && !step.has(self.own.linked.at(b), a);
-        let refused = step.has(self.own.refused.at(a), b);
+            !step.has(self.vars.linked.at(a), b) && !step.has(self.vars.linked.at(b), a);
+        let refused = step.has(self.vars.refused.at(a), b);
         let stuck = self.stuck(step);
         if !talk || !disconnected || refused || stuck.contains(a) || stuck.contains(b) {
             step.cancel(connect);
@@ -176,36 +176,36 @@ impl<const W: usize> Drbd<W> {
 
     /// A promotion also calls the handler, for peers that are up but not connected.
     pub(super) fn fence_at_promotion(&self, node: Node, step: &mut Step<'_, W>) {
-        let disconnected = self.up_to_date(step) - step.get(self.own.linked.at(node)).with(node);
+        let disconnected = self.up_to_date(step) - step.get(self.vars.linked.at(node)).with(node);
         if self.settings.fencing != Fencing::DontCare && !disconnected.is_empty() {
             step.arm(self.timers.fence_peer.at(node), self.settings.fence_peer);
         }
     }
 
     fn unlink(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
-        let linked = step.get(self.own.linked.at(node)).without(peer);
-        step.put_private(self.own.linked.at(node), linked);
+        let linked = step.get(self.vars.linked.at(node)).without(peer);
+        step.put_private(self.vars.linked.at(node), linked);
         step.cancel(self.pairs.loss.nth(self.pair(node, peer)));
-        let stale = step.get(self.own.inconsistent) | step.get(self.signals.outdated);
+        let stale = step.get(self.vars.inconsistent) | step.get(self.signals.outdated);
         self.record_outdated(node, stale & NodeSet::single(peer), step);
         for (target, source) in [(node, peer), (peer, node)] {
-            if step.count(self.own.source.at(target)) == u64::from(source.0) + 1 {
+            if step.count(self.vars.source.at(target)) == u64::from(source.0) + 1 {
                 step.cancel(self.timers.sync.at(target));
-                step.set_count(self.own.source.at(target), 0);
+                step.set_count(self.vars.source.at(target), 0);
             }
         }
     }
 
     /// Completes the fence-peer handler, which outdates the peers that it reaches.
     pub(super) fn peers_outdated(&self, node: Node, step: &mut Step<'_, W>) {
-        let lost = (self.data.without(node)) - step.get(self.own.linked.at(node));
+        let lost = (self.data.without(node)) - step.get(self.vars.linked.at(node));
         for peer in lost & step.get(self.world.running) {
             if self.can_talk(node, peer, step) && !step.has(self.signals.primary, peer) {
                 step.insert(self.signals.outdated, peer);
                 self.record_outdated(node, NodeSet::single(peer), step);
             }
         }
-        step.insert_private(self.own.unfenced, node);
+        step.insert_private(self.vars.unfenced, node);
         self.follow_unfenced(step);
     }
 
@@ -215,18 +215,18 @@ impl<const W: usize> Drbd<W> {
         if self.settings.fencing != Fencing::DontCare
             && !step.is_armed(self.timers.fence_peer.at(primary))
         {
-            let absent = self.data - self.up(step) - step.get(self.own.linked.at(primary));
+            let absent = self.data - self.up(step) - step.get(self.vars.linked.at(primary));
             step.insert_all(self.signals.outdated, absent);
         }
     }
 
     /// Under resource-and-stonith writes wait until every lost peer is off or outdated.
     fn follow_unfenced(&self, step: &mut Step<'_, W>) {
-        for node in step.get(self.own.unfenced) {
-            let lost = self.data.without(node) - step.get(self.own.linked.at(node));
+        for node in step.get(self.vars.unfenced) {
+            let lost = self.data.without(node) - step.get(self.vars.linked.at(node));
             let dangerous = lost & step.get(self.world.up);
             if (dangerous - step.get(self.signals.outdated)).is_empty() {
-                step.remove_private(self.own.unfenced, node);
+                step.remove_private(self.vars.unfenced, node);
             }
         }
     }

@@ -97,7 +97,7 @@ pub struct Drbd<const W: usize> {
     stopped: OptionalSet<W>,
     world: WorldSignals,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     pairs: Pairs,
     timers: DrbdTimers,
     disk: Option<Timers>,
@@ -162,7 +162,7 @@ pub const ABOUT: About = About {
 
 variables! {
     /// What the nodes know, and what is true of their data.
-    struct Own {
+    struct Variables {
         /// Nodes on which the resource was up last time.
         up: SetId,
         /// The connected peers of each node; then the peers that it refuses after a split brain.
@@ -275,7 +275,7 @@ impl<const W: usize> Drbd<W> {
             stopped: OptionalSet::read(site, "stopped", NodeSet::EMPTY)?,
             world: site.through(channel).signals,
             signals: Signals::register(name, members, blueprint),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             pairs,
             timers,
             disk,
@@ -301,13 +301,13 @@ impl<const W: usize> Drbd<W> {
 
     /// Nodes with a disk that works.
     fn disks(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.data - step.get(self.own.failed)
+        self.data - step.get(self.vars.failed)
     }
 
     /// Nodes that take their data for current.
     fn up_to_date(&self, step: &Step<'_, W>) -> NodeSet<W> {
         (self.up(step) & self.disks(step))
-            - step.get(self.own.inconsistent)
+            - step.get(self.vars.inconsistent)
             - step.get(self.signals.outdated)
     }
 
@@ -317,7 +317,7 @@ impl<const W: usize> Drbd<W> {
         let waits = self.settings.protocol != settings::Protocol::A && self.data.intersects(silent);
         let fencing = self.settings.fencing == Fencing::ResourceAndStonith
             && (step.is_armed(self.timers.fence_peer.at(node))
-                || step.has(self.own.unfenced, node));
+                || step.has(self.vars.unfenced, node));
         waits
             || fencing
             || !self.awaited_disks(node, step).is_empty()
@@ -327,14 +327,14 @@ impl<const W: usize> Drbd<W> {
     /// Whether a node has UpToDate data, locally or through a peer.
     fn has_data(&self, node: Node, step: &Step<'_, W>) -> bool {
         let current = self.up_to_date(step);
-        let remote = step.get(self.own.linked.at(node)).intersects(current);
+        let remote = step.get(self.vars.linked.at(node)).intersects(current);
         current.contains(node) || remote
     }
 
     /// The state of a device that has been running for a long time.
     fn lay_out(&self, step: &mut Step<'_, W>) {
         let up = self.up(step);
-        step.put_private(self.own.up, up);
+        step.put_private(self.vars.up, up);
         for node in self.members {
             let reached = step.get(self.world.reach.at(node)) & up;
             let linked = if up.contains(node) {
@@ -342,12 +342,12 @@ impl<const W: usize> Drbd<W> {
             } else {
                 NodeSet::EMPTY
             };
-            step.put_private(self.own.linked.at(node), linked);
+            step.put_private(self.vars.linked.at(node), linked);
         }
-        step.put_private(self.own.newest, up & self.data);
-        step.put_private(self.own.quorate, up);
+        step.put_private(self.vars.newest, up & self.data);
+        step.put_private(self.vars.quorate, up);
         for node in self.members {
-            step.put_private(self.own.quorumless.at(node), NodeSet::EMPTY);
+            step.put_private(self.vars.quorumless.at(node), NodeSet::EMPTY);
         }
         self.follow_quorum(step);
         self.publish(step);
@@ -359,7 +359,7 @@ impl<const W: usize> Drbd<W> {
         let primary = self.promoted.value(step) & up;
         step.put(self.signals.primary, primary);
         self.follow_errors(primary, step);
-        let errors = step.get(self.own.errors);
+        let errors = step.get(self.vars.errors);
         let (mut frozen, mut writable, mut alone) =
             (NodeSet::EMPTY, NodeSet::EMPTY, NodeSet::EMPTY);
         for node in primary {
@@ -371,7 +371,7 @@ impl<const W: usize> Drbd<W> {
             {
                 writable.insert(node);
             }
-            let copies = step.get(self.own.linked.at(node)).with(node) & self.up_to_date(step);
+            let copies = step.get(self.vars.linked.at(node)).with(node) & self.up_to_date(step);
             if copies.len() == 1 && self.data.len() > 1 {
                 alone.insert(node);
             }
@@ -383,11 +383,11 @@ impl<const W: usize> Drbd<W> {
         step.put(self.signals.up_to_date, current);
         let able = |node: &Node| self.has_quorum(*node, step) && self.has_data(*node, step);
         let promotable: NodeSet<W> = up.iter().filter(able).collect();
-        let busy = step.get(self.own.waiting) | step.get(self.own.joining);
+        let busy = step.get(self.vars.waiting) | step.get(self.vars.joining);
         step.put(self.signals.promotable, promotable - busy);
         let stale = writable - self.fresh_from(step);
         step.put(self.signals.stale, stale);
-        let split = |node: &Node| !step.get(self.own.refused.at(*node)).is_empty();
+        let split = |node: &Node| !step.get(self.vars.refused.at(*node)).is_empty();
         step.put(
             self.signals.split,
             self.members.iter().filter(split).collect(),
@@ -396,12 +396,12 @@ impl<const W: usize> Drbd<W> {
 
     /// Nodes whose data, or whose peers' data, contain all acknowledged writes.
     fn fresh_from(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let newest = step.get(self.own.newest);
+        let newest = step.get(self.vars.newest);
         if newest.is_empty() {
             return self.members;
         }
         let meets = |node: &Node| {
-            step.get(self.own.linked.at(*node))
+            step.get(self.vars.linked.at(*node))
                 .with(*node)
                 .intersects(newest)
         };
@@ -426,7 +426,7 @@ impl<const W: usize> Drbd<W> {
         let before = step.get(self.signals.primary);
         let now = self.promoted.value(step) & self.up(step);
         if let Some(node) = (now - before).first() {
-            step.put_private(self.own.youngest, NodeSet::single(node));
+            step.put_private(self.vars.youngest, NodeSet::single(node));
         }
         for node in now - before {
             self.fence_at_promotion(node, step);
@@ -522,7 +522,7 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
         } else if let Some(node) = timers.fence_peer.node(timer) {
             self.peers_outdated(node, step);
         } else if let Some(node) = timers.wait.node(timer) {
-            step.remove_private(self.own.waiting, node);
+            step.remove_private(self.vars.waiting, node);
         } else if let Some(node) = self.disk.and_then(|disk| disk.node(timer)) {
             self.disk_event(node, step);
         } else {

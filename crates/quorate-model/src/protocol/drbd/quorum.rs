@@ -19,11 +19,11 @@ impl<const W: usize> Drbd<W> {
     /// Missing disks that may be part of another partition with quorum.
     fn unknown(&self, node: Node, here: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let missing = self.data - here;
-        let unknown = missing - step.get(self.own.known_outdated.at(node));
+        let unknown = missing - step.get(self.vars.known_outdated.at(node));
         if missing.len() >= self.settings.quorum.of(self.data.len()) {
             unknown
         } else {
-            unknown - step.get(self.own.quorumless.at(node))
+            unknown - step.get(self.vars.quorumless.at(node))
         }
     }
 
@@ -50,7 +50,7 @@ impl<const W: usize> Drbd<W> {
         step: &Step<'_, W>,
     ) -> (usize, usize) {
         let here = linked.with(node);
-        let stale = step.get(self.own.inconsistent) | step.get(self.signals.outdated);
+        let stale = step.get(self.vars.inconsistent) | step.get(self.signals.outdated);
         let needed = self.settings.redundancy.of(self.voters(node, here, step));
         (((here & self.disks(step)) - stale).len(), needed)
     }
@@ -60,7 +60,7 @@ impl<const W: usize> Drbd<W> {
         if self.settings.quorum == Quorum::Off {
             return true;
         }
-        let (here, quorate) = (linked.with(node), step.get(self.own.quorate));
+        let (here, quorate) = (linked.with(node), step.get(self.vars.quorate));
         if !self.data.contains(node) {
             return (linked & quorate).intersects(self.up_to_date(step));
         }
@@ -79,18 +79,18 @@ impl<const W: usize> Drbd<W> {
         if self.settings.quorum == Quorum::Off {
             return;
         }
-        let up = step.get(self.own.up);
-        step.put_private(self.own.quorate, step.get(self.own.quorate) & up);
+        let up = step.get(self.vars.up);
+        step.put_private(self.vars.quorate, step.get(self.vars.quorate) & up);
         // Diskless nodes depend on the quorum of the others.
         for node in (up & self.data).iter().chain(up - self.data) {
-            let linked = step.get(self.own.linked.at(node));
-            let quorumless = self.own.quorumless.at(node);
+            let linked = step.get(self.vars.linked.at(node));
+            let quorumless = self.vars.quorumless.at(node);
             if !self.suffices(node, linked, step) {
-                step.remove_private(self.own.quorate, node);
+                step.remove_private(self.vars.quorate, node);
                 step.put_private(quorumless, NodeSet::EMPTY);
                 continue;
             }
-            step.insert_private(self.own.quorate, node);
+            step.insert_private(self.vars.quorate, node);
             // Agreeing on the new membership needs an answer from every connected peer.
             if self.silent(node, step).is_empty() {
                 step.put_private(quorumless, self.data - linked.with(node));
@@ -100,9 +100,9 @@ impl<const W: usize> Drbd<W> {
 
     /// After losing a peer, a primary pings the others before it relies on their votes.
     pub(super) fn confirms_quorum(&self, node: Node, step: &Step<'_, W>) -> bool {
-        let here = step.get(self.own.linked.at(node)).with(node);
+        let here = step.get(self.vars.linked.at(node)).with(node);
         let explained =
-            step.get(self.own.known_outdated.at(node)) | step.get(self.own.quorumless.at(node));
+            step.get(self.vars.known_outdated.at(node)) | step.get(self.vars.quorumless.at(node));
         self.settings.quorum != Quorum::Off
             && self.has_quorum(node, step)
             && !(self.data - here).is_subset(explained)
@@ -117,14 +117,14 @@ impl<const W: usize> Drbd<W> {
     /// Records that `node` knows `peers` to be outdated.
     pub(super) fn record_outdated(&self, node: Node, peers: NodeSet<W>, step: &mut Step<'_, W>) {
         if self.settings.quorum != Quorum::Off {
-            let outdated = self.own.known_outdated.at(node);
+            let outdated = self.vars.known_outdated.at(node);
             step.put_private(outdated, step.get(outdated) | (peers & self.data));
         }
     }
 
     /// Whether a node has quorum, or needs none.
     pub(super) fn has_quorum(&self, node: Node, step: &Step<'_, W>) -> bool {
-        self.settings.quorum == Quorum::Off || step.has(self.own.quorate, node)
+        self.settings.quorum == Quorum::Off || step.has(self.vars.quorate, node)
     }
 
     /// With `on_no_quorum = "io-error"` a primary that has lost its quorum has given errors to the
@@ -133,26 +133,26 @@ impl<const W: usize> Drbd<W> {
         if !self.settings.errors_without_quorum {
             return;
         }
-        let mut errors = step.get(self.own.errors) & primary;
+        let mut errors = step.get(self.vars.errors) & primary;
         for node in primary {
             if !self.has_quorum(node, step) {
                 errors.insert(node);
             }
         }
-        step.put_private(self.own.errors, errors);
+        step.put_private(self.vars.errors, errors);
     }
 }
 
 impl<const W: usize> Voting<W> for Drbd<W> {
     fn observers(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.up) & step.get(self.world.running) & self.data
+        step.get(self.vars.up) & step.get(self.world.running) & self.data
     }
 
     fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
         let answering = step.get(self.world.reach.at(node))
             & step.get(self.world.running)
-            & step.get(self.own.up);
-        let linked = step.get(self.own.linked.at(node)) & answering;
+            & step.get(self.vars.up);
+        let linked = step.get(self.vars.linked.at(node)) & answering;
         let (here, quorate) = (linked.with(node), self.suffices(node, linked, step));
         let count = self.voters(node, here, step);
         let voters = if count == self.data.len() {

@@ -17,7 +17,7 @@ impl<const W: usize> Drbd<W> {
             .wait
             .is_some_and(|(normal, degraded)| normal.min(degraded).0 == 0);
         let waiting = if waits {
-            up & step.get(self.own.waiting)
+            up & step.get(self.vars.waiting)
         } else {
             NodeSet::EMPTY
         };
@@ -25,7 +25,7 @@ impl<const W: usize> Drbd<W> {
             .flat_map(|primary| self.awaited_disks(primary, step));
         let reasons = [
             Reason::keyed("drbd.slow_disk", awaited.collect()),
-            Reason::keyed("drbd.peer_not_fenced", up & step.get(self.own.unfenced)),
+            Reason::keyed("drbd.peer_not_fenced", up & step.get(self.vars.unfenced)),
             Reason::keyed("drbd.no_current_copy", stale),
             Reason::keyed("drbd.waiting_for_peers", waiting),
             Reason::keyed("drbd.split_brain", step.get(self.signals.split)).until_somebody_acts(),
@@ -44,7 +44,7 @@ impl<const W: usize> Drbd<W> {
         // Reachable peers are about to connect, unless both have changes.
         let could_see = |node: Node| {
             let reachable = step.get(self.world.reach.at(node)) & step.get(self.world.running) & up;
-            step.get(self.own.linked.at(node)) | (reachable - step.get(self.own.refused.at(node)))
+            step.get(self.vars.linked.at(node)) | (reachable - step.get(self.vars.refused.at(node)))
         };
         let suffices = |node: Node| self.suffices(node, could_see(node), step);
         let inquorate = up
@@ -62,7 +62,7 @@ impl<const W: usize> Drbd<W> {
         }
         let seen = inquorate
             .iter()
-            .map(|node| (step.get(self.own.linked.at(node)).with(node) & self.data).len());
+            .map(|node| (step.get(self.vars.linked.at(node)).with(node) & self.data).len());
         let key = match self.settings.quorum {
             Quorum::All => "drbd.not_all_nodes",
             Quorum::Count(_) => "drbd.too_few_disks",

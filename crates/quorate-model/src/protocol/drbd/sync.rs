@@ -10,19 +10,19 @@ impl<const W: usize> Drbd<W> {
         for primary in step.get(self.signals.writable) {
             let fresh = self.answering(primary, step).with(primary) & self.disks(step);
             // A sync target keeps its generation until the end (DS drbd_uuid_received_new_current).
-            for node in fresh - step.get(self.own.inconsistent) {
+            for node in fresh - step.get(self.vars.inconsistent) {
                 let missing = self.data - fresh;
-                for peer in missing - step.get(self.own.behind.at(node)) {
+                for peer in missing - step.get(self.vars.behind.at(node)) {
                     self.diverge(node, peer, step);
                 }
                 step.put_private(
-                    self.own.behind.at(node),
-                    step.get(self.own.behind.at(node)) | missing,
+                    self.vars.behind.at(node),
+                    step.get(self.vars.behind.at(node)) | missing,
                 );
             }
-            let newest = step.get(self.own.newest);
+            let newest = step.get(self.vars.newest);
             if newest.is_empty() || newest.intersects(fresh) {
-                step.put_private(self.own.newest, fresh - step.get(self.own.inconsistent));
+                step.put_private(self.vars.newest, fresh - step.get(self.vars.inconsistent));
             }
             self.ban_absent_peers(primary, step);
         }
@@ -51,8 +51,8 @@ impl<const W: usize> Drbd<W> {
 
     /// A peer has all changes of a node.
     fn mark_in_sync(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
-        let behind = step.get(self.own.behind.at(node)).without(peer);
-        step.put_private(self.own.behind.at(node), behind);
+        let behind = step.get(self.vars.behind.at(node)).without(peer);
+        step.put_private(self.vars.behind.at(node), behind);
         let pair = self.pair(node, peer);
         step.cancel(self.pairs.apart.nth(pair));
         step.set_count(self.pairs.steps_apart.nth(pair), 0);
@@ -60,9 +60,9 @@ impl<const W: usize> Drbd<W> {
 
     /// A primary has crashed: under protocol A its last writes are nowhere else.
     pub(super) fn crashed(&self, node: Node, step: &mut Step<'_, W>) {
-        let newest = step.get(self.own.newest);
+        let newest = step.get(self.vars.newest);
         if self.settings.protocol == Protocol::A && newest.contains(node) {
-            step.put_private(self.own.newest, NodeSet::single(node));
+            step.put_private(self.vars.newest, NodeSet::single(node));
         }
     }
 
@@ -71,28 +71,28 @@ impl<const W: usize> Drbd<W> {
         let disks = self.disks(step);
         if disks.contains(a) && disks.contains(b) && !self.handshake(a, b, step) {
             for (node, peer) in [(a, b), (b, a)] {
-                let refused = step.get(self.own.refused.at(node)).with(peer);
-                step.put_private(self.own.refused.at(node), refused);
+                let refused = step.get(self.vars.refused.at(node)).with(peer);
+                step.put_private(self.vars.refused.at(node), refused);
             }
             return;
         }
         for (node, peer) in [(a, b), (b, a)] {
-            let linked = step.get(self.own.linked.at(node)).with(peer);
-            step.put_private(self.own.linked.at(node), linked);
-            step.remove_private(self.own.known_outdated.at(node), peer);
-            step.remove_private(self.own.quorumless.at(node), peer);
+            let linked = step.get(self.vars.linked.at(node)).with(peer);
+            step.put_private(self.vars.linked.at(node), linked);
+            step.remove_private(self.vars.known_outdated.at(node), peer);
+            step.remove_private(self.vars.quorumless.at(node), peer);
         }
-        let hot = step.get(self.own.hot).without(a).without(b);
-        step.put_private(self.own.hot, hot);
+        let hot = step.get(self.vars.hot).without(a).without(b);
+        step.put_private(self.vars.hot, hot);
         if hot.is_empty() {
-            step.put_private(self.own.survivors, NodeSet::EMPTY);
+            step.put_private(self.vars.survivors, NodeSet::EMPTY);
         }
     }
 
     /// Decides the direction of the resync. Returns false for an unresolved split brain.
     fn handshake(&self, a: Node, b: Node, step: &mut Step<'_, W>) -> bool {
-        let inconsistent = step.get(self.own.inconsistent);
-        let has_source = |node: Node| step.count(self.own.source.at(node)) > 0;
+        let inconsistent = step.get(self.vars.inconsistent);
+        let has_source = |node: Node| step.count(self.vars.source.at(node)) > 0;
         match (inconsistent.contains(a), inconsistent.contains(b)) {
             (true, true) => return true,
             // A target is resynchronised over one connection at a time.
@@ -105,7 +105,7 @@ impl<const W: usize> Drbd<W> {
             (false, true) => return self.start_resync(b, a, step),
             (false, false) => {}
         }
-        let ahead = |node: Node, peer: Node| step.has(self.own.behind.at(node), peer);
+        let ahead = |node: Node, peer: Node| step.has(self.vars.behind.at(node), peer);
         match (ahead(a, b), ahead(b, a)) {
             (true, true) => match self.loser(a, b, step) {
                 Some(loser) if loser == a => self.discard_changes(a, b, step),
@@ -121,13 +121,13 @@ impl<const W: usize> Drbd<W> {
     /// The activity log of a crashed primary is copied from it, or, with protocol C, from an
     /// UpToDate peer that has been running ever since (DS drbd_uuid_compare).
     fn replay_activity_log(&self, a: Node, b: Node, step: &mut Step<'_, W>) -> bool {
-        let hot = step.get(self.own.hot);
+        let hot = step.get(self.vars.hot);
         let (crashed, peer) = match (hot.contains(a), hot.contains(b)) {
             (true, false) => (a, b),
             (false, true) => (b, a),
             _ => return true,
         };
-        let survived = step.get(self.own.survivors) & self.up_to_date(step);
+        let survived = step.get(self.vars.survivors) & self.up_to_date(step);
         if self.settings.protocol == Protocol::C && survived.contains(peer) {
             self.start_resync(crashed, peer, step)
         } else {
@@ -137,27 +137,27 @@ impl<const W: usize> Drbd<W> {
 
     /// Makes `target` a sync target of `source`. Returns true, as a successful handshake.
     pub(super) fn start_resync(&self, target: Node, source: Node, step: &mut Step<'_, W>) -> bool {
-        let inconsistent = step.get(self.own.inconsistent).with(target);
-        step.put_private(self.own.inconsistent, inconsistent);
+        let inconsistent = step.get(self.vars.inconsistent).with(target);
+        step.put_private(self.vars.inconsistent, inconsistent);
         self.copy(target, source, step);
         true
     }
 
     /// A node throws its own changes away.
     fn discard_changes(&self, loser: Node, winner: Node, step: &mut Step<'_, W>) -> bool {
-        for peer in step.get(self.own.behind.at(loser)) {
+        for peer in step.get(self.vars.behind.at(loser)) {
             self.mark_in_sync(loser, peer, step);
         }
         step.insert(self.signals.discarding, loser);
-        step.remove_private(self.own.yielding, loser);
-        step.remove_private(self.own.newest, loser);
+        step.remove_private(self.vars.yielding, loser);
+        step.remove_private(self.vars.newest, loser);
         self.reconnect(loser, step);
         self.start_resync(loser, winner, step)
     }
 
     /// Whose changes are thrown away after a split brain.
     fn loser(&self, a: Node, b: Node, step: &Step<'_, W>) -> Option<Node> {
-        let yields = |node: Node| step.has(self.own.yielding, node);
+        let yields = |node: Node| step.has(self.vars.yielding, node);
         match (yields(a), yields(b)) {
             (true, false) => return Some(a),
             (false, true) => return Some(b),
@@ -187,7 +187,7 @@ impl<const W: usize> Drbd<W> {
 
     /// The verdict of after-sb-0pri.
     fn loser_without_primary(&self, a: Node, b: Node, step: &Step<'_, W>) -> Option<Node> {
-        let young = |node: Node| step.has(self.own.youngest, node);
+        let young = |node: Node| step.has(self.vars.youngest, node);
         let younger = match (young(a), young(b)) {
             (true, _) => Some(a),
             (_, true) => Some(b),
@@ -210,35 +210,35 @@ impl<const W: usize> Drbd<W> {
 
     /// Starts the copying of what the target lacks.
     fn copy(&self, target: Node, source: Node, step: &mut Step<'_, W>) {
-        let lacks = step.has(self.own.behind.at(source), target);
+        let lacks = step.has(self.vars.behind.at(source), target);
         let steps = step.count(self.pairs.steps_apart.nth(self.pair(source, target)));
         let mut time = if lacks {
             self.settings.change_steps.resync(steps)
         } else {
             Nanos::ZERO
         };
-        let hot = step.get(self.own.hot);
+        let hot = step.get(self.vars.hot);
         if hot.contains(target) || hot.contains(source) {
             time = time + self.settings.activity_log;
         }
-        step.set_count(self.own.source.at(target), u64::from(source.0) + 1);
+        step.set_count(self.vars.source.at(target), u64::from(source.0) + 1);
         step.arm(self.timers.sync.at(target), Delay::Fixed(time));
     }
 
     /// Targets that have lost their source look for another one.
     pub(super) fn follow_syncs(&self, step: &mut Step<'_, W>) {
         let current = self.up_to_date(step);
-        let targets = step.get(self.own.inconsistent) & self.up(step);
+        let targets = step.get(self.vars.inconsistent) & self.up(step);
         for target in targets {
             let sources = (self.answering(target, step) & current)
                 .filter(|source| !self.is_newer(target, source, step));
-            if step.count(self.own.source.at(target)) == 0
+            if step.count(self.vars.source.at(target)) == 0
                 && let Some(source) = sources.first()
             {
                 self.copy(target, source, step);
             }
         }
-        let copies = |node: &Node| step.count(self.own.source.at(*node)) > 0;
+        let copies = |node: &Node| step.count(self.vars.source.at(*node)) > 0;
         step.put(
             self.signals.syncing,
             targets.iter().filter(copies).collect(),
@@ -247,46 +247,46 @@ impl<const W: usize> Drbd<W> {
 
     /// A target has everything that its source has.
     pub(super) fn synced(&self, target: Node, step: &mut Step<'_, W>) {
-        let Some(number) = step.count(self.own.source.at(target)).checked_sub(1) else {
+        let Some(number) = step.count(self.vars.source.at(target)).checked_sub(1) else {
             return;
         };
         let source = Node(number as u16);
-        step.set_count(self.own.source.at(target), 0);
-        let whole = self.disks(step) - step.get(self.own.inconsistent);
+        step.set_count(self.vars.source.at(target), 0);
+        let whole = self.disks(step) - step.get(self.vars.inconsistent);
         if !(self.answering(target, step) & whole).contains(source) {
             return;
         }
-        step.remove_private(self.own.inconsistent, target);
+        step.remove_private(self.vars.inconsistent, target);
         let outdated = step.has(self.signals.outdated, source);
         step.assign(self.signals.outdated, target, outdated);
         step.remove(self.signals.discarding, target);
         for node in self.data.without(target) {
             // The target now has the other nodes' changes that the source has.
-            if node == source || !step.has(self.own.behind.at(node), source) {
+            if node == source || !step.has(self.vars.behind.at(node), source) {
                 self.mark_in_sync(node, target, step);
             }
-            if !step.has(self.own.behind.at(source), node) {
+            if !step.has(self.vars.behind.at(source), node) {
                 self.mark_in_sync(target, node, step);
-            } else if !step.has(self.own.behind.at(target), node) {
-                step.insert_private(self.own.behind.at(target), node);
+            } else if !step.has(self.vars.behind.at(target), node) {
+                step.insert_private(self.vars.behind.at(target), node);
                 let steps = step.count(self.pairs.steps_apart.nth(self.pair(source, node)));
                 step.set_count(self.pairs.steps_apart.nth(self.pair(target, node)), steps);
                 self.wait_for_next(self.pair(target, node), step);
             }
         }
-        let newest = step.get(self.own.newest);
+        let newest = step.get(self.vars.newest);
         let newest = if newest.contains(source) {
             newest.with(target)
         } else {
             newest.without(target)
         };
-        step.put_private(self.own.newest, newest);
+        step.put_private(self.vars.newest, newest);
         self.pass_on(target, step);
     }
 
     /// Peers that connected while a node was Inconsistent catch up with its new generation.
     fn pass_on(&self, source: Node, step: &mut Step<'_, W>) {
-        let consistent = self.disks(step) - step.get(self.own.inconsistent);
+        let consistent = self.disks(step) - step.get(self.vars.inconsistent);
         for peer in self.answering(source, step) & consistent {
             if self.is_newer(source, peer, step) && !step.has(self.signals.outdated, peer) {
                 self.start_resync(peer, source, step);
@@ -303,9 +303,9 @@ impl<const W: usize> Drbd<W> {
         };
         for loser in losers {
             // The latest command wins.
-            let others = step.get(self.own.refused.at(loser)) - losers;
-            let yielding = step.get(self.own.yielding) - others;
-            step.put_private(self.own.yielding, yielding.with(loser));
+            let others = step.get(self.vars.refused.at(loser)) - losers;
+            let yielding = step.get(self.vars.yielding) - others;
+            step.put_private(self.vars.yielding, yielding.with(loser));
             self.reconnect(loser, step);
         }
     }
@@ -314,24 +314,24 @@ impl<const W: usize> Drbd<W> {
     /// sides that both discard their data, neither would give way.
     fn default_losers(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let (split, primary) = (step.get(self.signals.split), step.get(self.signals.primary));
-        let preferred = [primary, step.get(self.own.youngest), self.up(step), split];
+        let preferred = [primary, step.get(self.vars.youngest), self.up(step), split];
         let winner = preferred.iter().find_map(|nodes| (*nodes & split).first());
         winner.map_or(NodeSet::EMPTY, |node| {
-            step.get(self.own.refused.at(node)) - primary
+            step.get(self.vars.refused.at(node)) - primary
         })
     }
 
     /// A StandAlone node and its peers try to connect again.
     fn reconnect(&self, node: Node, step: &mut Step<'_, W>) {
-        for peer in step.get(self.own.refused.at(node)) {
-            step.remove_private(self.own.refused.at(peer), node);
+        for peer in step.get(self.vars.refused.at(node)) {
+            step.remove_private(self.vars.refused.at(peer), node);
         }
-        step.put_private(self.own.refused.at(node), NodeSet::EMPTY);
+        step.put_private(self.vars.refused.at(node), NodeSet::EMPTY);
     }
 
     /// The node to force while none is up to date. An operator waits for the newest data.
     pub(super) fn last_resort(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let newest = step.get(self.own.newest);
+        let newest = step.get(self.vars.newest);
         let present = self.up(step) & self.disks(step);
         let candidates = if newest.is_empty() {
             present
@@ -346,14 +346,14 @@ impl<const W: usize> Drbd<W> {
     pub(super) fn force(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for node in nodes {
             step.cancel(self.timers.sync.at(node));
-            step.set_count(self.own.source.at(node), 0);
+            step.set_count(self.vars.source.at(node), 0);
             step.remove(self.signals.outdated, node);
-            let inconsistent = step.get(self.own.inconsistent).without(node);
-            step.put_private(self.own.inconsistent, inconsistent);
-            step.remove_private(self.own.waiting, node);
-            let linked = step.get(self.own.linked.at(node));
+            let inconsistent = step.get(self.vars.inconsistent).without(node);
+            step.put_private(self.vars.inconsistent, inconsistent);
+            step.remove_private(self.vars.waiting, node);
+            let linked = step.get(self.vars.linked.at(node));
             // Its data becomes the newest generation among the connected nodes.
-            for peer in linked & self.disks(step) & step.get(self.own.inconsistent) {
+            for peer in linked & self.disks(step) & step.get(self.vars.inconsistent) {
                 self.mark_in_sync(peer, node, step);
             }
             // Without quorum, it declares the missing peers outdated (DS drbd_set_role).
@@ -368,14 +368,14 @@ impl<const W: usize> Drbd<W> {
         let (Some(timers), Some((life, replacement))) = (self.disk, &self.settings.disk) else {
             return;
         };
-        let failed = step.get(self.own.failed);
+        let failed = step.get(self.vars.failed);
         if failed.contains(node) {
-            step.put_private(self.own.failed, failed.without(node));
-            let inconsistent = step.get(self.own.inconsistent).with(node);
-            step.put_private(self.own.inconsistent, inconsistent);
+            step.put_private(self.vars.failed, failed.without(node));
+            let inconsistent = step.get(self.vars.inconsistent).with(node);
+            step.put_private(self.vars.inconsistent, inconsistent);
             for peer in self.data.without(node) {
-                let behind = step.get(self.own.behind.at(peer)).with(node);
-                step.put_private(self.own.behind.at(peer), behind);
+                let behind = step.get(self.vars.behind.at(peer)).with(node);
+                step.put_private(self.vars.behind.at(peer), behind);
                 step.cancel(self.pairs.apart.nth(self.pair(peer, node)));
                 step.set_count(
                     self.pairs.steps_apart.nth(self.pair(peer, node)),
@@ -385,11 +385,11 @@ impl<const W: usize> Drbd<W> {
             step.mark(Mark::Return);
             return step.arm(timers.at(node), life.next);
         }
-        step.put_private(self.own.failed, failed.with(node));
-        step.remove_private(self.own.newest, node);
+        step.put_private(self.vars.failed, failed.with(node));
+        step.remove_private(self.vars.newest, node);
         step.cancel(self.timers.sync.at(node));
-        step.set_count(self.own.source.at(node), 0);
-        for peer in step.get(self.own.behind.at(node)) {
+        step.set_count(self.vars.source.at(node), 0);
+        for peer in step.get(self.vars.behind.at(node)) {
             self.mark_in_sync(node, peer, step);
         }
         step.mark(Mark::Fault);

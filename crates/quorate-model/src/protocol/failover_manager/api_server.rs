@@ -28,11 +28,11 @@ pub(super) struct ApiServer<const W: usize> {
     number: usize,
     is_preferred: bool,
     failover_quorum: bool,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The nodes of the managers at the start, which stand for the control plane by default.
         hosts: SetId,
         /// Instances that have ended and have not read the Cluster since.
@@ -60,7 +60,7 @@ impl<const W: usize> ApiServer<W> {
             number,
             is_preferred,
             failover_quorum,
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
         }))
     }
 }
@@ -68,14 +68,14 @@ impl<const W: usize> ApiServer<W> {
 impl<const W: usize> FailoverManager<W> {
     pub(super) fn begin_api(&self, managers: NodeSet<W>, step: &mut Step<'_, W>) {
         if let Some(api) = self.api.as_ref().filter(|api| !api.nodes.is_given()) {
-            step.put(api.own.hosts, managers);
+            step.put(api.vars.hosts, managers);
         }
     }
 
     fn api_servers(&self, api: &ApiServer<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let nodes = match (api.nodes.is_given(), self.managers.is_given()) {
             (true, _) => api.nodes.value(step),
-            (false, true) => step.get(api.own.hosts) | self.managers.value(step),
+            (false, true) => step.get(api.vars.hosts) | self.managers.value(step),
             (false, false) => self.all_nodes,
         };
         nodes & step.get(self.db.servers.world.running)
@@ -92,7 +92,7 @@ impl<const W: usize> FailoverManager<W> {
     pub(super) fn sharing_api(&self, primary: Node, step: &Step<'_, W>) -> Option<NodeSet<W>> {
         let (servers, api) = (&self.db.servers, self.api.as_ref()?);
         let shared = self.api_servers(api, step) & servers.reach(primary, step);
-        Some(servers.reaching(shared, step) - api.own.smart_shutdown.nodes(step))
+        Some(servers.reaching(shared, step) - api.vars.smart_shutdown.nodes(step))
     }
 
     /// Whether the API server that a manager asks calls an instance Ready.
@@ -102,7 +102,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     pub(super) fn starting(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.api.as_ref()).map_or(NodeSet::EMPTY, |api| step.get(api.own.starting))
+        (self.api.as_ref()).map_or(NodeSet::EMPTY, |api| step.get(api.vars.starting))
     }
 
     pub(super) fn start_instances(&self, ended: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -115,13 +115,13 @@ impl<const W: usize> FailoverManager<W> {
         let replaced = named.when(!(successors - named).is_empty());
         let started = self.with_api((starting & db.servers.live(step)) - replaced, step);
         db.demote(started - named, step);
-        step.put(api.own.starting, starting - started);
+        step.put(api.vars.starting, starting - started);
     }
 
     /// The primaries whose liveness probe fails; `None` without an API server.
     pub(super) fn failing_probe(&self, step: &Step<'_, W>) -> Option<NodeSet<W>> {
         let (db, api) = (&self.db, self.api.as_ref()?);
-        let primaries = step.get(db.signals.primary) - api.own.smart_shutdown.nodes(step);
+        let primaries = step.get(db.signals.primary) - api.vars.smart_shutdown.nodes(step);
         let cut_off = primaries - self.with_api(primaries, step);
         Some(cut_off.filter(|node| self.answering(node, step) != db.servers.members))
     }
@@ -129,14 +129,14 @@ impl<const W: usize> FailoverManager<W> {
     /// Lets the kubelet stop a primary. Returns false outside Kubernetes.
     pub(super) fn begin_shutdown(&self, node: Node, step: &mut Step<'_, W>) -> bool {
         let Some(api) = &self.api else { return false };
-        let (wait, time) = (api.own.smart_shutdown, Delay::Fixed(api.smart_shutdown));
+        let (wait, time) = (api.vars.smart_shutdown, Delay::Fixed(api.smart_shutdown));
         wait.keep(wait.nodes(step).with(node), time, step);
         true
     }
 
     pub(super) fn tend_shutdowns(&self, step: &mut Step<'_, W>) {
         if let Some(api) = &self.api {
-            let (wait, time) = (api.own.smart_shutdown, Delay::Fixed(api.smart_shutdown));
+            let (wait, time) = (api.vars.smart_shutdown, Delay::Fixed(api.smart_shutdown));
             let running = self.db.primaries(step) - self.db.servers.ended(step);
             wait.keep(wait.nodes(step) & running, time, step);
         }
@@ -155,7 +155,7 @@ impl<const W: usize> FailoverManager<W> {
             ),
             number => (number, others),
         };
-        let of = listed - step.get(api.own.unlisted);
+        let of = listed - step.get(api.vars.unlisted);
         let count = if api.is_preferred {
             count.min(of.len())
         } else {
@@ -191,14 +191,14 @@ impl<const W: usize> FailoverManager<W> {
         let is_updated = !step.get(self.signals.acting).is_empty()
             && (ready & step.get(db.signals.primary)).contains(primary);
         let back = (ready & db.replicas(primary, step)).with(primary);
-        step.remove_all(api.own.unlisted, back.when(is_updated));
-        let lost = db.servers.members - ready - step.get(api.own.unlisted);
+        step.remove_all(api.vars.unlisted, back.when(is_updated));
+        let lost = db.servers.members - ready - step.get(api.vars.unlisted);
         let notice =
             |node, step: &Step<'_, W>| match db.servers.silent(primary, step).contains(node) {
                 true => Delay::after(settings.silent, settings.interval),
                 false => Delay::phase(settings.interval),
             };
-        api.own
+        api.vars
             .standby_list
             .keep_each(lost.when(is_updated), &notice, step);
     }
@@ -229,11 +229,11 @@ impl<const W: usize> FailoverManager<W> {
 
     pub(super) fn fire_api(&self, timer: Timer, step: &mut Step<'_, W>) {
         let Some(api) = &self.api else { return };
-        if let Some(node) = api.own.smart_shutdown.over(timer, step) {
+        if let Some(node) = api.vars.smart_shutdown.over(timer, step) {
             self.db.flush(node, step);
-            step.insert(api.own.starting, node);
-        } else if let Some(node) = api.own.standby_list.over(timer, step) {
-            step.insert(api.own.unlisted, node);
+            step.insert(api.vars.starting, node);
+        } else if let Some(node) = api.vars.standby_list.over(timer, step) {
+            step.insert(api.vars.unlisted, node);
         }
     }
 }

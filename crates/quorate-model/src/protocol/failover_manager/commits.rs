@@ -27,7 +27,7 @@ impl<const W: usize> FailoverManager<W> {
         }
         self.tend_standby_list(step);
         let quorum = |primary, step: &Step<'_, W>| {
-            match step.has(self.own.relay, primary) || self.withheld(primary, step).is_some() {
+            match step.has(self.vars.relay, primary) || self.withheld(primary, step).is_some() {
                 // The primary gets no writes; an unattainable quorum makes it acknowledge none.
                 true => Quorum {
                     count: usize::MAX,

@@ -43,11 +43,11 @@ pub(super) struct Election<const W: usize> {
     has_database: NodeSet<W>,
     /// The process of the managers, if `managers` is one.
     daemon: Option<(String, ProcessSignals)>,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Nodes on which repmgrd has made its check at the start, and has not ended since.
         started: SetId,
         exits: Counters,
@@ -75,7 +75,7 @@ impl<const W: usize> Election<W> {
             location,
             has_database: blueprint.set_info(servers.process.works).domain,
             daemon: daemon.map(|(name, signals)| ((*name).to_owned(), *signals)),
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
         }))
     }
 
@@ -122,7 +122,7 @@ impl<const W: usize> FailoverManager<W> {
     /// Nodes on which repmgrd monitors, or will do so again after a hang.
     pub(super) fn started_daemons(&self, step: &Step<'_, W>) -> NodeSet<W> {
         self.election.as_ref().map_or(NodeSet::EMPTY, |election| {
-            step.get(election.own.started) - step.get(self.signals.exited)
+            step.get(election.vars.started) - step.get(self.signals.exited)
         })
     }
 
@@ -137,7 +137,7 @@ impl<const W: usize> FailoverManager<W> {
 
     pub(super) fn begin_daemons(&self, running: NodeSet<W>, step: &mut Step<'_, W>) {
         if let Some(election) = &self.election {
-            step.put(election.own.started, running);
+            step.put(election.vars.started, running);
         }
     }
 
@@ -150,21 +150,21 @@ impl<const W: usize> FailoverManager<W> {
             Some((_, process)) => step.get(process.present) - step.get(process.stopped),
             None => running | step.get(db.servers.world.frozen),
         };
-        let started = step.get(election.own.started) & present;
+        let started = step.get(election.vars.started) & present;
         let fresh = running - started - (db.servers.members - self.live(step));
-        step.put(election.own.started, started | fresh);
+        step.put(election.vars.started, started | fresh);
         for node in fresh | step.get(self.signals.exited) {
             let upstream = db.source(node, step);
             let fails = upstream.is_some_and(|source| !self.answering(node, step).contains(source));
-            let exits = step.count(election.own.exits.at(node));
+            let exits = step.count(election.vars.exits.at(node));
             if !fails || !step.has(db.servers.world.running, node) {
-                step.set_count(election.own.exits.at(node), 0);
+                step.set_count(election.vars.exits.at(node), 0);
                 let is_over = running.contains(node) || !step.has(db.servers.world.running, node);
                 step.remove_all(self.signals.exited, NodeSet::single(node).when(is_over));
             } else if fresh.contains(node) {
                 step.insert(self.signals.exited, node);
                 if let Some(name) = self.daemon().filter(|_| exits < MAX_EXITS) {
-                    step.set_count(election.own.exits.at(node), exits + 1);
+                    step.set_count(election.vars.exits.at(node), exits + 1);
                     let local = NodeSet::single(node);
                     step.order(Command::Process(
                         ProcessCommand::Exit,
@@ -202,33 +202,33 @@ impl<const W: usize> FailoverManager<W> {
         let process = &db.servers.process;
         let ended = election.has_database - (step.get(process.present) - step.get(process.stopped));
         let returned = reporting & self.databases(step) | db.primaries(step);
-        let inactive = step.get(election.own.inactive) - returned;
-        step.put(election.own.inactive, inactive);
+        let inactive = step.get(election.vars.inactive) - returned;
+        step.put(election.vars.inactive, inactive);
         let notice = Delay::phase(self.settings.interval);
         election
-            .own
+            .vars
             .deactivate
             .keep((reporting & ended) - inactive, notice, step);
         for standby in near & self.live(step) {
-            step.put(election.own.voters.at(standby), registered - inactive);
+            step.put(election.vars.voters.at(standby), registered - inactive);
         }
         for node in db.primaries(step) {
-            step.put(election.own.voters.at(node), NodeSet::EMPTY);
+            step.put(election.vars.voters.at(node), NodeSet::EMPTY);
         }
     }
 
     pub(super) fn fire_records(&self, timer: Timer, step: &mut Step<'_, W>) {
         if let Some(election) = &self.election
-            && let Some(node) = election.own.deactivate.over(timer, step)
+            && let Some(node) = election.vars.deactivate.over(timer, step)
         {
-            step.insert(election.own.inactive, node);
+            step.insert(election.vars.inactive, node);
         }
     }
 
     /// The one election of a standby that has just declared its upstream down.
     pub(super) fn hold_election(&self, standby: Node, step: &mut Step<'_, W>) {
         if self.election.is_some()
-            && step.get(self.own.ordered).is_empty()
+            && step.get(self.vars.ordered).is_empty()
             && self.choice(standby, step) == Ok(standby)
         {
             let winners = self.waits.promote.nodes(step).with(standby);
@@ -241,7 +241,7 @@ impl<const W: usize> FailoverManager<W> {
     /// The running standbys that could hold an election.
     pub(super) fn electors(&self, election: &Election<W>, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.db.signals.readable)
-            .filter(|node| !step.get(election.own.voters.at(node)).is_empty())
+            .filter(|node| !step.get(election.vars.voters.at(node)).is_empty())
     }
 
     /// The voters in a standby's copy of the table, and those of them that it sees.
@@ -251,7 +251,7 @@ impl<const W: usize> FailoverManager<W> {
         standby: Node,
         step: &Step<'_, W>,
     ) -> (NodeSet<W>, NodeSet<W>) {
-        let voters = step.get(election.own.voters.at(standby)).with(standby);
+        let voters = step.get(election.vars.voters.at(standby)).with(standby);
         let answering =
             self.databases(step) & (step.get(self.db.signals.readable) | self.settings.witness);
         (
@@ -312,6 +312,6 @@ impl<const W: usize> FailoverManager<W> {
         let primary = db.newest(step);
         let degraded = step.get(self.signals.suspecting) & step.get(self.signals.acting);
         ((degraded - db.diverged(step)) & self.answering(primary, step))
-            .filter(|standby| step.has(election.own.voters.at(standby), primary))
+            .filter(|standby| step.has(election.vars.voters.at(standby), primary))
     }
 }

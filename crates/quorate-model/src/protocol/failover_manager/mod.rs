@@ -70,7 +70,7 @@ pub struct FailoverManager<const W: usize> {
     cordoned: OptionalSet<W>,
     settings: Settings<W>,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     waits: ManagerWaits,
     reconnect: Option<Reconnect>,
     election: Option<Election<W>>,
@@ -162,7 +162,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 7] = names(ABOUT.actions);
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The old primary of a switchover.
         yielding: SetId,
         /// The server whose promotion an operator has ordered.
@@ -226,7 +226,7 @@ impl<const W: usize> FailoverManager<W> {
             },
             cordoned: OptionalSet::read(site, "cordoned", NodeSet::EMPTY)?,
             signals,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             waits: ManagerWaits::register(name, blueprint),
             reconnect: Reconnect::read(site, blueprint)?,
             election: Election::read(site, &servers, blueprint)?,
@@ -282,11 +282,11 @@ impl<const W: usize> FailoverManager<W> {
         step.remove_all(self.signals.fenced, ended);
         self.start_instances(ended, step);
         if restart == Restart::ReadOnly || restart == Restart::Told && self.api.is_none() {
-            let back = step.get(self.own.ended) & db.servers.live(step);
+            let back = step.get(self.vars.ended) & db.servers.live(step);
             db.demote(back, step);
             step.put(
-                self.own.ended,
-                (step.get(self.own.ended) - back) | ended & db.primaries(step),
+                self.vars.ended,
+                (step.get(self.vars.ended) - back) | ended & db.primaries(step),
             );
         }
     }
@@ -408,9 +408,9 @@ impl<const W: usize> Automaton<W> for FailoverManager<W> {
             "start_replica" => self.start_replicas(named_or(all), step),
             "acknowledge" => self.block(NodeSet::EMPTY, step),
             "drain" if self.api.is_some() || !is_for_all => {
-                step.insert_all(self.own.cordoned, nodes & members);
+                step.insert_all(self.vars.cordoned, nodes & members);
             }
-            "uncordon" => step.remove_all(self.own.cordoned, named_or(all)),
+            "uncordon" => step.remove_all(self.vars.cordoned, named_or(all)),
             _ => return,
         }
         if !matches!(action, "drain" | "uncordon") {

@@ -47,16 +47,16 @@ impl<const W: usize> FailoverManager<W> {
         let monitored = match self.election {
             Some(_) if self.db.primaries(step).contains(manager) => Some(manager),
             Some(_) => self.db.source(manager, step),
-            None => step.get(self.own.view.at(manager)).first(),
+            None => step.get(self.vars.view.at(manager)).first(),
         };
         monitored.unwrap_or_else(|| self.db.newest(step))
     }
 
     pub(super) fn set_view(&self, manager: Node, primary: Node, step: &mut Step<'_, W>) {
         let differs = primary != self.db.newest(step);
-        step.assign(self.own.unaware, manager, differs);
+        step.assign(self.vars.unaware, manager, differs);
         step.put(
-            self.own.view.at(manager),
+            self.vars.view.at(manager),
             NodeSet::single(primary).when(differs),
         );
     }
@@ -70,7 +70,7 @@ impl<const W: usize> FailoverManager<W> {
     /// A manager that has missed a failover learns of it from the servers that it reaches.
     fn update_views(&self, step: &mut Step<'_, W>) {
         let (db, newest) = (&self.db, self.db.newest(step));
-        for manager in step.get(self.own.unaware) {
+        for manager in step.get(self.vars.unaware) {
             let (old, answering) = (self.view(manager, step), self.answering(manager, step));
             let is_demoted = answering.contains(old) && !db.primaries(step).contains(old);
             let is_free = self.selection.is_none() || step.has(self.signals.suspecting, manager);
@@ -108,7 +108,7 @@ impl<const W: usize> FailoverManager<W> {
             let primary = self.db.newest(step);
             let is_told = (settings.restart == Restart::Told
                 || settings.makes_writable && !is_blocked)
-                && !(seeing - step.get(self.own.unaware)).is_empty()
+                && !(seeing - step.get(self.vars.unaware)).is_empty()
                 && (self.live(step) - self.db.primaries(step)).contains(primary);
             let mut deciding = suspecting.when(self.election.is_none()).iter();
             let chosen = is_told
@@ -117,7 +117,7 @@ impl<const W: usize> FailoverManager<W> {
             promoting = chosen.into_iter().collect();
         }
         waits.promote.keep(promoting, settings.promote, step);
-        step.retain(self.own.ordered, promoting);
+        step.retain(self.vars.ordered, promoting);
         let blocked = suspecting.when(is_blocked && promoting.is_empty());
         let blocked = blocked.filter(|manager| self.veto_of_replicas(manager, step).is_none());
         step.put(self.signals.blocked, blocked);
@@ -167,7 +167,7 @@ impl<const W: usize> FailoverManager<W> {
         self.check_block(manager, step)?;
         let primary = self.view(manager, step);
         // Pods replicate from a Service, so one that has missed a failover is a replica like the others.
-        let replicas = match self.api.is_some() && !step.has(self.own.unaware, manager) {
+        let replicas = match self.api.is_some() && !step.has(self.vars.unaware, manager) {
             true => (db.servers.members).filter(|node| db.source(node, step).is_some()),
             false => db.followers(primary, step),
         };

@@ -12,17 +12,19 @@ use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 impl<const W: usize> FailoverManager<W> {
     pub(super) fn promoted(&self, node: Node, step: &mut Step<'_, W>) {
         let (db, settings, promoted) = (&self.db, &self.settings, NodeSet::single(node));
-        let (previous, is_ordered) = (db.newest(step), step.has(self.own.ordered, node));
+        let (previous, is_ordered) = (db.newest(step), step.has(self.vars.ordered, node));
         let old = db.source(node, step).unwrap_or(previous);
         let informed = self.informed(node, step);
         let notified = match is_ordered {
             true => {
-                db.followers(old, step) | db.followers(previous, step) | step.get(self.own.yielding)
+                db.followers(old, step)
+                    | db.followers(previous, step)
+                    | step.get(self.vars.yielding)
             }
             false => self.notified(db.followers(old, step), informed, step),
         };
-        step.put(self.own.yielding, NodeSet::EMPTY);
-        step.remove(self.own.ordered, node);
+        step.put(self.vars.yielding, NodeSet::EMPTY);
+        step.remove(self.vars.ordered, node);
         self.make_newest(node, informed, step);
         let refusing = db
             .diverged(step)
@@ -37,13 +39,13 @@ impl<const W: usize> FailoverManager<W> {
         }
         let is_second_best = !settings.preferred.is_empty() && !settings.preferred.contains(node);
         let relays = is_second_best && !is_ordered && node != previous;
-        step.put(self.own.relay, promoted.when(relays));
+        step.put(self.vars.relay, promoted.when(relays));
     }
 
     /// The managers that carry out the promotion of a node or accept its result.
     fn informed(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let near = step.get(self.signals.acting) & self.db.servers.reach(node, step);
-        if self.selection.is_none() || step.has(self.own.ordered, node) {
+        if self.selection.is_none() || step.has(self.vars.ordered, node) {
             return near;
         }
         let searching = near.filter(|manager| {
@@ -112,7 +114,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     fn cordoned_servers(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (step.get(self.own.cordoned) | self.cordoned.value(step)) & self.db.servers.members
+        (step.get(self.vars.cordoned) | self.cordoned.value(step)) & self.db.servers.members
     }
 
     /// The replicas to which a drain or a preference moves the primary once they stream.
@@ -120,7 +122,7 @@ impl<const W: usize> FailoverManager<W> {
         let (db, settings, primary) = (&self.db, &self.settings, self.db.newest(step));
         let (cordoned, relays) = (
             self.cordoned_servers(step),
-            step.has(self.own.relay, primary),
+            step.has(self.vars.relay, primary),
         );
         if !relays && !cordoned.contains(primary) {
             return NodeSet::EMPTY;
@@ -142,11 +144,11 @@ impl<const W: usize> FailoverManager<W> {
     pub(super) fn tend_handover(&self, step: &mut Step<'_, W>) {
         let (db, primary) = (&self.db, NodeSet::single(self.db.newest(step)));
         let promoting = self.waits.promote.nodes(step);
-        let leaving = step.get(self.own.yielding).when(!promoting.is_empty());
+        let leaving = step.get(self.vars.yielding).when(!promoting.is_empty());
         let busy = primary & step.get(db.signals.primary) | promoting | leaving;
         step.put(self.signals.drained, self.cordoned_servers(step) - busy);
         let successors = self.successors(step).when(promoting.is_empty());
-        step.retain(self.own.relay, primary.when(!successors.is_empty()));
+        step.retain(self.vars.relay, primary.when(!successors.is_empty()));
         // In an event of its own, so that the log is seen to reach a replica that has just caught up.
         let is_ready = successors.intersects(step.get(db.signals.streaming));
         self.waits
@@ -166,7 +168,7 @@ impl<const W: usize> FailoverManager<W> {
         if astray.intersects(live) && step.has(db.signals.primary, primary) {
             rejoining = self.degraded_followers(step);
             if settings.auto_rejoin {
-                let aware = step.get(self.signals.acting) - step.get(self.own.unaware);
+                let aware = step.get(self.signals.acting) - step.get(self.vars.unaware);
                 let managers = aware & db.servers.reach(primary, step);
                 rejoining |= self
                     .sharing_api(primary, step)
@@ -206,7 +208,7 @@ impl<const W: usize> FailoverManager<W> {
         }
         db.demote(best & fenced, step);
         step.remove_all(self.signals.fenced, best);
-        step.put(self.own.ordered, best);
+        step.put(self.vars.ordered, best);
         self.waits.promote.keep(best, self.settings.promote, step);
     }
 
@@ -224,7 +226,7 @@ impl<const W: usize> FailoverManager<W> {
                 step,
             );
             self.db.step_down(NodeSet::single(primary), step);
-            step.insert(self.own.yielding, primary);
+            step.insert(self.vars.yielding, primary);
         }
     }
 

@@ -115,7 +115,7 @@ impl<const W: usize> FailoverManager<W> {
     pub(super) fn adopt_selected(&self, step: &mut Step<'_, W>) -> bool {
         let (db, managers) = (&self.db, step.get(self.signals.acting));
         let is_quiet = self.waits.promote.nodes(step).is_empty();
-        if self.selection.is_none() || !is_quiet || !managers.is_subset(step.get(self.own.unaware))
+        if self.selection.is_none() || !is_quiet || !managers.is_subset(step.get(self.vars.unaware))
         {
             return false;
         }

@@ -6,16 +6,16 @@ use crate::automaton::{Node, NodeSet, Step};
 
 impl<const W: usize> Voting<W> for Galera<W> {
     fn observers(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.known.alive)
+        step.get(self.vars.alive)
     }
 
     fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
         let weight = |node: Node| self.settings.votes(NodeSet::<W>::single(node));
         let component = self.component(node, step);
         let here = self
-            .known
+            .vars
             .sequence
-            .newest(component & step.get(self.known.prim), step);
+            .newest(component & step.get(self.vars.prim), step);
         let Some(head) = here.first() else {
             let last = self.last_of(component, step);
             let voters = last | self.members.when(last.is_empty());

@@ -11,7 +11,7 @@ impl<const W: usize> Replication<W> for Galera<W> {
     fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
         let mut remaining = state.set(self.signals.primary);
         while let Some(node) = remaining.first() {
-            let view = self.known.view.with(node, remaining, state).with(node);
+            let view = self.vars.view.with(node, remaining, state).with(node);
             flows.push(Flow::among(view, view & state.set(self.signals.writable)));
             remaining -= view;
         }

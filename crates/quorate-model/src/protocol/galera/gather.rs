@@ -55,12 +55,12 @@ impl<const W: usize> Galera<W> {
     /// Starts to merge the members of a component, which have made contact, into one view.
     pub(super) fn merge(&self, leader: Node, step: &mut Step<'_, W>) {
         let joined = self.component(leader, step);
-        if joined.is_empty() || !step.has(self.known.alive, leader) {
+        if joined.is_empty() || !step.has(self.vars.alive, leader) {
             return;
         }
         self.give_up_stale_views(joined, step);
         let settings = &self.settings;
-        let strangers = joined - step.get(self.known.prim);
+        let strangers = joined - step.get(self.vars.prim);
         let is_starting = |node| self.view(node, step).is_empty();
         if strangers != joined && strangers.iter().all(is_starting) {
             let stall = match joined.len() {
@@ -123,7 +123,7 @@ impl<const W: usize> Galera<W> {
     pub(super) fn tend_gathers(&self, step: &mut Step<'_, W>) {
         for slot in step.get(self.slots.busy) {
             let joined = step.get(self.slots.joined.at(slot));
-            let mut rest = joined & step.get(self.known.alive);
+            let mut rest = joined & step.get(self.vars.alive);
             let Some(first) = rest.first() else {
                 self.close_slot(slot, step);
                 continue;
@@ -165,7 +165,7 @@ impl<const W: usize> Galera<W> {
             - step.get(self.slots.gone.at(slot));
         for node in returning {
             let fresh = self.view(node, step).is_empty();
-            if !fresh && self.slot_of(node, step).is_none() && step.has(self.known.alive, node) {
+            if !fresh && self.slot_of(node, step).is_none() && step.has(self.vars.alive, node) {
                 step.insert(self.slots.joined.at(slot), node);
                 step.remove(self.slots.dead.at(slot), node);
             }

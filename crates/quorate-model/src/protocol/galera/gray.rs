@@ -99,10 +99,10 @@ impl<const W: usize> Galera<W> {
             let direct = self.view_peers(node, step) & step.get(self.reach.at(node));
             !gray.too_far(node, direct, step).is_empty()
         };
-        let impaired = union(&gray.network_reads(), step) & step.get(self.known.alive);
+        let impaired = union(&gray.network_reads(), step) & step.get(self.vars.alive);
         let awaited = self.throttling(serving, step) | impaired.filter(is_distant);
         awaited.iter().fold(gray.disks_failing(step), |all, node| {
-            all | self.known.view.with(node, serving, step.state())
+            all | self.vars.view.with(node, serving, step.state())
         })
     }
 

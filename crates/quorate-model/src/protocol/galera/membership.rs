@@ -38,7 +38,7 @@ impl<const W: usize> Galera<W> {
 
     /// Handles changes of processes and paths. Returns whether there were any.
     pub(super) fn observe(&self, step: &mut Step<'_, W>) -> bool {
-        let vars = &self.known;
+        let vars = &self.vars;
         let (alive, present) = self.processes(step);
         let (was_alive, was_present) = (step.get(vars.alive), step.get(vars.present));
         if alive == was_alive && present == was_present {
@@ -83,8 +83,8 @@ impl<const W: usize> Galera<W> {
                     break;
                 }
             }
-            if !self.known.component.is_whole(&component, step.state()) {
-                self.known.component.form(component, step);
+            if !self.vars.component.is_whole(&component, step.state()) {
+                self.vars.component.form(component, step);
                 changed = true;
             }
             rest -= component;
@@ -97,13 +97,13 @@ impl<const W: usize> Galera<W> {
     fn notice_detours(&self, alive: NodeSet<W>, step: &mut Step<'_, W>) -> bool {
         let mut detours = false;
         let severed = step.get(self.severed) & self.members;
-        let concerned = severed | step.get(self.known.severed);
+        let concerned = severed | step.get(self.vars.severed);
         if concerned.is_empty() {
             return false;
         }
-        step.put_private(self.known.severed, severed);
+        step.put_private(self.vars.severed, severed);
         for node in concerned {
-            let seen = self.known.paths.at(node);
+            let seen = self.vars.paths.at(node);
             let now = step.get(self.reach.at(node)) & self.members;
             if now == step.get(seen) {
                 continue;
@@ -126,30 +126,30 @@ impl<const W: usize> Galera<W> {
 
     /// Writes hang for a while in the component of this leader.
     fn hang(&self, leader: Node, delay: Delay, step: &mut Step<'_, W>) {
-        step.insert(self.known.hanging, leader);
+        step.insert(self.vars.hanging, leader);
         step.arm(self.timers.hang.at(leader), delay);
     }
 
     pub(super) fn end_hang(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        for leader in nodes & step.get(self.known.hanging) {
-            step.remove(self.known.hanging, leader);
+        for leader in nodes & step.get(self.vars.hanging) {
+            step.remove(self.vars.hanging, leader);
             step.cancel(self.timers.hang.at(leader));
         }
     }
 
     pub(super) fn component(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        self.known.component.of(node, step.state())
+        self.vars.component.of(node, step.state())
     }
 
     pub(super) fn view(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        self.known.view.of(node, step.state())
+        self.vars.view.of(node, step.state())
     }
 
     /// The members that a node delivers together with, itself included.
     pub(super) fn view_peers(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         // If each is in the view of the other, both still are in the view that
         // they installed together last: every later one would have been joint.
-        let mutual = self.known.view.cohort(node, step.state());
+        let mutual = self.vars.view.cohort(node, step.state());
         (mutual & self.component(node, step)).with(node)
     }
 
@@ -160,7 +160,7 @@ impl<const W: usize> Galera<W> {
         rest: &mut NodeSet<W>,
         step: &Step<'_, W>,
     ) -> Option<(Node, NodeSet<W>)> {
-        let (vars, node) = (&self.known, rest.first()?);
+        let (vars, node) = (&self.vars, rest.first()?);
         let mut class = self.view_peers(node, step) & *rest & step.get(vars.alive);
         if !step.has(vars.alive, node) {
             class = NodeSet::EMPTY;
@@ -202,14 +202,14 @@ impl<const W: usize> Galera<W> {
     /// or replaced by a new incarnation. A peer that is there but has moved on to
     /// another view tells so itself and is not waited for.
     pub(super) fn lost(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let view = self.view(node, step) - step.get(self.known.left.at(node));
-        let reachable = self.component(node, step) & step.get(self.known.view.all);
+        let view = self.view(node, step) - step.get(self.vars.left.at(node));
+        let reachable = self.component(node, step) & step.get(self.vars.view.all);
         (view - reachable).without(node)
     }
 
     /// Whether exactly the live members form one view and one component, with nothing pending.
     pub(super) fn is_stable(&self, step: &Step<'_, W>) -> bool {
-        let (vars, state) = (&self.known, step.state());
+        let (vars, state) = (&self.vars, step.state());
         let alive = step.get(vars.alive);
         let under_way = [
             vars.missing,
@@ -225,7 +225,7 @@ impl<const W: usize> Galera<W> {
 
     /// Members of a primary view on which a COMMIT hangs.
     pub(super) fn stalled(&self, serving: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let vars = &self.known;
+        let vars = &self.vars;
         let mut stalled = NodeSet::EMPTY;
         for slot in step.get(self.slots.busy) {
             stalled |= step.get(self.slots.joined.at(slot));
@@ -247,7 +247,7 @@ impl<const W: usize> Galera<W> {
 
     /// Handles a process that has started as a new incarnation, or has thawed.
     fn on_alive(&self, node: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         if !self.view(node, step).is_empty() {
             step.insert(vars.thawed, node);
         } else if step.has(vars.new_cluster, node) {
@@ -262,7 +262,7 @@ impl<const W: usize> Galera<W> {
 
     /// Orderly leavers tell their peers and delete gvwstate.dat.
     fn leave_gracefully(&self, leaving: NodeSet<W>, alive: NodeSet<W>, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         for node in leaving {
             let component = self.component(node, step);
             for peer in component & alive {
@@ -287,7 +287,7 @@ impl<const W: usize> Galera<W> {
 
     /// After a graceful leave the others form a view at once.
     fn gather_after_leave(&self, alive: NodeSet<W>, step: &mut Step<'_, W>) {
-        for node in alive & step.get(self.known.saw_leave) {
+        for node in alive & step.get(self.vars.saw_leave) {
             if self.slot_of(node, step).is_none() {
                 let view_peers = self.view_peers(node, step);
                 self.gather(view_peers, FormationCause::Leave, step);
@@ -297,7 +297,7 @@ impl<const W: usize> Galera<W> {
 
     /// Clears the in-memory state of a process that has ended.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         self.drop_transfer(node, step);
         for id in [
             vars.prim,
@@ -326,7 +326,7 @@ impl<const W: usize> Galera<W> {
     /// Keeps one clock for each missing member, and after that one inactivity
     /// check for each member that misses it.
     pub(super) fn watch(&self, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let alive = step.get(vars.alive);
         let (mut missing, mut wrote) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let observers = step.get(vars.view.all) & alive;
@@ -366,7 +366,7 @@ impl<const W: usize> Galera<W> {
 
     /// Schedules inactivity checks for members that miss a silent peer or have missed a view.
     fn tend_checks(&self, mut observers: NodeSet<W>, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let (alive, silent) = (step.get(vars.alive), step.get(vars.silent));
         let thawed = step.get(vars.thawed) & alive;
         let before = (step.get(vars.checking) | thawed) & alive;
@@ -417,7 +417,7 @@ impl<const W: usize> Galera<W> {
     /// Whether the others installed a view while this node was frozen. To it they seem to have been
     /// silent all the time, so its next check finds them inactive.
     fn missed_a_view(&self, node: Node, step: &Step<'_, W>) -> bool {
-        let vars = &self.known;
+        let vars = &self.vars;
         let unaware = step.has(vars.thawed, node) && step.has(vars.prim, node);
         let peers = self.view(node, step) & self.component(node, step);
         let moved_on = |peer: Node| {
@@ -430,7 +430,7 @@ impl<const W: usize> Galera<W> {
     /// Peers that came back before anybody suspected them: the writes hang on
     /// until the connections have recovered.
     fn on_peers_return(&self, peers: NodeSet<W>, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         for peer in peers {
             let view_peers = self.view_peers(peer, step);
             let alone = view_peers.len() < 2 || !self.lost(peer, step).is_empty();
@@ -460,12 +460,12 @@ impl<const W: usize> Galera<W> {
 
     /// Tells cuts that outlast gmcast.peer_timeout from shorter ones.
     fn time_the_cut(&self, missing: NodeSet<W>, step: &mut Step<'_, W>) {
-        let cut = missing & step.get(self.known.alive);
+        let cut = missing & step.get(self.vars.alive);
         let timer = self.timers.peer_timeout;
         if cut.is_empty() {
             step.cancel(timer);
-            step.put(self.known.long_cut, NodeSet::EMPTY);
-        } else if !step.is_armed(timer) && step.get(self.known.long_cut).is_empty() {
+            step.put(self.vars.long_cut, NodeSet::EMPTY);
+        } else if !step.is_armed(timer) && step.get(self.vars.long_cut).is_empty() {
             step.arm(timer, self.settings.peer_timeout);
         }
     }
@@ -473,7 +473,7 @@ impl<const W: usize> Galera<W> {
     /// A member checks who is inactive, declares the silent ones gone and sends
     /// its join message, if it has not done so.
     pub(super) fn inactivity_check(&self, observer: Node, step: &mut Step<'_, W>) {
-        let silent = step.get(self.known.silent);
+        let silent = step.get(self.vars.silent);
         let inactive = self.unexplained(observer, step) & silent;
         if inactive.is_empty() && !self.missed_a_view(observer, step) {
             return;
@@ -494,14 +494,14 @@ impl<const W: usize> Galera<W> {
 
     /// Schedules contact in each component whose members do not share a view.
     pub(super) fn seek_contact(&self, step: &mut Step<'_, W>) {
-        let alive = step.get(self.known.alive);
+        let alive = step.get(self.vars.alive);
         let mut leaders = NodeSet::EMPTY;
         let mut rest = alive;
         while let Some(leader) = rest.first() {
             let component = self.component(leader, step);
             rest -= component;
             let is_one =
-                step.has(self.known.view.all, leader) && self.view_peers(leader, step) == component;
+                step.has(self.vars.view.all, leader) && self.view_peers(leader, step) == component;
             if is_one || self.is_gathering(component, step) {
                 continue;
             }
@@ -511,17 +511,17 @@ impl<const W: usize> Galera<W> {
                 step.arm(timer, self.contact_delay(component, step));
             }
         }
-        for node in step.get(self.known.seeking) - leaders {
+        for node in step.get(self.vars.seeking) - leaders {
             step.cancel(self.timers.contact.at(node));
         }
-        step.put(self.known.seeking, leaders);
+        step.put(self.vars.seeking, leaders);
     }
 
     fn contact_delay(&self, component: NodeSet<W>, step: &Step<'_, W>) -> Delay {
         let settings = &self.settings;
-        if component.intersects(step.get(self.known.thawed)) {
+        if component.intersects(step.get(self.vars.thawed)) {
             settings.contact_thaw
-        } else if !component.is_subset(step.get(self.known.view.all)) {
+        } else if !component.is_subset(step.get(self.vars.view.all)) {
             settings.contact_start
         } else {
             settings.contact_heal
@@ -530,7 +530,7 @@ impl<const W: usize> Galera<W> {
 
     /// pc.wait_prim_timeout: no primary component in sight, exit status 1.
     pub(super) fn give_up_waiting(&self, node: Node, step: &mut Step<'_, W>) {
-        if step.has(self.known.alive, node) && !step.has(self.known.prim, node) {
+        if step.has(self.vars.alive, node) && !step.has(self.vars.prim, node) {
             self.exit_with_error(node, step);
         }
     }

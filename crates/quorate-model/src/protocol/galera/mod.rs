@@ -120,7 +120,7 @@ pub struct Galera<const W: usize> {
     gray: Option<Gray<W>>,
     pauses: Option<gray::Pauses>,
     settings: Settings,
-    known: Known,
+    vars: Variables,
     slots: Slots,
     transfers: Transfers,
     timers: AllTimers,
@@ -181,7 +181,7 @@ const ACTIONS: [&str; 3] = names(ABOUT.actions);
 
 variables! {
     /// The state of the members, in memory and on disk.
-    struct Known {
+    struct Variables {
         /// Members that execute, as seen at the last reaction.
         alive: SetId,
         /// Members whose process exists.
@@ -340,7 +340,7 @@ impl<const W: usize> Galera<W> {
             gray: blueprint.gray.if_any(),
             pauses: gray::Pauses::new(site, blueprint)?,
             settings,
-            known: Known::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
             slots: Slots::register(site.name, blueprint),
             transfers: Transfers::register(site.name, blueprint),
             timers: AllTimers::register(site.name, blueprint),
@@ -362,7 +362,7 @@ impl<const W: usize> Galera<W> {
 
     /// Writes the signals. `is_stable` skips the search for [stalled](Self::stalled) members.
     fn publish(&self, is_stable: bool, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let running = step.get(vars.alive) & self.data;
         let serving = running & step.get(vars.prim) & step.get(vars.synced);
         let outside = (running & step.get(vars.opened)) - step.get(vars.prim);
@@ -430,7 +430,7 @@ impl<const W: usize> Automaton<W> for Galera<W> {
 
     fn begin(&self, step: &mut Step<'_, W>) {
         let (alive, present) = self.processes(step);
-        let vars = &self.known;
+        let vars = &self.vars;
         step.put(vars.alive, alive);
         step.put(vars.present, present);
         self.find_components(alive, step);
@@ -470,7 +470,7 @@ impl<const W: usize> Automaton<W> for Galera<W> {
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         let timers = &self.timers;
         if let Some(peer) = timers.silence.node(timer) {
-            step.insert(self.known.silent, peer);
+            step.insert(self.vars.silent, peer);
             return self.watch(step);
         } else if let Some(observer) = timers.check.node(timer) {
             self.inactivity_check(observer, step);
@@ -489,12 +489,12 @@ impl<const W: usize> Automaton<W> for Galera<W> {
         } else if let Some(node) = timers.wait_prim.node(timer) {
             self.give_up_waiting(node, step);
         } else if let Some(leader) = timers.hang.node(timer) {
-            step.remove(self.known.hanging, leader);
+            step.remove(self.vars.hanging, leader);
         } else if let Some(node) = timers.coverage.node(timer) {
             step.remove(self.transfers.absent, node);
             return step.insert(self.transfers.stale, node);
         } else if timer == timers.peer_timeout {
-            return step.put(self.known.long_cut, self.members);
+            return step.put(self.vars.long_cut, self.members);
         }
         self.follow_up(step);
     }

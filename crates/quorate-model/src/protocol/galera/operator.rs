@@ -11,14 +11,14 @@ impl<const W: usize> Galera<W> {
         } else {
             nodes & self.data
         };
-        let primary = step.get(self.known.prim) & step.get(self.known.alive);
+        let primary = step.get(self.vars.prim) & step.get(self.vars.alive);
         let works = !(primary & self.data).is_empty();
         if nodes.is_empty() && works {
             self.start_the_others(step);
             return;
         }
         step.put(
-            self.known.operator_helps,
+            self.vars.operator_helps,
             if nodes.is_empty() {
                 self.data
             } else {
@@ -37,8 +37,8 @@ impl<const W: usize> Galera<W> {
     }
 
     fn start_the_others(&self, step: &mut Step<'_, W>) {
-        step.put(self.known.operator_helps, NodeSet::EMPTY);
-        let stopped = (self.data & step.get(self.node_up)) - step.get(self.known.present);
+        step.put(self.vars.operator_helps, NodeSet::EMPTY);
+        let stopped = (self.data & step.get(self.node_up)) - step.get(self.vars.present);
         if !stopped.is_empty() {
             let order = ProcessCommand::Start;
             step.order(Command::Process(order, self.process.clone(), stopped));
@@ -47,7 +47,7 @@ impl<const W: usize> Galera<W> {
 
     /// Among the running non-primary survivors the first of the largest component.
     fn best_survivor(&self, chosen: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
-        let vars = &self.known;
+        let vars = &self.vars;
         let survivors =
             (chosen & step.get(vars.alive) & step.get(vars.opened)) - step.get(vars.prim);
         let size = |node: &Node| (self.view_peers(*node, step) & survivors).len();
@@ -57,7 +57,7 @@ impl<const W: usize> Galera<W> {
 
     /// galera_new_cluster on the most advanced of the nodes that could do it.
     fn start_new_cluster(&self, chosen: NodeSet<W>, force: bool, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let present = step.get(vars.present);
         let idle = (chosen & step.get(self.node_up)) - present;
         // A mariadbd that is starting, stopping or hung is replaced like one that is waiting.
@@ -85,7 +85,7 @@ impl<const W: usize> Galera<W> {
 
     /// The bootstrap takes effect: the node's view, or the node alone, is primary.
     pub(super) fn bootstrap(&self, node: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let primary = step.get(vars.prim) & step.get(vars.alive);
         if !step.has(vars.alive, node) || self.component(node, step).intersects(primary) {
             return;

@@ -15,8 +15,8 @@ enum Recovery<const W: usize> {
 
 impl<const W: usize> Galera<W> {
     pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let alive = step.get(self.known.alive);
-        let primary = alive & step.get(self.known.prim);
+        let alive = step.get(self.vars.alive);
+        let primary = alive & step.get(self.vars.prim);
         if primary.intersects(self.data) {
             let cut = |node: &_| !self.component(*node, step).intersects(primary);
             let outside = ((alive & self.data) - primary).iter().filter(cut).collect();
@@ -56,7 +56,7 @@ impl<const W: usize> Galera<W> {
     fn needs_all_members(&self, here: NodeSet<W>, step: &Step<'_, W>) -> bool {
         let last = self.last_of(here, step);
         let votes = |nodes| self.settings.votes(nodes);
-        let restarted = (here & step.get(self.known.memory)).is_empty();
+        let restarted = (here & step.get(self.vars.memory)).is_empty();
         restarted || 2 * votes(here & last) > votes(last)
     }
 
@@ -74,9 +74,9 @@ impl<const W: usize> Galera<W> {
 
     /// The members of `nodes` that remember their last primary component.
     fn identified(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let running = nodes & step.get(self.known.memory);
+        let running = nodes & step.get(self.vars.memory);
         match self.settings.recovery {
-            true => running | nodes & step.get(self.known.record),
+            true => running | nodes & step.get(self.vars.record),
             false => running,
         }
     }
@@ -89,7 +89,7 @@ impl<const W: usize> Galera<W> {
 
     fn recovery(&self, here: NodeSet<W>, step: &Step<'_, W>) -> Recovery<W> {
         let (identified, last) = (self.identified(here, step), self.last_of(here, step));
-        let restarted = (here & step.get(self.known.memory)).is_empty();
+        let restarted = (here & step.get(self.vars.memory)).is_empty();
         let missing = last - identified;
         if last.is_empty() || missing.intersects(here) || restarted && !here.is_subset(last) {
             Recovery::Manual
@@ -109,7 +109,7 @@ impl<const W: usize> Galera<W> {
     }
 
     fn needs_bootstrap(&self, servers: NodeSet<W>, step: &Step<'_, W>) -> Reason<'_, W> {
-        let safe = servers & step.get(self.known.safe);
+        let safe = servers & step.get(self.vars.safe);
         let reason = match safe.is_empty() {
             true => Reason::keyed("galera.unsafe_to_bootstrap", servers).with([servers.len()]),
             false => Reason::keyed("galera.safe_to_bootstrap", safe),

@@ -11,7 +11,7 @@ impl<const W: usize> Galera<W> {
         current: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let transfers = &self.transfers;
         let settled = (step.get(vars.synced) & step.get(vars.opened) & step.get(vars.complete))
             - step.get(transfers.stale)
@@ -37,7 +37,7 @@ impl<const W: usize> Galera<W> {
     }
 
     fn synced(&self, node: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         for id in [vars.synced, vars.opened, vars.complete] {
             step.insert(id, node);
         }
@@ -80,7 +80,7 @@ impl<const W: usize> Galera<W> {
         for joiner in step.get(transfers.queued) {
             let serving = step.get(transfers.preparing) | step.get(transfers.copying);
             let taken = self.donors_of(serving, step);
-            let eligible = (step.get(self.known.synced) & step.get(self.known.alive)) - taken;
+            let eligible = (step.get(self.vars.synced) & step.get(self.vars.alive)) - taken;
             let eligible = eligible & self.view(joiner, step);
             let segment = |node: &Node| self.settings.segments[node.index()];
             let near = eligible
@@ -121,7 +121,7 @@ impl<const W: usize> Galera<W> {
         } else if step.has(transfers.copying, joiner) {
             step.remove(transfers.copying, joiner);
             step.insert(transfers.finishing, joiner);
-            let finish = match (full, step.has(self.known.opened, joiner)) {
+            let finish = match (full, step.has(self.vars.opened, joiner)) {
                 (true, _) => settings.sst_finish,
                 (false, true) => settings.ist_finish_running,
                 (false, false) => settings.ist_finish,
@@ -178,7 +178,7 @@ impl<const W: usize> Galera<W> {
     /// Pauses or resumes the coverage timers: without a primary component, no writes fill the
     /// cache.
     pub(super) fn pause_coverage(&self, pause: bool, step: &mut Step<'_, W>) {
-        let id = self.known.coverage_paused;
+        let id = self.vars.coverage_paused;
         let (absent, paused) = (step.get(self.transfers.absent), step.get(id));
         if pause && paused.is_empty() {
             for node in absent {

@@ -7,8 +7,8 @@ impl<const W: usize> Galera<W> {
     /// These nodes install a view together. A `broken` one was put together from
     /// members that had dropped each other: it has lost its quorum on the way.
     pub(super) fn form_view(&self, mut nodes: NodeSet<W>, broken: bool, step: &mut Step<'_, W>) {
-        let primary = nodes & step.get(self.known.prim);
-        let here = self.known.sequence.newest(primary, step);
+        let primary = nodes & step.get(self.vars.prim);
+        let here = self.vars.sequence.newest(primary, step);
         if let Some(head) = here.first() {
             let last = self.last_primary(head, step);
             let left = self.leavers(here, step);
@@ -26,24 +26,24 @@ impl<const W: usize> Galera<W> {
 
     /// The first of the nodes with the newest last primary view.
     pub(super) fn newest(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
-        self.known.sequence.newest(nodes, step).first()
+        self.vars.sequence.newest(nodes, step).first()
     }
 
     pub(super) fn last_primary(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        self.known.last.of(node, step.state())
+        self.vars.last.of(node, step.state())
     }
 
     /// Records `nodes` as the newest primary view.
     pub(super) fn remember_primary(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         vars.last.form(nodes, step);
         vars.sequence.renew(nodes, self.members, step);
         vars.sequence.close_gaps(self.members, step);
     }
 
     pub(super) fn leavers(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let left = |node| step.get(self.known.left.at(node));
-        (nodes & step.get(self.known.saw_leave))
+        let left = |node| step.get(self.vars.left.at(node));
+        (nodes & step.get(self.vars.saw_leave))
             .iter()
             .fold(NodeSet::EMPTY, |all, node| all | left(node))
     }
@@ -71,11 +71,11 @@ impl<const W: usize> Galera<W> {
     /// Makes `nodes` the view of each of them.
     fn install(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         self.forget_leavers(nodes, step);
-        self.known.view.form(nodes, step);
+        self.vars.view.form(nodes, step);
     }
 
     pub(super) fn forget_leavers(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         for node in nodes & step.get(vars.saw_leave) {
             step.put_private(vars.left.at(node), NodeSet::EMPTY);
             step.remove_private(vars.saw_leave, node);
@@ -84,8 +84,8 @@ impl<const W: usize> Galera<W> {
 
     /// Members that meet the successors of their own view are no longer primary.
     pub(super) fn give_up_stale_views(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let primary = nodes & step.get(self.known.prim);
-        let current = self.known.sequence.newest(primary, step);
+        let primary = nodes & step.get(self.vars.prim);
+        let current = self.vars.sequence.newest(primary, step);
         for node in primary - current {
             if self.view(node, step).intersects(current) {
                 self.lose_primary(node, step);
@@ -95,8 +95,8 @@ impl<const W: usize> Galera<W> {
 
     fn lose_primary(&self, node: Node, step: &mut Step<'_, W>) {
         self.drop_transfer(node, step);
-        step.remove(self.known.prim, node);
-        step.remove(self.known.synced, node);
+        step.remove(self.vars.prim, node);
+        step.remove(self.vars.synced, node);
     }
 
     fn install_non_primary(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -104,16 +104,16 @@ impl<const W: usize> Galera<W> {
         for node in nodes {
             self.lose_primary(node, step);
             if nodes.len() > 1 {
-                step.remove(self.known.thawed, node);
+                step.remove(self.vars.thawed, node);
             }
         }
     }
 
     /// Whether a view without a primary component becomes one, by rule 2 or 3.
     fn may_re_form(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> bool {
-        let running = nodes & step.get(self.known.memory);
+        let running = nodes & step.get(self.vars.memory);
         let restored = if self.settings.recovery {
-            nodes & step.get(self.known.record)
+            nodes & step.get(self.vars.record)
         } else {
             NodeSet::EMPTY
         };
@@ -132,7 +132,7 @@ impl<const W: usize> Galera<W> {
     /// A primary view of these nodes. Those who are as far as the most advanced of
     /// them are Synced at once; the others need a state transfer.
     pub(super) fn install_primary(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let sources = nodes & self.data & step.get(vars.complete);
         let current = vars.sequence.newest(sources, step);
         let last = (current.first()).map_or(NodeSet::EMPTY, |head| self.last_primary(head, step));

@@ -7,7 +7,7 @@ use crate::automaton::{Node, NodeSet, Step};
 
 impl<const W: usize> Voting<W> for Gluster<W> {
     fn observers(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.known.awake)
+        step.get(self.vars.awake)
     }
 
     fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {

@@ -37,7 +37,7 @@ impl<const W: usize> Gluster<W> {
         step: &mut Step<'_, W>,
     ) -> bool {
         let conn = &self.clients[client];
-        let mounted = step.has(self.known.mounted, conn.node);
+        let mounted = step.has(self.vars.mounted, conn.node);
         if !self.is_mounted(conn.node, step) {
             if mounted {
                 self.unmount(client, step);
@@ -48,17 +48,17 @@ impl<const W: usize> Gluster<W> {
         let (path, answers) = self.connectivity(conn.node, awake, bricks, step);
         let same = path == step.get(conn.path)
             && answers == step.get(conn.answers)
-            && awake == step.has(self.known.awake, conn.node);
+            && awake == step.has(self.vars.awake, conn.node);
         if mounted && same && ended.is_empty() {
             return false;
         }
         step.put(conn.path, path);
         step.put(conn.answers, answers);
-        step.assign(self.known.awake, conn.node, awake);
+        step.assign(self.vars.awake, conn.node, awake);
         step.put(conn.stale, step.get(conn.stale) | ended);
         if !mounted {
-            step.insert(self.known.mounted, conn.node);
-            step.insert(self.known.starting, conn.node);
+            step.insert(self.vars.mounted, conn.node);
+            step.insert(self.vars.starting, conn.node);
         }
         self.tend_links(client, awake, step);
         true
@@ -92,14 +92,14 @@ impl<const W: usize> Gluster<W> {
             }
             return;
         }
-        if step.has(self.known.starting, conn.node) {
+        if step.has(self.vars.starting, conn.node) {
             if !step.is_armed(mount) {
                 step.arm(mount, self.settings.connect_mount);
             }
             return;
         }
         // A running kernel resets the connections of a process that has ended.
-        let absent = step.get(conn.stale) | (self.all_bricks - step.get(self.known.present));
+        let absent = step.get(conn.stale) | (self.all_bricks - step.get(self.vars.present));
         for brick in step.get(conn.linked) & step.get(conn.path) & absent {
             self.disconnect(client, brick, step);
         }
@@ -125,7 +125,7 @@ impl<const W: usize> Gluster<W> {
         }
         Some(if !step.has(conn.stale, brick) {
             settings.connect_link
-        } else if step.has(self.known.node_failed, brick) {
+        } else if step.has(self.vars.node_failed, brick) {
             settings.connect_boot
         } else {
             settings.connect_restart
@@ -154,7 +154,7 @@ impl<const W: usize> Gluster<W> {
         step.remove(conn.stale, brick);
         step.remove(conn.quiet, brick);
         if stale || quiet {
-            step.assign(self.known.same_process, brick, !stale);
+            step.assign(self.vars.same_process, brick, !stale);
         }
         if quiet {
             let settings = &self.settings;
@@ -163,7 +163,7 @@ impl<const W: usize> Gluster<W> {
             } else {
                 settings.stall_link
             };
-            step.insert(self.known.settling, conn.node);
+            step.insert(self.vars.settling, conn.node);
             step.arm(self.timers.settle.at(conn.node), stall);
         }
     }
@@ -172,10 +172,10 @@ impl<const W: usize> Gluster<W> {
     /// all that answer.
     pub(super) fn mount(&self, client: usize, step: &mut Step<'_, W>) {
         let conn = &self.clients[client];
-        step.remove(self.known.starting, conn.node);
+        step.remove(self.vars.starting, conn.node);
         step.put(conn.linked, step.get(conn.answers));
-        step.put(conn.stale, self.all_bricks - step.get(self.known.present));
-        let awake = step.has(self.known.awake, conn.node);
+        step.put(conn.stale, self.all_bricks - step.get(self.vars.present));
+        let awake = step.has(self.vars.awake, conn.node);
         self.tend_links(client, awake, step);
     }
 
@@ -191,7 +191,7 @@ impl<const W: usize> Gluster<W> {
         ] {
             step.put(id, NodeSet::EMPTY);
         }
-        let vars = &self.known;
+        let vars = &self.vars;
         for id in [vars.mounted, vars.awake, vars.starting, vars.settling] {
             step.remove(id, conn.node);
         }

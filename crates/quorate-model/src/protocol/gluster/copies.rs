@@ -8,7 +8,7 @@ impl<const W: usize> Gluster<W> {
     fn accused_by(&self, witnesses: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         witnesses
             .iter()
-            .map(|brick| step.get(self.known.accuses.at(brick)))
+            .map(|brick| step.get(self.vars.accuses.at(brick)))
             .fold(NodeSet::EMPTY, |all, accused| all | accused)
     }
 
@@ -37,7 +37,7 @@ impl<const W: usize> Gluster<W> {
                 continue;
             }
             for brick in linked {
-                let id = self.known.accuses.at(brick);
+                let id = self.vars.accuses.at(brick);
                 step.put(id, step.get(id) | missing);
             }
         }
@@ -56,7 +56,7 @@ impl<const W: usize> Gluster<W> {
         };
         // A brick cannot heal while a client still writes without it.
         let seen = step.get(signals.seen);
-        let before = step.get(self.known.healing);
+        let before = step.get(self.vars.healing);
         let mut healing = NodeSet::EMPTY;
         for brick in accused & working & seen {
             let reach = step.get(self.world.reach.at(brick));
@@ -70,8 +70,8 @@ impl<const W: usize> Gluster<W> {
         for brick in healing - before {
             self.start_healing(brick, step);
         }
-        step.put(self.known.healing, healing);
-        step.put(self.known.accused, accused);
+        step.put(self.vars.healing, healing);
+        step.put(self.vars.accused, accused);
         step.put(signals.bricks, working);
         step.put(signals.healing, accused & working);
         step.put(signals.healthy, working - accused);
@@ -79,18 +79,18 @@ impl<const W: usize> Gluster<W> {
     }
 
     fn in_mutual_accusation(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let accuses = |a: Node, b: Node| step.has(self.known.accuses.at(a), b);
+        let accuses = |a: Node, b: Node| step.has(self.vars.accuses.at(a), b);
         self.all_bricks
             .iter()
             .filter(|a| {
-                let others = step.get(self.known.accuses.at(*a));
+                let others = step.get(self.vars.accuses.at(*a));
                 others.iter().any(|b| accuses(b, *a))
             })
             .collect()
     }
 
     fn start_healing(&self, brick: Node, step: &mut Step<'_, W>) {
-        let (vars, settings) = (&self.known, &self.settings);
+        let (vars, settings) = (&self.vars, &self.settings);
         let delay = if !step.has(vars.same_process, brick) {
             if step.has(vars.node_failed, brick) {
                 settings.heal_boot
@@ -107,9 +107,9 @@ impl<const W: usize> Gluster<W> {
 
     /// Nothing is left to heal on this brick.
     pub(super) fn healed(&self, brick: Node, step: &mut Step<'_, W>) {
-        step.remove(self.known.healing, brick);
+        step.remove(self.vars.healing, brick);
         for witness in self.all_bricks {
-            step.remove(self.known.accuses.at(witness), brick);
+            step.remove(self.vars.accuses.at(witness), brick);
         }
     }
 
@@ -124,9 +124,9 @@ impl<const W: usize> Gluster<W> {
         let Some(&winner) = self.bricks.iter().find(chosen) else {
             return;
         };
-        let losers = step.get(self.known.accuses.at(winner));
+        let losers = step.get(self.vars.accuses.at(winner));
         for brick in self.all_bricks {
-            let id = self.known.accuses.at(brick);
+            let id = self.vars.accuses.at(brick);
             let left = if losers.contains(brick) {
                 NodeSet::EMPTY
             } else {
@@ -135,7 +135,7 @@ impl<const W: usize> Gluster<W> {
             step.put(id, left);
         }
         // The command heals at once, as the crawl after the start of a brick does.
-        for id in [self.known.same_process, self.known.node_failed] {
+        for id in [self.vars.same_process, self.vars.node_failed] {
             step.put(id, step.get(id) - losers);
         }
         self.follow_up(step);

@@ -30,7 +30,7 @@ impl<const W: usize> Replication<W> for Gluster<W> {
             .filter(|client| state.has(self.signals.writable, client.node))
         {
             let linked = state.set(client.linked);
-            let accuses = |brick| state.set(self.known.accuses.at(brick));
+            let accuses = |brick| state.set(self.vars.accuses.at(brick));
             let good = linked
                 .iter()
                 .fold(linked - self.arbiter, |good, brick| good - accuses(brick));

@@ -115,7 +115,7 @@ pub struct Gluster<const W: usize> {
     world: WorldSignals,
     settings: Settings,
     slow_disks: Option<SlowDisks<W>>,
-    known: Known,
+    vars: Variables,
     timers: AllTimers,
     first_link: Timer,
     signals: Signals,
@@ -187,7 +187,7 @@ variables! {
 }
 
 variables! {
-    struct Known {
+    struct Variables {
         /// Bricks whose process exists, as seen at the last reaction.
         present: SetId,
         /// Bricks that last went down together with their node.
@@ -272,7 +272,7 @@ impl<const W: usize> Gluster<W> {
             world: site.signals,
             settings,
             slow_disks: SlowDisks::new(name, blueprint),
-            known: Known::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             // Members and clients are never empty.
             first_link: first_link.unwrap_or(timers.mount.nth(0)),
             timers,
@@ -282,7 +282,7 @@ impl<const W: usize> Gluster<W> {
 
     /// The bricks that serve.
     fn working(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.all_bricks & step.get(self.brick.works)) - step.get(self.known.held)
+        (self.all_bricks & step.get(self.brick.works)) - step.get(self.vars.held)
     }
 
     fn is_mounted(&self, client: Node, step: &Step<'_, W>) -> bool {
@@ -298,22 +298,22 @@ impl<const W: usize> Gluster<W> {
     /// Follows the world; true where something has changed.
     fn observe(&self, step: &mut Step<'_, W>) -> bool {
         self.watch_peers(step);
-        let present = (self.all_bricks & step.get(self.brick.present)) - step.get(self.known.held);
-        let before = step.get(self.known.present);
+        let present = (self.all_bricks & step.get(self.brick.present)) - step.get(self.vars.held);
+        let before = step.get(self.vars.present);
         let ended = before - present;
-        step.put(self.known.present, present);
+        step.put(self.vars.present, present);
         if !ended.is_empty() {
             let node_failed = ended - step.get(self.world.up);
             step.put(
-                self.known.node_failed,
-                (step.get(self.known.node_failed) - ended) | node_failed,
+                self.vars.node_failed,
+                (step.get(self.vars.node_failed) - ended) | node_failed,
             );
         }
         let bricks = self.brick_states(step);
         let mut changed = bricks.working != step.get(self.signals.bricks);
         changed |= self.observe_disks(step);
         // A change of the paths between bricks can change the sources of a heal.
-        changed |= !step.get(self.known.accused).is_empty();
+        changed |= !step.get(self.vars.accused).is_empty();
         for client in 0..self.clients.len() {
             changed |= self.follow_client(client, bricks, ended, step);
         }
@@ -328,8 +328,8 @@ impl<const W: usize> Gluster<W> {
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
-        let awake = step.get(self.known.awake);
-        let settling = step.get(self.known.settling);
+        let awake = step.get(self.vars.awake);
+        let settling = step.get(self.vars.settling);
         let (first, slow) = (self.bricks[0], self.slow_bricks(step));
         let (mut connected, mut seen) = (NodeSet::EMPTY, self.all_bricks);
         let (mut stalled, mut open_reads) = (settling, NodeSet::EMPTY);
@@ -458,7 +458,7 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let present = self.all_bricks & step.get(self.brick.present);
         step.put(vars.present, present);
         step.put(vars.seen_up, self.all_bricks & step.get(self.world.up));
@@ -495,7 +495,7 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
         if pair < self.clients.len() * bricks {
             self.link_expires(pair / bricks, self.bricks[pair % bricks], step);
         } else if let Some(node) = self.timers.settle.node(timer) {
-            step.remove(self.known.settling, node);
+            step.remove(self.vars.settling, node);
         } else if let Some(node) = self.timers.heal.node(timer) {
             self.healed(node, step);
         } else if let Some(node) = self.timers.mount.node(timer) {
@@ -503,7 +503,7 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
                 self.mount(client, step);
             }
         } else if let Some(node) = self.timers.peers.node(timer) {
-            step.insert(self.known.held, node);
+            step.insert(self.vars.held, node);
             self.observe(step);
         }
         self.follow_up(step);

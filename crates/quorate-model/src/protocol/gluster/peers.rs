@@ -9,7 +9,7 @@ impl<const W: usize> Gluster<W> {
         let Some(quorum) = &self.settings.server_quorum else {
             return;
         };
-        let vars = &self.known;
+        let vars = &self.vars;
         let (up, running) = (step.get(self.world.up), step.get(self.world.running));
         let booted = up - step.get(vars.seen_up);
         step.put(vars.seen_up, up & self.all_bricks);

@@ -7,7 +7,7 @@ use crate::automaton::{NodeSet, Reason, Step};
 impl<const W: usize> Gluster<W> {
     pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let mut reasons = Vec::new();
-        let held = step.get(self.known.held);
+        let held = step.get(self.vars.held);
         if let Some(quorum) = &self.settings.server_quorum
             && !held.is_empty()
         {
@@ -37,7 +37,7 @@ impl<const W: usize> Gluster<W> {
 
     /// Clients that have quorum through the arbiter, which blames every data brick they reach.
     fn only_stale_data(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let (awake, working) = (step.get(self.known.awake), self.working(step));
+        let (awake, working) = (step.get(self.vars.awake), self.working(step));
         let stuck = self.clients.iter().filter(|client| {
             let seen = step.get(self.world.reach.at(client.node)) & working;
             awake.contains(client.node)
@@ -53,7 +53,7 @@ impl<const W: usize> Gluster<W> {
 
     /// Clients that see too few bricks, with what the best of them sees.
     fn no_quorum(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let (awake, first) = (step.get(self.known.awake), self.bricks[0]);
+        let (awake, first) = (step.get(self.vars.awake), self.bricks[0]);
         let working = self.working(step);
         // Reachable bricks count too, because the client is about to reconnect to them.
         let inquorate = self.clients.iter().filter(|client| {

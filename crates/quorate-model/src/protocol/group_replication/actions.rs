@@ -14,7 +14,7 @@ impl<const W: usize> GroupReplication<W> {
     pub(super) fn operate(&self, action: &str, among: NodeSet<W>, step: &mut Step<'_, W>) {
         let may = |what: &str| action == what || action == "recover";
         if step.get(self.signals.online).is_empty() {
-            let survivor = self.most_advanced(among & step.get(self.own.recovered), step);
+            let survivor = self.most_advanced(among & step.get(self.vars.recovered), step);
             let best = self.most_advanced(among, step);
             let is_good = |node: &Node| {
                 !may("bootstrap")
@@ -28,18 +28,18 @@ impl<const W: usize> GroupReplication<W> {
             } else if let Some(node) = best.filter(|_| may("bootstrap")) {
                 self.expel(self.servers.members, step);
                 self.join(node, step);
-                step.insert(self.own.recovered, node);
+                step.insert(self.vars.recovered, node);
             }
         }
         // `force_members` is refused while a majority exists, so the primary is made to join anew.
         let stranded = among & self.stranded(step);
         for node in stranded.when(action == "recover") {
-            step.remove(self.own.active, node);
-            step.remove(self.own.recovered, node);
+            step.remove(self.vars.active, node);
+            step.remove(self.vars.recovered, node);
             self.try_again(NodeSet::single(node), step);
         }
-        let idle = (step.get(self.signals.outside) | step.get(self.own.pausing))
-            - step.get(self.own.active);
+        let idle = (step.get(self.signals.outside) | step.get(self.vars.pausing))
+            - step.get(self.vars.active);
         self.try_again((among & idle).when(may("rejoin")), step);
     }
 
@@ -48,9 +48,9 @@ impl<const W: usize> GroupReplication<W> {
         let (view, settings) = (step.get(self.signals.view), &self.settings);
         let is_whole = step.get(self.signals.online) == view
             && view.iter().all(|node| self.heard(node, step) == view);
-        let chosen = self.heaviest((among & view) - step.get(self.own.elected));
+        let chosen = self.heaviest((among & view) - step.get(self.vars.elected));
         if settings.single_primary && is_whole && !chosen.is_empty() {
-            step.put(self.own.elected, chosen);
+            step.put(self.vars.elected, chosen);
             self.waits
                 .backlog
                 .keep(chosen, settings.backlog.plus(settings.leaving), step);

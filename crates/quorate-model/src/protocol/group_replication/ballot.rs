@@ -6,11 +6,11 @@ use crate::automaton::{Node, NodeSet, Step};
 
 impl<const W: usize> Voting<W> for GroupReplication<W> {
     fn observers(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.servers.live(step) & (step.get(self.own.active) | step.get(self.own.unaware))
+        self.servers.live(step) & (step.get(self.vars.active) | step.get(self.vars.unaware))
     }
 
     fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
-        let (view, unaware) = (step.get(self.signals.view), step.get(self.own.unaware));
+        let (view, unaware) = (step.get(self.signals.view), step.get(self.vars.unaware));
         if unaware.contains(node) {
             let here = self.servers.answering(node, step) & unaware;
             return Ballot::majority(view | unaware, here)

@@ -68,7 +68,7 @@ pub struct GroupReplication<const W: usize> {
     refusals: Refusals,
     settings: Settings,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     waits: GroupWaits,
 }
 
@@ -138,7 +138,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 5] = names(ABOUT.actions);
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Members of the view whose process is the one that joined; those of them that have recovered.
         active: SetId,
         recovered: SetId,
@@ -206,32 +206,32 @@ impl<const W: usize> GroupReplication<W> {
             by_weight,
             settings: Settings::read(site, blueprint)?,
             signals: Signals::register(name, site.members(), blueprint),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             waits: GroupWaits::register(name, blueprint),
         })
     }
 
     fn positions(&self) -> Generations {
         Generations {
-            row: self.own.position,
-            old: self.own.behind,
+            row: self.vars.position,
+            old: self.vars.behind,
         }
     }
 
     /// The active members that answer `by`.
     fn heard(&self, by: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        self.servers.answering(by, step) & step.get(self.own.active)
+        self.servers.answering(by, step) & step.get(self.vars.active)
     }
 
     fn settle(&self, step: &mut Step<'_, W>) {
         self.follow_ends(step);
         let size = step.get(self.signals.view).len();
-        let majority = (step.get(self.own.active) & self.servers.live(step))
+        let majority = (step.get(self.vars.active) & self.servers.live(step))
             .filter(|node| 2 * self.heard(node, step).len() > size);
-        step.put(self.own.majority, majority);
+        step.put(self.vars.majority, majority);
         let with_heard = |all, node| all | self.heard(node, step);
         let acceptors = majority.iter().fold(majority, with_heard);
-        step.put(self.own.acceptors, acceptors);
+        step.put(self.vars.acceptors, acceptors);
         let suspects = self.suspects(majority, step);
         self.tend_outsiders(suspects, step);
         self.tend_view(suspects, step);
@@ -240,22 +240,22 @@ impl<const W: usize> GroupReplication<W> {
 
     /// The members that are on their way to being expelled.
     fn suspects(&self, majority: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
-        step.retain(self.own.first, majority);
+        step.retain(self.vars.first, majority);
         let Some(any) = majority.first() else {
             return NodeSet::EMPTY;
         };
         let heard = self.heard(any, step);
         if majority.iter().all(|node| self.heard(node, step) == heard) {
-            step.put(self.own.first, NodeSet::EMPTY);
-        } else if step.get(self.own.first).is_empty() {
+            step.put(self.vars.first, NodeSet::EMPTY);
+        } else if step.get(self.vars.first).is_empty() {
             let share = 1.0 / majority.len() as f64;
             let drawn = step.choose(&[share; MAX_MEMBERS][..majority.len()]);
             step.put(
-                self.own.first,
+                self.vars.first,
                 majority.iter().skip(drawn).take(1).collect(),
             );
         }
-        let first = step.get(self.own.first).first().unwrap_or(any);
+        let first = step.get(self.vars.first).first().unwrap_or(any);
         step.get(self.signals.view) - self.heard(first, step)
     }
 
@@ -267,12 +267,12 @@ impl<const W: usize> GroupReplication<W> {
 
     /// A primary that cannot commit, and that the others keep because the first member hears it.
     fn stranded(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let blocked = step.get(self.own.elected) & step.get(self.signals.blocked);
+        let blocked = step.get(self.vars.elected) & step.get(self.signals.blocked);
         (blocked - self.waits.expel.nodes(step)).when(!step.get(self.signals.online).is_empty())
     }
 
     fn follow_ends(&self, step: &mut Step<'_, W>) {
-        let (vars, ended) = (&self.own, self.servers.ended(step));
+        let (vars, ended) = (&self.vars, self.servers.ended(step));
         step.remove_all(
             self.signals.view,
             step.get(vars.majority) & self.servers.stopped(step),
@@ -294,7 +294,7 @@ impl<const W: usize> GroupReplication<W> {
     }
 
     fn tend_view(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (vars, waits, settings) = (&self.own, &self.waits, &self.settings);
+        let (vars, waits, settings) = (&self.vars, &self.waits, &self.settings);
         let (view, majority) = (step.get(self.signals.view), step.get(vars.majority));
         let missing = (view - majority).when(!majority.is_empty());
         step.retain(vars.bypassed, missing);
@@ -331,7 +331,7 @@ impl<const W: usize> GroupReplication<W> {
     }
 
     fn tend_outsiders(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (vars, waits, settings) = (&self.own, &self.waits, &self.settings);
+        let (vars, waits, settings) = (&self.vars, &self.waits, &self.settings);
         let (live, majority) = (self.servers.live(step), step.get(vars.majority));
         for node in self.servers.reaching(majority, step) & step.get(vars.unaware) {
             self.enter_error(node, step);
@@ -358,29 +358,29 @@ impl<const W: usize> GroupReplication<W> {
 
     /// Removes `nodes` from the view.
     fn expel(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.insert_all(self.own.unaware, nodes & step.get(self.own.active));
-        for id in [self.signals.view, self.own.active, self.own.recovered] {
+        step.insert_all(self.vars.unaware, nodes & step.get(self.vars.active));
+        for id in [self.signals.view, self.vars.active, self.vars.recovered] {
             step.remove_all(id, nodes);
         }
     }
 
     /// Moves a server that finds itself out of the group to the state ERROR.
     fn enter_error(&self, node: Node, step: &mut Step<'_, W>) {
-        for id in [self.own.active, self.own.recovered, self.own.unaware] {
+        for id in [self.vars.active, self.vars.recovered, self.vars.unaware] {
             step.remove(id, node);
         }
-        step.insert(self.own.failed, node);
-        step.set_count(self.own.tries.at(node), self.settings.tries);
-        self.next_try(node, self.own.joining, step);
+        step.insert(self.vars.failed, node);
+        step.set_count(self.vars.tries.at(node), self.settings.tries);
+        self.next_try(node, self.vars.joining, step);
     }
 
     /// Puts a server among those that try, now or after a pause, if it has a try left.
     fn next_try(&self, node: Node, among: SetId, step: &mut Step<'_, W>) {
-        step.remove(self.own.joining, node);
-        if let Some(left) = step.count(self.own.tries.at(node)).checked_sub(1) {
-            step.set_count(self.own.tries.at(node), left);
+        step.remove(self.vars.joining, node);
+        if let Some(left) = step.count(self.vars.tries.at(node)).checked_sub(1) {
+            step.set_count(self.vars.tries.at(node), left);
             step.insert(among, node);
-        } else if self.settings.exit == Exit::Abort && step.has(self.own.failed, node) {
+        } else if self.settings.exit == Exit::Abort && step.has(self.vars.failed, node) {
             step.order(Command::Process(
                 ProcessCommand::Exit,
                 self.process.clone(),
@@ -391,20 +391,20 @@ impl<const W: usize> GroupReplication<W> {
 
     fn join(&self, node: Node, step: &mut Step<'_, W>) {
         for id in [
-            self.own.joining,
-            self.own.pausing,
-            self.own.failed,
-            self.own.unaware,
+            self.vars.joining,
+            self.vars.pausing,
+            self.vars.failed,
+            self.vars.unaware,
         ] {
             step.remove(id, node);
         }
-        step.set_count(self.own.tries.at(node), 0);
+        step.set_count(self.vars.tries.at(node), 0);
         step.insert(self.signals.view, node);
-        step.insert(self.own.active, node);
+        step.insert(self.vars.active, node);
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
-        let (vars, signals, level) = (&self.own, &self.signals, self.settings.consistency);
+        let (vars, signals, level) = (&self.vars, &self.signals, self.settings.consistency);
         let (live, majority) = (self.servers.live(step), step.get(vars.majority));
         let online = majority & step.get(vars.recovered);
         let primary = if self.settings.single_primary {
@@ -438,12 +438,12 @@ impl<const W: usize> GroupReplication<W> {
     }
 
     fn try_again(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.remove_all(self.own.pausing, nodes);
-        step.insert_all(self.own.joining, nodes);
+        step.remove_all(self.vars.pausing, nodes);
+        step.insert_all(self.vars.joining, nodes);
     }
 
     fn tell(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let (live, active) = (self.servers.live(step), step.get(self.own.active));
+        let (live, active) = (self.servers.live(step), step.get(self.vars.active));
         let (stranded, suspects) = (self.stranded(step), self.waits.expel.nodes(step));
         if !stranded.is_empty() {
             return Some(Reason::keyed(
@@ -458,14 +458,14 @@ impl<const W: usize> GroupReplication<W> {
         }
         if !step.get(self.signals.online).is_empty() {
             let waits = self.settings.single_primary
-                && step.get(self.own.elected).is_empty()
+                && step.get(self.vars.elected).is_empty()
                 && !suspects.is_empty();
             return waits.then(|| Reason::keyed("group_replication.election_waits", suspects));
         }
         if live.is_empty() {
             return None;
         }
-        if step.get(self.own.recovered).is_empty() {
+        if step.get(self.vars.recovered).is_empty() {
             return Some(Reason::keyed("group_replication.no_group", live).until_somebody_acts());
         }
         let size = step.get(self.signals.view).len();
@@ -485,14 +485,18 @@ impl<const W: usize> GroupReplication<W> {
 
 impl<const W: usize> Replication<W> for GroupReplication<W> {
     fn watched(&self) -> Vec<SetId> {
-        vec![self.own.majority, self.own.acceptors, self.signals.writable]
+        vec![
+            self.vars.majority,
+            self.vars.acceptors,
+            self.signals.writable,
+        ]
     }
 
     fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
         flows.push(Flow {
-            from: state.set(self.own.majority),
+            from: state.set(self.vars.majority),
             ..Flow::among(
-                state.set(self.own.acceptors),
+                state.set(self.vars.acceptors),
                 state.set(self.signals.writable),
             )
         });
@@ -528,10 +532,10 @@ impl<const W: usize> Automaton<W> for GroupReplication<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        for id in [self.signals.view, self.own.active, self.own.recovered] {
+        for id in [self.signals.view, self.vars.active, self.vars.recovered] {
             step.put(id, self.servers.members);
         }
-        step.insert(self.own.elected, self.by_weight[0]);
+        step.insert(self.vars.elected, self.by_weight[0]);
         self.settle(step);
     }
 
@@ -542,7 +546,7 @@ impl<const W: usize> Automaton<W> for GroupReplication<W> {
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         let waits = &self.waits;
         if let Some(node) = waits.stall.over(timer, step) {
-            step.insert(self.own.bypassed, node);
+            step.insert(self.vars.bypassed, node);
         } else if let Some(node) = waits.expel.over(timer, step) {
             self.expel(NodeSet::single(node), step);
         } else if let Some(node) = waits.majority_timeout.over(timer, step) {
@@ -550,11 +554,11 @@ impl<const W: usize> Automaton<W> for GroupReplication<W> {
         } else if let Some(node) = waits.join.over(timer, step) {
             self.join(node, step);
         } else if let Some(node) = waits.join_timeout.over(timer, step) {
-            self.next_try(node, self.own.pausing, step);
+            self.next_try(node, self.vars.pausing, step);
         } else if let Some(node) = waits.rejoin_pause.over(timer, step) {
             self.try_again(NodeSet::single(node), step);
         } else if let Some(node) = waits.recovery.over(timer, step) {
-            step.insert(self.own.recovered, node);
+            step.insert(self.vars.recovered, node);
         } else {
             waits.backlog.over(timer, step);
         }

@@ -10,7 +10,7 @@ impl<const W: usize> Kafka<W> {
     /// Controlled shutdown. It uses the connections of the previous step, since a controller in the same
     /// process stops only after its broker.
     pub(super) fn shut_down(&self, step: &mut Step<'_, W>) {
-        let connected = step.get(self.own.connected);
+        let connected = step.get(self.vars.connected);
         let leaving = (connected & self.brokers.stopped(step)).when(self.controlled_shutdown);
         if leaving.is_empty() {
             return;
@@ -32,7 +32,7 @@ impl<const W: usize> Kafka<W> {
 
     /// Registration, heartbeats and what the controller makes of them.
     pub(super) fn follow_sessions(&self, step: &mut Step<'_, W>) {
-        let (vars, signals, controller) = (&self.own, &self.signals, self.controller.value(step));
+        let (vars, signals, controller) = (&self.vars, &self.signals, self.controller.value(step));
         let (ended, fenced) = (self.brokers.ended(step), step.get(signals.fenced));
         let reaching = self.brokers.reaching(controller, step);
         let unregistered = step.get(vars.unregistered) | ended;
@@ -82,7 +82,7 @@ impl<const W: usize> Kafka<W> {
         let ranks = [
             self.signals.isr,
             self.signals.eligible,
-            self.own.last_leader,
+            self.vars.last_leader,
         ];
         let mut sets = ranks.into_iter().map(|set| step.get(set));
         sets.find(|set| !set.is_empty()).unwrap_or(NodeSet::EMPTY)
@@ -113,8 +113,8 @@ impl<const W: usize> Kafka<W> {
     pub(super) fn elect_unclean(&self, among: NodeSet<W>, step: &mut Step<'_, W>) {
         let new = self.first_fit(among, step);
         if !new.is_empty() {
-            if !new.is_subset(step.get(self.own.caught_up)) {
-                step.put(self.own.caught_up, NodeSet::EMPTY);
+            if !new.is_subset(step.get(self.vars.caught_up)) {
+                step.put(self.vars.caught_up, NodeSet::EMPTY);
             }
             step.put(self.signals.isr, new);
             step.put(self.signals.eligible, NodeSet::EMPTY);
@@ -142,12 +142,12 @@ impl<const W: usize> Kafka<W> {
             return;
         };
         let displaced = NodeSet::single(self.order[0]) - step.get(self.signals.leader);
-        step.retain(self.own.passed_over, displaced);
-        let (due, delay) = match step.get(self.own.passed_over).is_empty() {
+        step.retain(self.vars.passed_over, displaced);
+        let (due, delay) = match step.get(self.vars.passed_over).is_empty() {
             true => (displaced, Delay::Fixed(interval)),
             false => (self.preferred(step), Delay::phase(interval)),
         };
-        self.own
+        self.vars
             .rebalance
             .keep(due.when(has_controller), delay, step);
     }
@@ -163,7 +163,7 @@ impl<const W: usize> Kafka<W> {
 
     /// Begins a new leader epoch, of which no broker knows yet.
     fn appoint(&self, new: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (vars, old) = (&self.own, step.get(self.signals.leader));
+        let (vars, old) = (&self.vars, step.get(self.signals.leader));
         if new == old {
             return;
         }

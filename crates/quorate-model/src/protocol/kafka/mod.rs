@@ -78,7 +78,7 @@ pub struct Kafka<const W: usize> {
     registration: StartDeadline<W>,
     producer: Producer,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     last_writes: LastWrites,
 }
 
@@ -136,7 +136,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 2] = names(ABOUT.actions);
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The controller whose sessions are running.
         controller: SetId,
         /// Brokers whose heartbeats arrive.
@@ -197,7 +197,7 @@ impl<const W: usize> Kafka<W> {
             lag: params.duration("lag")?,
             signals: Signals::register(name, site.members(), blueprint),
             last_writes: LastWrites::new(site.name, blueprint),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             registration: StartDeadline::new(site, brokers, limit, blueprint)?,
             producer: Producer::new(site, blueprint)?,
         })
@@ -206,7 +206,7 @@ impl<const W: usize> Kafka<W> {
     fn settle(&self, step: &mut Step<'_, W>) {
         self.shut_down(step);
         self.follow_sessions(step);
-        self.inform(step.get(self.own.connected), step);
+        self.inform(step.get(self.vars.connected), step);
         let stalled = self.replicate(step);
         self.produce(stalled, step);
     }
@@ -226,7 +226,7 @@ impl<const W: usize> Kafka<W> {
             (self.acks_all && isr.len() < self.min_insync).then(|| {
                 Reason::keyed("kafka.too_few_in_sync", isr).with([isr.len(), self.min_insync])
             })
-        } else if self.unclean || awaited.intersects(step.get(self.own.connected)) {
+        } else if self.unclean || awaited.intersects(step.get(self.vars.connected)) {
             None
         } else if step.get(signals.eligible).is_empty() {
             Some(Reason::keyed("kafka.no_clean_leader", awaited))
@@ -248,7 +248,7 @@ impl<const W: usize> Protocol<W> for Kafka<W> {
 
 impl<const W: usize> Narrator<W> for Kafka<W> {
     fn fencing(&self, timer: Timer, _: &State<W>, _: &State<W>) -> Option<Remark<'_, W>> {
-        let broker = self.own.session.node(timer)?;
+        let broker = self.vars.session.node(timer)?;
         Some(Remark::new("broker-fenced", NodeSet::single(broker)))
     }
 }
@@ -292,7 +292,7 @@ impl<const W: usize> Automaton<W> for Kafka<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let (vars, signals) = (&self.own, &self.signals);
+        let (vars, signals) = (&self.vars, &self.signals);
         self.last_writes.clear(step);
         if let Some(node) = vars.session.over(timer, step) {
             step.insert(signals.fenced, node);

@@ -20,11 +20,11 @@ pub(super) struct Producer {
     connect: Nanos,
     max_age: Nanos,
     delivery: Nanos,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The broker to which it sends; `timed_out` has it once a request has timed out.
         target: SetId,
         timed_out: SetId,
@@ -44,7 +44,7 @@ impl Producer {
             connect: params.positive_duration("socket_connection_setup_timeout")?,
             max_age: params.positive_duration("metadata_max_age")?,
             delivery: params.positive_duration("delivery_timeout")?.max(request),
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
         })
     }
 }
@@ -56,7 +56,7 @@ impl<const W: usize> Kafka<W> {
     }
 
     fn refresh_metadata(&self, step: &mut Step<'_, W>) {
-        let vars = &self.producer.own;
+        let vars = &self.producer.vars;
         let other = self.advertised(step) - step.get(vars.target);
         if !other.is_empty() {
             step.put(vars.target, other);
@@ -65,7 +65,7 @@ impl<const W: usize> Kafka<W> {
 
     /// `stalled` are the leaders that hold requests without acknowledging them.
     pub(super) fn produce(&self, stalled: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (producer, vars, signals) = (&self.producer, &self.producer.own, &self.signals);
+        let (producer, vars, signals) = (&self.producer, &self.producer.vars, &self.signals);
         if !producer.is_read {
             return;
         }
@@ -105,7 +105,7 @@ impl<const W: usize> Kafka<W> {
     }
 
     pub(super) fn producer_times_out(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let vars = &self.producer.own;
+        let vars = &self.producer.vars;
         if let Some(node) = vars.request.over(timer, step) {
             step.insert(vars.timed_out, node);
             self.refresh_metadata(step);

@@ -9,7 +9,7 @@ const FETCH_WAIT: Nanos = Nanos(500_000_000);
 impl<const W: usize> Kafka<W> {
     /// Delivers the controller's metadata to `hearing`. Brokers that have ended forget theirs.
     pub(super) fn inform(&self, hearing: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (vars, ended) = (&self.own, self.brokers.ended(step));
+        let (vars, ended) = (&self.vars, self.brokers.ended(step));
         let before = step.get(vars.believing);
         let unaware = before - hearing - ended;
         for node in unaware {
@@ -32,17 +32,17 @@ impl<const W: usize> Kafka<W> {
 
     /// The brokers that fetch from one that believes that it leads, itself included.
     fn fetching(&self, leader: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let informed = step.get(self.own.informed);
+        let informed = step.get(self.vars.informed);
         let same_epoch = match informed.contains(leader) {
             true => informed,
-            false => step.get(self.own.same_epoch.at(leader)),
+            false => step.get(self.vars.same_epoch.at(leader)),
         };
         self.brokers.answering(leader, step) & same_epoch
     }
 
     /// Publishes who serves clients. Returns the leaders that accept writes and cannot acknowledge them.
     pub(super) fn replicate(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
-        let (vars, signals) = (&self.own, &self.signals);
+        let (vars, signals) = (&self.vars, &self.signals);
         let acting = step.get(vars.believing) & self.brokers.live(step);
         let leader = acting - step.get(vars.superseded);
         let (mut acknowledging, mut stalled) = (NodeSet::EMPTY, NodeSet::EMPTY);
@@ -88,12 +88,12 @@ impl<const W: usize> Replication<W> for Kafka<W> {
             signals.readable,
             signals.writable,
             signals.stale,
-            self.own.caught_up,
+            self.vars.caught_up,
         ]
     }
 
     fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
-        let (signals, caught_up) = (&self.signals, state.set(self.own.caught_up));
+        let (signals, caught_up) = (&self.signals, state.set(self.vars.caught_up));
         let running = state.set(self.brokers.process.works);
         flows.extend(self.last_writes.flows(running, state));
         for leader in state.set(signals.readable) {

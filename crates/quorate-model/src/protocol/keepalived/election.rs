@@ -58,8 +58,8 @@ impl<const W: usize> Keepalived<W> {
         let preempt_timer = self.timers.preempt_delay.at(backup);
         if !lower {
             step.cancel(preempt_timer);
-            step.remove(self.own.may_preempt, backup);
-        } else if step.has(self.own.may_preempt, backup) {
+            step.remove(self.vars.may_preempt, backup);
+        } else if step.has(self.vars.may_preempt, backup) {
             return None;
         } else if !step.is_armed(preempt_timer) {
             step.arm(preempt_timer, Delay::Fixed(self.settings.preempt_delay[i]));
@@ -70,40 +70,40 @@ impl<const W: usize> Keepalived<W> {
     /// A backup hears an accepted holder: its timer starts again and again.
     fn hold(&self, backup: Node, holder: Node, step: &mut Step<'_, W>) {
         let heard = u64::from(holder.0) + 1;
-        if step.has(self.own.held, backup) && step.count(self.own.heard.at(backup)) == heard {
+        if step.has(self.vars.held, backup) && step.count(self.vars.heard.at(backup)) == heard {
             return;
         }
         self.stop_timers(backup, step);
-        step.set_count(self.own.skewed_by.at(backup), 0);
-        step.insert(self.own.held, backup);
-        step.set_count(self.own.heard.at(backup), heard);
+        step.set_count(self.vars.skewed_by.at(backup), 0);
+        step.insert(self.vars.held, backup);
+        step.set_count(self.vars.heard.at(backup), heard);
     }
 
     /// A backup hears nobody whom it accepts: its timer runs. It was set by the last
     /// advertisement of the holder, one interval before the next one is due.
     fn release(&self, backup: Node, step: &mut Step<'_, W>) {
-        if step.has(self.own.held, backup) {
-            step.remove(self.own.held, backup);
-            let holder = Node((step.count(self.own.heard.at(backup)) - 1) as u16);
+        if step.has(self.vars.held, backup) {
+            step.remove(self.vars.held, backup);
+            let holder = Node((step.count(self.vars.heard.at(backup)) - 1) as u16);
             if self.is_lossy(holder, backup, step) && !step.has(self.hears.at(backup), holder) {
                 return step.arm(
                     self.timers.wait.at(backup),
                     Delay::Fixed(self.settings.down),
                 );
             }
-            step.insert(self.own.awaiting_missed_advertisement, backup);
+            step.insert(self.vars.awaiting_missed_advertisement, backup);
             let beat = self.timers.beat.at(holder);
             if !step.is_armed(beat) {
                 step.arm(beat, Delay::phase(self.settings.advert_int));
             }
             return;
         }
-        let waits = step.has(self.own.awaiting_missed_advertisement, backup)
-            || step.has(self.own.overdue, backup)
+        let waits = step.has(self.vars.awaiting_missed_advertisement, backup)
+            || step.has(self.vars.overdue, backup)
             || step.is_armed(self.timers.wait.at(backup))
             || step.is_armed(self.timers.skew.at(backup));
         if !waits {
-            step.set_count(self.own.heard.at(backup), 0);
+            step.set_count(self.vars.heard.at(backup), 0);
             step.arm(
                 self.timers.wait.at(backup),
                 Delay::Fixed(self.settings.down),
@@ -115,8 +115,8 @@ impl<const W: usize> Keepalived<W> {
     fn timed_by(&self, holder: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let mark = u64::from(holder.0) + 1;
         let runs = |backup: &Node| {
-            step.count(self.own.heard.at(*backup)) == mark
-                && (step.has(self.own.awaiting_missed_advertisement, *backup)
+            step.count(self.vars.heard.at(*backup)) == mark
+                && (step.has(self.vars.awaiting_missed_advertisement, *backup)
                     || step.is_armed(self.timers.wait.at(*backup))
                     || step.is_armed(self.timers.skew.at(*backup)))
         };
@@ -128,10 +128,10 @@ impl<const W: usize> Keepalived<W> {
     /// times share the same offset.
     pub(super) fn on_advert_due(&self, holder: Node, step: &mut Step<'_, W>) {
         let timed = self.timed_by(holder, step);
-        let waiting = timed & step.get(self.own.awaiting_missed_advertisement);
+        let waiting = timed & step.get(self.vars.awaiting_missed_advertisement);
         step.put(
-            self.own.awaiting_missed_advertisement,
-            step.get(self.own.awaiting_missed_advertisement) - waiting,
+            self.vars.awaiting_missed_advertisement,
+            step.get(self.vars.awaiting_missed_advertisement) - waiting,
         );
         let rest = self.settings.down - self.settings.advert_int;
         for backup in waiting {
@@ -148,7 +148,7 @@ impl<const W: usize> Keepalived<W> {
         let priority = self.priority(backup, step);
         let lower_addresses = u64::from(self.settings.position[backup.index()]);
         let race = Nanos((self.members.len() as u64).saturating_sub(lower_addresses));
-        step.set_count(self.own.skewed_by.at(backup), u64::from(priority));
+        step.set_count(self.vars.skewed_by.at(backup), u64::from(priority));
         step.arm(
             self.timers.skew.at(backup),
             Delay::Fixed(self.settings.skew(priority) + race),
@@ -157,17 +157,17 @@ impl<const W: usize> Keepalived<W> {
 
     pub(super) fn skew_is_over(&self, backup: Node, step: &mut Step<'_, W>) {
         if !step.has(self.process.works, backup) {
-            step.insert(self.own.overdue, backup);
+            step.insert(self.vars.overdue, backup);
             return;
         }
         let (before, now) = (
-            step.count(self.own.skewed_by.at(backup)),
+            step.count(self.vars.skewed_by.at(backup)),
             self.priority(backup, step),
         );
         if u64::from(now) < before {
             // The priority fell meanwhile, and the running timer was shifted.
             let longer = self.settings.skew(now) - self.settings.skew(before as u16);
-            step.set_count(self.own.skewed_by.at(backup), u64::from(now));
+            step.set_count(self.vars.skewed_by.at(backup), u64::from(now));
             step.arm(self.timers.skew.at(backup), Delay::Fixed(longer));
             return;
         }
@@ -209,7 +209,7 @@ impl<const W: usize> Keepalived<W> {
                 continue;
             }
             self.stop_timers(backup, step);
-            step.set_count(self.own.heard.at(backup), 0);
+            step.set_count(self.vars.heard.at(backup), 0);
             self.arm_skew(backup, step);
         }
     }
@@ -226,7 +226,7 @@ impl<const W: usize> Keepalived<W> {
             Some(_) if step.is_armed(meet) => {}
             Some(rival) => {
                 let (delay, unheard) = self.next_advert(holder, rival, step);
-                step.assign(self.own.unheard, rival, unheard);
+                step.assign(self.vars.unheard, rival, unheard);
                 step.arm(meet, delay);
             }
         }
@@ -238,7 +238,7 @@ impl<const W: usize> Keepalived<W> {
     /// interval.
     fn next_advert(&self, holder: Node, rival: Node, step: &mut Step<'_, W>) -> (Delay, bool) {
         let follows = |later: Node, first: Node| {
-            step.count(self.own.heard.at(later)) == u64::from(first.0) + 1
+            step.count(self.vars.heard.at(later)) == u64::from(first.0) + 1
         };
         let later = if follows(rival, holder) {
             rival
@@ -248,7 +248,7 @@ impl<const W: usize> Keepalived<W> {
             return (self.settings.first_advert, step.chance(0.5));
         };
         let interval = self.settings.advert_int;
-        let priority = step.count(self.own.skewed_by.at(later)) as u16;
+        let priority = step.count(self.vars.skewed_by.at(later)) as u16;
         let offset = Nanos(self.settings.skew(priority).0 % interval.0);
         let gaps = [offset, interval - offset];
         let gap = step.choose(&[gaps[0].seconds(), gaps[1].seconds()]);
@@ -266,7 +266,7 @@ impl<const W: usize> Keepalived<W> {
             && let Some(best) = speaking.iter().max_by_key(|other| self.rank(*other, step))
         {
             for rival in speaking.without(best) {
-                step.assign(self.own.unheard, rival, machine && best == node);
+                step.assign(self.vars.unheard, rival, machine && best == node);
             }
             step.arm(self.timers.meet.at(best), delay);
         }
@@ -283,7 +283,7 @@ impl<const W: usize> Keepalived<W> {
         let mut hears = false;
         for rival in heard {
             if self.rank(rival, step) < rank {
-                hears |= !step.has(self.own.unheard, rival);
+                hears |= !step.has(self.vars.unheard, rival);
                 self.step_down(rival, step);
             }
         }
@@ -296,9 +296,9 @@ impl<const W: usize> Keepalived<W> {
         step.cancel(self.timers.wait.at(backup));
         step.cancel(self.timers.skew.at(backup));
         for id in [
-            self.own.held,
-            self.own.awaiting_missed_advertisement,
-            self.own.overdue,
+            self.vars.held,
+            self.vars.awaiting_missed_advertisement,
+            self.vars.overdue,
         ] {
             step.remove(id, backup);
         }
@@ -306,7 +306,7 @@ impl<const W: usize> Keepalived<W> {
 
     fn drop_roles_keep_timing(&self, node: Node, step: &mut Step<'_, W>) {
         self.stop_timers(node, step);
-        let vars = &self.own;
+        let vars = &self.vars;
         for id in [
             self.signals.master,
             self.signals.backup,
@@ -328,7 +328,7 @@ impl<const W: usize> Keepalived<W> {
     /// Neither holder nor backup any more, and no timer of either runs.
     pub(super) fn drop_roles(&self, node: Node, step: &mut Step<'_, W>) {
         self.drop_roles_keep_timing(node, step);
-        step.set_count(self.own.heard.at(node), 0);
-        step.set_count(self.own.skewed_by.at(node), 0);
+        step.set_count(self.vars.heard.at(node), 0);
+        step.set_count(self.vars.skewed_by.at(node), 0);
     }
 }

@@ -113,7 +113,7 @@ impl<const W: usize> Keepalived<W> {
             if !yields {
                 continue;
             }
-            if step.has(self.own.notified, holder) && !step.has(self.address, holder) {
+            if step.has(self.vars.notified, holder) && !step.has(self.address, holder) {
                 // Its script runs to the end all the same.
                 self.announce(holder, step);
             }

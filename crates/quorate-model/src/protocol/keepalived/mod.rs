@@ -98,7 +98,7 @@ pub struct Keepalived<const W: usize> {
     address_name: String,
     caches: Caches,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     timers: RouterTimers,
     seen: Seen,
 }
@@ -148,7 +148,7 @@ const DEMOTED: &str = "Nodes whose check script has failed, which lowers their p
 
 variables! {
     /// What the daemons know.
-    struct Own {
+    struct Variables {
         /// Daemons that have not reached their first state yet.
         starting: SetId,
         /// Starting daemons that have removed left-over addresses.
@@ -242,7 +242,7 @@ impl<const W: usize> Keepalived<W> {
             address_name,
             caches: Caches::read(site, address, blueprint)?,
             signals: Signals::register(name, members, blueprint),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             timers: RouterTimers::register(name, blueprint),
             seen: Seen::register(&format!("{name}.seen"), blueprint),
         })
@@ -259,7 +259,7 @@ impl<const W: usize> Keepalived<W> {
         step.get(self.signals.master)
             | step.get(self.signals.backup)
             | step.get(self.signals.fault)
-            | step.get(self.own.starting)
+            | step.get(self.vars.starting)
     }
 
     /// The state of a cluster that has been running for a long time.
@@ -276,11 +276,11 @@ impl<const W: usize> Keepalived<W> {
         step.put(self.address, holder);
         step.put(self.signals.master, holder);
         step.put(self.signals.backup, eligible - holder);
-        step.put(self.own.held, eligible - holder);
+        step.put(self.vars.held, eligible - holder);
         step.put(self.signals.fault, live - eligible);
         for backup in eligible - holder {
             step.set_count(
-                self.own.heard.at(backup),
+                self.vars.heard.at(backup),
                 best.map_or(0, |node| u64::from(node.0) + 1),
             );
         }
@@ -360,7 +360,7 @@ impl<const W: usize> Keepalived<W> {
             if daemons.contains(node) {
                 self.thaw(node, step);
             } else {
-                step.insert(self.own.starting, node);
+                step.insert(self.vars.starting, node);
                 step.arm(self.timers.boot.at(node), self.settings.start_flush);
             }
         }
@@ -368,9 +368,9 @@ impl<const W: usize> Keepalived<W> {
 
     /// A frozen daemon goes on: what was due meanwhile is done now.
     fn thaw(&self, node: Node, step: &mut Step<'_, W>) {
-        if step.has(self.own.overdue, node) {
-            step.remove(self.own.overdue, node);
-            let late = if step.has(self.own.starting, node) {
+        if step.has(self.vars.overdue, node) {
+            step.remove(self.vars.overdue, node);
+            let late = if step.has(self.vars.starting, node) {
                 self.timers.boot
             } else {
                 self.timers.skew
@@ -385,7 +385,7 @@ impl<const W: usize> Keepalived<W> {
     /// FAULT follows the loss of carrier, BACKUP its return.
     fn follow_links(&self, step: &mut Step<'_, W>) {
         let carrier = step.get(self.world.carrier);
-        for node in self.live(step) & (self.daemons(step) - step.get(self.own.starting)) {
+        for node in self.live(step) & (self.daemons(step) - step.get(self.vars.starting)) {
             let link = self.timers.link.at(node);
             if carrier.contains(node) {
                 step.cancel(link);
@@ -412,17 +412,17 @@ impl<const W: usize> Keepalived<W> {
     /// A new daemon (or child) gets ready: first it removes a left-over address.
     fn booted(&self, node: Node, step: &mut Step<'_, W>) {
         if !step.has(self.process.works, node) {
-            step.insert(self.own.overdue, node);
+            step.insert(self.vars.overdue, node);
             return;
         }
         step.remove(self.address, node);
-        if !step.has(self.own.flushed, node) {
-            step.insert(self.own.flushed, node);
+        if !step.has(self.vars.flushed, node) {
+            step.insert(self.vars.flushed, node);
             step.arm(self.timers.boot.at(node), self.settings.start_settle);
             return;
         }
-        step.remove(self.own.starting, node);
-        step.remove(self.own.flushed, node);
+        step.remove(self.vars.starting, node);
+        step.remove(self.vars.flushed, node);
         self.first_check(node, step);
         let eligible = step.has(self.world.carrier, node) && !self.script_forbids(node, step);
         step.insert(
@@ -438,7 +438,7 @@ impl<const W: usize> Keepalived<W> {
     /// Forgets a daemon that has ended. Its address may stay behind.
     fn forget(&self, node: Node, keep_address: bool, step: &mut Step<'_, W>) {
         self.drop_roles(node, step);
-        for id in [self.signals.fault, self.own.starting, self.own.flushed] {
+        for id in [self.signals.fault, self.vars.starting, self.vars.flushed] {
             step.remove(id, node);
         }
         step.cancel(self.timers.boot.at(node));
@@ -462,8 +462,8 @@ impl<const W: usize> Keepalived<W> {
                 }
                 KillTarget::Child if step.has(self.process.works, node) => {
                     self.forget(node, true, step);
-                    step.insert(self.own.starting, node);
-                    step.insert(self.own.flushed, node);
+                    step.insert(self.vars.starting, node);
+                    step.insert(self.vars.flushed, node);
                     step.arm(self.timers.boot.at(node), self.settings.respawn);
                     step.mark(Mark::Fault);
                 }
@@ -479,8 +479,8 @@ impl<const W: usize> Keepalived<W> {
             self.skew_is_over(node, step);
         } else if let Some(node) = self.timers.take.node(timer) {
             match self.settings.notify {
-                Some(notify) if !step.has(self.own.notified, node) => {
-                    step.insert(self.own.notified, node);
+                Some(notify) if !step.has(self.vars.notified, node) => {
+                    step.insert(self.vars.notified, node);
                     step.arm(timer, notify);
                 }
                 _ => {
@@ -500,7 +500,7 @@ impl<const W: usize> Keepalived<W> {
                 self.enter_fault(node, step);
             }
         } else if let Some(node) = self.timers.preempt_delay.node(timer) {
-            step.insert(self.own.may_preempt, node);
+            step.insert(self.vars.may_preempt, node);
         } else if let Some(script) = &self.script
             && let Some(node) = script.runs.check.node(timer)
         {

@@ -25,7 +25,7 @@ impl<const W: usize> Keepalived<W> {
     fn still_heard(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let holders = step.get(self.signals.master);
         let is_useless = !holders.is_empty() && (holders - self.unusable(step)).is_empty();
-        (is_useless && !step.get(self.own.held).is_empty())
+        (is_useless && !step.get(self.vars.held).is_empty())
             .then(|| Reason::keyed("keepalived.still_heard", holders))
     }
 

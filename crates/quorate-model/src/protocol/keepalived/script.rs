@@ -222,7 +222,7 @@ impl<const W: usize> Keepalived<W> {
     /// Schedules runs on each node whose daemon's belief differs from the truth.
     pub(super) fn watch_checks(&self, step: &mut Step<'_, W>) {
         let Some(script) = &self.script else { return };
-        for node in self.live(step) & (self.daemons(step) - step.get(self.own.starting)) {
+        for node in self.live(step) & (self.daemons(step) - step.get(self.vars.starting)) {
             let check = script.runs.check.at(node);
             if script.undecided(node, step) {
                 if !step.is_armed(check) {

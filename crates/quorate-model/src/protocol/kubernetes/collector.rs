@@ -15,11 +15,11 @@ pub struct Collector {
     node_deletion: Option<Delay>,
     period: Nanos,
     quarantine: Nanos,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Nodes whose instance the cloud provider has terminated.
         terminated: SetId,
         /// Nodes without a Node object.
@@ -44,12 +44,12 @@ impl Collector {
             node_deletion: site.delay_if_any("node_deletion", blueprint)?,
             period: params.positive_duration("pod_gc.period")?,
             quarantine: params.duration("pod_gc.quarantine")?,
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
         })
     }
 
     pub fn deleted<const W: usize>(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.deleted)
+        step.get(self.vars.deleted)
     }
 
     /// The nodes whose taint releases their pods and volumes.
@@ -63,7 +63,7 @@ impl Collector {
         cluster: &Cluster<W>,
         step: &mut Step<'_, W>,
     ) {
-        let vars = &self.own;
+        let vars = &self.vars;
         let back = cluster.out_of_service & cluster.ready & cluster.connected;
         vars.out_of_service_removal
             .keep(back, self.taint_removal, step);
@@ -96,12 +96,12 @@ impl Collector {
             false => Delay::phase(self.period),
         };
         let garbage = garbage.when(cluster.is_controlled);
-        self.own.pod_gc.keep_each(garbage, &delay, step);
+        self.vars.pod_gc.keep_each(garbage, &delay, step);
     }
 
     /// Returns the node whose pods are to be deleted now, if there is one.
     pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
-        let vars = &self.own;
+        let vars = &self.vars;
         if let Some(node) = vars.node_deletion.over(timer, step) {
             step.insert(vars.terminated, node);
         } else if let Some(node) = vars.out_of_service_removal.over(timer, step) {

@@ -9,11 +9,11 @@ pub struct Election {
     lease_duration: Nanos,
     renew_deadline: Nanos,
     retry_period: Nanos,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The node whose process believes that it holds the lease.
         leading: SetId,
         /// Candidates that have read the last renewal, and count from it.
@@ -33,16 +33,16 @@ impl Election {
             lease_duration: params.positive_duration("leader_elect.lease_duration")?,
             renew_deadline: params.positive_duration("leader_elect.renew_deadline")?,
             retry_period: params.positive_duration("leader_elect.retry_period")?,
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
         })
     }
 
     pub fn has_leader<const W: usize>(&self, step: &Step<'_, W>) -> bool {
-        !step.get(self.own.leading).is_empty()
+        !step.get(self.vars.leading).is_empty()
     }
 
     pub fn acquire<const W: usize>(&self, node: Node, step: &mut Step<'_, W>) {
-        step.put(self.own.leading, NodeSet::single(node));
+        step.put(self.vars.leading, NodeSet::single(node));
     }
 
     /// `able` can use an API server, and `ended` have lost their memory. Returns the active leader.
@@ -52,7 +52,7 @@ impl Election {
         ended: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) -> NodeSet<W> {
-        let (vars, retry) = (&self.own, self.retry_period);
+        let (vars, retry) = (&self.vars, self.retry_period);
         step.remove_all(vars.leading, ended);
         let leading = step.get(vars.leading);
         let acting = leading & able;
@@ -76,7 +76,7 @@ impl Election {
     }
 
     pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         if let Some(node) = vars.renew.over(timer, step) {
             step.remove(vars.leading, node);
         } else if let Some(node) = vars.lease.over(timer, step) {

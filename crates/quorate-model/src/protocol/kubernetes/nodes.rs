@@ -20,11 +20,11 @@ pub struct Lifecycle<const W: usize> {
     /// Between two taints in a healthy zone, and in a large unhealthy one; none: no taints.
     normal_pause: Option<Nanos>,
     secondary_pause: Option<Nanos>,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Nodes of which the present controller has seen a renewal.
         heard: SetId,
         /// Nodes whose grace period is over: the controller finds them in its next pass.
@@ -63,12 +63,12 @@ impl<const W: usize> Lifecycle<W> {
             small_size: params.integer("large_cluster_size_threshold", 0, 1_000_000)? as usize,
             normal_pause: pause("node_eviction_rate")?,
             secondary_pause: pause("secondary_node_eviction_rate")?,
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
         })
     }
 
     pub fn tainted(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.tainted)
+        step.get(self.vars.tainted)
     }
 
     /// The time from one taint to the next in a zone.
@@ -90,7 +90,7 @@ impl<const W: usize> Lifecycle<W> {
     }
 
     pub fn tend(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let (vars, lost) = (&self.own, self.nodes - cluster.ready);
+        let (vars, lost) = (&self.vars, self.nodes - cluster.ready);
         let heard = ((step.get(vars.heard) | cluster.connected) - lost).when(cluster.has_leader);
         step.put(vars.heard, heard);
         let silent = (cluster.ready - cluster.connected).when(cluster.has_leader);
@@ -121,7 +121,7 @@ impl<const W: usize> Lifecycle<W> {
 
     /// Taints the next node of each zone whose rate limit allows it.
     fn taint(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         for zone in &self.zones {
             let limiting = vars.eviction_rate.nodes(step);
             if let Some(pause) = self.pause(*zone - cluster.deleted, cluster.ready)
@@ -137,7 +137,7 @@ impl<const W: usize> Lifecycle<W> {
     }
 
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         if let Some(node) = vars.grace.over(timer, step) {
             step.insert(vars.overdue, node);
         } else if let Some(node) = vars.heartbeat.over(timer, step) {

@@ -12,11 +12,11 @@ const TRANSITION: Nanos = Nanos(300_000_000_000);
 
 pub(super) struct Pressure {
     pub full_disks: Vec<SetId>,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         pressured: SetId,
         disk_check: Waits,
         pressure_transition: Waits,
@@ -29,18 +29,18 @@ impl Pressure {
         let full_disks = blueprint.gray.full_disks.clone();
         (!full_disks.is_empty()).then(|| Pressure {
             full_disks,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
         })
     }
 
     /// The nodes with the condition DiskPressure.
     pub fn nodes<const W: usize>(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.pressured)
+        step.get(self.vars.pressured)
     }
 
     /// `kubelets` are those that work.
     pub fn tend<const W: usize>(&self, kubelets: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (vars, full, pressured) = (&self.own, union(&self.full_disks, step), self.nodes(step));
+        let (vars, full, pressured) = (&self.vars, union(&self.full_disks, step), self.nodes(step));
         (vars.disk_check).keep(
             (full & kubelets) - pressured,
             Delay::phase(CHECK_PERIOD),
@@ -50,10 +50,10 @@ impl Pressure {
     }
 
     pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if let Some(node) = self.own.disk_check.over(timer, step) {
-            step.insert(self.own.pressured, node);
-        } else if let Some(node) = self.own.pressure_transition.over(timer, step) {
-            step.remove(self.own.pressured, node);
+        if let Some(node) = self.vars.disk_check.over(timer, step) {
+            step.insert(self.vars.pressured, node);
+        } else if let Some(node) = self.vars.pressure_transition.over(timer, step) {
+            step.remove(self.vars.pressured, node);
         }
     }
 }

@@ -6,7 +6,7 @@ use crate::automaton::{Delay, Node, NodeSet, Step};
 impl<const W: usize> MariadbReplication<W> {
     /// The server that a client node uses.
     fn server(&self, client: Node, step: &Step<'_, W>) -> Option<Node> {
-        let number = step.count(self.own.server.at(client)).checked_sub(1)?;
+        let number = step.count(self.vars.server.at(client)).checked_sub(1)?;
         Some(Node(number as u16))
     }
 
@@ -17,18 +17,18 @@ impl<const W: usize> MariadbReplication<W> {
             step.cancel(self.timers.detect.at(node));
             step.cancel(self.timers.away.at(node));
             // A program that starts anew tries the first server first.
-            step.insert_private(self.own.home, node);
-            step.remove_private(self.own.established, node);
-            step.remove_private(self.own.refused, node);
-            step.remove_private(self.own.exiled, node);
-            step.set_count(self.own.server.at(node), u64::from(self.order[0].0) + 1);
+            step.insert_private(self.vars.home, node);
+            step.remove_private(self.vars.established, node);
+            step.remove_private(self.vars.refused, node);
+            step.remove_private(self.vars.exiled, node);
+            step.set_count(self.vars.server.at(node), u64::from(self.order[0].0) + 1);
         }
         for node in alive {
             if let Some(away) = self.settings.away
-                && step.has(self.own.exiled, node)
+                && step.has(self.vars.exiled, node)
                 && self.can_use(node, self.order[0], step)
             {
-                step.remove_private(self.own.exiled, node);
+                step.remove_private(self.vars.exiled, node);
                 step.arm(self.timers.away.at(node), Delay::phase(away));
             }
             let server = self.server(node, step);
@@ -36,9 +36,9 @@ impl<const W: usize> MariadbReplication<W> {
             match server {
                 Some(server) if self.can_use(node, server, step) => {
                     step.cancel(detect);
-                    step.remove_private(self.own.refused, node);
-                    let established = step.get(self.own.established).with(node);
-                    step.put_private(self.own.established, established);
+                    step.remove_private(self.vars.refused, node);
+                    let established = step.get(self.vars.established).with(node);
+                    step.put_private(self.vars.established, established);
                 }
                 Some(server) => self.notice(node, server, step),
                 None => self.fail_over(node, step),
@@ -50,14 +50,14 @@ impl<const W: usize> MariadbReplication<W> {
     fn notice(&self, client: Node, server: Node, step: &mut Step<'_, W>) {
         let (detect, refused) = (
             self.timers.detect.at(client),
-            step.has(self.own.refused, client),
+            step.has(self.vars.refused, client),
         );
         let refuses = self.refuses(client, server, step);
         // A machine that is back resets the old connections.
         if !step.is_armed(detect) || refuses && !refused {
             step.arm(detect, self.detection_delay(client, server, step));
             if refuses {
-                step.insert_private(self.own.refused, client);
+                step.insert_private(self.vars.refused, client);
             }
         }
     }
@@ -66,7 +66,7 @@ impl<const W: usize> MariadbReplication<W> {
     fn detection_delay(&self, client: Node, server: Node, step: &Step<'_, W>) -> Delay {
         if self.refuses(client, server, step) {
             self.settings.refused
-        } else if step.has(self.own.established, client) {
+        } else if step.has(self.vars.established, client) {
             self.settings.silent
         } else {
             self.settings.connect
@@ -79,29 +79,29 @@ impl<const W: usize> MariadbReplication<W> {
         if current.is_some_and(|server| self.can_use(client, server, step)) {
             return;
         }
-        step.remove_private(self.own.established, client);
-        step.remove_private(self.own.refused, client);
+        step.remove_private(self.vars.established, client);
+        step.remove_private(self.vars.refused, client);
         let next = self
             .order
             .iter()
             .copied()
             .find(|server| self.can_use(client, *server, step));
         step.set_count(
-            self.own.server.at(client),
+            self.vars.server.at(client),
             next.map_or(0, |node| u64::from(node.0) + 1),
         );
         let Some(next) = next else {
             return;
         };
-        step.insert_private(self.own.established, client);
-        step.remove_private(self.own.exiled, client);
+        step.insert_private(self.vars.established, client);
+        step.remove_private(self.vars.exiled, client);
         let home = next == self.order[0];
-        let returned = step.get(self.own.home);
+        let returned = step.get(self.vars.home);
         if home {
             step.cancel(self.timers.away.at(client));
-            step.put_private(self.own.home, returned.with(client));
+            step.put_private(self.vars.home, returned.with(client));
         } else {
-            step.put_private(self.own.home, returned.without(client));
+            step.put_private(self.vars.home, returned.without(client));
             self.schedule_failback(client, step);
         }
     }
@@ -117,10 +117,10 @@ impl<const W: usize> MariadbReplication<W> {
     pub(super) fn fail_back(&self, client: Node, step: &mut Step<'_, W>) {
         let first = self.order[0];
         if self.can_use(client, first, step) {
-            step.set_count(self.own.server.at(client), u64::from(first.0) + 1);
-            step.insert_private(self.own.home, client);
+            step.set_count(self.vars.server.at(client), u64::from(first.0) + 1);
+            step.insert_private(self.vars.home, client);
         } else {
-            step.insert_private(self.own.exiled, client);
+            step.insert_private(self.vars.exiled, client);
         }
     }
 
@@ -129,9 +129,9 @@ impl<const W: usize> MariadbReplication<W> {
         let (mut written, mut connected, mut writing) =
             (NodeSet::EMPTY, NodeSet::EMPTY, NodeSet::EMPTY);
         let first = self.order[0];
-        let waiting = step.get(self.own.waiting);
+        let waiting = step.get(self.vars.waiting);
         for client in self.clients(step) {
-            let home = step.has(self.own.home, client);
+            let home = step.has(self.vars.home, client);
             // New connections go to the first server as soon as it answers.
             let new = self.can_use(client, first, step)
                 && (!home || self.server(client, step) == Some(first));

@@ -23,7 +23,7 @@ impl<const W: usize> Replication<W> for MariadbReplication<W> {
             NodeSet::EMPTY,
         ));
         for source in state.set(signals.written) {
-            let replicas = state.set(signals.replicating) - state.set(self.own.ahead.at(source));
+            let replicas = state.set(signals.replicating) - state.set(self.vars.ahead.at(source));
             flows.push(Flow::of(source, replicas, self.members));
         }
     }

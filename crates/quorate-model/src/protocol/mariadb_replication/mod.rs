@@ -65,7 +65,7 @@ pub struct MariadbReplication<const W: usize> {
     world: WorldSignals,
     process: ProcessSignals,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     by_stream: Streams,
     timers: ClientTimers,
     conflict: Timer,
@@ -140,7 +140,7 @@ pub const ABOUT: About = About {
 
 variables! {
     /// What servers have, and where clients are.
-    struct Own {
+    struct Variables {
         works: SetId,
         /// For each server: those that lack acknowledged writes of it.
         ahead: Sets,
@@ -288,7 +288,7 @@ impl<const W: usize> MariadbReplication<W> {
             world: site.signals,
             process: site.process("process")?,
             signals,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             by_stream: Streams::register(name, streams.len().max(1), blueprint),
             timers: ClientTimers::register(name, blueprint),
             conflict: blueprint.timer(name, "conflict", TimerClass::Chance),
@@ -322,10 +322,10 @@ impl<const W: usize> MariadbReplication<W> {
     }
 
     fn lay_out(&self, step: &mut Step<'_, W>) {
-        step.put_private(self.own.works, self.works(step));
-        step.put_private(self.own.home, self.client_nodes);
+        step.put_private(self.vars.works, self.works(step));
+        step.put_private(self.vars.home, self.client_nodes);
         for node in self.client_nodes {
-            step.set_count(self.own.server.at(node), u64::from(self.order[0].0) + 1);
+            step.set_count(self.vars.server.at(node), u64::from(self.order[0].0) + 1);
         }
         for (index, (source, replica)) in self.streams.iter().enumerate() {
             let flows =
@@ -341,7 +341,7 @@ impl<const W: usize> MariadbReplication<W> {
         let works = self.works(step);
         let (mut behind, mut lost) = (NodeSet::EMPTY, NodeSet::EMPTY);
         for node in self.members {
-            let lacking = step.get(self.own.ahead.at(node));
+            let lacking = step.get(self.vars.ahead.at(node));
             behind |= lacking;
             if !works.contains(node) {
                 lost |= lacking & written;
@@ -466,7 +466,7 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
         } else if let Some(node) = timers.away.node(timer) {
             self.fail_back(node, step);
         } else if let Some(node) = timers.semi_sync.node(timer) {
-            step.remove_private(self.own.waiting, node);
+            step.remove_private(self.vars.waiting, node);
         } else if timer == self.conflict {
             self.conflict(step);
         }

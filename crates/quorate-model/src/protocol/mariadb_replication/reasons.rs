@@ -28,10 +28,10 @@ impl<const W: usize> MariadbReplication<W> {
             ),
             Reason::keyed(
                 "mariadb_replication.stopped_by_conflict",
-                step.get(self.signals.stopped) - step.get(self.own.gave_up),
+                step.get(self.signals.stopped) - step.get(self.vars.gave_up),
             )
             .until_somebody_acts(),
-            Reason::keyed("mariadb_replication.gave_up", step.get(self.own.gave_up))
+            Reason::keyed("mariadb_replication.gave_up", step.get(self.vars.gave_up))
                 .until_somebody_acts(),
             Reason::keyed(
                 "mariadb_replication.diverged",

@@ -9,15 +9,15 @@ pub(super) const ATTEMPTS_SIMULATED: u64 = 3;
 impl<const W: usize> MariadbReplication<W> {
     /// Servers that have started or ended, and streams that are cut or can flow.
     pub(super) fn follow_servers(&self, step: &mut Step<'_, W>) {
-        let (before, now) = (step.get(self.own.works), self.works(step));
+        let (before, now) = (step.get(self.vars.works), self.works(step));
         for node in before - now {
             if !step.has(self.process.stopped, node) {
                 self.on_crash(node, step);
             }
         }
-        step.put_private(self.own.works, now);
+        step.put_private(self.vars.works, now);
         // A restart of the server starts its replication threads again.
-        let restarted = step.get(self.own.gave_up) - step.get(self.process.present);
+        let restarted = step.get(self.vars.gave_up) - step.get(self.process.present);
         self.start_replicas(restarted, step);
         for index in 0..self.streams.len() {
             self.follow_stream(index, step);
@@ -32,7 +32,7 @@ impl<const W: usize> MariadbReplication<W> {
     /// START SLAVE.
     pub(super) fn start_replicas(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.remove_all(self.signals.stopped, nodes);
-        step.put_private(self.own.gave_up, step.get(self.own.gave_up) - nodes);
+        step.put_private(self.vars.gave_up, step.get(self.vars.gave_up) - nodes);
     }
 
     /// The replica has used up its attempts (`master-retry-count`).
@@ -40,7 +40,7 @@ impl<const W: usize> MariadbReplication<W> {
         let (_, replica) = self.streams[stream];
         if !step.has(self.signals.stopped, replica) {
             step.insert(self.signals.stopped, replica);
-            step.insert_private(self.own.gave_up, replica);
+            step.insert_private(self.vars.gave_up, replica);
         }
     }
 
@@ -55,13 +55,13 @@ impl<const W: usize> MariadbReplication<W> {
                 lacking.insert(*replica);
             }
         }
-        let safe = self.settings.semi_sync.is_some() && !step.has(self.own.waiting, source);
+        let safe = self.settings.semi_sync.is_some() && !step.has(self.vars.waiting, source);
         if !lacking.is_empty() && !safe && step.chance(self.settings.loss) {
             // What the direct replica lacks, those behind it in the chain lack as well.
             let all = self.downstream(lacking, source);
             step.put_private(
-                self.own.ahead.at(source),
-                step.get(self.own.ahead.at(source)) | all,
+                self.vars.ahead.at(source),
+                step.get(self.vars.ahead.at(source)) | all,
             );
         }
     }
@@ -81,7 +81,7 @@ impl<const W: usize> MariadbReplication<W> {
 
     fn follow_stream(&self, index: usize, step: &mut Step<'_, W>) {
         let (source, replica) = self.streams[index];
-        let alive = (self.works(step) - step.get(self.own.gave_up)).contains(replica);
+        let alive = (self.works(step) - step.get(self.vars.gave_up)).contains(replica);
         let can_connect = alive && self.can_use(replica, source, step);
         let (notice, retry) = (
             self.by_stream.notice.nth(index),
@@ -129,7 +129,7 @@ impl<const W: usize> MariadbReplication<W> {
         if let Some(timeout) = self.settings.semi_sync
             && !self.streams.iter().enumerate().any(follows)
         {
-            step.insert_private(self.own.waiting, source);
+            step.insert_private(self.vars.waiting, source);
             step.arm(self.timers.semi_sync.at(source), timeout);
         }
     }
@@ -167,7 +167,7 @@ impl<const W: usize> MariadbReplication<W> {
             return;
         }
         step.set_count(self.by_stream.flows.nth(stream), 1);
-        step.remove_private(self.own.waiting, source);
+        step.remove_private(self.vars.waiting, source);
         step.cancel(self.timers.semi_sync.at(source));
         self.propagate(step);
     }
@@ -185,7 +185,7 @@ impl<const W: usize> MariadbReplication<W> {
     /// Propagates writes along the flowing streams: a replica gets all that its source has.
     fn propagate(&self, step: &mut Step<'_, W>) {
         for origin in self.members {
-            let mut lacking = step.get(self.own.ahead.at(origin));
+            let mut lacking = step.get(self.vars.ahead.at(origin));
             for _ in 0..self.order.len() {
                 for (source, replica) in self.flowing(step) {
                     if !lacking.contains(source) {
@@ -193,7 +193,7 @@ impl<const W: usize> MariadbReplication<W> {
                     }
                 }
             }
-            step.put_private(self.own.ahead.at(origin), lacking);
+            step.put_private(self.vars.ahead.at(origin), lacking);
         }
     }
 
@@ -208,8 +208,8 @@ impl<const W: usize> MariadbReplication<W> {
                     }
                 }
             }
-            let lacking = step.get(self.own.ahead.at(origin)) | (self.members - current);
-            step.put_private(self.own.ahead.at(origin), lacking);
+            let lacking = step.get(self.vars.ahead.at(origin)) | (self.members - current);
+            step.put_private(self.vars.ahead.at(origin), lacking);
         }
         self.propagate(step);
     }
@@ -226,9 +226,9 @@ impl<const W: usize> MariadbReplication<W> {
             let lacking = if nodes.contains(origin) {
                 NodeSet::EMPTY
             } else {
-                step.get(self.own.ahead.at(origin)) - nodes
+                step.get(self.vars.ahead.at(origin)) - nodes
             };
-            step.put_private(self.own.ahead.at(origin), lacking);
+            step.put_private(self.vars.ahead.at(origin), lacking);
         }
         let left = step.get(self.signals.diverged) - nodes;
         let diverged = if left.len() > 1 { left } else { NodeSet::EMPTY };

@@ -16,7 +16,7 @@ impl<const W: usize> Voting<W> for Mongodb<W> {
         let needs_arbiter =
             ballot.quorate && !self.config(node, step).is_majority(heard - self.arbiters());
         ballot
-            .noting(step.has(self.own.dropped, node), "former_configuration")
+            .noting(step.has(self.vars.dropped, node), "former_configuration")
             .noting(needs_arbiter, "arbiter")
     }
 }

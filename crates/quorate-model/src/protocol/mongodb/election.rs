@@ -21,7 +21,7 @@ impl<const W: usize> Mongodb<W> {
     pub(super) fn peers(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let (answering, dropped) = (
             self.daemons.answering(node, step),
-            step.get(self.own.dropped),
+            step.get(self.vars.dropped),
         );
         match dropped.contains(node) {
             true => answering & dropped,
@@ -31,7 +31,7 @@ impl<const W: usize> Mongodb<W> {
 
     /// The members that may stand, whether or not they would win.
     pub(super) fn eligible(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let (signals, dropped) = (&self.db.signals, step.get(self.own.dropped));
+        let (signals, dropped) = (&self.db.signals, step.get(self.vars.dropped));
         let sound = step.get(signals.readable) - step.get(signals.primary) - dropped;
         (sound & self.settings.config.without(dropped).electable) - self.waits.rest.nodes(step)
     }
@@ -51,10 +51,10 @@ impl<const W: usize> Mongodb<W> {
     fn leadership(&self, step: &Step<'_, W>) -> Leadership<W> {
         let (newest, live) = (self.db.newest(step), self.daemons.live(step));
         let leads =
-            step.has(self.db.signals.primary, newest) && !step.has(self.own.dropped, newest);
-        let holder = (step.get(self.own.elected).first()).or(leads.then_some(newest));
+            step.has(self.db.signals.primary, newest) && !step.has(self.vars.dropped, newest);
+        let holder = (step.get(self.vars.elected).first()).or(leads.then_some(newest));
         let hearing = holder.map_or(NodeSet::EMPTY, |holder| {
-            (live & self.daemons.reach(holder, step)) | step.get(self.own.indirect)
+            (live & self.daemons.reach(holder, step)) | step.get(self.vars.indirect)
         });
         Leadership { holder, hearing }
     }
@@ -69,14 +69,14 @@ impl<const W: usize> Mongodb<W> {
     ) -> bool {
         // Members that replicate from a primary have a newer oplog, and refuse.
         let mut refusing = leadership.hearing;
-        if step.get(self.own.elected).is_empty() {
+        if step.get(self.vars.elected).is_empty() {
             refusing -= self.waits.sync_source.nodes(step);
         }
         if leadership
             .holder
             .is_some_and(|holder| self.settings.outranks(node, holder))
         {
-            refusing -= self.arbiters().when(step.get(self.own.elected).is_empty());
+            refusing -= self.arbiters().when(step.get(self.vars.elected).is_empty());
         }
         let peers = self.peers(node, step);
         // Without chaining it cannot fetch from another secondary first, so the newest one wins.
@@ -91,7 +91,7 @@ impl<const W: usize> Mongodb<W> {
 
     /// The arbiters that refuse a node because they still take the last primary for healthy.
     fn unaware(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let waiting = self.waits.heartbeat.nodes(step) - step.get(self.own.missed);
+        let waiting = self.waits.heartbeat.nodes(step) - step.get(self.vars.missed);
         (waiting & self.arbiters()).when(!self.settings.outranks(node, self.db.newest(step)))
     }
 
@@ -100,9 +100,9 @@ impl<const W: usize> Mongodb<W> {
         let (settings, waits, newest) = (&self.settings, &self.waits, self.db.newest(step));
         let eligible = self.eligible(step);
         let elected =
-            (step.get(self.own.elected) & eligible).filter(|node| self.can_lead(node, step));
-        step.put(self.own.elected, elected);
-        step.put_private(self.own.handed, step.get(self.own.handed) & elected);
+            (step.get(self.vars.elected) & eligible).filter(|node| self.can_lead(node, step));
+        step.put(self.vars.elected, elected);
+        step.put_private(self.vars.handed, step.get(self.vars.handed) & elected);
         self.send_heartbeats(elected, step);
         let catching_up = elected & waits.heartbeat.nodes(step);
         if let Some(limit) = settings.catch_up_timeout {
@@ -114,18 +114,18 @@ impl<const W: usize> Mongodb<W> {
 
         let leadership = self.leadership(step);
         let standing = eligible - leadership.hearing;
-        let overdue = step.get(self.own.overdue) & standing;
-        step.put_private(self.own.overdue, overdue);
+        let overdue = step.get(self.vars.overdue) & standing;
+        step.put_private(self.vars.overdue, overdue);
         // An election that cannot succeed is not repeated; its phase is drawn when it can.
         let hopeless =
             overdue.filter(|node| !self.is_backed(node, leadership, NodeSet::EMPTY, step));
-        let is_alone = (self.daemons.members - step.get(self.own.dropped)).len() == 1;
+        let is_alone = (self.daemons.members - step.get(self.vars.dropped)).len() == 1;
         let delay = |node, step: &Step<'_, W>| {
             if is_alone {
                 Delay::Fixed(Nanos::ZERO)
             } else if overdue.contains(node) {
                 Delay::phase(settings.election_timeout)
-            } else if step.has(self.own.chained, node) {
+            } else if step.has(self.vars.chained, node) {
                 // The next empty batch of its source still says that there is a primary.
                 let batch = Nanos::from_seconds(settings.election_timeout.seconds() / 2.0);
                 settings.timeouts(1).plus(batch)
@@ -155,10 +155,10 @@ impl<const W: usize> Mongodb<W> {
         let concerned = (settings.config.electable | self.arbiters()).without(newest);
         let live = self.daemons.live(step) & concerned;
         let is_silent = |node| self.daemons.silent(node, step).contains(newest);
-        let unheard = (live - step.get(self.own.handed)).filter(is_silent);
+        let unheard = (live - step.get(self.vars.handed)).filter(is_silent);
         // One that has just started has never seen the primary.
-        let missed = (step.get(self.own.missed) & unheard) | (concerned - live);
-        step.put_private(self.own.missed, missed);
+        let missed = (step.get(self.vars.missed) & unheard) | (concerned - live);
+        step.put_private(self.vars.missed, missed);
         let waiting = unheard | elected.filter(|node| self.misses_a_member(node, step));
         let sent = (waits.heartbeat.nodes(step) & waiting) | (unheard - missed);
         let first = Delay::after(settings.heartbeat_timeout, settings.heartbeat_interval);
@@ -172,9 +172,9 @@ impl<const W: usize> Mongodb<W> {
 
     pub(super) fn misses_a_member(&self, node: Node, step: &Step<'_, W>) -> bool {
         // A handover is over before the old primary's node goes down.
-        let is_handover = !step.get(self.own.handed).is_empty();
+        let is_handover = !step.get(self.vars.handed).is_empty();
         let leaving = NodeSet::single(self.db.newest(step)).when(is_handover);
-        !(self.daemons.silent(node, step) - step.get(self.own.dropped) - leaving).is_empty()
+        !(self.daemons.silent(node, step) - step.get(self.vars.dropped) - leaving).is_empty()
     }
 
     fn send_heartbeat(&self, node: Node, delay: Delay, step: &mut Step<'_, W>) {
@@ -187,12 +187,12 @@ impl<const W: usize> Mongodb<W> {
         let heartbeat = self.waits.heartbeat;
         let unused = Delay::Fixed(Nanos::ZERO);
         heartbeat.keep(heartbeat.nodes(step).without(node), unused, step);
-        step.insert_private(self.own.missed, node);
+        step.insert_private(self.vars.missed, node);
     }
 
     fn win_election(&self, node: Node, step: &mut Step<'_, W>) {
         let (settings, pause) = (&self.settings, self.waits.heartbeat_interval);
-        step.put(self.own.elected, NodeSet::single(node));
+        step.put(self.vars.elected, NodeSet::single(node));
         self.db.step_down(self.peers(node, step), step);
         if self.misses_a_member(node, step) {
             // A heartbeat that is under way keeps its deadline.
@@ -208,9 +208,9 @@ impl<const W: usize> Mongodb<W> {
     fn start_election(&self, node: Node, step: &mut Step<'_, W>) {
         let leadership = self.leadership(step);
         let is_hopeless = !self.is_backed(node, leadership, NodeSet::EMPTY, step);
-        let overdue = step.get(self.own.overdue).without(node);
+        let overdue = step.get(self.vars.overdue).without(node);
         step.put_private(
-            self.own.overdue,
+            self.vars.overdue,
             overdue | NodeSet::single(node).when(is_hopeless),
         );
         if self.is_backed(node, leadership, self.unaware(node, step), step) {
@@ -226,12 +226,12 @@ impl<const W: usize> Mongodb<W> {
         self.gather(node, seen, step);
         self.db.promote(node, step);
         self.db.follow(seen, step);
-        step.put(self.own.elected, NodeSet::EMPTY);
+        step.put(self.vars.elected, NodeSet::EMPTY);
         // The heartbeats that were followed went to its predecessor.
         for member in self.waits.heartbeat.nodes(step) {
             self.stop_waiting(member, step);
         }
-        step.put_private(self.own.missed, NodeSet::EMPTY);
+        step.put_private(self.vars.missed, NodeSet::EMPTY);
     }
 
     /// The secondary that a primary would ask to stand at once, if it may step down at all.
@@ -251,7 +251,7 @@ impl<const W: usize> Mongodb<W> {
             .when(!self.settings.outranks(successor, primary));
         let votes = self.peers(successor, step) - vetoing - self.daemons.stopped(step);
         if self.config(successor, step).is_majority(votes) && self.can_lead(successor, step) {
-            step.insert_private(self.own.handed, successor);
+            step.insert_private(self.vars.handed, successor);
             self.win_election(successor, step);
         }
     }
@@ -270,7 +270,7 @@ impl<const W: usize> Mongodb<W> {
         } else if let Some(node) = waits.heartbeat_interval.over(timer, step) {
             self.send_heartbeat(node, Delay::Fixed(settings.heartbeat_timeout), step);
         } else if let Some(node) = waits.heartbeat.over(timer, step) {
-            let may_yet_win = waits.election.nodes(step) - step.get(self.own.missed);
+            let may_yet_win = waits.election.nodes(step) - step.get(self.vars.missed);
             let pausing =
                 waits.heartbeat_interval.nodes(step) | (may_yet_win & NodeSet::single(node));
             (waits.heartbeat_interval).keep(
@@ -278,7 +278,7 @@ impl<const W: usize> Mongodb<W> {
                 Delay::Fixed(settings.heartbeat_interval),
                 step,
             );
-            step.insert_private(self.own.missed, node);
+            step.insert_private(self.vars.missed, node);
         } else {
             return false;
         }

@@ -66,7 +66,7 @@ pub struct Mongodb<const W: usize> {
     db: Streaming<W>,
     settings: Settings<W>,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     waits: SetWaits,
 }
 
@@ -118,7 +118,7 @@ signals! {
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The winner of an election until it accepts writes; `handed` if it won by a handover.
         elected: SetId,
         handed: SetId,
@@ -167,14 +167,14 @@ impl<const W: usize> Mongodb<W> {
             db: Streaming::new(site, servers, Diverged::Rewind, blueprint)?,
             settings,
             signals: Signals::register(site.name, daemons.members, blueprint),
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
             waits: SetWaits::register(site.name, blueprint),
         })
     }
 
     /// The configuration that a member acts on. One that was dropped has the former one.
     fn config(&self, node: Node, step: &Step<'_, W>) -> Config<W> {
-        let dropped = step.get(self.own.dropped);
+        let dropped = step.get(self.vars.dropped);
         match dropped.is_empty() || dropped.contains(node) {
             true => self.settings.config,
             false => self.settings.config.without(dropped),
@@ -208,10 +208,10 @@ impl<const W: usize> Mongodb<W> {
         let former = running.without(self.db.newest(step)).filter(|primary| {
             // Members that do not follow it know the newer term; dropped arbiters do not.
             let others = self.peers(primary, step).without(primary);
-            let others = others - self.arbiters().when(step.has(self.own.dropped, primary));
+            let others = others - self.arbiters().when(step.has(self.vars.dropped, primary));
             !others.is_subset(self.db.followers(primary, step))
         });
-        match step.get(self.own.elected).first() {
+        match step.get(self.vars.elected).first() {
             Some(winner) if !running.is_empty() => {
                 former | (running & self.informed_by(winner, step))
             }
@@ -227,7 +227,7 @@ impl<const W: usize> Mongodb<W> {
         {
             self.hand_over(newest, successor, step);
         }
-        let dropped = step.get(self.own.dropped);
+        let dropped = step.get(self.vars.dropped);
         let removed =
             (dropped & live).filter(|node| !self.daemons.answering(node, step).is_subset(dropped));
         step.put(self.signals.removed, removed);
@@ -238,7 +238,7 @@ impl<const W: usize> Mongodb<W> {
         let primaries = step.get(db.signals.primary);
         let alone = primaries.filter(|node| !self.has_majority(node, step));
         (waits.step_down).keep(alone, Delay::Fixed(settings.election_timeout), step);
-        let informed = self.daemons.reach(newest, step) | step.get(self.own.indirect);
+        let informed = self.daemons.reach(newest, step) | step.get(self.vars.indirect);
         let astray = (db.astray(step) & serving & informed).when(primaries.contains(newest));
         (waits.follow).keep(astray, Delay::phase(settings.heartbeat_interval), step);
         // A restart forgets the period in which it may not stand.
@@ -279,23 +279,23 @@ impl<const W: usize> Mongodb<W> {
         };
         // The command has to run on a member with data that stays.
         if kept.intersects(usable) {
-            step.put_private(self.own.dropped, members - kept);
+            step.put_private(self.vars.dropped, members - kept);
             step.mark(Mark::Return);
         }
     }
 
     fn add_members(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (primary, dropped) = (self.db.newest(step), step.get(self.own.dropped));
+        let (primary, dropped) = (self.db.newest(step), step.get(self.vars.dropped));
         if step.has(self.db.signals.primary, primary) && !dropped.contains(primary) {
             let added = nodes | step.get(self.signals.removed).when(nodes.is_empty());
-            step.put_private(self.own.dropped, dropped - added);
+            step.put_private(self.vars.dropped, dropped - added);
             step.mark(Mark::Return);
         }
     }
 
     /// Why no primary can be elected, or none acknowledges.
     fn blocked(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let (newest, dropped) = (self.db.newest(step), step.get(self.own.dropped));
+        let (newest, dropped) = (self.db.newest(step), step.get(self.vars.dropped));
         let (live, config) = (
             self.daemons.live(step) - dropped,
             self.settings.config.without(dropped),
@@ -328,13 +328,13 @@ impl<const W: usize> Mongodb<W> {
 
 impl<const W: usize> Replication<W> for Mongodb<W> {
     fn watched(&self) -> Vec<SetId> {
-        let elected = vec![self.own.elected];
+        let elected = vec![self.vars.elected];
         [self.db.watched(), self.daemons.reads(), elected].concat()
     }
 
     fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
         self.db.flows(state, flows);
-        for winner in state.set(self.own.elected) {
+        for winner in state.set(self.vars.elected) {
             let reach = state.set(self.daemons.world.reach.at(winner));
             let seen = state.set(self.db.signals.readable) & reach;
             flows.push(Flow::among(seen, NodeSet::EMPTY));

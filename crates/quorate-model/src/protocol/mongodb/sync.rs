@@ -48,9 +48,9 @@ impl<const W: usize> Mongodb<W> {
             true => self.fed(newest, serving - held, step) & far,
             false => NodeSet::EMPTY,
         };
-        step.put_private(self.own.indirect, indirect);
-        let chained = (step.get(self.own.chained) & serving) - step.get(db.signals.streaming);
-        step.put_private(self.own.chained, chained);
+        step.put_private(self.vars.indirect, indirect);
+        let chained = (step.get(self.vars.chained) & serving) - step.get(db.signals.streaming);
+        step.put_private(self.vars.chained, chained);
     }
 
     /// Makes the secondaries wait whose source has just gone silent. Returns those whose source
@@ -59,7 +59,7 @@ impl<const W: usize> Mongodb<W> {
     /// Who copies from whom is drawn only here, so a healthy set has one state.
     fn lose_sources(&self, serving: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
         let (settings, newest) = (&self.settings, self.db.newest(step));
-        let direct = self.db.replicas(newest, step) - step.get(self.own.indirect);
+        let direct = self.db.replicas(newest, step) - step.get(self.vars.indirect);
         // A graceful shutdown closes the connections before the node goes down.
         let silent = self.db.servers.silent(newest, step) - self.db.servers.stopped(step);
         if self.db.servers.stopped(step).contains(newest) {
@@ -80,7 +80,7 @@ impl<const W: usize> Mongodb<W> {
             let source = pick(direct.without(follower), step);
             if cut.contains(source) {
                 stalled.insert(follower);
-                step.insert_private(self.own.chained, follower);
+                step.insert_private(self.vars.chained, follower);
             } else if lost.contains(source) {
                 interrupted.insert(follower);
             } else if self.daemons.reach(follower, step).contains(source) {
@@ -100,8 +100,8 @@ impl<const W: usize> Mongodb<W> {
     pub(super) fn gather(&self, primary: Node, seen: NodeSet<W>, step: &mut Step<'_, W>) {
         let (settings, waits) = (&self.settings, &self.waits);
         // The end of a chain has the new primary as its source already.
-        let settled = step.get(self.own.chained).with(primary);
-        step.put_private(self.own.chained, NodeSet::EMPTY);
+        let settled = step.get(self.vars.chained).with(primary);
+        step.put_private(self.vars.chained, NodeSet::EMPTY);
         (waits.sync_source).keep(
             waits.sync_source.nodes(step) - settled,
             settings.sync_source,
@@ -112,7 +112,7 @@ impl<const W: usize> Mongodb<W> {
         let is_blocked = settings.is_self_timeout.is_some()
             && !deaf.is_empty()
             && step.chance(settings.is_self_blocks);
-        let by_handover = step.has(self.own.handed, primary);
+        let by_handover = step.has(self.vars.handed, primary);
         for (wait, time, nodes) in [
             (
                 waits.is_self,

@@ -39,7 +39,7 @@ pub struct Workload<const W: usize> {
     endpoints: Level,
     /// The signals that services can read.
     outputs: [SetId; 4],
-    own: Own,
+    vars: Variables,
 }
 
 signals! {
@@ -64,7 +64,7 @@ pub const LEVELS: Meanings = &[
 ];
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Pods that the API assigns to a node, and those of them that the endpoints list.
         bound: Pods,
         listed: Pods,
@@ -129,7 +129,7 @@ impl<const W: usize> Workload<W> {
                 available.changed,
                 endpoints.changed,
             ],
-            own: Own::register(&full, blueprint),
+            vars: Variables::register(&full, blueprint),
             operator: (replicas == 1 && identities == 0 && operator::is_operator(site, &full))
                 .then(|| RandomPlacement::new(&full, blueprint)),
         })
@@ -183,21 +183,21 @@ impl<const W: usize> Workload<W> {
 
     /// The nodes to which pods are bound.
     pub fn hosts(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.own.bound.hosts(step)
+        self.vars.bound.hosts(step)
     }
 
     pub fn terminating(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.terminating)
+        step.get(self.vars.terminating)
     }
 
     /// The nodes with pods that a drain waits for.
     pub fn undrained(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let nodes = self.hosts(step) | self.own.running.hosts(step) | self.terminating(step);
+        let nodes = self.hosts(step) | self.vars.running.hosts(step) | self.terminating(step);
         nodes.when(!self.is_daemon())
     }
 
     fn unbound(&self, step: &Step<'_, W>) -> u64 {
-        self.settings.replicas - self.own.bound.total(step)
+        self.settings.replicas - self.vars.bound.total(step)
     }
 
     /// The nodes whose terminating pods block replacements, and that no controller will clear.
@@ -208,7 +208,7 @@ impl<const W: usize> Workload<W> {
 
     /// The nodes from which no controller will detach the volumes.
     fn undetached(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        (step.get(self.own.attached) - cluster.released).when(self.settings.detach.is_none())
+        (step.get(self.vars.attached) - cluster.released).when(self.settings.detach.is_none())
     }
 
     /// The nodes whose pods only an operator can move. Pods on `spared` are not evicted.
@@ -224,7 +224,7 @@ impl<const W: usize> Workload<W> {
     }
 
     pub fn begin(&self, ready: NodeSet<W>, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         let view = View {
             open: ready,
             deleted: NodeSet::EMPTY,
@@ -244,7 +244,7 @@ impl<const W: usize> Workload<W> {
         View {
             open: cluster.ready - cordoned - cluster.out_of_service - cluster.pressured,
             deleted: cluster.deleted,
-            bound: self.own.bound,
+            bound: self.vars.bound,
             terminating: self.terminating(step),
         }
     }
@@ -260,7 +260,7 @@ impl<const W: usize> Workload<W> {
     }
 
     fn is_ready(&self, pod: Pod, step: &Step<'_, W>) -> bool {
-        pod.phase == Phase::Started && pod.is_on(self.own.listed.hosts(step))
+        pod.phase == Phase::Started && pod.is_on(self.vars.listed.hosts(step))
     }
 
     fn bind(&self, last: Option<Node>, view: View<W>, step: &mut Step<'_, W>) -> Option<Node> {
@@ -268,7 +268,7 @@ impl<const W: usize> Workload<W> {
         let node = scheduler.choose(self.usable(last), view, step).ok()?;
         let others = view.bound.on(node, step);
         // The container of a deleted pod must not pass for that of the new one.
-        self.own.running.limit(node, others, step);
+        self.vars.running.limit(node, others, step);
         view.bound.put(node, others + 1, step);
         Some(node)
     }
@@ -300,7 +300,7 @@ impl<const W: usize> Workload<W> {
 
     /// Evicts all but `left` pods of a node, those first that have not started.
     fn evict(&self, node: Node, left: u64, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         let mut count = vars.bound.on(node, step) - left;
         if count == 0 {
             return;
@@ -319,12 +319,12 @@ impl<const W: usize> Workload<W> {
     /// Removes the terminating pods of these nodes from the API.
     fn finish(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let nodes = nodes & self.terminating(step);
-        step.remove_all(self.own.terminating, nodes);
+        step.remove_all(self.vars.terminating, nodes);
         let next = match self.settings.attaches() {
             true => Phase::Detaching,
             false => Phase::Missing,
         };
-        step.insert_all(self.own.attached, nodes.when(self.settings.attaches()));
+        step.insert_all(self.vars.attached, nodes.when(self.settings.attaches()));
         self.ledger.advance(nodes, (Phase::Terminating, next), step);
     }
 
@@ -338,7 +338,7 @@ impl<const W: usize> Workload<W> {
 
     /// Updates the endpoints, and evicts because of taints and drains.
     fn control(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let (vars, hosts) = (&self.own, self.hosts(step));
+        let (vars, hosts) = (&self.vars, self.hosts(step));
         vars.listed.clear(hosts - cluster.ready, step);
         let unready = step.get(vars.unready) | self.software_is(Software::inactive, step);
         for node in hosts & cluster.ready & cluster.connected {
@@ -358,7 +358,7 @@ impl<const W: usize> Workload<W> {
     }
 
     fn detach(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         let forced = (step.get(vars.detachable) - cluster.ready) | cluster.released;
         let freed = step.get(vars.attached) & (cluster.connected | forced);
         step.remove_all(vars.attached, freed);
@@ -367,7 +367,7 @@ impl<const W: usize> Workload<W> {
     }
 
     pub fn tend(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         let off = self.settings.scheduler.nodes - cluster.up;
         vars.running.clear(off | cluster.pressured, step);
         step.retain(vars.expired, cluster.tainted.when(cluster.has_leader));
@@ -394,7 +394,7 @@ impl<const W: usize> Workload<W> {
     }
 
     fn keep_timers(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let (vars, settings, hosts) = (&self.own, &self.settings, self.hosts(step));
+        let (vars, settings, hosts) = (&self.vars, &self.settings, self.hosts(step));
         let starting = ((hosts & cluster.connected) - cluster.pressured)
             .filter(|node| vars.running.on(node, step) < vars.bound.on(node, step));
         vars.start.keep(starting, settings.start, step);
@@ -423,7 +423,7 @@ impl<const W: usize> Workload<W> {
 
     /// Passes the endpoints on to kube-proxy, and counts the pods that get requests.
     fn route(&self, off: NodeSet<W>, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         let listed = vars.listed.hosts(step);
         if cluster.informed.intersects(self.entrances) {
             vars.routed.copy(vars.listed, step);
@@ -445,7 +445,7 @@ impl<const W: usize> Workload<W> {
     }
 
     fn stuck(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let held = self.terminating(step) | step.get(self.own.attached);
+        let held = self.terminating(step) | step.get(self.vars.attached);
         let is_local = self.settings.volume == Volume::Local;
         if (held.is_empty() && !is_local) || self.unbound(step) == 0 {
             return NodeSet::EMPTY;
@@ -456,7 +456,7 @@ impl<const W: usize> Workload<W> {
     }
 
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         if let Some(node) = vars.start.over(timer, step) {
             if vars.running.on(node, step) == 0 && !self.passing.value(step).contains(node) {
                 step.insert(vars.unready, node);

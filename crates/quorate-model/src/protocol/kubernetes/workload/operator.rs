@@ -26,10 +26,10 @@ impl<const W: usize> Workload<W> {
         let host = self.hosts(step) & step.get(self.signals.serving) & available;
         if let Some(node) = pod.draw(available, cluster.is_controlled && !host.is_empty(), step) {
             for pods in [
-                self.own.bound,
-                self.own.listed,
-                self.own.running,
-                self.own.routed,
+                self.vars.bound,
+                self.vars.listed,
+                self.vars.running,
+                self.vars.routed,
             ] {
                 pods.clear(host, step);
                 pods.put(node, 1, step);

@@ -8,7 +8,7 @@ use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Workload<W> {
     pub fn tell(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let (vars, serving) = (&self.own, step.get(self.signals.serving));
+        let (vars, serving) = (&self.vars, step.get(self.signals.serving));
         let alive = vars.bound.hosts(step) & cluster.answering;
         let failing = (alive & vars.running.hosts(step)) - self.passing.value(step);
         let unheard = alive - cluster.connected - serving - failing;
@@ -46,7 +46,7 @@ impl<const W: usize> Workload<W> {
     fn explain_order(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let mut pods = self.ledger.pods(step).enumerate();
         let (ordinal, first) = pods.find(|(_, pod)| !self.is_ready(*pod, step))?;
-        let is_starting = first.is_on(self.own.start.nodes(step) & cluster.ready);
+        let is_starting = first.is_on(self.vars.start.nodes(step) & cluster.ready);
         let waits = pods.any(|(_, pod)| pod.phase == Phase::Missing);
         let nodes = first.node.map_or(NodeSet::EMPTY, NodeSet::single);
         (self.settings.is_ordered && waits && !is_starting)
