@@ -127,7 +127,7 @@ impl<const W: usize> Copysets<W> {
     }
 
     /// Why pieces of the data are out of reach.
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let lost = step.level(self.lost) as usize;
         if lost == 0 {
             return Vec::new();
@@ -246,7 +246,7 @@ impl<const W: usize> Automaton<W> for Copysets<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

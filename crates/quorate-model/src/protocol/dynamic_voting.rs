@@ -206,7 +206,7 @@ impl<const W: usize> DynamicVoting<W> {
     }
 
     /// Why no group of copies serves.
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         if !step.get(self.signals.primary).is_empty() {
             return Vec::new();
         }
@@ -220,7 +220,7 @@ impl<const W: usize> DynamicVoting<W> {
         vec![Reason::keyed(key, electorate).with([max_votes.unwrap_or(0), electorate.len()])]
     }
 
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         step.put(self.signals.electorate, self.members);
         step.put(self.signals.primary, self.alive(step));
     }
@@ -266,11 +266,11 @@ impl<const W: usize> Automaton<W> for DynamicVoting<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -278,7 +278,7 @@ impl<const W: usize> Automaton<W> for DynamicVoting<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

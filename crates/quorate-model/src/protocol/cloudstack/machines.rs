@@ -86,7 +86,7 @@ impl<const W: usize> Cloudstack<W> {
     }
 
     /// Withdraws the decisions about nodes that are VMs once they have been carried out.
-    pub(super) fn tend_vms(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_vms(&self, step: &mut Step<'_, W>) {
         let Some(vms) = self.vms else { return };
         let is_managed = self.is_managed(step);
         step.retain(vms.released, step.get(vms.occupied));

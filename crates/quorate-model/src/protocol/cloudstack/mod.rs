@@ -352,7 +352,7 @@ impl<const W: usize> Cloudstack<W> {
         self.oobm.value(step) & powered & self.hosts
     }
 
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         step.put(self.signals.agents, self.reachable(step));
         step.put_private(self.vars.sound, self.sound(step));
         for host in self.hosts - self.settings.empty {
@@ -380,7 +380,7 @@ impl<const W: usize> Cloudstack<W> {
         self.follow_machines(step);
         self.follow_hosts(step);
         self.follow_queue(step);
-        self.tend_vms(step);
+        self.update_vms(step);
         self.publish(step);
     }
 }
@@ -446,12 +446,12 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     // The dependencies of management and storage may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -459,7 +459,7 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

@@ -4,7 +4,7 @@ use super::{Cloudstack, Storage};
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Cloudstack<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let mut reasons = Vec::new();
         let mute = step.get(self.signals.fencing) - self.responsive_bmcs(step);
         if !mute.is_empty() {

@@ -259,7 +259,7 @@ impl<const W: usize> Corosync<W> {
     }
 
     /// Sets up the steady state: one ring for each network partition.
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         for node in self.members {
             self.forget(node, step);
         }
@@ -352,7 +352,7 @@ impl<const W: usize> Corosync<W> {
     fn follow_up(&self, step: &mut Step<'_, W>) {
         let context = self.context(step);
         self.totem.regroup(&context, step);
-        self.totem.tend(&context, step);
+        self.totem.reconcile(&context, step);
         if let Some(device) = &self.device {
             device.follow(self.liveness(step), step);
         }
@@ -403,7 +403,7 @@ impl<const W: usize> Corosync<W> {
     }
 
     /// Explains why rings have no quorum.
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let mut reasons = Vec::new();
         let mut rest = step.get(self.processes.started) - step.get(self.signals.quorate);
         while let Some(first) = rest.first() {
@@ -464,12 +464,12 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     // The dependencies of qnetd may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -478,7 +478,7 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

@@ -221,7 +221,7 @@ impl Totem {
     }
 
     /// Starts gather phases and token timeouts after a change of groups or rings.
-    pub fn tend<const W: usize>(&self, context: &Context<'_, W>, step: &mut Step<'_, W>) {
+    pub fn reconcile<const W: usize>(&self, context: &Context<'_, W>, step: &mut Step<'_, W>) {
         let (mut rest, mut disturbed) = (step.get(self.answering), NodeSet::EMPTY);
         let has_broken_path = rest
             .iter()
@@ -232,7 +232,7 @@ impl Totem {
             let lost = self.lost(group, context, step);
             let one_ring = step.get(self.unit.at(first)) == group;
             if group.intersects(step.get(self.gathering)) {
-                self.tend_gather(group, context, step);
+                self.update_gather(group, context, step);
                 if step.has(self.delayed, first) && self.cycle(group, context, step).is_none() {
                     // The outsider is gone, so the next round is the last.
                     step.cancel(self.form.at(first));
@@ -373,7 +373,7 @@ impl Totem {
     }
 
     /// Updates a gathering group after a member has joined, left or returned.
-    fn tend_gather<const W: usize>(
+    fn update_gather<const W: usize>(
         &self,
         group: NodeSet<W>,
         context: &Context<'_, W>,

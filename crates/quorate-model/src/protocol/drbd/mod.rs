@@ -332,7 +332,7 @@ impl<const W: usize> Drbd<W> {
     }
 
     /// The state of a device that has been running for a long time.
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         let up = self.up(step);
         step.put_private(self.vars.up, up);
         for node in self.members {
@@ -482,12 +482,12 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     // The inputs `alive` and `primary` may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -500,7 +500,7 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

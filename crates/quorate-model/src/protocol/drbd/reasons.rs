@@ -5,7 +5,7 @@ use super::settings::Quorum;
 use crate::automaton::{Node, NodeSet, Reason, Step};
 
 impl<const W: usize> Drbd<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let up = self.up(step);
         let stale = if self.up_to_date(step).is_empty() {
             up

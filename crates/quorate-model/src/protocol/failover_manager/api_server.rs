@@ -134,7 +134,7 @@ impl<const W: usize> FailoverManager<W> {
         true
     }
 
-    pub(super) fn tend_shutdowns(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_shutdowns(&self, step: &mut Step<'_, W>) {
         if let Some(api) = &self.api {
             let (wait, time) = (api.vars.smart_shutdown, Delay::Fixed(api.smart_shutdown));
             let running = self.db.primaries(step) - self.db.servers.ended(step);
@@ -182,7 +182,7 @@ impl<const W: usize> FailoverManager<W> {
         Quorum { count, of }
     }
 
-    pub(super) fn tend_standby_list(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_standby_list(&self, step: &mut Step<'_, W>) {
         let (db, settings, primary) = (&self.db, &self.settings, self.db.newest(step));
         let Some(api) = self.api.as_ref().filter(|api| api.is_preferred) else {
             return;

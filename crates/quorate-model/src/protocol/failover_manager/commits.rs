@@ -25,7 +25,7 @@ impl<const W: usize> FailoverManager<W> {
                 .semi_sync
                 .keep(alone - step.get(self.signals.unconfirmed), timeout, step);
         }
-        self.tend_standby_list(step);
+        self.update_standby_list(step);
         let quorum = |primary, step: &Step<'_, W>| {
             match step.has(self.vars.relay, primary) || self.withheld(primary, step).is_some() {
                 // The primary gets no writes; an unattainable quorum makes it acknowledge none.

@@ -142,7 +142,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     /// Follows the starts of repmgrd, and returns the managers that monitor.
-    pub(super) fn tend_daemons(&self, running: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn update_daemons(&self, running: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
         let (db, Some(election)) = (&self.db, &self.election) else {
             return running;
         };
@@ -190,7 +190,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     /// Keeps the table of nodes, and the copies of the standbys that reach the primary.
-    pub(super) fn tend_records(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_records(&self, step: &mut Step<'_, W>) {
         let (db, Some(election)) = (&self.db, &self.election) else {
             return;
         };

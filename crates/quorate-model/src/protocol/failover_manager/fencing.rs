@@ -56,7 +56,7 @@ impl ChildNodes {
 }
 
 impl<const W: usize> FailoverManager<W> {
-    pub(super) fn tend_fencing(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_fencing(&self, step: &mut Step<'_, W>) {
         let (db, primaries) = (&self.db, step.get(self.db.signals.primary));
         let limit = self.settings.isolation_timeout;
         if let Some(limit) = limit.filter(|_| db.servers.members.len() > 1) {
@@ -70,7 +70,7 @@ impl<const W: usize> FailoverManager<W> {
             });
             self.waits.isolation.keep(isolated, limit, step);
         }
-        self.tend_shutdowns(step);
+        self.update_shutdowns(step);
         if let Some(children) = self.child_nodes {
             self.count_children(children, step);
         }

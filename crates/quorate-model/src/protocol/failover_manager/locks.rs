@@ -98,7 +98,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     /// Brings the locks up to date, and returns the monitors that may act.
-    pub(super) fn tend_locks(&self, monitors: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn update_locks(&self, monitors: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
         let Some(locks) = self.locks else {
             return monitors;
         };

@@ -257,22 +257,22 @@ impl<const W: usize> FailoverManager<W> {
     fn settle(&self, step: &mut Step<'_, W>) {
         loop {
             self.follow_restarts(step);
-            self.tend_streams(step);
+            self.update_streams(step);
             let running = self.running_managers(step);
-            let acting = self.tend_daemons(running, step)
-                & self.tend_locks(running, step)
+            let acting = self.update_daemons(running, step)
+                & self.update_locks(running, step)
                 & self.with_api(running, step);
             step.put(self.signals.acting, acting);
-            self.tend_records(step);
+            self.update_records(step);
             self.watch_primary(step);
             if !self.adopt_selected(step) {
                 break;
             }
         }
-        self.tend_handover(step);
+        self.update_handover(step);
         self.acknowledge_commits(step);
-        self.tend_fencing(step);
-        self.tend_strays(step);
+        self.update_fencing(step);
+        self.update_strays(step);
     }
 
     /// A primary whose process starts again may not be one any more.
@@ -383,7 +383,7 @@ impl<const W: usize> Automaton<W> for FailoverManager<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn hears(&self, command: &Command<W>) -> bool {

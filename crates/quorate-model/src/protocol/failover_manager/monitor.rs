@@ -85,7 +85,7 @@ impl<const W: usize> FailoverManager<W> {
     pub(super) fn watch_primary(&self, step: &mut Step<'_, W>) {
         let (settings, waits) = (&self.settings, &self.waits);
         self.update_views(step);
-        self.tend_lag(step);
+        self.update_lag(step);
         let managers = step.get(self.signals.acting);
         let seeing = managers.filter(|manager| self.sees_primary(manager, step));
         let remembering = managers | self.started_daemons(step);
@@ -121,7 +121,7 @@ impl<const W: usize> FailoverManager<W> {
         let blocked = suspecting.when(is_blocked && promoting.is_empty());
         let blocked = blocked.filter(|manager| self.veto_of_replicas(manager, step).is_none());
         step.put(self.signals.blocked, blocked);
-        self.tend_selection(step);
+        self.update_selection(step);
     }
 
     pub(super) fn is_blocked(&self, step: &Step<'_, W>) -> bool {
@@ -205,7 +205,7 @@ impl<const W: usize> FailoverManager<W> {
         }
     }
 
-    fn tend_lag(&self, step: &mut Step<'_, W>) {
+    fn update_lag(&self, step: &mut Step<'_, W>) {
         let (db, Some(check)) = (&self.db, self.lag_limit) else {
             return;
         };

@@ -141,7 +141,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     /// Schedules the switchover that a drain or a preference asks for.
-    pub(super) fn tend_handover(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_handover(&self, step: &mut Step<'_, W>) {
         let (db, primary) = (&self.db, NodeSet::single(self.db.newest(step)));
         let promoting = self.waits.promote.nodes(step);
         let leaving = step.get(self.vars.yielding).when(!promoting.is_empty());
@@ -161,7 +161,7 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     /// Schedules the rejoin of old primaries, and of replicas that have missed a failover.
-    pub(super) fn tend_strays(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_strays(&self, step: &mut Step<'_, W>) {
         let (db, settings, primary) = (&self.db, &self.settings, self.db.newest(step));
         let (astray, live) = (db.astray(step), self.live(step));
         let mut rejoining = NodeSet::EMPTY;
@@ -240,7 +240,7 @@ impl<const W: usize> FailoverManager<W> {
         self.repoint(nodes, step);
         self.start_replicas(nodes, step);
         self.start_daemons(nodes, step);
-        self.tend_streams(step);
+        self.update_streams(step);
         for broken in nodes & step.get(db.signals.broken) {
             db.reinitialize(NodeSet::single(broken), step);
         }

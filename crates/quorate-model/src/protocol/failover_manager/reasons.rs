@@ -6,7 +6,7 @@ use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{NodeSet, Reason, State, Step, Timer};
 
 impl<const W: usize> FailoverManager<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let (db, primary) = (&self.db, self.db.newest(step));
         let primary_set = NodeSet::single(primary);
         let reason_for =

@@ -47,7 +47,7 @@ impl Reconnect {
 }
 
 impl<const W: usize> FailoverManager<W> {
-    pub(super) fn tend_streams(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_streams(&self, step: &mut Step<'_, W>) {
         let (db, live) = (&self.db, self.live(step));
         let Some(reconnect) = self.reconnect else {
             return db.tend(live, step);
@@ -115,7 +115,7 @@ impl<const W: usize> FailoverManager<W> {
             step.remove(reconnect.retrying, node);
             // A primary whose commits have been waiting has written nothing to catch up on.
             if !(step.get(db.signals.writable) | step.get(db.signals.stale)).contains(source) {
-                self.tend_streams(step);
+                self.update_streams(step);
                 db.skip_catch_up(node, step);
             }
         }

@@ -81,7 +81,7 @@ impl<const W: usize> FailoverManager<W> {
         candidates.iter().min_by_key(replicas)
     }
 
-    pub(super) fn tend_selection(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_selection(&self, step: &mut Step<'_, W>) {
         let (settings, Some(selection)) = (&self.settings, self.selection) else {
             return;
         };

@@ -120,7 +120,7 @@ impl<const W: usize> Galera<W> {
 
     /// Updates the formations after a change of connectivity. Members that died or were cut off
     /// after their join message are recorded; each part that is cut off starts its own formation.
-    pub(super) fn tend_gathers(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_gathers(&self, step: &mut Step<'_, W>) {
         for slot in step.get(self.slots.busy) {
             let joined = step.get(self.slots.joined.at(slot));
             let mut rest = joined & step.get(self.vars.alive);

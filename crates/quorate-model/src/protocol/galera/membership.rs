@@ -361,11 +361,11 @@ impl<const W: usize> Galera<W> {
         step.put(vars.missing, missing);
         self.on_peers_return((before - missing) & alive, step);
         self.time_the_cut(missing, step);
-        self.tend_checks(observers, step);
+        self.update_checks(observers, step);
     }
 
     /// Schedules inactivity checks for members that miss a silent peer or have missed a view.
-    fn tend_checks(&self, mut observers: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn update_checks(&self, mut observers: NodeSet<W>, step: &mut Step<'_, W>) {
         let vars = &self.vars;
         let (alive, silent) = (step.get(vars.alive), step.get(vars.silent));
         let thawed = step.get(vars.thawed) & alive;

@@ -352,7 +352,7 @@ impl<const W: usize> Galera<W> {
     fn follow_up(&self, step: &mut Step<'_, W>) {
         let is_stable = self.is_stable(step);
         if !is_stable {
-            self.tend_gathers(step);
+            self.update_gathers(step);
             self.watch(step);
             self.seek_contact(step);
         }
@@ -456,7 +456,7 @@ impl<const W: usize> Automaton<W> for Galera<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

@@ -14,7 +14,7 @@ enum Recovery<const W: usize> {
 }
 
 impl<const W: usize> Galera<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let alive = step.get(self.vars.alive);
         let primary = alive & step.get(self.vars.prim);
         if primary.intersects(self.data) {

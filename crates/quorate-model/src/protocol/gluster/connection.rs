@@ -60,7 +60,7 @@ impl<const W: usize> Gluster<W> {
             step.insert(self.vars.mounted, conn.node);
             step.insert(self.vars.starting, conn.node);
         }
-        self.tend_links(client, awake, step);
+        self.update_links(client, awake, step);
         true
     }
 
@@ -82,7 +82,7 @@ impl<const W: usize> Gluster<W> {
 
     /// Breaks what is known to be broken, and keeps one timer running for each
     /// brick that is silent or could be connected.
-    fn tend_links(&self, client: usize, awake: bool, step: &mut Step<'_, W>) {
+    fn update_links(&self, client: usize, awake: bool, step: &mut Step<'_, W>) {
         let conn = &self.clients[client];
         let mount = self.timers.mount.at(conn.node);
         if !awake {
@@ -176,7 +176,7 @@ impl<const W: usize> Gluster<W> {
         step.put(conn.linked, step.get(conn.answers));
         step.put(conn.stale, self.all_bricks - step.get(self.vars.present));
         let awake = step.has(self.vars.awake, conn.node);
-        self.tend_links(client, awake, step);
+        self.update_links(client, awake, step);
     }
 
     fn unmount(&self, client: usize, step: &mut Step<'_, W>) {

@@ -44,7 +44,7 @@ impl<const W: usize> Gluster<W> {
     }
 
     /// Starts and stops heals, and publishes which bricks are healthy.
-    pub(super) fn tend_copies(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_copies(&self, step: &mut Step<'_, W>) {
         let signals = &self.signals;
         let working = self.working(step);
         let accused = self.accused_by(self.all_bricks, step);

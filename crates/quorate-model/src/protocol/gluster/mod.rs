@@ -324,7 +324,7 @@ impl<const W: usize> Gluster<W> {
     fn follow_up(&self, step: &mut Step<'_, W>) {
         self.publish(step);
         self.note_writes(step);
-        self.tend_copies(step);
+        self.update_copies(step);
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
@@ -480,7 +480,7 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

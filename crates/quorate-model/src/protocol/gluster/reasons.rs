@@ -5,7 +5,7 @@ use super::settings::Quorum;
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Gluster<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let mut reasons = Vec::new();
         let held = step.get(self.vars.held);
         if let Some(quorum) = &self.settings.server_quorum

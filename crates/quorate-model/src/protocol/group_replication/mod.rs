@@ -233,8 +233,8 @@ impl<const W: usize> GroupReplication<W> {
         let acceptors = majority.iter().fold(majority, with_heard);
         step.put(self.vars.acceptors, acceptors);
         let suspects = self.suspects(majority, step);
-        self.tend_outsiders(suspects, step);
-        self.tend_view(suspects, step);
+        self.update_outsiders(suspects, step);
+        self.update_view(suspects, step);
         self.publish(step);
     }
 
@@ -293,7 +293,7 @@ impl<const W: usize> GroupReplication<W> {
         }
     }
 
-    fn tend_view(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn update_view(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
         let (vars, waits, settings) = (&self.vars, &self.waits, &self.settings);
         let (view, majority) = (step.get(self.signals.view), step.get(vars.majority));
         let missing = (view - majority).when(!majority.is_empty());
@@ -330,7 +330,7 @@ impl<const W: usize> GroupReplication<W> {
         }
     }
 
-    fn tend_outsiders(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn update_outsiders(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
         let (vars, waits, settings) = (&self.vars, &self.waits, &self.settings);
         let (live, majority) = (self.servers.live(step), step.get(vars.majority));
         for node in self.servers.reaching(majority, step) & step.get(vars.unaware) {
@@ -442,7 +442,7 @@ impl<const W: usize> GroupReplication<W> {
         step.insert_all(self.vars.joining, nodes);
     }
 
-    fn tell(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let (live, active) = (self.servers.live(step), step.get(self.vars.active));
         let (stranded, suspects) = (self.stranded(step), self.waits.expel.nodes(step));
         if !stranded.is_empty() {
@@ -566,7 +566,7 @@ impl<const W: usize> Automaton<W> for GroupReplication<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step).into_iter().collect()
+        self.explain(step).into_iter().collect()
     }
 
     fn hears(&self, command: &Command<W>) -> bool {

@@ -406,7 +406,7 @@ impl<const W: usize> Haproxy<W> {
     }
 
     /// Balancers that have run for a long time believe what is true.
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         for view in 0..self.views.len() {
             let actual = self.actual(view, step);
             self.remember(view, actual, step);
@@ -515,7 +515,7 @@ impl<const W: usize> Haproxy<W> {
     }
 
     /// Why no balancer has anybody to send requests to.
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let views = (0..self.views.len()).filter(|view| self.works(*view, step));
         let views: Vec<usize> = views.collect();
         let answered = |view: &usize| !self.actual(*view, step).answers.is_empty();
@@ -617,7 +617,7 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
         self.publish(step);
     }
 
@@ -627,7 +627,7 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

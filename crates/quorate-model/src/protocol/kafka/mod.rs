@@ -212,7 +212,7 @@ impl<const W: usize> Kafka<W> {
     }
 
     /// Why the brokers that run take no writes.
-    fn tell(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let (signals, live) = (&self.signals, self.brokers.live(step));
         let (isr, controller) = (step.get(signals.isr), self.controller.value(step));
         let awaited = self.candidates(step);
@@ -321,7 +321,7 @@ impl<const W: usize> Automaton<W> for Kafka<W> {
         let exit = (!gone.is_empty()).then(|| {
             Reason::keyed("kafka.not_registered", gone).with([self.registration.seconds()])
         });
-        exit.into_iter().chain(self.tell(step)).collect()
+        exit.into_iter().chain(self.explain(step)).collect()
     }
 
     fn actions(&self) -> &[&'static str] {

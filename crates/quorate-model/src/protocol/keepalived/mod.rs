@@ -263,7 +263,7 @@ impl<const W: usize> Keepalived<W> {
     }
 
     /// The state of a cluster that has been running for a long time.
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         let live = self.live(step);
         if let Some(script) = &self.script {
             let failed = live - script.passing(step);
@@ -562,16 +562,16 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     // The inputs of the script may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

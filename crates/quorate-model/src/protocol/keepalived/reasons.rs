@@ -4,7 +4,7 @@ use super::Keepalived;
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Keepalived<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let live = self.live(step);
         let fault = step.get(self.signals.fault) & live;
         if !live.is_empty() && fault == live {

@@ -57,7 +57,7 @@ impl Collector {
         step.get(self.out_of_service).when(self.releases)
     }
 
-    pub fn tend_nodes<const W: usize>(
+    pub fn update_nodes<const W: usize>(
         &self,
         nodes: NodeSet<W>,
         cluster: &Cluster<W>,
@@ -82,7 +82,7 @@ impl Collector {
     }
 
     /// `hosts` have pods that were not evicted, and `terminating` have pods that were.
-    pub fn tend_pods<const W: usize>(
+    pub fn update_pods<const W: usize>(
         &self,
         hosts: NodeSet<W>,
         terminating: NodeSet<W>,

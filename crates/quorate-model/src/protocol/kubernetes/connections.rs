@@ -90,7 +90,7 @@ impl<const W: usize> Connections<W> {
         })
     }
 
-    pub fn tend(&self, servers: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub fn reconcile(&self, servers: NodeSet<W>, step: &mut Step<'_, W>) {
         let Some(kept) = &self.kept else {
             return;
         };

@@ -46,7 +46,7 @@ impl Election {
     }
 
     /// `able` can use an API server, and `ended` have lost their memory. Returns the active leader.
-    pub fn tend<const W: usize>(
+    pub fn reconcile<const W: usize>(
         &self,
         able: NodeSet<W>,
         ended: NodeSet<W>,

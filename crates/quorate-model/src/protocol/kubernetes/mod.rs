@@ -252,7 +252,7 @@ impl<const W: usize> Kubernetes<W> {
     }
 
     /// Finds the API servers that work.
-    fn tend_api(&self, step: &mut Step<'_, W>) {
+    fn update_api(&self, step: &mut Step<'_, W>) {
         let store = self.store.value(step);
         let api = match self.is_stacked {
             true => self.api_servers.live(step) & store,
@@ -308,33 +308,34 @@ impl<const W: usize> Kubernetes<W> {
     }
 
     fn settle(&self, step: &mut Step<'_, W>) {
-        self.tend_api(step);
+        self.update_api(step);
         if let Some(connections) = &self.connections {
-            connections.tend(step.get(self.signals.reachable), step);
+            connections.reconcile(step.get(self.signals.reachable), step);
         }
         if let Some(pressure) = &self.pressure {
-            pressure.tend(self.kubelets.live(step), step);
+            pressure.reconcile(self.kubelets.live(step), step);
         }
         let (able, ended) = (self.candidates(step), self.controllers.ended(step));
-        let acting = self.election.tend(able, ended, step);
+        let acting = self.election.reconcile(able, ended, step);
         step.put(self.signals.controller, acting);
         let mut cluster = self.cluster(step);
         self.collector
-            .tend_nodes(self.kubelets.members, &cluster, step);
+            .update_nodes(self.kubelets.members, &cluster, step);
         cluster.deleted = self.collector.deleted(step);
-        self.lifecycle.tend(&cluster, step);
+        self.lifecycle.reconcile(&cluster, step);
         cluster.tainted = self.lifecycle.tainted(step);
 
         let spared = self.lifecycle.spared(&cluster);
         let [mut hosts, mut terminating, mut undrained, mut stranded] = [NodeSet::EMPTY; 4];
         for workload in &self.workloads {
-            workload.tend(&cluster, step);
+            workload.reconcile(&cluster, step);
             hosts |= workload.hosts(step);
             terminating |= workload.terminating(step);
             undrained |= workload.undrained(step);
             stranded |= workload.stranded(spared, &cluster, step);
         }
-        self.collector.tend_pods(hosts, terminating, &cluster, step);
+        self.collector
+            .update_pods(hosts, terminating, &cluster, step);
         step.put(self.signals.drained, cluster.cordoned - undrained);
         // An operator checks that a node has really failed before taking its pods away.
         let failed = (stranded - cluster.ready - cluster.answering).when(self.is_operable(step));
@@ -347,12 +348,12 @@ impl<const W: usize> Kubernetes<W> {
         }
     }
 
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let (cluster, control) = (self.cluster(step), self.api_servers.members);
         if step.get(self.signals.reachable).is_empty() {
             return vec![Reason::keyed("kubernetes.no_api_server", control).follows()];
         }
-        let mut reasons = self.lifecycle.tell(&cluster);
+        let mut reasons = self.lifecycle.explain(&cluster);
         let hanging = self.connections.as_ref().map(|links| links.hanging(step));
         if let Some(nodes) = hanging.filter(|nodes| !nodes.is_empty()) {
             reasons.push(Reason::keyed("kubernetes.dead_connection", nodes));
@@ -364,7 +365,7 @@ impl<const W: usize> Kubernetes<W> {
             reasons.push(Reason::keyed("kubernetes.no_controller", control).follows());
         }
         for workload in &self.workloads {
-            reasons.extend(workload.tell(&cluster, step));
+            reasons.extend(workload.explain(&cluster, step));
         }
         reasons
     }
@@ -450,7 +451,7 @@ impl<const W: usize> Automaton<W> for Kubernetes<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn hears(&self, command: &Command<W>) -> bool {

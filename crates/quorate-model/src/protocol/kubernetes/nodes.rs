@@ -89,7 +89,7 @@ impl<const W: usize> Lifecycle<W> {
         self.zones.iter().map(|zone| *zone - cluster.deleted)
     }
 
-    pub fn tend(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
+    pub fn reconcile(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
         let (vars, lost) = (&self.vars, self.nodes - cluster.ready);
         let heard = ((step.get(vars.heard) | cluster.connected) - lost).when(cluster.has_leader);
         step.put(vars.heard, heard);
@@ -167,7 +167,7 @@ impl<const W: usize> Lifecycle<W> {
         })
     }
 
-    pub fn tell(&self, cluster: &Cluster<W>) -> Vec<Reason<'_, W>> {
+    pub fn explain(&self, cluster: &Cluster<W>) -> Vec<Reason<'_, W>> {
         let spared = self.spared(cluster);
         if spared.is_empty() {
             return Vec::new();

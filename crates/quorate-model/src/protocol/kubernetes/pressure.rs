@@ -39,7 +39,7 @@ impl Pressure {
     }
 
     /// `kubelets` are those that work.
-    pub fn tend<const W: usize>(&self, kubelets: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub fn reconcile<const W: usize>(&self, kubelets: NodeSet<W>, step: &mut Step<'_, W>) {
         let (vars, full, pressured) = (&self.vars, union(&self.full_disks, step), self.nodes(step));
         (vars.disk_check).keep(
             (full & kubelets) - pressured,

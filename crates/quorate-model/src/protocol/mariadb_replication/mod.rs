@@ -321,7 +321,7 @@ impl<const W: usize> MariadbReplication<W> {
         self.client_alive.value(step) & step.get(self.world.running) & self.client_nodes
     }
 
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         step.put_private(self.vars.works, self.works(step));
         step.put_private(self.vars.home, self.client_nodes);
         for node in self.client_nodes {
@@ -432,11 +432,11 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -444,7 +444,7 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

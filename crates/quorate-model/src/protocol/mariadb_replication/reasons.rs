@@ -4,7 +4,7 @@ use super::MariadbReplication;
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> MariadbReplication<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let clients = self.clients(step);
         let nowhere = if self.works(step).is_empty() {
             clients

@@ -366,7 +366,7 @@ impl<const W: usize> Workload<W> {
             .advance(freed, (Phase::Detaching, Phase::Missing), step);
     }
 
-    pub fn tend(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
+    pub fn reconcile(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
         let vars = &self.vars;
         let off = self.settings.scheduler.nodes - cluster.up;
         vars.running.clear(off | cluster.pressured, step);

@@ -7,7 +7,7 @@ use super::{Cluster, Workload};
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Workload<W> {
-    pub fn tell(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub fn explain(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let (vars, serving) = (&self.vars, step.get(self.signals.serving));
         let alive = vars.bound.hosts(step) & cluster.answering;
         let failing = (alive & vars.running.hosts(step)) - self.passing.value(step);
