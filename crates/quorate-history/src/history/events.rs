@@ -17,7 +17,7 @@ const DOWN: &str = "down fail failed failure fault outage offline crash crashed 
     indisponible 장애 다운";
 const UP: &str = "up online recover recovered recovery restore restored repaired fixed ok ready \
     healthy available reachable boot booted verfugbar erreichbar disponible 복구 정상";
-/// What ends an outage by starting.
+/// Subjects whose start ends an outage, as in `service started`.
 const RUNNING: &str = "node host server service system process";
 
 /// What an event says.
@@ -33,11 +33,11 @@ pub(super) enum Kind {
 
 fn has_any(words: &[String], list: &str) -> bool {
     list.split(' ')
-        .any(|one| words.iter().any(|word| word == one))
+        .any(|listed| words.iter().any(|word| word == listed))
 }
 
 impl Kind {
-    /// From the value under a key or in a column of this name.
+    /// Classifies the `value` of the key or column `name`.
     pub fn of(name: &str, value: &str) -> Option<Kind> {
         let state = |is_up| if is_up { Kind::Up } else { Kind::Down };
         if let value @ ("true" | "false" | "1" | "0") = value.to_lowercase().as_str() {
@@ -64,8 +64,8 @@ impl Kind {
         }
     }
 
-    /// The same within a log, of which `sample` has some values. Beside `down`, and without a word
-    /// that ends an incident, `started` says that the node or its monitor runs.
+    /// Like [`Kind::of`], given a `sample` of the log's values. In a log with `down` but no word
+    /// that ends an incident, `started` means that the node or its monitor is up.
     pub fn in_log<'a>(
         name: &str,
         value: &str,
@@ -93,7 +93,7 @@ pub(super) struct Event {
     pub kind: Kind,
     pub cause: Option<u32>,
     pub is_planned: bool,
-    /// Hashes of what may tell the faults of a node apart: an ID, and a description.
+    /// Hashes of the ID and the description, which may distinguish the faults of a node.
     pub marks: [u64; 2],
 }
 
@@ -107,17 +107,20 @@ pub(super) struct Pairs {
 pub(super) fn paired(mut events: Vec<Event>) -> Pairs {
     // A mark tells faults apart if end events repeat that of their start.
     let is_repeated = |mark: &usize| {
-        let of = |begins| {
-            let events = events.iter().filter(move |one| one.kind.begins() == begins);
-            events.map(|one| (one.node, one.marks[*mark]))
+        let keys = |begins| {
+            let events = events
+                .iter()
+                .filter(move |event| event.kind.begins() == begins);
+            events.map(|event| (event.node, event.marks[*mark]))
         };
-        let starts: BTreeSet<_> = of(true).collect();
-        let is_there = starts.iter().any(|(_, hash)| *hash != fnv1a([]));
-        is_there
-            && 10 * of(false).filter(|end| starts.contains(end)).count() >= 8 * of(false).count()
+        let starts: BTreeSet<_> = keys(true).collect();
+        let is_present = starts.iter().any(|(_, hash)| *hash != fnv1a([]));
+        is_present
+            && 10 * keys(false).filter(|end| starts.contains(end)).count()
+                >= 8 * keys(false).count()
     };
     // A node that is up has no fault left, whatever the event says about its cause.
-    let is_of_states = events.iter().any(|one| one.kind == Kind::Up);
+    let is_of_states = events.iter().any(|event| event.kind == Kind::Up);
     let mark = (0..if is_of_states { 1 } else { 2 }).find(is_repeated);
     let fault = |event: &Event| (event.node, mark.map(|mark| event.marks[mark]));
     // Events at the same time keep their order, which in many logs is the newest first.
@@ -147,8 +150,8 @@ impl Pairs {
             ),
             (Diagnostic::warning("json-ends-alone"), self.lone_ends),
         ];
-        let found = counts.into_iter().filter(|(_, count)| *count > 0);
-        found.map(|(warning, count)| warning.value("count", count))
+        let nonzero = counts.into_iter().filter(|(_, count)| *count > 0);
+        nonzero.map(|(warning, count)| warning.value("count", count))
     }
 
     /// Adds the events of one fault of one node, by rising time.
@@ -187,7 +190,7 @@ impl Pairs {
     }
 
     fn drop_repeats<'a>(&mut self, starts: impl Iterator<Item = &'a Event>) {
-        self.repeated_starts += starts.filter(|one| one.kind == Kind::Start).count();
+        self.repeated_starts += starts.filter(|event| event.kind == Kind::Start).count();
     }
 }
 

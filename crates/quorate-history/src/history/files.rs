@@ -104,7 +104,7 @@ fn text(bytes: &[u8]) -> Option<Cow<'_, str>> {
         Err(error) => in_code_page(bytes, error.valid_up_to()),
     };
     let is_binary = text.bytes().take(4096).any(|byte| byte == 0);
-    // Old Macs end lines so.
+    // Classic Mac OS ends lines with a lone CR.
     let text = match !text.contains('\n') && text.contains('\r') {
         true => Cow::Owned(text.replace('\r', "\n")),
         false => text,

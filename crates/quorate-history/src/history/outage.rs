@@ -76,7 +76,7 @@ pub struct History {
     /// Sorted by start. Those of one node do not overlap, and each ends by `to_s`. One that began
     /// before `from_s` keeps its start: it is downtime of this period, but not a failure in it.
     pub outages: Vec<Outage>,
-    /// Within the period. Those of one node overlap neither each other nor its outages.
+    /// Gaps within the period. A node's gaps overlap neither each other nor its outages.
     pub unobserved: Vec<Unobserved>,
     /// Whether it is the record of a whole service, such as a status page.
     pub is_service: bool,
@@ -92,12 +92,13 @@ impl History {
 
     /// The history of a part of the period. Outages that outlast it become open.
     pub fn between(&self, from_s: f64, to_s: f64) -> History {
-        let overlaps =
-            |one: &&Outage| one.start_s < to_s && (one.start_s >= from_s || one.end_s > from_s);
-        let censored = |one: &Outage| Outage {
-            end_s: one.end_s.min(to_s),
-            is_open: one.is_open || one.end_s > to_s,
-            ..*one
+        let overlaps = |outage: &&Outage| {
+            outage.start_s < to_s && (outage.start_s >= from_s || outage.end_s > from_s)
+        };
+        let censored = |outage: &Outage| Outage {
+            end_s: outage.end_s.min(to_s),
+            is_open: outage.is_open || outage.end_s > to_s,
+            ..*outage
         };
         let clipped = self.unobserved.iter().map(|gap| Unobserved {
             from_s: gap.from_s.max(from_s),

@@ -4,13 +4,13 @@ use super::time::folded;
 use super::{ReadOptions, Record, read};
 use crate::diagnostic::Diagnostic;
 
-/// As the list of planned causes, says that there is none.
+/// The value of the `planned` option that marks no cause as planned.
 pub(super) const NONE: &str = "none";
 
 /// Beginnings of words.
 const PLANNED: &str = "planned scheduled maint patching upgrade preventive preventative geplant \
     planmassig planmaßig wartung planifie programmee";
-/// Beginnings of words that make a failure of it, as in `failed upgrade`.
+/// Word prefixes that mark a cause as unplanned, as in `failed upgrade`.
 const UNPLANNED: &str = "unplanned unscheduled unexpected emergency urgen corrective fail error \
     mistake crash bug fault broke ungeplant unplanm ausserplan außerplan notfall fehl imprevu erreur \
     echec echou";
@@ -23,9 +23,16 @@ const UNPLANNED_KOREAN: &str = "비계획 미계획 계획외 않은 비정기 �
 pub(super) fn sounds_planned(cause: &str) -> bool {
     let text: String = folded(cause).collect();
     let words = || text.split(|c: char| !c.is_alphabetic());
-    let has = |stems: &str| stems.split(' ').any(|s| words().any(|w| w.starts_with(s)));
+    let has = |stems: &str| {
+        stems
+            .split(' ')
+            .any(|stem| words().any(|word| word.starts_with(stem)))
+    };
     let holds = |terms: &str| {
-        !text.is_ascii() && terms.split(' ').any(|t| text.replace(' ', "").contains(t))
+        !text.is_ascii()
+            && terms
+                .split(' ')
+                .any(|term| text.replace(' ', "").contains(term))
     };
     let is_negated = || words().any(|word| NEGATIONS.split(' ').any(|not| not == word));
     // A sentence may mention planned work without being about it.
@@ -36,8 +43,8 @@ pub(super) fn sounds_planned(cause: &str) -> bool {
 }
 
 pub(super) fn is_listed(cause: &str, planned: &[String]) -> bool {
-    let is_it = |name: &String| name != NONE && folded(name.trim()).eq(folded(cause));
-    planned.iter().any(is_it)
+    let is_match = |name: &String| name != NONE && folded(name.trim()).eq(folded(cause));
+    planned.iter().any(is_match)
 }
 
 /// Marks the outages whose cause is planned work, and says which causes those are.

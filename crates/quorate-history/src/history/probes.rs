@@ -11,7 +11,7 @@ const MOST_OUTAGES: usize = 10;
 /// What the times of a log count from.
 #[derive(Clone, Debug)]
 pub enum Clock {
-    /// The log's own start; bare numbers are in units of so many seconds.
+    /// The start of the log. Holds the unit of bare numbers, in seconds.
     Elapsed(f64),
     /// Midnight of the first day.
     TimeOfDay,
@@ -35,8 +35,8 @@ impl ProbeLog {
     }
 
     /// The usual time between probes, or between the bursts of several threads.
-    /// Failures count only if they must: timeouts and fast retries
-    /// have a pace of their own.
+    /// Failed probes are used only as a fallback, because timeouts and fast retries change the
+    /// spacing.
     pub fn interval_s(&self) -> f64 {
         let usual = |only_successes: bool| {
             let pairs = self.probes.windows(2);

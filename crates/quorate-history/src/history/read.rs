@@ -39,14 +39,14 @@ pub fn examples<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     quoted(texts, 5)
 }
 
-pub(super) fn quoted<'a>(texts: impl IntoIterator<Item = &'a str>, most: usize) -> Vec<String> {
-    let shown = |(index, text)| match index < most {
+pub(super) fn quoted<'a>(texts: impl IntoIterator<Item = &'a str>, limit: usize) -> Vec<String> {
+    let shown = |(index, text)| match index < limit {
         true => format!("`{}`", excerpt(text)),
         false => "...".to_owned(),
     };
     texts
         .into_iter()
-        .take(most + 1)
+        .take(limit + 1)
         .enumerate()
         .map(shown)
         .collect()

@@ -1,4 +1,4 @@
-//! What the user says about a record that the record does not say itself.
+//! User options that supply what a record does not state.
 
 use super::planned;
 use super::selection::Condition;
@@ -30,14 +30,14 @@ pub struct ReadOptions {
     pub to_s: Option<f64>,
     pub is_service: bool,
     pub date_order: Option<DateOrder>,
-    /// Of times that state none.
+    /// The zone of times that state none.
     pub zone: Zone,
     /// Whether `zone` was given, and is not just the default.
     pub has_zone: bool,
     pub decimal: Option<DecimalMark>,
-    /// Of times that are bare numbers.
+    /// The unit of times that are bare numbers.
     pub time_unit_s: Option<f64>,
-    /// Of durations that are bare numbers.
+    /// The unit of durations that are bare numbers.
     pub duration_unit_s: Option<f64>,
     /// The causes that are planned work; empty: those that sound like it.
     pub planned: Vec<String>,
@@ -57,17 +57,18 @@ impl ReadOptions {
 
     /// The unit of time that an option names, in seconds.
     pub fn unit_named(option: &str, word: Option<&str>) -> Result<Option<f64>, Diagnostic> {
-        let known = |word: &str| {
+        let parse = |word: &str| {
             let error = Diagnostic::error("record-unknown-unit").value("option", option);
             duration::unit_s(word.trim()).ok_or_else(|| error.value("value", word))
         };
-        word.map(known).transpose()
+        word.map(parse).transpose()
     }
 
     /// The instant that the value of an option names.
     pub fn date(&self, option: &str, text: &str) -> Result<f64, Diagnostic> {
         self.time(text).ok_or_else(|| {
-            let is_ambiguous = Stamp::parse(text).is_some_and(|one| one.only_wall_s().is_none());
+            let is_ambiguous =
+                Stamp::parse(text).is_some_and(|stamp| stamp.only_wall_s().is_none());
             let error = match is_ambiguous {
                 true => Diagnostic::error("record-option-date-ambiguous"),
                 false => Diagnostic::error("record-option-not-a-date"),
@@ -100,7 +101,7 @@ impl ReadOptions {
         self.numbers_in_unit(largest, self.time_unit_s)
     }
 
-    /// The same as [`ReadOptions::numbers_as_times`], for a unit that may be known otherwise.
+    /// Like [`ReadOptions::numbers_as_times`], with the unit supplied by the caller.
     pub(super) fn numbers_in_unit(&self, largest: f64, unit_s: Option<f64>) -> Option<(f64, f64)> {
         let is_unix =
             |unit_s: &f64| (UNIX_FROM_S..10.0 * UNIX_FROM_S).contains(&(largest * unit_s));

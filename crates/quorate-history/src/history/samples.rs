@@ -15,7 +15,7 @@ pub(super) const STATISTICS: &str = "min minimum max maximum peak avg average me
 /// What the values of a series are.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Measure {
-    /// Requests in so many seconds.
+    /// Requests per period, which is given in seconds.
     Rate(f64),
     /// Requests between one sample and the next.
     Count,
@@ -35,7 +35,7 @@ pub struct SampleOptions {
 /// One series.
 pub struct Samples {
     pub name: String,
-    /// What its name or its cells say.
+    /// The measure that its name or cells imply.
     pub measure: Option<Measure>,
     /// Instants and values, in any order.
     pub points: Vec<(f64, f64)>,
@@ -61,7 +61,7 @@ pub fn too_many_series(file: &str) -> Diagnostic {
 
 /// Whether a name has one of some words.
 pub fn has_word(name: &str, list: &str) -> bool {
-    let is_listed = |word: &String| list.split_whitespace().any(|known| known == word);
+    let is_listed = |word: &String| list.split_whitespace().any(|listed| listed == word);
     words(name).iter().any(is_listed)
 }
 
@@ -79,9 +79,10 @@ pub(super) fn multiplier(name: &str) -> f64 {
     const UNITS: &str = "req reqs request requests rps qps tps rpm ops hits calls queries";
     let name = name.split('{').next().unwrap_or(name);
     let powers = [("10^3 10³ 1e3", 1e3), ("10^6 10⁶ 1e6", 1e6)];
-    let has_power = |one: &&(&str, f64)| {
+    let has_power = |entry: &&(&str, f64)| {
         let parts = || name.split(|c: char| " ()[]x×*".contains(c));
-        one.0
+        entry
+            .0
             .split(' ')
             .any(|power| parts().any(|part| part == power))
     };
@@ -117,11 +118,11 @@ pub fn statistics(name: &str) -> Vec<String> {
     // A part of a label's value, as in a path, says nothing.
     let values = labels
         .split([',', '}'])
-        .filter_map(|one| one.split_once('='));
-    let mut found = words(name);
-    found.extend(values.map(|(_, value)| value.trim_matches(['"', ' ']).to_lowercase()));
-    found.retain(|word| STATISTICS.split_whitespace().any(|known| known == word));
-    found
+        .filter_map(|label| label.split_once('='));
+    let mut terms = words(name);
+    terms.extend(values.map(|(_, value)| value.trim_matches(['"', ' ']).to_lowercase()));
+    terms.retain(|word| STATISTICS.split_whitespace().any(|listed| listed == word));
+    terms
 }
 
 impl Measure {
@@ -131,7 +132,7 @@ impl Measure {
             "count" => Some(Measure::Count),
             "counter" => Some(Measure::Counter),
             "rate" => Some(Measure::Rate(1.0)),
-            other => Measure::in_name(other).filter(|one| matches!(one, Measure::Rate(_))),
+            other => Measure::in_name(other).filter(|unit| matches!(unit, Measure::Rate(_))),
         }
     }
 
@@ -173,7 +174,7 @@ impl Measure {
             ("counter cumulative 누적", Measure::Counter),
             ("count hits pageviews anzahl 건수 요청수", Measure::Count),
         ];
-        let found = by_word.iter().find(|(list, _)| has_word(&name, list));
-        found.map(|(_, measure)| *measure)
+        let entry = by_word.iter().find(|(list, _)| has_word(&name, list));
+        entry.map(|(_, measure)| *measure)
     }
 }

@@ -33,7 +33,9 @@ impl Condition {
         Ok(Condition {
             column: column.to_owned(),
             is_negated: left.ends_with('!'),
-            patterns: patterns.map(|one| folded(one.trim()).collect()).collect(),
+            patterns: patterns
+                .map(|value| folded(value.trim()).collect())
+                .collect(),
         })
     }
 }
@@ -88,25 +90,30 @@ impl<C> Selection<C> {
     }
 
     pub fn columns(&self) -> impl Iterator<Item = &C> {
-        self.conditions.iter().map(|one| &one.column)
+        self.conditions.iter().map(|applied| &applied.column)
     }
 
     /// Counts a row, and says whether it is selected.
     pub fn keeps<T: AsRef<str>>(&mut self, cell: impl Fn(&C) -> T) -> bool {
         let mut is_kept = true;
-        for one in &mut self.conditions {
-            let cell = cell(&one.column);
+        for applied in &mut self.conditions {
+            let cell = cell(&applied.column);
             let text: String = folded(cell.as_ref()).collect();
             let mut is_listed = false;
-            for (pattern, is_matched) in one.condition.patterns.iter().zip(&mut one.is_matched) {
+            for (pattern, is_matched) in applied
+                .condition
+                .patterns
+                .iter()
+                .zip(&mut applied.is_matched)
+            {
                 let fits = matches(pattern, &text);
                 *is_matched |= fits;
                 is_listed |= fits;
             }
-            if one.cells.len() < EXAMPLES {
-                one.cells.insert(cell.as_ref().to_owned());
+            if applied.cells.len() < EXAMPLES {
+                applied.cells.insert(cell.as_ref().to_owned());
             }
-            is_kept &= is_listed != one.condition.is_negated;
+            is_kept &= is_listed != applied.condition.is_negated;
         }
         self.kept += usize::from(is_kept);
         self.left_out += usize::from(!is_kept);
@@ -116,26 +123,26 @@ impl<C> Selection<C> {
     /// Says what was left out, and warns of values that no row has. It is an error if no row is
     /// left, because the record would look like one without failures.
     pub fn report(&self, file: &str) -> Result<Vec<Diagnostic>, Diagnostic> {
-        let unmatched = self.conditions.iter().filter_map(|one| {
-            let (is_whole, is_matched) = one.is_matched.split_last()?;
-            let mut values = one.condition.patterns.iter().zip(is_matched);
+        let unmatched = self.conditions.iter().filter_map(|applied| {
+            let (is_whole, is_matched) = applied.is_matched.split_last()?;
+            let mut values = applied.condition.patterns.iter().zip(is_matched);
             let (value, _) = values.find(|(_, is_matched)| !**is_matched && !is_whole)?;
             let warning = Diagnostic::warning("record-select-unmatched").value("file", file);
-            let warning = warning.value("column", excerpt(&one.condition.column));
-            let cells = examples(one.cells.iter().map(String::as_str));
+            let warning = warning.value("column", excerpt(&applied.condition.column));
+            let cells = examples(applied.cells.iter().map(String::as_str));
             Some(warning.value("value", excerpt(value)).value("cells", cells))
         });
-        let mut remarks = Vec::from_iter(unmatched.filter(|_| self.kept + self.left_out > 0));
-        let about = |remark: Diagnostic| remark.value("file", file).value("count", self.left_out);
+        let mut diagnostics = Vec::from_iter(unmatched.filter(|_| self.kept + self.left_out > 0));
+        let about = |note: Diagnostic| note.value("file", file).value("count", self.left_out);
         match (self.kept, self.left_out) {
             (_, 0) => {}
             (0, _) => {
                 let none = about(Diagnostic::note("record-select-no-row"));
-                let why = remarks.first().unwrap_or(&none);
+                let why = diagnostics.first().unwrap_or(&none);
                 return Err(Diagnostic::error("record-select-none").value("why", why));
             }
-            _ => remarks.push(about(Diagnostic::note("record-unselected"))),
+            _ => diagnostics.push(about(Diagnostic::note("record-unselected"))),
         }
-        Ok(remarks)
+        Ok(diagnostics)
     }
 }

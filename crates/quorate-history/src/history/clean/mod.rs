@@ -1,4 +1,4 @@
-//! From what files say to the history of a fleet. Whatever is changed or left out is reported.
+//! Merges and cleans records into the history of a fleet. Every change or omission is reported.
 
 mod names;
 mod overlaps;
@@ -20,7 +20,7 @@ struct Cleaner<'a> {
     options: &'a ReadOptions,
     history: History,
     lists_all_nodes: bool,
-    /// Of the files that tell their period.
+    /// The periods of the files that state one.
     periods: Vec<Span>,
     /// For each node, the times that some file covers.
     observed: Vec<Vec<Span>>,
@@ -46,13 +46,13 @@ pub(super) fn history(records: Vec<Record>, options: &ReadOptions) -> Result<His
 impl<'a> Cleaner<'a> {
     fn joining(records: Vec<Record>, options: &'a ReadOptions) -> Result<Cleaner<'a>, Diagnostic> {
         let files = records.len();
-        let of_services = records.iter().filter(|record| record.is_service).count();
-        if !options.is_service && (1..files).contains(&of_services) {
+        let service_files = records.iter().filter(|record| record.is_service).count();
+        if !options.is_service && (1..files).contains(&service_files) {
             return Err(Diagnostic::error("record-kinds-differ"));
         }
         let lists_all_nodes = records.iter().all(|record| record.lists_all_nodes);
         let mut history = History {
-            is_service: options.is_service || of_services > 0,
+            is_service: options.is_service || service_files > 0,
             ..History::default()
         };
         let (mut periods, mut of_spellings) = (Vec::new(), Vec::new());
@@ -111,13 +111,13 @@ impl<'a> Cleaner<'a> {
     }
 
     fn find_period(&mut self) -> Result<(), Diagnostic> {
-        let is_told = self.periods.len() == self.files;
-        let last_s = |one: &Outage| match one.end_s.is_finite() {
-            true => one.end_s.max(one.start_s),
-            false => one.start_s + UNKNOWN_LENGTH_S,
+        let is_stated = self.periods.len() == self.files;
+        let last_s = |outage: &Outage| match outage.end_s.is_finite() {
+            true => outage.end_s.max(outage.start_s),
+            false => outage.start_s + UNKNOWN_LENGTH_S,
         };
-        let outages = self.history.outages.iter().filter(|_| !is_told);
-        let events = outages.map(|one| (one.start_s, last_s(one)));
+        let outages = self.history.outages.iter().filter(|_| !is_stated);
+        let events = outages.map(|outage| (outage.start_s, last_s(outage)));
         let spans = events.chain(self.periods.iter().copied());
         let span = spans.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
         let from_s = self.options.from_s.or(span.map(|span| span.0));
@@ -129,7 +129,7 @@ impl<'a> Cleaner<'a> {
         if from_s >= to_s {
             return Err(self.with_period(Diagnostic::error("record-period-empty")));
         }
-        if !is_told && (self.options.from_s.is_none() || self.options.to_s.is_none()) {
+        if !is_stated && (self.options.from_s.is_none() || self.options.to_s.is_none()) {
             let warning = self.with_period(Diagnostic::warning("record-period-assumed"));
             self.history.diagnostics.push(warning);
         }
@@ -150,33 +150,37 @@ impl<'a> Cleaner<'a> {
             .value("start", self.options.zone.date_and_time(example.start_s))
     }
 
-    /// Leaves out some outages, and says so.
-    fn leave_out(&mut self, why: Diagnostic, is_out: impl Fn(&Outage) -> bool) {
-        let mut found = self.history.outages.iter().filter(|one| is_out(one));
-        if let Some(first) = found.next() {
-            let diagnostic = self.about(why, 1 + found.count(), first);
+    /// Drops the matching outages and reports them.
+    fn leave_out(&mut self, why: Diagnostic, is_dropped: impl Fn(&Outage) -> bool) {
+        let mut dropped = self
+            .history
+            .outages
+            .iter()
+            .filter(|outage| is_dropped(outage));
+        if let Some(first) = dropped.next() {
+            let diagnostic = self.about(why, 1 + dropped.count(), first);
             self.history.diagnostics.push(diagnostic);
-            self.history.outages.retain(|one| !is_out(one));
+            self.history.outages.retain(|outage| !is_dropped(outage));
         }
     }
 
     fn drop_empty_outages(&mut self) -> Result<(), Diagnostic> {
-        self.leave_out(Diagnostic::note("record-no-impact"), |one| {
-            one.severity <= 0.0
+        self.leave_out(Diagnostic::note("record-no-impact"), |outage| {
+            outage.severity <= 0.0
         });
         let outages = &mut self.history.outages;
-        for outage in outages.iter_mut().filter(|one| one.is_open) {
+        for outage in outages.iter_mut().filter(|outage| outage.is_open) {
             outage.end_s = outage.end_s.max(outage.start_s + UNKNOWN_LENGTH_S);
         }
         // Going on would present a misread record as one without failures.
-        if !outages.is_empty() && outages.iter().all(|one| one.end_s <= one.start_s) {
+        if !outages.is_empty() && outages.iter().all(|outage| outage.end_s <= outage.start_s) {
             let (count, first) = (outages.len(), outages[0]);
             return Err(self.about(Diagnostic::error("record-all-empty"), count, &first));
         }
         let reversed = Diagnostic::warning("record-end-before-start");
-        self.leave_out(reversed, |one| one.end_s < one.start_s);
+        self.leave_out(reversed, |outage| outage.end_s < outage.start_s);
         let empty = Diagnostic::warning("record-zero-length");
-        self.leave_out(empty, |one| one.end_s == one.start_s);
+        self.leave_out(empty, |outage| outage.end_s == outage.start_s);
         Ok(())
     }
 
@@ -200,7 +204,7 @@ impl<'a> Cleaner<'a> {
                 }
             }
         }
-        closed.retain(|one| (self.history.from_s..self.history.to_s).contains(&one.start_s));
+        closed.retain(|outage| (self.history.from_s..self.history.to_s).contains(&outage.start_s));
         if let Some(first) = closed.first() {
             let warning = Diagnostic::warning("record-open-superseded");
             let warning = self.about(warning, closed.len(), first);
@@ -212,9 +216,9 @@ impl<'a> Cleaner<'a> {
         let (from_s, to_s) = (self.history.from_s, self.history.to_s);
         let had_outages = !self.history.outages.is_empty();
         let before = self.with_period(Diagnostic::note("record-before-period"));
-        self.leave_out(before, |one| one.end_s <= from_s);
+        self.leave_out(before, |outage| outage.end_s <= from_s);
         let after = self.with_period(Diagnostic::warning("record-after-period"));
-        self.leave_out(after, |one| one.start_s >= to_s);
+        self.leave_out(after, |outage| outage.start_s >= to_s);
         if had_outages && self.history.outages.is_empty() {
             let warning = self.with_period(Diagnostic::warning("record-none-in-period"));
             self.history.diagnostics.push(warning);
@@ -229,9 +233,9 @@ impl<'a> Cleaner<'a> {
         let mut disjoint = Vec::with_capacity(self.history.outages.len());
         let of_nodes = self.history.outages.chunk_by(|a, b| a.node == b.node);
         let merged: usize = of_nodes
-            .map(|one| overlaps::merge(one, &mut disjoint))
+            .map(|outages| overlaps::merge(outages, &mut disjoint))
             .sum();
-        disjoint.retain(|one| one.end_s > self.history.from_s);
+        disjoint.retain(|outage| outage.end_s > self.history.from_s);
         disjoint.sort_unstable_by(|a, b| a.start_s.total_cmp(&b.start_s).then(a.node.cmp(&b.node)));
         self.history.outages = disjoint;
         if merged > 0 {
@@ -243,15 +247,15 @@ impl<'a> Cleaner<'a> {
     /// A ticket that was never closed can outweigh all real downtime.
     fn report_open(&mut self) {
         let history = &self.history;
-        let length_s = |one: &Outage| one.end_s - one.start_s;
-        let is_open = |one: &&Outage| one.is_open && one.end_s == history.to_s;
+        let length_s = |outage: &Outage| outage.end_s - outage.start_s;
+        let is_open = |outage: &&Outage| outage.is_open && outage.end_s == history.to_s;
         let open = history.outages.iter().filter(is_open);
         let Some(longest) = (open.clone()).max_by(|a, b| length_s(a).total_cmp(&length_s(b)))
         else {
             return;
         };
-        let mut closed = history.outages.iter().filter(|one| !one.is_open);
-        let diagnostic = match closed.any(|one| length_s(one) >= length_s(longest)) {
+        let mut closed = history.outages.iter().filter(|outage| !outage.is_open);
+        let diagnostic = match closed.any(|outage| length_s(outage) >= length_s(longest)) {
             true => Diagnostic::note("record-open"),
             false => Diagnostic::warning("record-open-longest"),
         };
@@ -270,26 +274,27 @@ impl<'a> Cleaner<'a> {
     fn report_unobserved(&mut self) -> Result<(), Diagnostic> {
         let history = &self.history;
         let share = history.unobserved_s() / (history.to_s - history.from_s) / history.fleet as f64;
-        let remark = match share {
+        let diagnostic = match share {
             0.999_999.. => return Err(self.with_period(Diagnostic::error("record-never-observed"))),
             0.01.. => Diagnostic::warning("record-unobserved"),
             0.000_001.. => Diagnostic::note("record-unobserved"),
             _ => return Ok(()),
         };
-        let remark = self.with_period(remark).value("share", share);
-        self.history.diagnostics.push(remark);
+        let diagnostic = self.with_period(diagnostic).value("share", share);
+        self.history.diagnostics.push(diagnostic);
         Ok(())
     }
 
     fn report_implausible(&mut self) {
         let history = &mut self.history;
-        let failures = || history.outages.iter().filter(|one| !one.is_planned);
-        let down_s =
-            |one: &Outage| (one.end_s - one.start_s.max(history.from_s)) * f64::from(one.severity);
+        let failures = || history.outages.iter().filter(|outage| !outage.is_planned);
+        let down_s = |outage: &Outage| {
+            (outage.end_s - outage.start_s.max(history.from_s)) * f64::from(outage.severity)
+        };
         let all_s = (history.to_s - history.from_s) * history.fleet as f64 - history.unobserved_s();
         let share = failures().map(down_s).sum::<f64>() / all_s;
-        let closed = || failures().filter(|one| !one.is_open);
-        let long = closed().filter(|one| one.end_s - one.start_s > PLAUSIBLE_MEDIAN_S);
+        let closed = || failures().filter(|outage| !outage.is_open);
+        let long = closed().filter(|outage| outage.end_s - outage.start_s > PLAUSIBLE_MEDIAN_S);
         let warning = if share > PLAUSIBLE_SHARE {
             Diagnostic::warning("record-often-down").value("share", share)
         } else if 2 * long.count() > closed().count().max(2) {
@@ -305,7 +310,7 @@ impl<'a> Cleaner<'a> {
         let causes = history
             .outages
             .iter_mut()
-            .filter_map(|one| one.cause.as_mut());
+            .filter_map(|outage| outage.cause.as_mut());
         keep_used(&mut history.causes, causes.collect());
         if history.is_service {
             history.fleet = 1;
@@ -313,7 +318,7 @@ impl<'a> Cleaner<'a> {
         }
         // Nodes that were replaced before the period are not part of its fleet.
         if !self.lists_all_nodes {
-            let nodes = history.outages.iter_mut().map(|one| &mut one.node);
+            let nodes = history.outages.iter_mut().map(|outage| &mut outage.node);
             let gaps = history.unobserved.iter_mut().map(|gap| &mut gap.node);
             keep_used(&mut history.nodes, nodes.chain(gaps).collect());
         }

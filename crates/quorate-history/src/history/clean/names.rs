@@ -24,24 +24,24 @@ pub(super) fn causes(spellings: &[String]) -> Unified {
 /// Host names that differ only in case, or in whether they have the domain, are one node. Those in
 /// different domains are not: `db1.east` and `db1.west`.
 pub(super) fn nodes(spellings: &[String], diagnostics: &mut Vec<Diagnostic>) -> Unified {
-    let small = |name: &String| name.trim_end_matches('.').to_lowercase();
-    let small: Vec<String> = spellings.iter().map(small).collect();
+    let lowercase = |name: &String| name.trim_end_matches('.').to_lowercase();
+    let lowercase: Vec<String> = spellings.iter().map(lowercase).collect();
     let mut longest: BTreeMap<&str, &str> = BTreeMap::new();
-    for name in &small {
-        let known = longest.entry(host(name)).or_insert(name);
-        if name.len() > known.len() {
-            *known = name;
+    for name in &lowercase {
+        let full_name = longest.entry(host(name)).or_insert(name);
+        if name.len() > full_name.len() {
+            *full_name = name;
         }
     }
     let is_part = |name: &str| {
         let rest = longest[host(name)].strip_prefix(name);
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     };
-    let apart = small.iter().filter(|name| !is_part(name));
-    let apart: BTreeMap<&str, &str> = apart.map(|name| (host(name), name.as_str())).collect();
-    let keys = small
+    let distinct = lowercase.iter().filter(|name| !is_part(name));
+    let distinct: BTreeMap<&str, &str> = distinct.map(|name| (host(name), name.as_str())).collect();
+    let keys = lowercase
         .iter()
-        .map(|name| match apart.contains_key(host(name)) {
+        .map(|name| match distinct.contains_key(host(name)) {
             true => name.as_str(),
             false => host(name),
         });
@@ -53,7 +53,7 @@ pub(super) fn nodes(spellings: &[String], diagnostics: &mut Vec<Diagnostic>) -> 
         let note = Diagnostic::note("record-names-merged");
         diagnostics.push(note.value("names", examples([name.as_str(), spelling])));
     }
-    if let Some((host, name)) = apart.first_key_value() {
+    if let Some((host, name)) = distinct.first_key_value() {
         let note = Diagnostic::note("record-names-apart");
         diagnostics.push(note.value("names", examples([longest[host], name])));
     }

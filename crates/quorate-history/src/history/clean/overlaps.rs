@@ -9,7 +9,7 @@ pub(super) fn merge(of_node: &[Outage], into: &mut Vec<Outage>) -> usize {
     let of_kind = |is_planned| {
         of_node
             .iter()
-            .filter(move |one| one.is_planned == is_planned)
+            .filter(move |outage| outage.is_planned == is_planned)
     };
     let (failures, planned) = (joined(of_kind(false)), joined(of_kind(true)));
     let mut merged = of_node.len() - failures.len() - planned.len();
@@ -19,7 +19,7 @@ pub(super) fn merge(of_node: &[Outage], into: &mut Vec<Outage>) -> usize {
         let end_s = work.end_s;
         for failure in failures[first..]
             .iter()
-            .take_while(|one| one.start_s < end_s)
+            .take_while(|failure| failure.start_s < end_s)
         {
             if failure.start_s > work.start_s {
                 into.push(Outage {
@@ -73,7 +73,7 @@ fn weighted_s(parts: &[&Outage]) -> f64 {
         active.push((part.severity.to_bits(), index));
         let next_s = parts
             .get(index + 1)
-            .map_or(f64::INFINITY, |one| one.start_s);
+            .map_or(f64::INFINITY, |next| next.start_s);
         while let Some(&(_, worst)) = active.peek().filter(|_| now_s < next_s) {
             let until_s = parts[worst].end_s.min(next_s).max(now_s);
             total_s += (until_s - now_s) * f64::from(parts[worst].severity);

@@ -11,17 +11,17 @@ pub(super) fn observed(record: &Record) -> Vec<Vec<Span>> {
     for gap in &record.unobserved {
         gaps[gap.node as usize].push((gap.from_s, gap.to_s));
     }
-    let rest = |gaps| spans::without(&[ALWAYS], &spans::union(gaps));
-    gaps.into_iter().map(rest).collect()
+    let complement = |gaps| spans::without(&[ALWAYS], &spans::union(gaps));
+    gaps.into_iter().map(complement).collect()
 }
 
 /// An outage that lasts until one file ends is over if the next file begins there without it.
 pub(super) fn close_at_seams(history: &mut History, periods: &[Span], observed: &[Vec<Span>]) {
-    let is_cut = |end_s: f64| end_s < history.to_s && periods.iter().any(|one| one.1 == end_s);
+    let is_cut = |end_s: f64| end_s < history.to_s && periods.iter().any(|span| span.1 == end_s);
     for outage in history
         .outages
         .iter_mut()
-        .filter(|one| one.is_open && is_cut(one.end_s))
+        .filter(|outage| outage.is_open && is_cut(outage.end_s))
     {
         let mut spans = observed[outage.node as usize].iter();
         outage.is_open = !spans.any(|span| span.0 == outage.end_s);
@@ -31,14 +31,14 @@ pub(super) fn close_at_seams(history: &mut History, periods: &[Span], observed: 
 /// The times of the period in which a node is neither `observed` nor in an outage.
 pub(super) fn gaps(history: &History, mut observed: Vec<Vec<Span>>) -> Vec<Unobserved> {
     for outage in &history.outages {
-        let known = &mut observed[outage.node as usize];
-        if known.first() != Some(&ALWAYS) {
-            known.push((outage.start_s, outage.end_s));
+        let covered = &mut observed[outage.node as usize];
+        if covered.first() != Some(&ALWAYS) {
+            covered.push((outage.start_s, outage.end_s));
         }
     }
     let period = [(history.from_s, history.to_s)];
-    let of_node = |(node, known)| {
-        let gaps = spans::without(&period, &spans::union(known));
+    let of_node = |(node, covered)| {
+        let gaps = spans::without(&period, &spans::union(covered));
         (gaps.into_iter()).map(move |(from_s, to_s)| Unobserved { node, from_s, to_s })
     };
     (0..).zip(observed).flat_map(of_node).collect()

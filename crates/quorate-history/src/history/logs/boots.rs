@@ -15,7 +15,11 @@ fn host_name(file: &str) -> &str {
 
 fn without_common_words(mut name: &str) -> &str {
     const SEPARATORS: [char; 4] = ['.', '-', '_', ' '];
-    let is_common = |word: &str| NO_HOST.split(' ').any(|one| one.eq_ignore_ascii_case(word));
+    let is_common = |word: &str| {
+        NO_HOST
+            .split(' ')
+            .any(|listed| listed.eq_ignore_ascii_case(word))
+    };
     // A single letter after the host is likelier a part of its name, as in `node-f`.
     let is_suffix = |rest: &str, word: &str| {
         is_common(word) && (word.len() > 2 || rest.to_lowercase().ends_with("last"))

@@ -42,7 +42,7 @@ impl Reply {
     /// Each metric with its unit, if that is known.
     fn metrics(self) -> Result<Vec<(Option<Measure>, Metric)>, Diagnostic> {
         let Some(first) = self.datapoints.first() else {
-            let with_unit = |one: Metric| (Measure::in_name(&one.label), one);
+            let with_unit = |metric: Metric| (Measure::in_name(&metric.label), metric);
             return Ok(self
                 .metric_data_results
                 .into_iter()
@@ -51,7 +51,7 @@ impl Reply {
         };
         // Each request adds a sample of 1 to a count, so only its sum says anything.
         let is_rate = first.unit == "Count/Second";
-        let value = |one: &Datapoint| if is_rate { one.average } else { one.sum };
+        let value = |point: &Datapoint| if is_rate { point.average } else { point.sum };
         let values: Option<_> = self.datapoints.iter().map(value).collect();
         let metric = Metric {
             values: values.ok_or_else(|| {
@@ -60,7 +60,7 @@ impl Reply {
             timestamps: self
                 .datapoints
                 .into_iter()
-                .map(|one| one.timestamp)
+                .map(|point| point.timestamp)
                 .collect(),
             label: self.label,
         };

@@ -12,7 +12,7 @@ use std::borrow::Cow;
 
 const MAX_KEYS: usize = 200;
 const MAX_DEPTH: usize = 4;
-/// Different values that are kept of one key.
+/// The maximum number of distinct values kept per key.
 const MAX_VALUES: usize = 40;
 
 // Names of keys in small letters and without separators, the likeliest first.
@@ -20,7 +20,7 @@ const ID: &str = "incidentid outageid faultid ticketid alertid problemid inciden
 const KIND: &str = "eventtype event type state status action kind transition";
 /// Names of a time that no table has.
 const TIME: &str = "at t when clock";
-/// A key, below the keys of the objects around it.
+/// The path of a key through nested objects.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Key(Vec<String>);
 
@@ -28,9 +28,9 @@ pub(super) struct Key(Vec<String>);
 #[derive(Default)]
 pub(super) struct Sample {
     pub keys: Vec<Key>,
-    /// The first different values of each.
+    /// The first distinct values of each key.
     values: Vec<Vec<String>>,
-    /// Each as the column of a table.
+    /// Each key as a column header.
     headers: Vec<Header>,
 }
 
@@ -104,15 +104,15 @@ impl Sample {
             }
             return;
         }
-        let known = self.keys.iter().position(|key| key.0 == *path);
-        if known.is_none() && self.keys.len() < MAX_KEYS {
+        let index = self.keys.iter().position(|key| key.0 == *path);
+        if index.is_none() && self.keys.len() < MAX_KEYS {
             self.keys.push(Key(path.clone()));
             self.values
                 .push(text(value).map(Cow::into_owned).into_iter().collect());
         }
-        if let (Some(known), Some(text)) = (known, text(value)) {
-            let values = &mut self.values[known];
-            if values.len() < MAX_VALUES && !values.iter().any(|one| *one == text) {
+        if let (Some(index), Some(text)) = (index, text(value)) {
+            let values = &mut self.values[index];
+            if values.len() < MAX_VALUES && !values.iter().any(|value| *value == text) {
                 values.push(text.into_owned());
             }
         }
@@ -137,13 +137,13 @@ impl Sample {
             let [.., parent, last] = &key.0[..] else {
                 continue;
             };
-            let around = &key.0[..key.0.len() - 1];
-            let beside = || self.keys.iter().filter(|other| other.0.starts_with(around));
-            let chief = beside()
-                .find(|one| one.last() == "name")
-                .or(beside().next());
+            let prefix = &key.0[..key.0.len() - 1];
+            let siblings = || self.keys.iter().filter(|other| other.0.starts_with(prefix));
+            let main_key = siblings()
+                .find(|key| key.last() == "name")
+                .or(siblings().next());
             let short = match has_role(parent) {
-                true => Some(parent).filter(|_| chief == Some(key)),
+                true => Some(parent).filter(|_| main_key == Some(key)),
                 false => Some(last).filter(|_| !names_present(parent)),
             };
             if let Some(short) =
@@ -196,16 +196,18 @@ impl Sample {
         let rank = |(key, values): (&Key, &Vec<String>)| {
             let kinds: Vec<Kind> = values
                 .iter()
-                .filter_map(|one| Kind::of(key.last(), one))
+                .filter_map(|value| Kind::of(key.last(), value))
                 .collect();
             let has = |begins| kinds.iter().any(|kind| kind.begins() == begins);
             let name = words(key.last()).concat();
-            let by_name = KIND.split(' ').rev().position(|one| one == name);
+            let by_name = KIND.split(' ').rev().position(|listed| listed == name);
             let is_plain = kinds.len() == values.len();
             let is_likely = has(true) && has(false) && (by_name.is_some() || is_plain);
             (is_likely || (is_plain && by_name.is_some())).then_some((is_likely, is_plain, by_name))
         };
-        let ranked = self.filled().filter_map(|one| Some((rank(one)?, one.0)));
+        let ranked = self
+            .filled()
+            .filter_map(|entry| Some((rank(entry)?, entry.0)));
         Some(ranked.max_by_key(|(rank, _)| *rank)?.1)
     }
 
@@ -225,7 +227,12 @@ impl Sample {
     pub fn headings(&self, options: &ReadOptions) -> Vec<String> {
         let heading = |(key, header): (&Key, &Header)| {
             let given = Role::ALL.iter().filter_map(|role| role.option(options).1);
-            let mut given = given.chain(options.select.iter().map(|one| one.column.as_str()));
+            let mut given = given.chain(
+                options
+                    .select
+                    .iter()
+                    .map(|condition| condition.column.as_str()),
+            );
             let name = given.find(|name| self.given(name) == Some(key));
             name.unwrap_or(&header.name).to_owned()
         };
@@ -272,8 +279,8 @@ impl EventKeys {
                     .value("keys", quoted(names.iter().map(String::as_str), 20))
             })
         };
-        let key = |option: &str, name: &Option<String>, found: Option<&Key>| match name {
-            None => Ok(found.filter(|key| *key != kind).cloned()),
+        let key = |option: &str, name: &Option<String>, detected: Option<&Key>| match name {
+            None => Ok(detected.filter(|key| *key != kind).cloned()),
             Some(name) => given(option, name).map(Some),
         };
         let Some(time) = key("start_column", &columns.start, sample.time())? else {

@@ -117,9 +117,10 @@ pub(super) fn read(
         .value("time", excerpt(&keys.time.name()))
         .value("node", name(&keys.node))
         .value("cause", name(&keys.cause));
-    let counted =
-        |remark: Diagnostic, count: usize| (count > 0).then(|| remark.value("count", count));
-    let remarks = [
+    let counted = |diagnostic: Diagnostic, count: usize| {
+        (count > 0).then(|| diagnostic.value("count", count))
+    };
+    let notes = [
         Some(read),
         relative,
         counted(
@@ -127,8 +128,8 @@ pub(super) fn read(
             ignored,
         ),
     ];
-    let remarks = remarks.into_iter().flatten().chain(pairs.remarks());
-    let mut diagnostics = Vec::from_iter(remarks.map(|one| one.value("file", file)));
+    let notes = notes.into_iter().flatten().chain(pairs.remarks());
+    let mut diagnostics = Vec::from_iter(notes.map(|note| note.value("file", file)));
     diagnostics.extend(keys.selection.report(file)?);
     if pairs.outages.is_empty() && pairs.lone_ends > 0 {
         return Err(Diagnostic::error("json-only-ends").value("file", file));
@@ -193,23 +194,23 @@ fn to_seconds(
 ) -> Result<Option<Diagnostic>, Diagnostic> {
     let numbers = events
         .iter()
-        .filter(|one| one.is_number)
-        .map(|one| one.time);
+        .filter(|event| event.is_number)
+        .map(|event| event.time);
     let Some(largest) = numbers.reduce(f64::max) else {
         return Ok(None);
     };
-    let about = |remark: Diagnostic| {
-        let remark = remark
+    let about = |diagnostic: Diagnostic| {
+        let diagnostic = diagnostic
             .value("file", file)
             .value("key", excerpt(&key.name()));
-        remark.value("largest", largest)
+        diagnostic.value("largest", largest)
     };
     let unknown = || about(Diagnostic::error("json-time-unit"));
     let stated_s = Header::new(&key.name()).unit_s;
     let times =
         (options.numbers_as_times(largest)).or_else(|| options.numbers_in_unit(largest, stated_s));
     let (origin_s, unit_s) = times.ok_or_else(unknown)?;
-    for event in events.iter_mut().filter(|one| one.is_number) {
+    for event in events.iter_mut().filter(|event| event.is_number) {
         event.time = origin_s + event.time * unit_s;
         if event.time.abs() > 7e9 {
             return Err(unknown());

@@ -87,7 +87,7 @@ pub(super) fn record(file: &str, mut list: Vec<Boot>) -> Result<Record, Diagnost
     // A host without a clock begins each boot in 1970.
     let is_set = |time_us: &f64| (6e14..7e15).contains(time_us);
     let times =
-        |boot: &Boot| [boot.first_entry, boot.last_entry].map(|t| is_set(&t).then_some(t / 1e6));
+        |boot: &Boot| [boot.first_entry, boot.last_entry].map(|us| is_set(&us).then_some(us / 1e6));
     let all = || list.iter().flat_map(times).flatten();
     let (Some(from_s), Some(to_s)) = (all().reduce(f64::min), all().reduce(f64::max)) else {
         return Err(Diagnostic::error("journal-without-boots").value("file", file));
@@ -108,14 +108,14 @@ pub(super) fn record(file: &str, mut list: Vec<Boot>) -> Result<Record, Diagnost
             }
         }
     }
-    let remarks = [
+    let notes = [
         Some(match list.len() {
             1 => Diagnostic::warning("journal-one-boot"),
             _ => Diagnostic::warning("journal-reboots").value("count", record.outages.len()),
         }),
         (unknown > 0).then(|| Diagnostic::warning("journal-clock-wrong").value("count", unknown)),
     ];
-    let remarks = remarks.into_iter().flatten();
-    (record.diagnostics).extend(remarks.map(|one| one.value("file", file)));
+    let notes = notes.into_iter().flatten();
+    (record.diagnostics).extend(notes.map(|note| note.value("file", file)));
     Ok(record)
 }

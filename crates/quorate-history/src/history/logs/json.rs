@@ -30,19 +30,19 @@ pub(super) fn object(json: Json<'_>, at: usize) -> Result<Value, Diagnostic> {
     Ok(json.value(at)?.0)
 }
 
-/// The title of a table may begin with a bracket too.
+/// Checks two characters, because the title of a table may begin with a bracket too.
 pub(super) fn is_json(text: &str) -> bool {
-    let mut signs = text.bytes().filter(|byte| !byte.is_ascii_whitespace());
+    let mut symbols = text.bytes().filter(|byte| !byte.is_ascii_whitespace());
     matches!(
-        (signs.next(), signs.next()),
+        (symbols.next(), symbols.next()),
         (Some(b'{'), Some(b'"' | b'}')) | (Some(b'['), Some(b'{' | b'[' | b']'))
     )
 }
 
 impl<'a> Json<'a> {
-    /// The first position from `at` that is neither space nor one of `signs`.
-    fn skip(self, at: usize, signs: &[u8]) -> usize {
-        let is_skipped = |byte: &&u8| byte.is_ascii_whitespace() || signs.contains(byte);
+    /// The first position from `at` that is neither space nor one of `symbols`.
+    fn skip(self, at: usize, symbols: &[u8]) -> usize {
+        let is_skipped = |byte: &&u8| byte.is_ascii_whitespace() || symbols.contains(byte);
         at + self.text.as_bytes()[at..]
             .iter()
             .take_while(is_skipped)

@@ -71,27 +71,29 @@ fn kind(line: &str) -> Kind {
 pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Record, Diagnostic> {
     let mut diagnostics = Vec::new();
     let entries = entries(file, text, options, &mut diagnostics)?;
-    let of_kind = |kind| entries.iter().filter(move |one| one.kind == kind);
-    let times = |kind| sorted(of_kind(kind).map(|one| one.start_s));
+    let of_kind = |kind| entries.iter().filter(move |entry| entry.kind == kind);
+    let times = |kind| sorted(of_kind(kind).map(|entry| entry.start_s));
     let (boots, logins) = (times(Kind::Boot), times(Kind::Login));
     let mut shutdowns = times(Kind::Shutdown);
     let lists_shutdowns = !shutdowns.is_empty() || of_kind(Kind::Runlevel).next().is_some();
-    let all = sorted(entries.iter().map(|one| one.start_s));
+    let all = sorted(entries.iter().map(|entry| entry.start_s));
     if all.is_empty() || (boots.is_empty() && !shutdowns.is_empty()) {
         return Err(Diagnostic::error("last-without-boots").value("file", file));
     }
     if !lists_shutdowns {
         // Without `-x`, a boot ends at the next shutdown, even if a crash came first.
-        let ends = of_kind(Kind::Boot).filter_map(|one| one.end_s);
+        let ends = of_kind(Kind::Boot).filter_map(|entry| entry.end_s);
         shutdowns = sorted(ends.filter(|end_s| Some(end_s) <= boots.last()));
     }
 
     // `last -n` and `head` leave out the oldest entries, but the last line still has their date.
-    let listed = entries.iter().filter(|one| one.kind != Kind::Begins);
-    let oldest_s = listed.map(|one| one.start_s).fold(f64::INFINITY, f64::min);
+    let listed = entries.iter().filter(|entry| entry.kind != Kind::Begins);
+    let oldest_s = listed
+        .map(|entry| entry.start_s)
+        .fold(f64::INFINITY, f64::min);
     let is_cut = !logins.is_empty() && oldest_s > all[0] + 30.0 * DAY_S;
     let from_s = if is_cut { oldest_s } else { all[0] };
-    let ends = entries.iter().filter_map(|one| one.end_s);
+    let ends = entries.iter().filter_map(|entry| entry.end_s);
     let mut record = boots::record(file, (from_s, ends.fold(all[all.len() - 1], f64::max)));
     record.diagnostics = diagnostics;
 
@@ -123,7 +125,7 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     }
 
     let reboots = record.outages.len() - crashes;
-    let remarks = [
+    let notes = [
         (crashes > 0).then(|| {
             let warning = Diagnostic::warning("last-crashes").value("count", crashes);
             warning.value("at_most", at_most_s)
@@ -133,8 +135,8 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
         is_cut.then(|| Diagnostic::warning("last-cut").value("from", options.zone.date(from_s))),
         (options.to_s.is_none()).then(|| Diagnostic::warning("last-end-unknown")),
     ];
-    let remarks = remarks.into_iter().flatten();
-    (record.diagnostics).extend(remarks.map(|one| one.value("file", file)));
+    let notes = notes.into_iter().flatten();
+    (record.diagnostics).extend(notes.map(|note| note.value("file", file)));
     Ok(record)
 }
 
@@ -168,8 +170,8 @@ fn entries(
             error.value("text", excerpt(content))
         };
         let words: Vec<&str> = content.split_ascii_whitespace().collect();
-        let found = (1..words.len()).find_map(|at| time(&words[at..], options));
-        let (start_s, end_s) = match found {
+        let parsed = (1..words.len()).find_map(|at| time(&words[at..], options));
+        let (start_s, end_s) = match parsed {
             None if kind == Kind::Login => continue,
             None => return Err(error(Diagnostic::error("last-bad-time"))),
             Some((Time::Instant(start_s), rest)) => (start_s, full_end(rest, options)),
@@ -203,7 +205,7 @@ fn entries(
         });
     }
     let corrected = correct_boots(&mut entries);
-    let unset_clocks = (entries.extract_if(.., |one| one.start_s < UNSET_CLOCK_S)).count();
+    let unset_clocks = (entries.extract_if(.., |entry| entry.start_s < UNSET_CLOCK_S)).count();
     if corrected > 0 {
         let warning = Diagnostic::warning("last-clock-wrong").value("file", file);
         diagnostics.push(warning.value("count", corrected));
@@ -218,38 +220,38 @@ fn entries(
     }
 }
 
-/// A boot is recorded before the clock is synchronised, so the order of the entries counts more than
-/// its time. Returns the number of boots that got another.
+/// Corrects boot times from the neighbouring entries, because a boot is recorded before the clock
+/// is synchronised. Returns the number of corrections.
 fn correct_boots(entries: &mut [Entry]) -> usize {
     let mut corrected = 0;
     for at in 0..entries.len() {
         let (before, rest) = entries.split_at_mut(at);
         let Some((boot, after)) = rest
             .split_first_mut()
-            .filter(|one| one.0.kind == Kind::Boot)
+            .filter(|split| split.0.kind == Kind::Boot)
         else {
             continue;
         };
-        let is_no_login = |one: &&Entry| one.kind != Kind::Login;
+        let is_no_login = |entry: &&Entry| entry.kind != Kind::Login;
         let next = after.iter().find(is_no_login);
         let runlevel_s = next
-            .filter(|one| one.kind == Kind::Runlevel)
-            .map(|one| one.start_s);
+            .filter(|entry| entry.kind == Kind::Runlevel)
+            .map(|entry| entry.start_s);
         let down_s = before
             .iter()
             .rev()
             .find(is_no_login)
-            .and_then(|one| match one.kind {
-                Kind::Shutdown => Some(one.start_s),
-                Kind::Boot => one.end_s,
+            .and_then(|entry| match entry.kind {
+                Kind::Shutdown => Some(entry.start_s),
+                Kind::Boot => entry.end_s,
                 _ => None,
             });
         // With wtmpdb, or after a crash, that is the end of this boot itself.
-        let is_own = |down_s: &f64| {
+        let ends_this_boot = |down_s: &f64| {
             boot.end_s
                 .is_some_and(|end_s| (end_s - down_s).abs() <= 60.0)
         };
-        let down_s = down_s.filter(|down_s| !is_own(down_s));
+        let down_s = down_s.filter(|down_s| !ends_this_boot(down_s));
         let time_s = match runlevel_s {
             Some(up_s) => Some(up_s).filter(|up_s| (up_s - boot.start_s).abs() > LONGEST_BOOT_S),
             None => down_s.filter(|down_s| (1.0..DAY_S).contains(&(down_s - boot.start_s))),
@@ -262,10 +264,10 @@ fn correct_boots(entries: &mut [Entry]) -> usize {
     corrected
 }
 
-/// The rotated logs of one host follow each other. Those of several hosts overlap.
+/// Finds a line where logs overlap in time. The rotated logs of a single host never do.
 fn overlapping_log(entries: &[Entry]) -> Option<usize> {
     let span = |log: &[Entry]| {
-        let last_s = log.iter().map(|one| one.start_s).fold(0.0, f64::max);
+        let last_s = log.iter().map(|entry| entry.start_s).fold(0.0, f64::max);
         (log[0].start_s, last_s, log[0].line)
     };
     let logs = entries.chunk_by(|_, next| next.kind != Kind::Begins);
@@ -293,8 +295,8 @@ fn time<'a>(words: &'a [&'a str], options: &ReadOptions) -> Option<(Time, &'a [&
         }
         [weekday, month, day, clock, rest @ ..] => {
             let date = Yearless {
-                weekday: WEEKDAYS.iter().position(|one| one == weekday)?,
-                month: MONTHS.iter().position(|one| one == month)? as u32 + 1,
+                weekday: WEEKDAYS.iter().position(|name| name == weekday)?,
+                month: MONTHS.iter().position(|name| name == month)? as u32 + 1,
                 day: day.parse().ok()?,
                 clock_s: clock_s(clock)?,
             };

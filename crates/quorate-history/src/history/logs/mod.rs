@@ -53,7 +53,7 @@ pub(super) fn read(
 fn finished(file: &str, mut record: Record, options: &ReadOptions, used: &[&str]) -> Record {
     planned::mark(file, &mut record, options);
     let given = Role::ALL.iter().map(|role| role.option(options));
-    let given = given.chain([("select", options.select.first().map(|one| &*one.column))]);
+    let given = given.chain([("select", options.select.first().map(|rule| &*rule.column))]);
     let unused = given.filter(|(option, name)| name.is_some() && !used.contains(option));
     (record.diagnostics).extend(unused.map(|(option, _)| read::unused(file, option)));
     record

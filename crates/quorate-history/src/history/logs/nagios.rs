@@ -27,7 +27,11 @@ fn is_state(kind: &str) -> bool {
 }
 
 pub(super) fn is_log(text: &str) -> bool {
-    text.trim_start().starts_with('[') && text.lines().filter_map(entry).any(|one| is_state(one.1))
+    text.trim_start().starts_with('[')
+        && text
+            .lines()
+            .filter_map(entry)
+            .any(|entry| is_state(entry.1))
 }
 
 /// Rotated logs. Those of one server are read as one, because an outage goes on from one into the next.
@@ -51,8 +55,8 @@ impl<'a> Archives<'a> {
         let mut server_of = BTreeMap::new();
         for (file, text) in &self.0 {
             let hosts = hosts(text);
-            let known = hosts.iter().find_map(|host| server_of.get(host).copied());
-            let server = known.unwrap_or_else(|| {
+            let existing = hosts.iter().find_map(|host| server_of.get(host).copied());
+            let server = existing.unwrap_or_else(|| {
                 servers.push((file, String::new()));
                 servers.len() - 1
             });
@@ -79,8 +83,8 @@ fn hosts(text: &str) -> BTreeSet<&str> {
 }
 
 pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Record, Diagnostic> {
-    let has_hosts = (text.lines().filter_map(entry)).any(|one| OF_HOSTS.contains(&one.1));
-    let mut columns = options.select.iter().map(|one| &one.column);
+    let has_hosts = (text.lines().filter_map(entry)).any(|entry| OF_HOSTS.contains(&entry.1));
+    let mut columns = options.select.iter().map(|condition| &condition.column);
     let reads_services = !has_hosts || columns.any(|name| name.eq_ignore_ascii_case("service"));
     let (kinds, downtime) = match reads_services {
         true => (OF_SERVICES, "SERVICE DOWNTIME ALERT"),
@@ -112,7 +116,7 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
             add_row(&mut csv, [time, host, service, state, planned].iter());
         }
     }
-    // What a later listing lacks was removed from monitoring, so no line ends its outage.
+    // A target missing from a later listing is no longer monitored, so no line ends its outage.
     let mut removed = BTreeSet::new();
     for ((host, service), last_s) in down {
         if let Some(end_s) = listings.range(last_s.saturating_add(LISTING_S)..).next() {
@@ -125,7 +129,7 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     }
     let mut record = table::read_text(file, &csv, options)?;
     let note = Diagnostic::note("nagios-read").value("file", file);
-    record.diagnostics.retain(|one| !one.is("record-columns"));
+    record.diagnostics.retain(|note| !note.is("record-columns"));
     (record.diagnostics).insert(0, note.value("services", reads_services));
     if let Some(first) = removed.first() {
         let warning = Diagnostic::warning("nagios-removed").value("file", file);

@@ -153,39 +153,39 @@ fn lists(json: Json<'_>, documents: &[usize]) -> Result<Vec<List>, Diagnostic> {
     // An incident in JSON Lines may have an array of updates, and a wrapper may state its period.
     let is_entry = json.is_within(documents[0], MAX_OBJECT_BYTES)
         && sample(json, documents[..1].iter().copied(), 1)?.has_times();
-    let mut found = Vec::new();
+    let mut candidates = Vec::new();
     if !is_entry || documents.len() == 1 {
         for &document in documents {
-            arrays(json, document, 1, &mut found);
+            arrays(json, document, 1, &mut candidates);
         }
     }
     let mut usable = Vec::new();
-    for list in &found {
+    for list in &candidates {
         let sample = sample(json, list.starts.iter().copied().take(50), 50)?;
         usable.push(sample.describes_outages());
     }
     if usable.contains(&true) {
         let mut usable = usable.into_iter();
-        found.retain(|_| usable.next() == Some(true));
-        return Ok(found);
+        candidates.retain(|_| usable.next() == Some(true));
+        return Ok(candidates);
     }
     // Keys of unknown names may be given as options.
-    let longest = found.into_iter().max_by_key(|list| list.starts.len());
+    let longest = candidates.into_iter().max_by_key(|list| list.starts.len());
     let longest =
         longest.filter(|list| !is_entry && (documents.len() == 1 || list.starts.len() > 1));
     Ok(vec![longest.unwrap_or_else(|| unnamed(documents.to_vec()))])
 }
 
 /// Adds the arrays of objects in an object.
-fn arrays(json: Json<'_>, at: usize, depth: usize, found: &mut Vec<List>) {
+fn arrays(json: Json<'_>, at: usize, depth: usize, lists: &mut Vec<List>) {
     for (name, at) in json.members(at) {
         if json.sign(at) == Some(b'[') {
             let starts: Vec<usize> = json.elements(at).take(MAX_ROWS + 1).collect();
             if starts.first().is_none_or(|at| json.sign(*at) == Some(b'{')) {
-                found.push(List { name, starts });
+                lists.push(List { name, starts });
             }
         } else if depth < MAX_DEPTH {
-            arrays(json, at, depth + 1, found);
+            arrays(json, at, depth + 1, lists);
         }
     }
 }
@@ -195,7 +195,7 @@ fn sample(
     starts: impl Iterator<Item = usize>,
     count: usize,
 ) -> Result<Sample, Diagnostic> {
-    // In runs, because starts and ends may alternate.
+    // Samples runs of ten objects, because starts and ends may alternate.
     let stride = count.div_ceil(SAMPLE);
     let mut sample = Sample::default();
     for (_, at) in starts
@@ -223,7 +223,10 @@ fn as_table(
     // Programs write the end of an open incident as the year 1.
     let is_unset = |key: &Key, text: &str| {
         text.starts_with("0001-01-01")
-            || (text == "0" && words(&key.name()).iter().any(|w| w.starts_with("end")))
+            || (text == "0"
+                && words(&key.name())
+                    .iter()
+                    .any(|word| word.starts_with("end")))
     };
     for list in lists {
         for &at in &list.starts {

@@ -21,12 +21,12 @@ pub(in crate::history) fn read_probes(
     } else {
         super::probe_tools::read(file, text)?
     };
-    let of_tables = [
+    let table_options = [
         ("time_column", options.time_column.is_some()),
         ("success_column", options.value_column.is_some()),
         ("time_unit", options.read.time_unit_s.is_some()),
     ];
-    let given = of_tables.iter().filter(|(_, is_given)| *is_given);
+    let given = table_options.iter().filter(|(_, is_given)| *is_given);
     Some(log.map(|mut log| {
         log.diagnostics
             .extend(given.map(|(option, _)| unused(file, option)));

@@ -110,7 +110,7 @@ fn node_names<'a>(
     all: &'a [Series],
     options: &ReadOptions,
 ) -> Result<Vec<&'a str>, Diagnostic> {
-    let is_common = |label: &&str| all.iter().all(|one| !one.label(label).is_empty());
+    let is_common = |label: &&str| all.iter().all(|series| !series.label(label).is_empty());
     let label = match options.columns.node.as_deref() {
         Some(label) => Some(label).filter(is_common),
         None => ["instance", "node", "host", "hostname"]
@@ -126,12 +126,12 @@ fn node_names<'a>(
         return Err(error.value("labels", quoted(labels, 20)));
     };
     if options.columns.node.is_some() {
-        return Ok(all.iter().map(|one| one.label(label)).collect());
+        return Ok(all.iter().map(|series| series.label(label)).collect());
     }
     let mut first_of_job = BTreeMap::new();
     let mut shared = BTreeSet::new();
-    for one in all {
-        let (instance, job) = (one.label(label), one.label("job"));
+    for series in all {
+        let (instance, job) = (series.label(label), series.label("job"));
         let first = *first_of_job
             .entry((host(instance), job))
             .or_insert(instance);
@@ -139,9 +139,9 @@ fn node_names<'a>(
             shared.insert(host(instance));
         }
     }
-    let name = |one: &'a Series| match shared.contains(host(one.label(label))) {
-        true => one.label(label),
-        false => host(one.label(label)),
+    let name = |series: &'a Series| match shared.contains(host(series.label(label))) {
+        true => series.label(label),
+        false => host(series.label(label)),
     };
     Ok(all.iter().map(name).collect())
 }
@@ -151,30 +151,30 @@ pub(super) fn record(
     mut all: Vec<Series>,
     options: &ReadOptions,
 ) -> Result<Record, Diagnostic> {
-    let mut remarks = Vec::new();
-    all.retain(|one| !one.samples.is_empty());
+    let mut notes = Vec::new();
+    all.retain(|series| !series.samples.is_empty());
     if all.iter().any(Series::is_of_prometheus) && !all.iter().all(Series::is_of_prometheus) {
-        all.retain(|one| !one.is_of_prometheus());
-        remarks.push(Diagnostic::note("prometheus-itself"));
+        all.retain(|series| !series.is_of_prometheus());
+        notes.push(Diagnostic::note("prometheus-itself"));
     }
     let steps: Vec<Option<f64>> = all.iter().map(Series::step_s).collect();
-    let Some(least_step_s) = steps.iter().flatten().copied().reduce(f64::min) else {
+    let Some(min_step_s) = steps.iter().flatten().copied().reduce(f64::min) else {
         return Err(refusal(file, Diagnostic::note("prometheus-empty")));
     };
     if !all
         .iter()
-        .flat_map(|one| &one.samples)
+        .flat_map(|series| &series.samples)
         .any(|sample| sample.1)
     {
         return Err(refusal(file, Diagnostic::note("prometheus-never-up")));
     }
     let mut nodes: BTreeMap<&str, Node> = BTreeMap::new();
     let mut period = (f64::INFINITY, f64::NEG_INFINITY);
-    let mut longest_step_s = least_step_s;
+    let mut max_step_s = min_step_s;
     for ((series, name), step_s) in all.iter().zip(node_names(file, &all, options)?).zip(steps) {
         let is_reliable = series.samples.len() >= 10;
-        let step_s = step_s.filter(|_| is_reliable).unwrap_or(least_step_s);
-        longest_step_s = longest_step_s.max(step_s);
+        let step_s = step_s.filter(|_| is_reliable).unwrap_or(min_step_s);
+        max_step_s = max_step_s.max(step_s);
         let node = nodes.entry(name).or_default();
         let holds = |a: &(f64, bool), b: &(f64, bool)| b.0 - a.0 < 1.5 * step_s;
         for unbroken in series.samples.chunk_by(holds) {
@@ -207,42 +207,42 @@ pub(super) fn record(
         partly_down += any_down.iter().filter(is_answered).count();
         never_up.extend(up.is_empty().then_some(name));
         any_up.extend_from_slice(&up);
-        any_seen.extend(add_node(&mut record, name, &up, down, period, least_step_s));
+        any_seen.extend(add_node(&mut record, name, &up, down, period, min_step_s));
         if record.outages.len() > MAX_ROWS {
             return Err(too_many_rows(file));
         }
     }
 
     let seen = spans::union(any_seen);
-    let is_long = |span: &Span| span.1 - span.0 >= 0.99 * least_step_s;
+    let is_long = |span: &Span| span.1 - span.0 >= 0.99 * min_step_s;
     let mut all_down = spans::without(&seen, &spans::union(any_up));
     let mut all_missing = spans::without(&[period], &seen);
     all_down.retain(|span| is_long(span) && record.nodes.len() > 2);
     all_missing.retain(is_long);
-    let about = |remark: Diagnostic, spans: &[Span]| {
+    let about = |warning: Diagnostic, spans: &[Span]| {
         let start = options.zone.date_and_time(spans.first()?.0);
-        let remark = remark.value("count", spans.len()).value("start", start);
-        Some(remark.value("length", spans::length_s(spans)))
+        let warning = warning.value("count", spans.len()).value("start", start);
+        Some(warning.value("length", spans::length_s(spans)))
     };
-    remarks.extend(about(Diagnostic::warning("prometheus-all-down"), &all_down));
-    remarks.extend(about(
+    notes.extend(about(Diagnostic::warning("prometheus-all-down"), &all_down));
+    notes.extend(about(
         Diagnostic::warning("prometheus-all-missing"),
         &all_missing,
     ));
     if !never_up.is_empty() {
         let warning = Diagnostic::warning("prometheus-targets-never-up");
-        remarks.push(warning.value("nodes", examples(never_up)));
+        notes.push(warning.value("nodes", examples(never_up)));
     }
     if partly_down > 0 {
-        remarks.push(Diagnostic::note("prometheus-partly-down").value("count", partly_down));
+        notes.push(Diagnostic::note("prometheus-partly-down").value("count", partly_down));
     }
     let mut step = Diagnostic::note("prometheus-step");
-    if longest_step_s > COARSE_STEP_S {
+    if max_step_s > COARSE_STEP_S {
         step = Diagnostic::warning("prometheus-step");
     }
-    remarks.push(step.value("step", longest_step_s));
-    let remarks = remarks.into_iter().map(|one| one.value("file", file));
-    record.diagnostics.extend(remarks);
+    notes.push(step.value("step", max_step_s));
+    let notes = notes.into_iter().map(|note| note.value("file", file));
+    record.diagnostics.extend(notes);
     if options.time_unit_s.is_some() {
         record.diagnostics.push(unused(file, "time_unit"));
     }
@@ -273,7 +273,7 @@ fn add_node(
         }
         let is_ended = up.get(next_up(end_s)).is_some_and(|next| next.0 == end_s);
         seen.push((start_s, end_s));
-        // One that is down at the first sample failed before the period.
+        // A target that is down at the first sample failed before the period.
         let start_s = if is_first {
             period.0 - step_s / 2.0
         } else {

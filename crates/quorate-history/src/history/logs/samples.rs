@@ -63,7 +63,12 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic
         let name = metric.get("__name__").cloned().unwrap_or_default();
         // A histogram's `_count` counts requests, whatever it measures of them.
         let is_other = samples::is_other_quantity(&name) && !name.ends_with("_count");
-        if is_other || name == "up" || ["le", "quantile"].iter().any(|l| metric.contains_key(*l)) {
+        if is_other
+            || name == "up"
+            || ["le", "quantile"]
+                .iter()
+                .any(|label| metric.contains_key(*label))
+        {
             return Err(refusal(Diagnostic::note("series-query-other-quantity")));
         }
         rows += values.len();
@@ -99,15 +104,15 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic
         let why = Diagnostic::note("series-query-several-metrics");
         return Err(refusal(why.value("names", names)));
     }
-    if measured.series.iter().all(|one| one.points.len() < 2) {
+    if measured.series.iter().all(|series| series.points.len() < 2) {
         return Err(refusal(Diagnostic::note("prometheus-empty")));
     }
-    let of_tables = [
+    let table_options = [
         ("time_column", options.time_column.is_some()),
         ("value_column", options.value_column.is_some()),
         ("time_unit", options.read.time_unit_s.is_some()),
     ];
-    let given = of_tables.iter().filter(|(_, is_given)| *is_given);
+    let given = table_options.iter().filter(|(_, is_given)| *is_given);
     (measured.diagnostics).extend(given.map(|(option, _)| unused(file, option)));
     Ok(measured)
 }

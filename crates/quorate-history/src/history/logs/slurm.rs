@@ -86,7 +86,7 @@ impl Layout {
     }
 
     fn column(&self, name: &str) -> Option<usize> {
-        self.names.iter().position(|one| one == name)
+        self.names.iter().position(|header| header == name)
     }
 
     fn cells<'a>(&self, line: &'a str) -> Vec<Cow<'a, str>> {
@@ -121,7 +121,10 @@ fn columns(widths: impl Iterator<Item = usize>) -> Vec<Range<usize>> {
         next += width + 1;
         start..start + width
     };
-    widths.map(column).filter(|one| !one.is_empty()).collect()
+    widths
+        .map(column)
+        .filter(|range| !range.is_empty())
+        .collect()
 }
 
 /// A state is a word and a flag: `*` not responding, `$` in a maintenance reservation, `@` and `^`
@@ -231,7 +234,7 @@ pub(super) fn read(
             node.drain(..=cluster.len());
         }
     }
-    let remarks = [
+    let notes = [
         (drained > 0).then(|| {
             let note = Diagnostic::note("slurm-drained").value("count", drained);
             note.value("faulty", faulty)
@@ -243,8 +246,8 @@ pub(super) fn read(
         }),
         is_recent_only(&record, options).then(|| Diagnostic::warning("slurm-recent-only")),
     ];
-    let remarks = remarks.into_iter().flatten();
-    (record.diagnostics).extend(remarks.map(|one| one.value("file", file)));
+    let notes = notes.into_iter().flatten();
+    (record.diagnostics).extend(notes.map(|note| note.value("file", file)));
     Ok(record)
 }
 
@@ -256,7 +259,8 @@ fn length_s(text: &str) -> Option<f64> {
 
 /// Whether it looks like the default query, which lists the events that lasted until yesterday.
 fn is_recent_only(record: &Record, options: &ReadOptions) -> bool {
-    let ends = || (record.outages.iter().map(|one| one.end_s)).filter(|end_s| end_s.is_finite());
+    let ends =
+        || (record.outages.iter().map(|outage| outage.end_s)).filter(|end_s| end_s.is_finite());
     let first_s = ends().fold(f64::INFINITY, f64::min);
     let last_s = (options.to_s).unwrap_or_else(|| ends().fold(0.0, f64::max));
     let is_long = (options.from_s).is_some_and(|from_s| first_s - from_s > 7.0 * DAY_S);

@@ -82,15 +82,16 @@ fn refusal(text: &str, options: &ReadOptions) -> String {
 
 /// Each outage as its node, start in UTC, minutes, and what else is known.
 fn listed(history: &History) -> Vec<String> {
-    let lines = history.outages.iter().map(|one| {
-        let node = &history.nodes[one.node as usize];
-        let start = Zone::default().date_and_time(one.start_s);
-        let minutes = ((one.end_s - one.start_s) / 60.0).round();
+    let lines = history.outages.iter().map(|outage| {
+        let node = &history.nodes[outage.node as usize];
+        let start = Zone::default().date_and_time(outage.start_s);
+        let minutes = ((outage.end_s - outage.start_s) / 60.0).round();
         let mut words = vec![node.clone(), start, minutes.to_string()];
-        words.extend(one.is_open.then(|| "open".to_owned()));
-        words.extend(one.is_planned.then(|| "planned".to_owned()));
+        words.extend(outage.is_open.then(|| "open".to_owned()));
+        words.extend(outage.is_planned.then(|| "planned".to_owned()));
         words.extend(
-            one.cause
+            outage
+                .cause
                 .map(|cause| history.causes[cause as usize].clone()),
         );
         words.join(" ")
@@ -99,21 +100,21 @@ fn listed(history: &History) -> Vec<String> {
 }
 
 fn says(history: &History, code: &str) -> bool {
-    history.diagnostics.iter().any(|one| one.is(code))
+    history.diagnostics.iter().any(|note| note.is(code))
 }
 
 #[test]
 fn all_layouts_of_last_give_the_same_reboots_and_crash() {
     for text in LAST.into_iter().chain([WTMPDB]) {
-        let found = history(text, &in_seoul());
+        let parsed = history(text, &in_seoul());
         let expected = [
             "db1 2023-12-31 23:58 5 planned",
             "db1 2024-02-29 11:40 0 open",
             "db1 2024-06-04 02:00 4 planned",
         ];
-        assert_eq!(listed(&found), expected, "{text}");
+        assert_eq!(listed(&parsed), expected, "{text}");
         assert!(
-            found.fleet == 1 && says(&found, "last-crashes") && says(&found, "last-end-unknown")
+            parsed.fleet == 1 && says(&parsed, "last-crashes") && says(&parsed, "last-end-unknown")
         );
     }
 }
@@ -122,9 +123,9 @@ fn all_layouts_of_last_give_the_same_reboots_and_crash() {
 fn last_needs_a_year_and_one_host_in_a_file() {
     let (without_year, _) = LAST[0].split_once("wtmp begins").expect("a last line");
     assert!(refusal(without_year, &in_seoul()).contains("last -x -F"));
-    let found = history(without_year, &year());
-    assert!(says(&found, "last-year-assumed"));
-    assert_eq!(listed(&found)[1], "db1 2024-02-29 20:40 0 open");
+    let parsed = history(without_year, &year());
+    assert!(says(&parsed, "last-year-assumed"));
+    assert_eq!(listed(&parsed)[1], "db1 2024-02-29 20:40 0 open");
     assert!(refusal(&LAST[0].repeat(2), &in_seoul()).contains("second host"));
 }
 
@@ -137,9 +138,9 @@ fn hosts_are_named_after_their_files_and_observed_from_their_first_entry() {
         ("db2/last.txt", quiet),
         ("node-f.log", LAST[1]),
     ];
-    let found = of_files(&files, &in_seoul()).expect("a history");
-    assert_eq!(found.nodes, ["db1", "db2", "node-f"]);
-    assert_eq!((found.fleet, found.unobserved_s()), (3, 121.0 * 86_400.0));
+    let parsed = of_files(&files, &in_seoul()).expect("a history");
+    assert_eq!(parsed.nodes, ["db1", "db2", "node-f"]);
+    assert_eq!((parsed.fleet, parsed.unobserved_s()), (3, 121.0 * 86_400.0));
 }
 
 #[test]
@@ -148,12 +149,12 @@ fn all_layouts_of_the_journal_give_the_same_outages() {
     let (_, rows) = new.split_once('\n').expect("a header");
     let old = |dash: &str| rows.replace("CET ", &format!("CET{dash}"));
     for text in [new, sample!("boots.json"), &old("—"), &old("-")] {
-        let found = history(text, &ReadOptions::default());
+        let parsed = history(text, &ReadOptions::default());
         assert_eq!(
-            listed(&found),
+            listed(&parsed),
             ["db1 2023-12-31 23:58 5", "db1 2024-02-29 09:00 160"]
         );
-        assert!(says(&found, "journal-reboots") && found.unobserved.is_empty());
+        assert!(says(&parsed, "journal-reboots") && parsed.unobserved.is_empty());
     }
     assert!(refusal(&new.replace("CET", "CST"), &year()).contains("time_zone"));
     assert!(says(&history(new, &year()), "record-unobserved"));
@@ -181,17 +182,17 @@ fn all_layouts_of_slurm_give_the_same_outages() {
         &in_columns(SLURM),
         no_header,
     ] {
-        let found = history(text, &year());
+        let parsed = history(text, &year());
         let expected = [
             "n1 2024-02-01 10:00 120 Not responding",
             "n2 2024-03-01 10:00 30 planned new BIOS",
             "n2 2024-04-01 10:00 60 Kill task failed",
             "n3 2024-05-01 00:00 1440 planned",
         ];
-        let outages = listed(&found);
+        let outages = listed(&parsed);
         assert_eq!(outages[..4], expected, "{text}");
         assert!(outages[4].starts_with("n1 2024-12-31 00:00 1440 open the power supply"));
-        assert_eq!(found.unobserved_s(), 86_400.0);
+        assert_eq!(parsed.unobserved_s(), 86_400.0);
     }
     let long = in_columns(&SLURM.replace("n2", "compute-gpu-rack7-n2"));
     assert!(refusal(&long, &year()).contains("line 5"));
@@ -260,9 +261,9 @@ fn objects_with_a_start_and_an_end_are_rows() {
     [columns.node, columns.start, columns.end] =
         ["x.box", "t0", "t1"].map(|key| Some(key.to_owned()));
     for (value, options) in [(alerts, year()), (by_host, year()), (unknown, named)] {
-        let found = history(&format!("{value:#}"), &options);
+        let parsed = history(&format!("{value:#}"), &options);
         assert_eq!(
-            listed(&found),
+            listed(&parsed),
             ["a 2024-03-01 10:00 60", "b 2024-12-31 23:00 60 open"]
         );
     }
@@ -270,7 +271,7 @@ fn objects_with_a_start_and_an_end_are_rows() {
 
 /// A reply with a sample a minute from `first`, for each job, instance and values (`.`: none).
 fn reply(first: usize, series: &[(&str, &str, &str)]) -> String {
-    let one = |(job, instance, values): &(&str, &str, &str)| {
+    let outage = |(job, instance, values): &(&str, &str, &str)| {
         let samples = (first..)
             .zip(values.chars())
             .filter(|(_, value)| *value != '.');
@@ -279,7 +280,7 @@ fn reply(first: usize, series: &[(&str, &str, &str)]) -> String {
         let metric = json!({"__name__": "up", "job": job, "instance": instance});
         json!({"metric": metric, "values": samples.collect::<Vec<_>>()})
     };
-    let result: Vec<_> = series.iter().map(one).collect();
+    let result: Vec<_> = series.iter().map(outage).collect();
     json!({"status": "success", "data": {"resultType": "matrix", "result": result}}).to_string()
 }
 
@@ -292,21 +293,21 @@ fn a_node_is_down_when_all_its_targets_are_and_gaps_are_unknown() {
         ("node", "c:9100", "10.0110..1"),
         ("prometheus", "localhost:9090", "1111111111"),
     ];
-    let found = history(&reply(0, &series), &ReadOptions::default());
+    let parsed = history(&reply(0, &series), &ReadOptions::default());
     let expected = [
         "c 2024-01-01 00:01 3",
         "a 2024-01-01 00:02 2",
         "c 2024-01-01 00:06 1 open",
     ];
-    assert_eq!(listed(&found), expected);
-    assert_eq!((found.fleet, found.to_s - found.from_s), (3, 600.0));
-    assert_eq!(found.unobserved_s(), (5.0 + 2.0 + 2.0) * 60.0);
-    assert!(says(&found, "prometheus-partly-down") && says(&found, "prometheus-step"));
+    assert_eq!(listed(&parsed), expected);
+    assert_eq!((parsed.fleet, parsed.to_s - parsed.from_s), (3, 600.0));
+    assert_eq!(parsed.unobserved_s(), (5.0 + 2.0 + 2.0) * 60.0);
+    assert!(says(&parsed, "prometheus-partly-down") && says(&parsed, "prometheus-step"));
 
     let ports = ["h:1", "h:2", "h:3"].map(|instance| ("app", instance, "11011..11"));
-    let found = history(&reply(0, &ports), &ReadOptions::default());
-    assert_eq!((found.fleet, found.outages.len()), (3, 3));
-    assert!(says(&found, "prometheus-all-down") && says(&found, "prometheus-all-missing"));
+    let parsed = history(&reply(0, &ports), &ReadOptions::default());
+    assert_eq!((parsed.fleet, parsed.outages.len()), (3, 3));
+    assert!(says(&parsed, "prometheus-all-down") && says(&parsed, "prometheus-all-missing"));
 }
 
 #[test]
@@ -319,14 +320,14 @@ fn consecutive_replies_give_what_one_would() {
     for (end, start) in [(7, 7), (8, 7), (9, 9), (10, 6)] {
         let (first, second) = (part(0, end), part(start, 16));
         let files = [("2.json", &*second), ("1.json", &*first)];
-        let found = of_files(&files, &ReadOptions::default()).expect("a history");
+        let parsed = of_files(&files, &ReadOptions::default()).expect("a history");
         assert_eq!(
-            (&found.outages, found.unobserved_s()),
+            (&parsed.outages, parsed.unobserved_s()),
             (&whole.outages, 0.0)
         );
     }
-    let found = history(&(part(0, 4) + &part(10, 16)), &ReadOptions::default());
-    assert_eq!(found.unobserved_s(), 2.0 * 6.0 * 60.0);
+    let parsed = history(&(part(0, 4) + &part(10, 16)), &ReadOptions::default());
+    assert_eq!(parsed.unobserved_s(), 2.0 * 6.0 * 60.0);
 }
 
 #[test]
@@ -376,11 +377,11 @@ const SPLICES: [&str; 20] = [
     "99999999999999999999",
 ];
 
-/// Each edit has a relative place, the number of characters to remove, and one of `SPLICES`.
+/// Each edit has a relative position, the number of characters to remove, and one of `SPLICES`.
 fn damaged(text: &str, edits: Vec<(f64, usize, usize)>) -> String {
     let mut text: Vec<char> = text.chars().collect();
-    for (place, removed, splice) in edits {
-        let at = (place * text.len() as f64) as usize;
+    for (position, removed, splice) in edits {
+        let at = (position * text.len() as f64) as usize;
         text.splice(at..text.len().min(at + removed), SPLICES[splice].chars());
     }
     String::from_iter(text)
@@ -399,8 +400,8 @@ proptest! {
         } else {
             r#"{"MetricDataResults": [{"Label": "Requests", "Timestamps": ["2024-03-04T01:00:00Z", "2024-03-04T00:00:00Z"], "Values": [7, 1.5]}]}"#
         };
-        if let Some(Ok(found)) = super::read_samples("a", &damaged(text, edits), &Default::default()) {
-            let mut points = found.series.iter().flat_map(|series| &series.points);
+        if let Some(Ok(parsed)) = super::read_samples("a", &damaged(text, edits), &Default::default()) {
+            let mut points = parsed.series.iter().flat_map(|series| &series.points);
             prop_assert!(points.all(|(time_s, value)| time_s.is_finite() && value.is_finite() && *value >= 0.0));
         }
     }
@@ -419,14 +420,14 @@ proptest! {
             true => ReadOptions { time_unit_s: Some(86_400.0), ..year() },
             false => ReadOptions { nodes: Some(9), ..in_seoul() },
         };
-        if let Ok(found) = of_files(&[("a", &text)], &options) {
-            let outages = found.outages.iter().map(|one| (one.node, one.start_s, one.end_s));
-            let gaps = found.unobserved.iter().map(|gap| (gap.node, gap.from_s, gap.to_s));
+        if let Ok(parsed) = of_files(&[("a", &text)], &options) {
+            let outages = parsed.outages.iter().map(|outage| (outage.node, outage.start_s, outage.end_s));
+            let gaps = parsed.unobserved.iter().map(|gap| (gap.node, gap.from_s, gap.to_s));
             let mut spans: Vec<_> = outages.chain(gaps).collect();
             spans.sort_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
             for (node, from_s, to_s) in &spans {
-                prop_assert!((*node as usize) < found.nodes.len() && from_s.is_finite());
-                prop_assert!(from_s < to_s && *to_s <= found.to_s && found.to_s.is_finite());
+                prop_assert!((*node as usize) < parsed.nodes.len() && from_s.is_finite());
+                prop_assert!(from_s < to_s && *to_s <= parsed.to_s && parsed.to_s.is_finite());
             }
             prop_assert!(spans.windows(2).all(|pair| pair[0].0 != pair[1].0 || pair[0].2 <= pair[1].1));
         }

@@ -19,7 +19,7 @@ const OF_TICKET: &str = "update updated updates modified changed change viewed a
 /// Another start or end matters if it changes the total length by this factor.
 const MATERIAL: f64 = 1.25;
 
-/// Columns that tell rows apart which all count alike. `rows` are those that count.
+/// Warns of unused columns that classify the counted `rows`, as all classes count equally.
 pub(super) fn of_classes(table: &Table, layout: &Layout, rows: &[usize]) -> Vec<Diagnostic> {
     let used = [
         layout.node,
@@ -28,8 +28,11 @@ pub(super) fn of_classes(table: &Table, layout: &Layout, rows: &[usize]) -> Vec<
         layout.alert_level,
     ];
     let is_used = |column: &Column| {
-        used.iter().flatten().any(|one| one.index == column.index)
-            || table.selection.columns().any(|one| *one == column.index)
+        used.iter().flatten().any(|used| used.index == column.index)
+            || table
+                .selection
+                .columns()
+                .any(|index| *index == column.index)
     };
     let caution = |column: &Column| {
         let has = |role| column.header.rank(role).is_some();
@@ -54,7 +57,7 @@ pub(super) fn of_classes(table: &Table, layout: &Layout, rows: &[usize]) -> Vec<
         let warning = table.about(warning).value("values", listed(&counts));
         Some(warning.value("column", excerpt(&column.header.name)))
     };
-    let unused = table.columns.iter().filter(|one| !is_used(one));
+    let unused = table.columns.iter().filter(|column| !is_used(column));
     unused.filter_map(caution).collect()
 }
 
@@ -78,8 +81,10 @@ pub(super) fn of_times(
         // The total length as read, with the other time as the start, and with it as the end.
         let (mut read_s, mut from_s, mut to_s) = (0.0, 0.0, 0.0);
         for (row, _) in other.filled().take(SAMPLE) {
-            if let [Some(a), Some(b), Some(own)] = [start, end, other].map(|one| time(one, row)) {
-                (read_s, from_s, to_s) = (read_s + b - a, from_s + b - own, to_s + own - a);
+            if let [Some(a), Some(b), Some(other_s)] =
+                [start, end, other].map(|column| time(column, row))
+            {
+                (read_s, from_s, to_s) = (read_s + b - a, from_s + b - other_s, to_s + other_s - a);
             }
         }
         let may_be = |role: Role, opposite| {
@@ -101,10 +106,10 @@ pub(super) fn of_times(
                 .value("is_start", role == Role::Start)
         })
     };
-    let is_other = |one: &&Column| {
-        one.kind == Kind::DateAndTime
-            && ![start.index, end.index].contains(&one.index)
-            && !has_word(&one.header.name, OF_TICKET)
+    let is_other = |column: &&Column| {
+        column.kind == Kind::DateAndTime
+            && ![start.index, end.index].contains(&column.index)
+            && !has_word(&column.header.name, OF_TICKET)
     };
     table
         .columns

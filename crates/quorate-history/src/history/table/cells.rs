@@ -10,7 +10,7 @@ use csv::StringRecord;
 
 /// The header is looked for in this many rows that are not empty.
 pub(super) const TOP_ROWS: usize = 50;
-/// This many cells tell what a column holds.
+/// The number of cells sampled to infer the kind of a column.
 pub(super) const SAMPLE: usize = 200;
 
 /// The most cells of a table that keeps all its columns.
@@ -49,13 +49,20 @@ impl Top {
             let Some(line) = source.next_row(&mut row)? else {
                 break;
             };
-            let cells: Vec<&str> = row.iter().map(trimmed).filter(|c| !c.is_empty()).collect();
+            let cells: Vec<&str> = row
+                .iter()
+                .map(trimmed)
+                .filter(|cell| !cell.is_empty())
+                .collect();
             if cells.is_empty() {
                 continue;
             }
             // `From: 2023-01-01 | To: 2026-01-01` is a title, not a header.
             let has_dates = cells.iter().any(|cell| Stamp::parse(cell).is_some());
-            let headers = cells.iter().filter(|_| !has_dates).map(|c| Header::new(c));
+            let headers = cells
+                .iter()
+                .filter(|_| !has_dates)
+                .map(|cell| Header::new(cell));
             let headers: Vec<Header> = headers.collect();
             let has = |role| headers.iter().any(|header| fits(header, role, options));
             let roles = Role::ALL.into_iter().filter(|role| has(*role)).count();
@@ -75,10 +82,10 @@ impl Top {
     }
 }
 
-/// Whether a column may have a role, by its name or by the user's word.
+/// Whether a column may have a role, by its name or by an option.
 fn fits(header: &Header, role: Role, options: &ReadOptions) -> bool {
     let is_named =
-        |name: &str| header.is_named(name) || name.split('+').any(|n| header.is_named(n));
+        |name: &str| header.is_named(name) || name.split('+').any(|part| header.is_named(part));
     role.option(options).1.is_some_and(is_named) || header.rank(role).is_some()
 }
 
@@ -107,7 +114,7 @@ pub(super) enum Kind {
 
 pub(super) struct Column {
     pub header: Header,
-    /// Its place among all columns.
+    /// Its position in the file, counting dropped columns.
     pub index: usize,
     pub kind: Kind,
     /// All cells in one allocation, and where each ends.
@@ -170,7 +177,7 @@ pub(super) enum Shape {
 pub(super) struct Table<'a> {
     /// The file, and the sheet if there are several.
     pub file: &'a str,
-    /// Of all columns.
+    /// The names of all columns, including dropped ones.
     pub names: Vec<String>,
     pub columns: Vec<Column>,
     pub lines: Vec<u32>,
@@ -195,11 +202,11 @@ impl<'a> Table<'a> {
         let names = top.rows[top.header].1.iter().map(trimmed);
         let names: Vec<String> = names.map(str::to_owned).collect();
         let mut table = Table::empty(file, names, options)?;
-        let may_matter = |one: &Column| {
-            let mut cells = top.rows.iter().filter_map(|(_, row)| row.get(one.index));
+        let may_matter = |column: &Column| {
+            let mut cells = top.rows.iter().filter_map(|(_, row)| row.get(column.index));
             Role::ALL
                 .iter()
-                .any(|role| fits(&one.header, *role, options))
+                .any(|role| fits(&column.header, *role, options))
                 || cells.any(|cell| Stamp::parse(trimmed(cell)).is_some())
         };
         table.columns.retain(may_matter);
@@ -260,8 +267,10 @@ impl<'a> Table<'a> {
         };
         let columns = Vec::from_iter(names.iter().enumerate().map(column));
         let find = |name: &str| {
-            let found = columns.iter().position(|one| one.header.is_named(name));
-            found.ok_or_else(|| {
+            let index = columns
+                .iter()
+                .position(|column| column.header.is_named(name));
+            index.ok_or_else(|| {
                 let error = Diagnostic::error("record-no-such-column").value("file", file);
                 let error = error
                     .value("option", "select")
@@ -295,7 +304,8 @@ impl<'a> Table<'a> {
         }
         let is_one_cell = filled.next().is_none();
         let mut pieces = first.split([',', ';', '\t', '|']).map(trimmed);
-        let is_time = |piece| Stamp::parse(piece).is_some_and(|one| one.time_of_day_s.is_some());
+        let is_time =
+            |piece| Stamp::parse(piece).is_some_and(|stamp| stamp.time_of_day_s.is_some());
         if is_strict && is_one_cell && pieces.clone().count() > 2 && pieces.any(is_time) {
             let error = self.about(Diagnostic::error("record-row-not-split"));
             return Err(error.value("line", line));

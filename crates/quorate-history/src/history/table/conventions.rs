@@ -47,7 +47,7 @@ impl Conventions {
         Conventions::of_times(table, &times, mark, options, diagnostics)
     }
 
-    /// The same for some columns of times, with a known decimal mark.
+    /// Infers the conventions of some time columns, given the decimal mark.
     pub fn of_times(
         table: &Table,
         times: &[&Column],
@@ -92,9 +92,11 @@ impl Conventions {
         let cells = columns.iter().flat_map(|column| column.filled());
         let cells = cells.filter(|(row, _)| table.shapes[*row] == Shape::Data);
         let values = cells.filter_map(|(_, cell)| self.number(cell));
-        let (least, largest) = values.fold((f64::MAX, 0.0), |(l, m), v| (v.min(l), v.max(m)));
+        let (smallest, largest) = values.fold((f64::MAX, 0.0), |(min, max), value| {
+            (value.min(min), value.max(max))
+        });
         let stated_s = options.time_unit_s.or(columns[0].header.unit_s);
-        let are_serial = SERIAL_DAYS.contains(&least) && SERIAL_DAYS.contains(&largest);
+        let are_serial = SERIAL_DAYS.contains(&smallest) && SERIAL_DAYS.contains(&largest);
         if are_serial && stated_s.is_none() {
             diagnostics.push(table.about(Diagnostic::note("record-serial-dates")));
             return Ok(Count::SpreadsheetDays);
@@ -129,9 +131,11 @@ fn decimal_mark(
     columns: &[&Column],
     is_point_usual: bool,
 ) -> Result<DecimalMark, Diagnostic> {
-    let (mut has_point, mut has_comma, mut doubtful) = (false, false, None);
+    let (mut has_point, mut has_comma, mut ambiguous) = (false, false, None);
     for column in columns {
-        let is_duration = layout.duration.is_some_and(|one| one.index == column.index);
+        let is_duration = layout
+            .duration
+            .is_some_and(|duration| duration.index == column.index);
         let is_needed = |row| match layout.end {
             Some(end) if is_duration => end.main.cell(row).is_empty(),
             _ => true,
@@ -148,13 +152,13 @@ fn decimal_mark(
                 (point, comma) if point != comma && is_needed(row) => {
                     let is_usual = is_point_usual && !cell.contains(',');
                     let is_data = table.shapes[row] == Shape::Data;
-                    doubtful = doubtful.or((is_data && !is_usual).then_some((column, row)));
+                    ambiguous = ambiguous.or((is_data && !is_usual).then_some((column, row)));
                 }
                 _ => {}
             }
         }
     }
-    match doubtful {
+    match ambiguous {
         Some((column, row)) if has_point == has_comma => {
             Err(table.at(Diagnostic::error("record-decimal-ambiguous"), column, row))
         }
@@ -196,7 +200,7 @@ fn date_order(
         let is_iso = |cell: &str| {
             cell.as_bytes()
                 .get(..4)
-                .is_some_and(|y| y.iter().all(u8::is_ascii_digit))
+                .is_some_and(|year| year.iter().all(u8::is_ascii_digit))
         };
         for (row, cell) in column.filled().filter(|(_, cell)| !is_iso(cell)) {
             let Some(stamp) = Stamp::parse(cell).filter(|stamp| !stamp.is_ordered()) else {
@@ -222,17 +226,24 @@ fn date_order(
     if !has_unordered {
         return Ok(DateOrder::Ymd);
     }
-    let mut possible: Vec<&Reading> = readings.iter().filter(|r| r.refuted_by.is_none()).collect();
-    if are_dotted && possible.iter().any(|one| one.order == DateOrder::Dmy) {
-        possible.retain(|one| one.order != DateOrder::Mdy);
+    let mut possible: Vec<&Reading> = readings
+        .iter()
+        .filter(|reading| reading.refuted_by.is_none())
+        .collect();
+    if are_dotted
+        && possible
+            .iter()
+            .any(|reading| reading.order == DateOrder::Dmy)
+    {
+        possible.retain(|reading| reading.order != DateOrder::Mdy);
     }
     // `28/03/24` may be in 2028, but then the days of a month are spread over decades.
     let span_s = |reading: &Reading| reading.last_s - reading.first_s;
     let shortest_s = possible
         .iter()
-        .map(|one| span_s(one))
+        .map(|reading| span_s(reading))
         .fold(f64::MAX, f64::min);
-    possible.retain(|one| span_s(one) <= (3.0 * shortest_s).max(8.0 * YEAR_S));
+    possible.retain(|reading| span_s(reading) <= (3.0 * shortest_s).max(8.0 * YEAR_S));
     let Some(chosen) = possible.first().map(|reading| reading.order) else {
         let mut refuted = readings.iter().filter_map(|reading| reading.refuted_by);
         let mut example = || {
@@ -245,10 +256,11 @@ fn date_order(
         let error = error.value("line", line).value("text", text);
         return Err(error.value("other_line", other_line).value("other", other));
     };
-    let doubt = |other: &&Reading| differs[chosen as usize][other.order as usize];
-    if let Some((column, row)) = possible.iter().find_map(doubt) {
+    let conflict = |other: &&Reading| differs[chosen as usize][other.order as usize];
+    if let Some((column, row)) = possible.iter().find_map(conflict) {
         let choice = |reading: &&Reading| {
-            let wall_s = Stamp::parse(column.cell(row)).and_then(|s| s.wall_s(reading.order));
+            let wall_s =
+                Stamp::parse(column.cell(row)).and_then(|stamp| stamp.wall_s(reading.order));
             message("record-date-order-choice")
                 .value("order", reading.order.name())
                 .value("date", wall_s.map(time::date))

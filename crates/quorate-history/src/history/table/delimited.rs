@@ -21,7 +21,7 @@ pub(crate) fn read_text(
         }
         _ => None,
     };
-    let separators = stated.as_ref().map_or(&SEPARATORS[..], |one| &one[..]);
+    let separators = stated.as_ref().map_or(&SEPARATORS[..], |byte| &byte[..]);
     let likeness = |separator: &u8| {
         // An open quote is an error only once the separator is known.
         let top = Top::of(&mut Delimited::new(file, text, *separator, false), options).ok()?;

@@ -14,7 +14,7 @@ pub(crate) enum Role {
     Cause,
     Planned,
     Severity,
-    /// Of the ticket: open, resolved, cancelled.
+    /// The status of the ticket: open, resolved, cancelled.
     Status,
     /// Whether a row is about a time in which the node was up, or down.
     State,
@@ -154,7 +154,7 @@ impl Role {
 #[derive(Clone, Debug)]
 pub(crate) struct Header {
     pub name: String,
-    /// The name without what follows here, in small letters and without spaces or accents.
+    /// The name without its unit, zone and format, in lower case and without spaces or accents.
     key: String,
     /// The offsets in `key` at which words end.
     ends: Vec<usize>,
@@ -167,8 +167,10 @@ pub(crate) struct Header {
 impl Header {
     pub fn new(name: &str) -> Header {
         let custom = name.strip_prefix("Custom field (");
-        let own = custom.and_then(|own| own.strip_suffix(')')).unwrap_or(name);
-        let (outside, inside) = own.split_once(['(', '[', '（']).unwrap_or((own, ""));
+        let bare = custom
+            .and_then(|bare| bare.strip_suffix(')'))
+            .unwrap_or(name);
+        let (outside, inside) = bare.split_once(['(', '[', '（']).unwrap_or((bare, ""));
         let inside = inside.trim_matches([')', ']', '）', ' ', '.']);
         let mut words = words(outside);
         let is_zone = |word: &mut String| word.len() == 3 && Zone::named(word).is_some();
@@ -220,13 +222,13 @@ impl Header {
             _ => (&[], &[]),
         };
         let mut ranks = role.names().iter().enumerate().filter_map(|(tier, names)| {
-            let is_among = |around: &[&str]| {
+            let is_among = |qualifiers: &[&str]| {
                 let fits = |(at, name): (usize, &str)| {
                     let end = at + name.len();
                     // Short words are found in too many others, as `up` in `updated`.
                     (name.len() > 2 || self.is_word(at..end))
-                        && self.is_made_of(0..at, around)
-                        && self.is_made_of(end..key.len(), around)
+                        && self.is_made_of(0..at, qualifiers)
+                        && self.is_made_of(end..key.len(), qualifiers)
                 };
                 (names.split_whitespace()).any(|name| key.match_indices(name).any(fits))
             };
@@ -283,8 +285,8 @@ pub(crate) fn words(text: &str) -> Vec<String> {
         }
         spaced.push(letter);
     }
-    let small: String = folded(&spaced).collect();
-    let words = small.split(|c: char| !c.is_alphanumeric());
+    let lowercase: String = folded(&spaced).collect();
+    let words = lowercase.split(|c: char| !c.is_alphanumeric());
     words
         .filter(|word| !word.is_empty())
         .map(str::to_owned)

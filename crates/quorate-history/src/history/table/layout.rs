@@ -1,4 +1,4 @@
-//! Which column holds what, by the user's word or else by its name and its cells.
+//! Assigns roles to columns: from the options, or else from their names and cells.
 
 use super::cells::{Column, Kind, SAMPLE, Table};
 use super::header::{PLAIN_TIME, Role};
@@ -9,7 +9,7 @@ use crate::history::time::{duration, number};
 use crate::history::{ReadOptions, planned, read};
 use crate::sort::Sort;
 
-/// As the name of the severity or state column, says that there is none.
+/// The value of the severity or state option that selects no column.
 const NO_COLUMN: &str = "none";
 
 /// The column of a start or an end, and the one with its time of day if that is apart.
@@ -63,7 +63,7 @@ impl<'a> Layout<'a> {
             state: None,
         };
         if options.columns.state.as_deref() != Some(NO_COLUMN) {
-            finder.state = finder.first(Role::State, |one| states::is_column(table, one))?;
+            finder.state = finder.first(Role::State, |column| states::is_column(table, column))?;
         }
         let start = finder.start()?;
         let (end, duration) = finder.end_and_duration(start)?;
@@ -87,7 +87,9 @@ impl<'a> Layout<'a> {
         let ignores_severity = options.columns.severity.as_deref() == Some(NO_COLUMN);
         let severity_column = |is_usable: &dyn Fn(&Column) -> bool| match ignores_severity {
             true => Ok(None),
-            false => finder.first(Role::Severity, |one| has_words(one) && is_usable(one)),
+            false => finder.first(Role::Severity, |column| {
+                has_words(column) && is_usable(column)
+            }),
         };
         let is_log = end.is_none() && duration.is_none();
         let state = finder.state.filter(|state| {
@@ -99,22 +101,24 @@ impl<'a> Layout<'a> {
         let is_state = |column: &Column| state.is_some_and(|state| state.index == column.index);
         // `Degraded` in a column of states is a share; `Up` and `Down` alone are none.
         let is_partial = |cell: &str| words::impact(cell).is_some_and(|share| share.fract() > 0.0);
-        let has_shares = |one: &Column| !is_log && one.filled().any(|(_, cell)| is_partial(cell));
-        let severity =
-            severity_column(&|one| is_share(one) && (!is_state(one) || has_shares(one)))?;
+        let has_shares =
+            |column: &Column| !is_log && column.filled().any(|(_, cell)| is_partial(cell));
+        let severity = severity_column(&|column| {
+            is_share(column) && (!is_state(column) || has_shares(column))
+        })?;
         let alert_level =
-            severity_column(&|one| words::names_severity(&one.header.name) && !is_log)?;
+            severity_column(&|column| words::names_severity(&column.header.name) && !is_log)?;
 
         let node = finder.node()?;
         let has = |role| !finder.best(role, |_| true).is_empty();
         let looks_like_service = severity.is_some() || state.is_some() || has(Role::Service);
-        let is_one = (options.nodes).is_none_or(|nodes| nodes == 1 && state.is_none());
-        let is_service = options.is_service || (node.is_none() && is_one && looks_like_service);
+        let is_single = (options.nodes).is_none_or(|nodes| nodes == 1 && state.is_none());
+        let is_service = options.is_service || (node.is_none() && is_single && looks_like_service);
         if node.is_none() && !is_service && options.nodes != Some(1) && !table.lines.is_empty() {
             return Err(table.listing(Diagnostic::error("record-no-node-column")));
         }
 
-        let cause = finder.first(Role::Cause, |one| is_filled(one) && !is_state(one))?;
+        let cause = finder.first(Role::Cause, |column| is_filled(column) && !is_state(column))?;
         let mut cause_columns = finder.best(Role::OneCause, |_| cause.is_none());
         if cause_columns.len() < 2 {
             cause_columns.clear();
@@ -162,11 +166,12 @@ impl<'a> Layout<'a> {
         let of_time = |when: When<'a>| [when.main].into_iter().chain(when.clock).collect();
         let duration = self.duration.filter(|_| self.end.is_none());
         let causes = self.cause.iter().chain(&self.cause_columns).copied();
-        let bare = duration.filter(|one| one.kind == Kind::Number);
-        let as_duration = match bare.and_then(|one| options.duration_unit_s.or(one.header.unit_s)) {
-            Some(unit_s) => message("record-as-duration-in").value("unit", unit_name(unit_s)),
-            None => message("record-as-duration"),
-        };
+        let bare = duration.filter(|column| column.kind == Kind::Number);
+        let as_duration =
+            match bare.and_then(|column| options.duration_unit_s.or(column.header.unit_s)) {
+                Some(unit_s) => message("record-as-duration-in").value("unit", unit_name(unit_s)),
+                None => message("record-as-duration"),
+            };
         let as_start = match self.events() {
             Some(_) => message("record-as-time"),
             None => message("record-as-start"),
@@ -202,7 +207,7 @@ fn unit_name(unit_s: f64) -> String {
 }
 
 fn names(columns: &[&Column]) -> Vec<String> {
-    read::quoted(columns.iter().map(|one| one.header.name.as_str()), 8)
+    read::quoted(columns.iter().map(|column| column.header.name.as_str()), 8)
 }
 
 /// Whether most of the first cells of a column are of a kind.
@@ -224,7 +229,8 @@ impl<'a> Finder<'a> {
             matches!(role, Role::Start | Role::End | Role::Duration)
                 && self.state.is_some_and(|state| state.index == column.index)
         };
-        let usable = Vec::from_iter(ranked.filter(|(_, one)| is_usable(one) && !is_state(one)));
+        let usable =
+            Vec::from_iter(ranked.filter(|(_, column)| is_usable(column) && !is_state(column)));
         let best = usable.iter().map(|(rank, _)| *rank).min();
         let best = usable.into_iter().filter(|(rank, _)| Some(*rank) == best);
         best.map(|(_, column)| column).collect()
@@ -240,12 +246,12 @@ impl<'a> Finder<'a> {
                 .table
                 .columns
                 .iter()
-                .find(|one| one.header.name == name);
+                .find(|column| column.header.name == name);
             exact.or_else(|| {
                 self.table
                     .columns
                     .iter()
-                    .find(|one| one.header.is_named(name))
+                    .find(|column| column.header.is_named(name))
             })
         };
         let pair = || {
@@ -259,8 +265,8 @@ impl<'a> Finder<'a> {
                 .listing(Diagnostic::error("record-no-such-column"));
             error.value("option", option).value("name", name)
         };
-        let found = find(name).map(|column| vec![column]).or_else(pair);
-        found.map(Some).ok_or_else(error)
+        let columns = find(name).map(|column| vec![column]).or_else(pair);
+        columns.map(Some).ok_or_else(error)
     }
 
     /// The column of a role that the result does not depend on much: the first will do.
@@ -275,7 +281,7 @@ impl<'a> Finder<'a> {
         Ok(columns.first().copied())
     }
 
-    /// The one column among equals; several are fine if their cells are the same.
+    /// The sole candidate for a role. Several are an error unless their cells are identical.
     fn only(&self, role: Role, columns: &[&'a Column]) -> Result<Option<&'a Column>, Diagnostic> {
         if columns
             .iter()
@@ -300,13 +306,14 @@ impl<'a> Finder<'a> {
             return Ok(None);
         }
         // `nodes` with numbers is how many, not which.
-        let is_count =
-            |one: &Column| one.kind == Kind::Number && one.header.name.ends_with(['s', 'S']);
-        let is_usable = |one: &Column| one.filled().next().is_some() && !is_count(one);
+        let is_count = |column: &Column| {
+            column.kind == Kind::Number && column.header.name.ends_with(['s', 'S'])
+        };
+        let is_usable = |column: &Column| column.filled().next().is_some() && !is_count(column);
         let filled = self.only(Role::Node, &self.best(Role::Node, is_usable))?;
         // In the record of a fleet, an empty column is an error in its first row.
         let is_fleet = self.options.nodes.is_some_and(|nodes| nodes > 1);
-        let empty = self.best(Role::Node, |one| is_fleet && !is_count(one));
+        let empty = self.best(Role::Node, |column| is_fleet && !is_count(column));
         Ok(filled.or(empty.first().copied()))
     }
 
@@ -338,23 +345,26 @@ impl<'a> Finder<'a> {
             Some(named) => named,
             None => self.best(role, is_time),
         };
-        let (clocks, mut others): (Vec<_>, Vec<_>) =
-            columns.into_iter().partition(|one| one.kind == Kind::Clock);
-        if others.iter().any(|one| one.kind == Kind::DateAndTime) {
-            others.retain(|one| one.kind == Kind::DateAndTime);
+        let (clocks, mut others): (Vec<_>, Vec<_>) = columns
+            .into_iter()
+            .partition(|column| column.kind == Kind::Clock);
+        if others.iter().any(|column| column.kind == Kind::DateAndTime) {
+            others.retain(|column| column.kind == Kind::DateAndTime);
         }
         if others.is_empty() && !clocks.is_empty() {
-            others = self.best(role, |one| one.kind == Kind::Date);
+            others = self.best(role, |column| column.kind == Kind::Date);
         }
         let (main, clock) = (self.only(role, &others)?, self.only(role, &clocks));
         let Some(main) = main else {
             return Ok(clock?.map(|main| When { main, clock: None }));
         };
-        let is_its_time = |one: &&Column| {
-            let rank = one.header.rank(role);
-            let is_plain = one.header.rank(Role::Start) == Some(PLAIN_TIME);
-            let is_alike = rank.is_some() && rank == main.header.rank(role);
-            one.index == main.index + 1 && one.kind == Kind::Clock && (is_plain || is_alike)
+        let is_its_time = |column: &&Column| {
+            let rank = column.header.rank(role);
+            let is_plain = column.header.rank(Role::Start) == Some(PLAIN_TIME);
+            let has_same_rank = rank.is_some() && rank == main.header.rank(role);
+            column.index == main.index + 1
+                && column.kind == Kind::Clock
+                && (is_plain || has_same_rank)
         };
         let clock = match self.table.columns.iter().find(is_its_time) {
             _ if main.kind != Kind::Date => None,
@@ -367,9 +377,11 @@ impl<'a> Finder<'a> {
     /// A column that has the name for a time but no readable cell: an empty one is fine, and
     /// reading another gives the error with its line.
     fn unreadable(&self, role: Role) -> Option<When<'a>> {
-        let is_unreadable = |one: &Column| matches!(one.kind, Kind::Empty | Kind::Text);
-        let may_be_length = |one: &Column| one.header.rank(Role::Duration).is_some();
-        let plain = self.best(role, |one| is_unreadable(one) && !may_be_length(one));
+        let is_unreadable = |column: &Column| matches!(column.kind, Kind::Empty | Kind::Text);
+        let may_be_length = |column: &Column| column.header.rank(Role::Duration).is_some();
+        let plain = self.best(role, |column| {
+            is_unreadable(column) && !may_be_length(column)
+        });
         let any = self.best(role, is_unreadable);
         let main = *plain.first().or(any.first())?;
         Some(When { main, clock: None })
@@ -395,20 +407,25 @@ impl<'a> Finder<'a> {
         let end = self.when(Role::End)?;
         let is_taken = |column: &Column| {
             let mut times = [start].into_iter().chain(end);
-            let is_it = |other: &Column| other.index == column.index;
-            times.any(|when| is_it(when.main) || when.clock.is_some_and(is_it))
+            let is_same = |other: &Column| other.index == column.index;
+            times.any(|when| is_same(when.main) || when.clock.is_some_and(is_same))
         };
         let is_length =
-            |one: &Column| matches!(one.kind, Kind::Number | Kind::Length | Kind::Clock);
-        let mut durations = self.best(Role::Duration, |one| is_length(one) && !is_taken(one));
+            |column: &Column| matches!(column.kind, Kind::Number | Kind::Length | Kind::Clock);
+        let mut durations = self.best(Role::Duration, |column| {
+            is_length(column) && !is_taken(column)
+        });
         // Exports give the same length in words and as a number.
-        let is_exact = |one: &&Column| one.kind == Kind::Number && one.header.unit_s.is_some();
+        let is_exact =
+            |column: &&Column| column.kind == Kind::Number && column.header.unit_s.is_some();
         if durations.iter().any(is_exact) {
-            durations.retain(|one| one.kind != Kind::Length);
+            durations.retain(|column| column.kind != Kind::Length);
         }
         let is_named = self.options.columns.end.is_some();
         // A duration says more than two dates without times.
-        if let Some(end) = end.filter(|e| is_named || e.has_time_of_day() || durations.is_empty()) {
+        if let Some(end) =
+            end.filter(|end| is_named || end.has_time_of_day() || durations.is_empty())
+        {
             if end.main.kind == Kind::Clock && !start.has_time_of_day() {
                 return Err(self
                     .table
@@ -431,7 +448,7 @@ impl<'a> Finder<'a> {
         }
         let end = self.unreadable(Role::End);
         let is_log = end.is_none() && self.state.is_some();
-        let duration = self.best(Role::Duration, |one| !is_taken(one));
+        let duration = self.best(Role::Duration, |column| !is_taken(column));
         match (end, duration.first()) {
             _ if is_log => Ok((None, None)),
             (None, None) => Err(self

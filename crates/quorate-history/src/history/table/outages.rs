@@ -54,7 +54,9 @@ pub(super) fn record(
         layout,
         conventions,
         options,
-        cause_names: names.map(|one| one.header.name.to_lowercase()).collect(),
+        cause_names: names
+            .map(|column| column.header.name.to_lowercase())
+            .collect(),
         is_planned: HashMap::new(),
         planned_values: BTreeSet::new(),
         planned_rows: 0,
@@ -113,7 +115,7 @@ impl<'a> Reader<'a> {
                 continue;
             }
             let (start_s, end_s) = times.span(&start, row, words::is_open(status))?;
-            // It is over, and of unknown length.
+            // A resolved ticket without an end has an unknown length.
             let is_endless =
                 end_s.is_none() && words::is_resolved(status) && layout.events().is_none();
             if is_endless {
@@ -129,7 +131,7 @@ impl<'a> Reader<'a> {
                 severity: self.severity(row)?,
             };
             self.counted.extend(kind.begins().then_some(row));
-            let (before, service) = (added, layout.service.map_or("", |one| one.cell(row)));
+            let (before, service) = (added, layout.service.map_or("", |column| column.cell(row)));
             let mut add = |name: &str| {
                 let node = nodes.index(name);
                 match layout.events() {
@@ -158,7 +160,11 @@ impl<'a> Reader<'a> {
         if added == 0 && remarks.count > 2 {
             return Err(table.listing(Diagnostic::error("record-no-start-column")));
         }
-        if self.counted.is_empty() && !other_states.keys().all(|one| words::is_unmonitored(one)) {
+        if self.counted.is_empty()
+            && !other_states
+                .keys()
+                .all(|state| words::is_unmonitored(state))
+        {
             let error = table.about(Diagnostic::error("record-states-unknown"));
             return Err(error.value("values", listed(&other_states)));
         }
@@ -216,13 +222,13 @@ impl<'a> Reader<'a> {
         let of_column = self
             .cause_column(row)
             .map(|at| layout.cause_columns[at].header.name.as_str());
-        let mut says_so = |cell: &&'a str| {
-            let known = self.is_planned.entry(*cell);
-            *known.or_insert_with(|| options.is_planned(cell))
+        let mut means_planned = |cell: &&'a str| {
+            let cached = self.is_planned.entry(*cell);
+            *cached.or_insert_with(|| options.is_planned(cell))
         };
         let value = match layout
             .planned
-            .filter(|one| !words::is_missing(one.cell(row)))
+            .filter(|column| !words::is_missing(column.cell(row)))
         {
             Some(column) => {
                 let (cell, name) = (column.cell(row), column.header.name.as_str());
@@ -233,13 +239,13 @@ impl<'a> Reader<'a> {
                 };
                 match words::yes_or_no(cell) {
                     Some(answer) => (answer != is_inverse()).then_some(cell),
-                    None => Some(cell).filter(says_so),
+                    None => Some(cell).filter(means_planned),
                 }
             }
             None => {
                 let columns = layout.categories.iter().chain(&layout.state);
                 let cells = columns.map(|column| column.cell(row));
-                cells.chain(of_column).find(&mut says_so)
+                cells.chain(of_column).find(&mut means_planned)
             }
         };
         self.planned_values.extend(value);

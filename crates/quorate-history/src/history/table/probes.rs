@@ -140,13 +140,18 @@ fn data<'a>(table: &'a Table, column: &'a Column) -> impl Iterator<Item = (usize
 }
 
 fn find_time<'a>(table: &'a Table) -> Result<(&'a Column, Option<&'a Column>), Diagnostic> {
-    let of_kind = |kind| table.columns.iter().filter(move |one| one.kind == kind);
+    let of_kind = |kind| {
+        table
+            .columns
+            .iter()
+            .filter(move |column| column.kind == kind)
+    };
     let is_dated = of_kind(Kind::DateAndTime)
         .chain(of_kind(Kind::Date))
         .count()
         > 0;
-    let by_name = of_kind(Kind::Number).filter(|one| has_word(&one.header.name, TIME));
-    let first = of_kind(Kind::Number).filter(|one| one.index == 0);
+    let by_name = of_kind(Kind::Number).filter(|column| has_word(&column.header.name, TIME));
+    let first = of_kind(Kind::Number).filter(|column| column.index == 0);
     match of_kind(Kind::Clock).chain(by_name).chain(first).next() {
         Some(time) if !is_dated => Ok((time, None)),
         _ => time_columns(table),
@@ -155,29 +160,29 @@ fn find_time<'a>(table: &'a Table) -> Result<(&'a Column, Option<&'a Column>), D
 
 /// The only column with the most telling name, or else the only one that holds outcomes.
 fn find_success<'a>(table: &'a Table, time: &Column) -> Result<&'a Column, Diagnostic> {
-    let may_be = |one: &&Column| {
-        let name = &one.header.name;
-        let cells = data(table, one).take(SAMPLE);
-        let outcome = outcome_reader(one);
+    let is_candidate = |column: &&Column| {
+        let name = &column.header.name;
+        let cells = data(table, column).take(SAMPLE);
+        let outcome = outcome_reader(column);
         let outcomes = cells.filter(|(_, cell)| !cell.is_empty() && outcome(cell).is_some());
         let is_other = has_word(name, FAILURE) || is_other_quantity(name);
         let is_named = SUCCESS.iter().any(|names| has_word(name, names));
-        let least = if is_named {
+        let threshold = if is_named {
             0
         } else {
-            data(table, one).take(SAMPLE).count() / 2
+            data(table, column).take(SAMPLE).count() / 2
         };
-        one.index != time.index && !is_other && outcomes.count() > least
+        column.index != time.index && !is_other && outcomes.count() > threshold
     };
-    let rank = |one: &Column| {
+    let rank = |column: &Column| {
         let rank = SUCCESS
             .iter()
-            .position(|names| has_word(&one.header.name, names));
+            .position(|names| has_word(&column.header.name, names));
         rank.unwrap_or(SUCCESS.len())
     };
-    let mut columns = Vec::from_iter(table.columns.iter().filter(may_be));
-    let best = columns.iter().map(|one| rank(one)).min();
-    columns.retain(|one| Some(rank(one)) == best);
+    let mut columns = Vec::from_iter(table.columns.iter().filter(is_candidate));
+    let best = columns.iter().map(|column| rank(column)).min();
+    columns.retain(|column| Some(rank(column)) == best);
     match columns[..] {
         [only] => Ok(only),
         _ => Err(table.listing(Diagnostic::error("probes-no-success-column"))),
@@ -210,16 +215,16 @@ fn times(
         values: Vec::new(),
         labels: Vec::new(),
     };
-    let mut found = Measured::default();
-    let times = instants(table, &columns, &options, &mut found)?;
+    let mut measured = Measured::default();
+    let times = instants(table, &columns, &options, &mut measured)?;
     // Elapsed time needs no date.
-    found
+    measured
         .diagnostics
-        .retain(|one| !one.is("record-origin-assumed"));
-    diagnostics.append(&mut found.diagnostics);
+        .retain(|note| !note.is("record-origin-assumed"));
+    diagnostics.append(&mut measured.diagnostics);
     Ok((
         times,
-        elapsed.map_or(Clock::Instant(found.zone), Clock::Elapsed),
+        elapsed.map_or(Clock::Instant(measured.zone), Clock::Elapsed),
     ))
 }
 
@@ -237,8 +242,10 @@ fn times_of_day(table: &Table, column: &Column) -> Result<Vec<Option<f64>>, Diag
 
 /// The column that tells several clients or services apart, and the first row of the second.
 fn several_targets<'a>(table: &'a Table, success: &Column) -> Option<(&'a Column, usize)> {
-    let is_target = |one: &&Column| {
-        one.kind == Kind::Text && one.index != success.index && has_word(&one.header.name, TARGET)
+    let is_target = |column: &&Column| {
+        column.kind == Kind::Text
+            && column.index != success.index
+            && has_word(&column.header.name, TARGET)
     };
     table.columns.iter().filter(is_target).find_map(|column| {
         let mut cells = data(table, column).filter(|(_, cell)| !cell.is_empty());

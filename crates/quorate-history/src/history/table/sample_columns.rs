@@ -73,12 +73,13 @@ pub(super) fn is_gap(cell: &str) -> bool {
 
 /// The unit that the cells or the name of a column state.
 pub(super) fn measure(table: &Table, column: &Column) -> Option<Measure> {
-    let in_cells = first_cells(table, column).find_map(|c| Measure::in_name(split_value(c).2));
+    let in_cells =
+        first_cells(table, column).find_map(|cell| Measure::in_name(split_value(cell).2));
     in_cells.or_else(|| Measure::in_name(&column.header.name))
 }
 
 fn names(columns: &[&Column]) -> Vec<String> {
-    quoted(columns.iter().map(|one| one.header.name.as_str()), 12)
+    quoted(columns.iter().map(|column| column.header.name.as_str()), 12)
 }
 
 impl<'a> SampleColumns<'a> {
@@ -90,14 +91,16 @@ impl<'a> SampleColumns<'a> {
             }
             None => time_columns(table)?,
         };
-        let is_time = |one: &Column| {
-            let is_clock = clock.is_some_and(|clock| clock.index == one.index);
-            let is_dated = matches!(one.kind, Kind::Date | Kind::DateAndTime | Kind::Clock);
-            one.index == time.index || is_clock || is_dated || is_numeric_time(table, one)
+        let is_time = |column: &Column| {
+            let is_clock = clock.is_some_and(|clock| clock.index == column.index);
+            let is_dated = matches!(column.kind, Kind::Date | Kind::DateAndTime | Kind::Clock);
+            column.index == time.index || is_clock || is_dated || is_numeric_time(table, column)
         };
-        let others = table.columns.iter().filter(|one| !is_time(one));
+        let others = table.columns.iter().filter(|column| !is_time(column));
         let (numbers, labels): (Vec<&Column>, Vec<&Column>) = others.partition(|column| {
-            let values = first_cells(table, column).filter(|c| is_value(c)).count();
+            let values = first_cells(table, column)
+                .filter(|cell| is_value(cell))
+                .count();
             let name = &column.header.name;
             let is_label = name.is_empty() || has_word(name, LABELS) && name.len() < 16;
             let is_label = is_label && !name.contains(|c: char| c.is_ascii_digit() || c == '=');
@@ -112,10 +115,10 @@ impl<'a> SampleColumns<'a> {
         if values.is_empty() {
             return Err(table.listing(Diagnostic::error("series-no-value-column")));
         }
-        let is_label = |one: &&Column| {
-            let name = &one.header.name;
-            let is_value = values.iter().any(|value| value.index == one.index);
-            !is_value && !name.is_empty() && !is_other_quantity(name) && one.kind != Kind::Length
+        let is_label = |column: &&Column| {
+            let name = &column.header.name;
+            let is_value = values.iter().any(|value| value.index == column.index);
+            !is_value && !name.is_empty() && !is_other_quantity(name) && column.kind != Kind::Length
         };
         Ok(SampleColumns {
             time,
@@ -138,9 +141,14 @@ pub(super) fn named<'a>(
     name: &str,
     option: &str,
 ) -> Result<Vec<&'a Column>, Diagnostic> {
-    let find = |name: &str| table.columns.iter().find(|one| one.header.is_named(name));
-    let found = find(name).map(|one| vec![one]);
-    (found.or_else(|| name.split('+').map(find).collect())).ok_or_else(|| {
+    let find = |name: &str| {
+        table
+            .columns
+            .iter()
+            .find(|column| column.header.is_named(name))
+    };
+    let exact = find(name).map(|column| vec![column]);
+    (exact.or_else(|| name.split('+').map(find).collect())).ok_or_else(|| {
         let error = Diagnostic::error("record-no-such-column").value("name", excerpt(name));
         table.listing(error.value("option", option))
     })
@@ -157,17 +165,23 @@ fn is_numeric_time(table: &Table, column: &Column) -> bool {
     };
     let first = || first_cells(table, column).find_map(number::any);
     let is_first = column.index == 0 && (header.name == "t" || first().is_some_and(is_instant));
-    let has_dates =
-        || (table.columns.iter()).any(|c| matches!(c.kind, Kind::Date | Kind::DateAndTime));
+    let has_dates = || {
+        (table.columns.iter()).any(|column| matches!(column.kind, Kind::Date | Kind::DateAndTime))
+    };
     column.kind == Kind::Number && (is_named || is_unit || (is_first && !has_dates()))
 }
 
 pub(super) fn time_columns<'a>(
     table: &'a Table,
 ) -> Result<(&'a Column, Option<&'a Column>), Diagnostic> {
-    let of_kind = |kind| table.columns.iter().find(|one| one.kind == kind);
+    let of_kind = |kind| table.columns.iter().find(|column| column.kind == kind);
     let dated = || Some((of_kind(Kind::Date)?, of_kind(Kind::Clock)));
-    let numeric = || table.columns.iter().find(|one| is_numeric_time(table, one));
+    let numeric = || {
+        table
+            .columns
+            .iter()
+            .find(|column| is_numeric_time(table, column))
+    };
     let whole = of_kind(Kind::DateAndTime).map(|time| (time, None));
     (whole.or_else(dated).or_else(|| Some((numeric()?, None))))
         .ok_or_else(|| table.listing(Diagnostic::error("series-no-time-column")))
@@ -177,22 +191,22 @@ fn value_columns<'a>(
     table: &Table,
     mut numbers: Vec<&'a Column>,
 ) -> Result<Vec<&'a Column>, Diagnostic> {
-    numbers.retain(|one| {
-        let name = &one.header.name;
+    numbers.retain(|column| {
+        let name = &column.header.name;
         !is_other_quantity(name) || name.contains("_count")
     });
     let mut narrow = |keeps: &dyn Fn(&Column) -> bool| {
-        if !are_alike(&numbers) && numbers.iter().any(|one| keeps(one)) {
-            numbers.retain(|one| keeps(one));
+        if !are_alike(&numbers) && numbers.iter().any(|column| keeps(column)) {
+            numbers.retain(|column| keeps(column));
         }
     };
-    narrow(&|one| !has_word(&one.header.name, BESIDE));
-    narrow(&|one| {
+    narrow(&|column| !has_word(&column.header.name, BESIDE));
+    narrow(&|column| {
         ["total", "all", "합계", "전체"]
             .iter()
-            .any(|n| one.header.is_named(n))
+            .any(|name| column.header.is_named(name))
     });
-    narrow(&|one| measure(table, one).is_some() || has_word(&one.header.name, REQUESTS));
+    narrow(&|column| measure(table, column).is_some() || has_word(&column.header.name, REQUESTS));
     if numbers.len() > 1 && !are_alike(&numbers) {
         let error = table.about(Diagnostic::error("series-value-ambiguous"));
         return Err(error.value("columns", names(&numbers)));
@@ -219,5 +233,6 @@ fn are_alike(columns: &[&Column]) -> bool {
     }
     let prefix = |name: &String| Some(name.split_once('-')?.0.to_owned());
     let is_part = |name: &String| !has_word(name, STATISTICS) && !has_word(name, BESIDE);
-    prefix(first).is_some() && (names.iter()).all(|n| prefix(n) == prefix(first) && is_part(n))
+    prefix(first).is_some()
+        && (names.iter()).all(|name| prefix(name) == prefix(first) && is_part(name))
 }

@@ -28,8 +28,8 @@ pub(in crate::history) fn text_samples(
     for separator in SEPARATORS {
         if head(&mut Delimited::new(file, text, separator, false))?.is_some() {
             let mut rows = Delimited::new(file, text, separator, true);
-            if let Some(found) = read(file, &mut rows, options, separator == b',')? {
-                return Ok(found);
+            if let Some(measured) = read(file, &mut rows, options, separator == b',')? {
+                return Ok(measured);
             }
         }
     }
@@ -71,7 +71,7 @@ fn head(source: &mut impl Rows) -> Result<Option<Head>, Diagnostic> {
         let is_stamp = |cell: &str| Stamp::parse(trimmed(cell)).is_some();
         let first = row
             .iter()
-            .position(|c| is_stamp(c) || is_value(trimmed(c)))?;
+            .position(|cell| is_stamp(cell) || is_value(trimmed(cell)))?;
         let is_dated = row.iter().any(is_stamp);
         let is_large = number::any(trimmed(&row[first])).is_some_and(|value| value > 6e8);
         let values = row.iter().filter(|cell| is_value(trimmed(cell))).count();
@@ -95,7 +95,11 @@ pub(super) fn head_by(
         }
     }
     let signatures: Vec<Option<usize>> = rows.iter().map(|(_, row)| signature(row)).collect();
-    let is_data = |three: &[Option<usize>]| three.iter().all(|s| s.is_some() && *s == three[0]);
+    let is_data = |three: &[Option<usize>]| {
+        three
+            .iter()
+            .all(|signature| signature.is_some() && *signature == three[0])
+    };
     let Some(start) = signatures.windows(3).position(is_data) else {
         return Ok(None);
     };
@@ -160,7 +164,7 @@ fn read(
             let (digits, factor, unit) = split_value(cell);
             let value = mark
                 .parse(digits)
-                .filter(|v| *v >= 0.0 && (unit.is_empty() || is_value(cell)));
+                .filter(|value| *value >= 0.0 && (unit.is_empty() || is_value(cell)));
             let error = || table.at(Diagnostic::error("series-not-a-value"), column, row);
             // A unit in the cell replaces that of the header.
             let factor = match (factor, unit) {
@@ -191,13 +195,13 @@ pub(super) fn instants(
     measured: &mut Measured,
 ) -> Result<Vec<Option<f64>>, Diagnostic> {
     let (column, read) = (columns.time, &options.read);
-    let (mark, remarks) = (
+    let (mark, diagnostics) = (
         read.decimal.unwrap_or(DecimalMark::Point),
         &mut measured.diagnostics,
     );
-    let conventions = Conventions::of_times(table, &[column], mark, read, remarks)?;
-    let stated =
-        (column.header.zone.as_ref()).or(columns.clock.and_then(|c| c.header.zone.as_ref()));
+    let conventions = Conventions::of_times(table, &[column], mark, read, diagnostics)?;
+    let stated = (column.header.zone.as_ref())
+        .or(columns.clock.and_then(|clock| clock.header.zone.as_ref()));
     measured.zone = stated.cloned();
     let local = stated.unwrap_or(&read.zone);
     let mut moment = |row: usize| -> Result<(f64, Zone), Diagnostic> {
@@ -262,9 +266,14 @@ fn labels(
         samples::has_word(&column.header.name, sources)
     };
     let used = columns.labels.iter().copied();
-    let used = Vec::from_iter(used.filter(|one| 10 * repeats > sorted.len() || is_source(one)));
+    let used =
+        Vec::from_iter(used.filter(|column| 10 * repeats > sorted.len() || is_source(column)));
     for column in &used {
-        let is_quantity = |name: &str| QUANTITY.split(' ').any(|w| w.eq_ignore_ascii_case(name));
+        let is_quantity = |name: &str| {
+            QUANTITY
+                .split(' ')
+                .any(|word| word.eq_ignore_ascii_case(name))
+        };
         let mut cells = column.filled().filter(|(row, _)| times[*row].is_some());
         let first = cells.next().map(|(_, cell)| cell);
         let name = column.header.name.trim_matches('_');
@@ -280,7 +289,10 @@ fn labels(
     let (mut names, mut label) = (Names::default(), String::new());
     let of_row = (0..times.len()).map(|row| {
         label.clear();
-        for column in used.iter().filter(|one| !words::is_missing(one.cell(row))) {
+        for column in used
+            .iter()
+            .filter(|column| !words::is_missing(column.cell(row)))
+        {
             label.extend([column.cell(row), " "]);
         }
         times[row].map_or(0, |_| names.index(label.trim_end()))
@@ -295,7 +307,7 @@ fn decimal_mark(
     columns: &[&Column],
     is_point_usual: bool,
 ) -> Result<DecimalMark, Diagnostic> {
-    let (mut doubtful, mut has_hundreds) = (None, false);
+    let (mut ambiguous, mut has_hundreds) = (None, false);
     for column in columns {
         for (row, cell) in column.filled() {
             let (digits, factor, _) = split_value(cell);
@@ -306,13 +318,15 @@ fn decimal_mark(
                 (Some(_), None) => return Ok(DecimalMark::Point),
                 (None, Some(_)) => return Ok(DecimalMark::Comma),
                 (Some(point), Some(comma)) if point != comma => {
-                    doubtful = doubtful.or(Some((*column, row, digits.contains(','))));
+                    ambiguous = ambiguous.or(Some((*column, row, digits.contains(','))));
                 }
-                (plain, _) => has_hundreds |= factor == 1.0 && plain.is_some_and(|v| v >= 100.0),
+                (plain, _) => {
+                    has_hundreds |= factor == 1.0 && plain.is_some_and(|value| value >= 100.0)
+                }
             }
         }
     }
-    match doubtful {
+    match ambiguous {
         None => Ok(DecimalMark::Point),
         Some(_) if is_point_usual => Ok(DecimalMark::Point),
         Some((.., true)) if has_hundreds => Ok(DecimalMark::Point),

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 /// In a log of probes, this many usual intervals without a row are a gap.
 const GAP: f64 = 10.0;
-/// Schedulers delay and skip probes, so a shorter silence is none.
+/// A shorter silence is not a gap, because schedulers delay and skip probes.
 const SHORTEST_GAP_S: f64 = 3600.0;
 
 /// What a cell says; none for a state such as `paused` or `unknown`.
@@ -74,12 +74,12 @@ pub(super) fn has_returns(state: &Column) -> bool {
         state
             .filled()
             .take(SAMPLE)
-            .filter_map(|one| meaning(state, one.1)),
+            .filter_map(|cell| meaning(state, cell.1)),
     );
     3 * kinds.iter().filter(|kind| **kind == Kind::Up).count() > kinds.len()
 }
 
-/// The events of a table. Those of each node and service are paired apart from the others.
+/// The events of a table, paired separately for each node and service.
 #[derive(Default)]
 pub(super) struct Log<'a> {
     sources: BTreeMap<(u32, &'a str), Vec<Event>>,
@@ -107,7 +107,7 @@ impl<'a> Log<'a> {
         let nodes = Vec::from_iter(self.sources.keys().map(|(node, _)| *node));
         for (source, mut events) in (0..).zip(self.sources.into_values()) {
             if events.is_sorted_by(|a, b| a.time >= b.time)
-                && !events.is_sorted_by_key(|one| one.time)
+                && !events.is_sorted_by_key(|event| event.time)
             {
                 events.reverse();
             }
@@ -124,9 +124,9 @@ impl<'a> Log<'a> {
                     .unobserved
                     .extend(gaps.into_iter().filter(|_| has_one_source));
             }
-            all.extend(events.into_iter().map(|one| Event {
+            all.extend(events.into_iter().map(|event| Event {
                 node: source,
-                ..one
+                ..event
             }));
         }
         let last_s = all.iter().map(|event| event.time).fold(f64::MIN, f64::max);
@@ -135,7 +135,7 @@ impl<'a> Log<'a> {
         if 2 * pairs.lone_ends > pairs.outages.len() + 1 {
             return Err(table.listing(Diagnostic::error("record-no-end-column")));
         }
-        (record.diagnostics).extend(pairs.remarks().map(|one| table.about(one)));
+        (record.diagnostics).extend(pairs.remarks().map(|note| table.about(note)));
         record.outages = pairs.outages;
         for outage in &mut record.outages {
             let source = outage.node as usize;
@@ -161,7 +161,7 @@ fn end_at_gaps(events: &mut Vec<Event>) -> Vec<Unobserved> {
     let (mut gaps, mut ends) = (Vec::new(), Vec::new());
     for pair in events.windows(2) {
         let (node, from_s, to_s) = (pair[0].node, pair[0].time + step_s, pair[1].time);
-        let is_down = pair.iter().all(|one| one.kind.begins());
+        let is_down = pair.iter().all(|event| event.kind.begins());
         if to_s - from_s > (GAP * step_s).max(SHORTEST_GAP_S) && !is_down {
             gaps.push(Unobserved { node, from_s, to_s });
             ends.push(Event {

@@ -12,7 +12,7 @@ use std::ops::Range;
 /// From 1900 to 2200.
 pub(super) const PLAUSIBLE_S: Range<f64> = -2.3e9..7.3e9;
 
-/// Rows to which something applies: how many, and the first lines.
+/// The rows that a diagnostic is about: their count and first line numbers.
 #[derive(Default)]
 pub(super) struct Lines {
     pub count: usize,
@@ -81,7 +81,8 @@ impl<'a> Times<'a> {
     /// The start of a row; none if the row is not an outage.
     pub fn start(&mut self, row: usize) -> Result<Option<Moment>, Diagnostic> {
         let (layout, shape) = (self.layout, self.table.shapes[row]);
-        let is_empty = |column: Option<&Column>| column.is_none_or(|one| one.cell(row).is_empty());
+        let is_empty =
+            |column: Option<&Column>| column.is_none_or(|column| column.cell(row).is_empty());
         let is_blank = is_empty(Some(layout.start.main))
             && is_empty(layout.end.map(|end| end.main))
             && (is_empty(layout.node) || is_empty(layout.duration));
@@ -115,7 +116,7 @@ impl<'a> Times<'a> {
                 && self
                     .layout
                     .end
-                    .is_some_and(|e| e.main.index == column.index);
+                    .is_some_and(|end| end.main.index == column.index);
             !words::is_missing(cell) && !words::is_open(cell) && !is_zero
         };
         let duration = self.layout.duration.filter(|column| is_given(column));
@@ -201,8 +202,8 @@ impl<'a> Times<'a> {
             true => table.at(Diagnostic::error("record-cell-empty"), column, row),
             false => table.at(Diagnostic::error("record-not-a-date"), column, row),
         };
-        let header_zone =
-            (column.header.zone.as_ref()).or(when.clock.and_then(|c| c.header.zone.as_ref()));
+        let header_zone = (column.header.zone.as_ref())
+            .or(when.clock.and_then(|clock| clock.header.zone.as_ref()));
         let local = header_zone.unwrap_or(&self.options.zone);
         let joined;
         let text = match when.clock {

@@ -178,8 +178,8 @@ pub(in crate::history) fn is_success(cell: &str) -> Option<bool> {
 
 /// The share of a service that an impact word stands for.
 pub(super) fn impact(cell: &str) -> Option<f32> {
-    let found = IMPACTS.iter().find(|(words, _)| is_among(cell, words));
-    found.map(|(_, share)| *share)
+    let entry = IMPACTS.iter().find(|(words, _)| is_among(cell, words));
+    entry.map(|(_, share)| *share)
 }
 
 /// Calls `each` with every host of `db1, db2`, `db1 db2` or `db[1-3]`.

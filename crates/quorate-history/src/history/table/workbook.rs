@@ -34,22 +34,22 @@ pub(crate) fn read_workbook(
     // The sheet that is most like a list of outages explains best what is missing.
     let mut nearest: Option<((usize, usize), Diagnostic)> = None;
     for name in wanted.iter().map(String::as_str) {
-        let place = match sheets {
+        let location = match sheets {
             1 => file.to_owned(),
             _ => format!("{file} [{}]", read::excerpt(name)),
         };
-        let mut rows = Sheet::open(&place, &mut workbook, name)?;
+        let mut rows = Sheet::open(&location, &mut workbook, name)?;
         let top = Top::of(&mut rows, options)?;
         let (lists_outages, likeness) = (top.lists_outages, top.likeness);
-        let table = Table::read(&place, top, &mut rows, options);
+        let table = Table::read(&location, top, &mut rows, options);
         match table.and_then(|table| outages::record(&table, options, true)) {
             Ok(mut record) => {
                 if sheets > 1 && options.is_planned(name) {
                     record
                         .outages
                         .iter_mut()
-                        .for_each(|one| one.is_planned = true);
-                    let note = planned::note(&place, record.outages.len(), [name].into_iter());
+                        .for_each(|outage| outage.is_planned = true);
+                    let note = planned::note(&location, record.outages.len(), [name].into_iter());
                     record.diagnostics.extend(note);
                 }
                 records.push(record);
@@ -109,7 +109,7 @@ fn no_such_sheet(file: &str, workbook: &Workbook) -> Diagnostic {
     let names = workbook
         .sheets_metadata()
         .iter()
-        .map(|one| one.name.as_str());
+        .map(|sheet| sheet.name.as_str());
     let error = Diagnostic::error("record-no-such-sheet").value("file", file);
     error.value("sheets", read::quoted(names, 12))
 }
@@ -164,24 +164,24 @@ pub(super) struct Sheet<'a> {
 
 impl<'a> Sheet<'a> {
     pub fn open(
-        place: &'a str,
+        location: &'a str,
         workbook: &'a mut Workbook,
         name: &str,
     ) -> Result<Sheet<'a>, Diagnostic> {
         let cells: Box<dyn Iterator<Item = _>> = match workbook {
             Sheets::Xlsx(workbook) => {
                 let reader = workbook.worksheet_cells_reader(name);
-                let mut reader = reader.map_err(|error| damaged(place, error))?;
+                let mut reader = reader.map_err(|error| damaged(location, error))?;
                 let cells = std::iter::from_fn(move || reader.next_cell().transpose()).fuse();
                 Box::new(cells.map(move |cell| {
-                    let cell = cell.map_err(|error| damaged(place, error))?;
+                    let cell = cell.map_err(|error| damaged(location, error))?;
                     let (row, column) = cell.get_position();
                     Ok((row, column, Data::from(cell.get_value().clone())))
                 }))
             }
             other => {
                 let range = other.worksheet_range(name);
-                let range = range.map_err(|error| damaged(place, error))?;
+                let range = range.map_err(|error| damaged(location, error))?;
                 let (top, left) = range.start().unwrap_or_default();
                 let cells = range.used_cells().map(|(row, column, value)| {
                     Ok((top + row as u32, left + column as u32, value.clone()))

@@ -18,8 +18,12 @@ const UNITS: [(&str, f64); 6] = [
 
 /// The length of a unit, from its sign or its name in English, Korean, German or French.
 pub(crate) fn unit_s(word: &str) -> Option<f64> {
-    let is_it = |name: &str| folded(word).eq(name.chars());
-    let foreign = || UNITS.iter().find(|(names, _)| names.split(' ').any(is_it));
+    let is_match = |name: &str| folded(word).eq(name.chars());
+    let foreign = || {
+        UNITS
+            .iter()
+            .find(|(names, _)| names.split(' ').any(is_match))
+    };
     match word {
         "" | "a" | "A" => None,
         _ => (units::unit_s(word).ok()).or_else(|| foreign().map(|(_, seconds)| *seconds)),
@@ -31,11 +35,15 @@ pub(crate) fn seconds(text: &str) -> Option<f64> {
     with_mark(text, DecimalMark::Point).or_else(|| with_mark(text, DecimalMark::Comma))
 }
 
-/// The same as [`seconds`], with only one meaning of points and commas.
+/// Like [`seconds`], with a fixed decimal mark.
 pub(crate) fn with_mark(text: &str, mark: DecimalMark) -> Option<f64> {
     let text = text.trim();
-    let (sign, text) = text.strip_prefix('-').map_or((1.0, text), |t| (-1.0, t));
-    let (is_iso, mut rest) = text.strip_prefix('P').map_or((false, text), |t| (true, t));
+    let (sign, text) = text
+        .strip_prefix('-')
+        .map_or((1.0, text), |rest| (-1.0, rest));
+    let (is_iso, mut rest) = text
+        .strip_prefix('P')
+        .map_or((false, text), |rest| (true, rest));
     let mut total = None;
     // Units fall from left to right.
     let mut previous_s = f64::INFINITY;

@@ -82,8 +82,8 @@ pub(super) fn folded(text: &str) -> impl Iterator<Item = char> {
         other => other,
     };
     let is_accent = |c: &char| ('\u{300}'..='\u{36f}').contains(c);
-    let small = text.chars().flat_map(char::to_lowercase);
-    small.filter(move |c| !is_accent(c)).map(plain)
+    let lowercase = text.chars().flat_map(char::to_lowercase);
+    lowercase.filter(move |c| !is_accent(c)).map(plain)
 }
 
 /// Splits a text after its leading characters of a kind.

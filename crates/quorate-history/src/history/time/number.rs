@@ -34,7 +34,8 @@ impl DecimalMark {
         if is_grouped {
             let mut groups = whole.trim_start_matches('-').split(is_grouping);
             let first = groups.next()?;
-            let is_triple = |g: &str| g.len() == 3 && g.bytes().all(|b| b.is_ascii_digit());
+            let is_triple =
+                |group: &str| group.len() == 3 && group.bytes().all(|b| b.is_ascii_digit());
             if !(1..=3).contains(&first.len()) || first.starts_with('0') || !groups.all(is_triple) {
                 return None;
             }

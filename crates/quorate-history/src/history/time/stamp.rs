@@ -28,7 +28,7 @@ const WEEKDAYS: &str = "monday tuesday wednesday thursday friday saturday sunday
 pub(crate) struct Stamp<'a> {
     /// The wall time of the day's beginning in each [`DateOrder`] in which the date exists.
     days_s: [Option<f64>; 3],
-    /// Whether the date is written as `05.03.2024`, which does not begin with the month anywhere.
+    /// Whether the date is written as `05.03.2024`. No locale puts the month first in this form.
     pub is_dotted: bool,
     pub time_of_day_s: Option<f64>,
     zone: Option<Zone>,
@@ -119,7 +119,7 @@ impl Field {
 struct Parts<'a> {
     fields: [Field; 3],
     count: usize,
-    /// From its name.
+    /// The month, if it is given by name.
     month: Option<u32>,
     is_year_first: bool,
     is_dotted: bool,
@@ -245,14 +245,14 @@ impl<'a> Parts<'a> {
                 .encode_utf8(buffer.get_mut(length..length + 4)?)
                 .len();
         }
-        let small = std::str::from_utf8(&buffer[..length]).ok()?;
-        let begins = |names: &str| names.split(' ').any(|name| name.starts_with(small));
+        let lowercase = std::str::from_utf8(&buffer[..length]).ok()?;
+        let begins = |names: &str| names.split(' ').any(|name| name.starts_with(lowercase));
         let dotted = rest.strip_prefix(".m").or(rest.strip_prefix(".M"));
-        match small {
+        match lowercase {
             "am" | "오전" | "午前" => self.is_afternoon = Some(false),
             "pm" | "오후" | "午後" => self.is_afternoon = Some(true),
             "a" | "p" if dotted.is_some() => {
-                self.is_afternoon = Some(small == "p");
+                self.is_afternoon = Some(lowercase == "p");
                 return dotted;
             }
             "년" | "年" => self.is_year_first = self.count == 1,
@@ -266,7 +266,7 @@ impl<'a> Parts<'a> {
             }
             _ => {
                 let month = MONTHS.iter().position(|names| length >= 3 && begins(names));
-                if let Some(month) = month.filter(|_| small != "jui" && self.count < 3) {
+                if let Some(month) = month.filter(|_| lowercase != "jui" && self.count < 3) {
                     // The later one wins: `mar.` is also Tuesday in French.
                     self.month = Some(month as u32 + 1);
                 } else if length < 2 || !begins(WEEKDAYS) {

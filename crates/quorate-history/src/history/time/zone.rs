@@ -52,11 +52,11 @@ impl Zone {
     }
 
     pub(super) fn abbreviated(word: &str) -> Option<Zone> {
-        let is_it = |name: &str| name.eq_ignore_ascii_case(word);
-        if let Some((_, minutes)) = ABBREVIATIONS.iter().find(|(name, _)| is_it(name)) {
+        let is_match = |name: &str| name.eq_ignore_ascii_case(word);
+        if let Some((_, minutes)) = ABBREVIATIONS.iter().find(|(name, _)| is_match(name)) {
             return Some(Zone::Fixed(minutes * 60));
         }
-        Zone::region(REGIONS.iter().find(|(name, _)| is_it(name))?.1)
+        Zone::region(REGIONS.iter().find(|(name, _)| is_match(name))?.1)
     }
 
     pub(super) fn region(name: &str) -> Option<Zone> {
@@ -66,16 +66,16 @@ impl Zone {
 
     /// What an abbreviation means to those who live in this zone, in either season.
     pub(super) fn meaning_of(&self, word: &str, wall_s: f64) -> Option<Zone> {
-        let own = |days: f64| {
+        let in_season = |days: f64| {
             let Zone::Region(zone) = self else {
                 return None;
             };
             let info = zone.to_offset_info(timestamp(wall_s + days * DAY_S));
-            let is_it = info.abbreviation().eq_ignore_ascii_case(word);
-            is_it.then(|| Zone::Fixed(info.offset().seconds()))
+            let is_match = info.abbreviation().eq_ignore_ascii_case(word);
+            is_match.then(|| Zone::Fixed(info.offset().seconds()))
         };
-        let own = [0.0, -120.0, 120.0].into_iter().find_map(own);
-        own.or_else(|| Zone::abbreviated(word))
+        let local = [0.0, -120.0, 120.0].into_iter().find_map(in_season);
+        local.or_else(|| Zone::abbreviated(word))
     }
 
     /// The instant of a wall time; the earlier one if the clocks showed it twice.

@@ -22,9 +22,9 @@ fn overlaps_are_merged_and_a_failure_keeps_its_time() {
     assert_eq!(listed(&merged), expected);
     assert_says(&merged, "record-overlaps-merged");
     assert_says(&merged, "record-planned-values");
-    let own = history(march(rows), &with(|o| o.planned = vec!["DISK".into()]));
-    assert!(listed(&own).contains(&"b 03-05 10:30 10 disk planned".to_owned()));
-    assert!(listed(&own).contains(&"a 03-06 10:00 600 Maintenance".to_owned()));
+    let custom = history(march(rows), &with(|o| o.planned = vec!["DISK".into()]));
+    assert!(listed(&custom).contains(&"b 03-05 10:30 10 disk planned".to_owned()));
+    assert!(listed(&custom).contains(&"a 03-06 10:00 600 Maintenance".to_owned()));
 }
 
 #[test]
@@ -99,14 +99,14 @@ fn a_cell_may_name_several_hosts() {
 fn files_are_merged_in_any_order() {
     let other = march("DB2.example.com,@25 23:30,@26 01:15,power\ndb3,@1 10:00,@1 11:00,fan");
     let files = [("a", CLEAN.as_bytes()), ("b", other.as_bytes())];
-    let [one, reversed] =
+    let [forward, reversed] =
         [files, [files[1], files[0]]].map(|files| files::history(files, &options()));
-    let (one, reversed) = (one.expect("a history"), reversed.expect("a history"));
+    let (forward, reversed) = (forward.expect("a history"), reversed.expect("a history"));
     assert_eq!(
-        (&one.nodes, &one.outages),
+        (&forward.nodes, &forward.outages),
         (&reversed.nodes, &reversed.outages)
     );
-    assert_eq!(listed(&one)[2], "db2 03-25 23:15 120 power");
+    assert_eq!(listed(&forward)[2], "db2 03-25 23:15 120 power");
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn a_status_page_is_the_record_of_a_service() {
         (read.is_service, read.fleet, read.from_s, read.to_s),
         (true, 1, 0.0, 2_000_060.0)
     );
-    let severities: Vec<f32> = read.outages.iter().map(|one| one.severity).collect();
+    let severities: Vec<f32> = read.outages.iter().map(|outage| outage.severity).collect();
     assert_eq!(severities, [(300.0 * 0.25 + 900.0 * 0.5) / 1200.0, 1.0]);
     assert_says(&read, "record-period-assumed");
 

@@ -191,7 +191,7 @@ fn tickets_without_an_end_are_no_events() {
 fn a_column_that_could_change_the_result_gets_a_warning() {
     let warned = |text: &str, options: &ReadOptions, code: &str| {
         let all = history(text, options).diagnostics;
-        all.iter().any(|one| one.is(code))
+        all.iter().any(|note| note.is(code))
     };
     assert!(warned(JIRA, &options(), "record-classes-all-count"));
     assert!(!warned(
@@ -279,8 +279,8 @@ db2,2024-06-20 08:00,2024-06-20 08:30,AVAILABLE";
     let nested = serde_json::Value::from_iter(objects).to_string();
     assert_eq!(times(&history(nested, &options())), OF_NODES);
     let plain = text.replace("latest ", "");
-    let is_caution = |one: &Diagnostic| {
-        one.is("record-up-rows") && one.severity == crate::diagnostic::Severity::Warning
+    let is_caution = |note: &Diagnostic| {
+        note.is("record-up-rows") && note.severity == crate::diagnostic::Severity::Warning
     };
     assert!(
         history(&plain, &options())
@@ -308,7 +308,7 @@ fn rotated_logs_of_nagios_are_one_record() {
         history
             .diagnostics
             .iter()
-            .any(|one| one.is("nagios-removed"))
+            .any(|note| note.is("nagios-removed"))
     );
 }
 

@@ -43,14 +43,14 @@ fn assert_is_sound(history: &History, text: &str) {
         "{text}"
     );
     let mut up_from_s = vec![f64::NEG_INFINITY; history.nodes.len()];
-    for one in &history.outages {
-        assert!(up_from_s[one.node as usize] <= one.start_s, "{text}");
+    for outage in &history.outages {
+        assert!(up_from_s[outage.node as usize] <= outage.start_s, "{text}");
         assert!(
-            one.start_s.max(history.from_s) < one.end_s && one.end_s <= history.to_s,
+            outage.start_s.max(history.from_s) < outage.end_s && outage.end_s <= history.to_s,
             "{text}"
         );
-        assert!(one.severity > 0.0 && one.severity <= 1.0, "{text}");
-        up_from_s[one.node as usize] = one.end_s;
+        assert!(outage.severity > 0.0 && outage.severity <= 1.0, "{text}");
+        up_from_s[outage.node as usize] = outage.end_s;
     }
 }
 
@@ -122,7 +122,7 @@ fn merging_keeps_every_hour_of_downtime_and_its_kind() {
         let mut random = Random::seeded(seed);
         let mut text = "node,start,end,cause\n".to_owned();
         // For each node and hour: up, planned or failed.
-        let (mut expected, mut found) = ([[0; 60]; 2], [[0; 60]; 2]);
+        let (mut expected, mut actual) = ([[0; 60]; 2], [[0; 60]; 2]);
         for _ in 0..12 {
             let (node, start, kind) = (random.below(2), random.below(50), 1 + random.below(2));
             let end = start + 1 + random.below(9);
@@ -136,11 +136,12 @@ fn merging_keeps_every_hour_of_downtime_and_its_kind() {
         }
         let read = history(&text, &hours);
         assert_is_sound(&read, &text);
-        for one in &read.outages {
-            let [start, end] = [one.start_s, one.end_s].map(|s| (s - read.from_s) as usize / 3600);
-            let node: usize = read.nodes[one.node as usize].parse().expect("a number");
-            found[node][start..end].fill(if one.is_planned { 1 } else { 2 });
+        for outage in &read.outages {
+            let [start, end] =
+                [outage.start_s, outage.end_s].map(|s| (s - read.from_s) as usize / 3600);
+            let node: usize = read.nodes[outage.node as usize].parse().expect("a number");
+            actual[node][start..end].fill(if outage.is_planned { 1 } else { 2 });
         }
-        assert_eq!(found, expected, "{text}");
+        assert_eq!(actual, expected, "{text}");
     }
 }

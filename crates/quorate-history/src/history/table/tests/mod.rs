@@ -55,12 +55,12 @@ fn history(bytes: impl AsRef<[u8]>, options: &ReadOptions) -> History {
 
 /// Each outage as `db1 03-05 14:30 177 disk planned open`, with its length in minutes.
 fn listed(history: &History) -> Vec<String> {
-    let line = |one: &crate::history::Outage| {
-        let start = Zone::default().date_and_time(one.start_s);
-        let minutes = ((one.end_s - one.start_s) / 60.0).round();
-        let node = &history.nodes[one.node as usize];
-        let cause = one.cause.map(|at| history.causes[at as usize].as_str());
-        let marks = [(one.is_planned, "planned"), (one.is_open, "open")];
+    let line = |outage: &crate::history::Outage| {
+        let start = Zone::default().date_and_time(outage.start_s);
+        let minutes = ((outage.end_s - outage.start_s) / 60.0).round();
+        let node = &history.nodes[outage.node as usize];
+        let cause = outage.cause.map(|at| history.causes[at as usize].as_str());
+        let marks = [(outage.is_planned, "planned"), (outage.is_open, "open")];
         let marks = marks.iter().filter(|mark| mark.0).map(|mark| mark.1);
         let first = format!("{node} {} {minutes}", &start[5..]);
         let rest = cause.into_iter().chain(marks);
@@ -83,6 +83,9 @@ fn assert_is_clean(bytes: impl AsRef<[u8]>, options: &ReadOptions) {
 
 #[track_caller]
 fn assert_says(history: &History, code: &str) {
-    let codes: Vec<&String> = history.diagnostics.iter().map(|one| &one.code).collect();
-    assert!(codes.iter().any(|one| *one == code), "{code}: {codes:?}");
+    let codes: Vec<&String> = history.diagnostics.iter().map(|note| &note.code).collect();
+    assert!(
+        codes.iter().any(|other| *other == code),
+        "{code}: {codes:?}"
+    );
 }
