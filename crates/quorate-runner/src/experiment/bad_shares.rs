@@ -89,10 +89,14 @@ impl ShareSampler<'_> {
         let starts = Vec::from_iter(runs.clone().step_by(CHUNK as usize));
         let chunks = parallel::try_map(&starts, |first| {
             let numbers = *first..runs.end.min(first + CHUNK);
-            let rows: Result<Vec<_>, RunError> =
-                pool.with(|simulator| numbers.clone().map(|n| run(simulator, n)).collect());
-            let more = numbers.end - numbers.start;
-            let done = self.counter.done.fetch_add(more, Ordering::Relaxed) + more;
+            let rows: Result<Vec<_>, RunError> = pool.with(|simulator| {
+                numbers
+                    .clone()
+                    .map(|number| run(simulator, number))
+                    .collect()
+            });
+            let count = numbers.end - numbers.start;
+            let done = self.counter.done.fetch_add(count, Ordering::Relaxed) + count;
             self.counter.observer.progress(done, self.counter.of);
             rows
         })?;
@@ -113,15 +117,18 @@ fn bad_share<const W: usize>(
     horizon: Nanos,
 ) -> f64 {
     let demand = (model.load().zip(record.load.as_ref())).and_then(|(load, seen)| {
-        let place = load.demands.iter().position(|one| one.service == service)?;
-        Some(&seen.demands[place])
+        let index = load
+            .demands
+            .iter()
+            .position(|demand| demand.service == service)?;
+        Some(&seen.demands[index])
     });
-    let own = &record.services[service];
+    let totals = &record.services[service];
     match (measure, demand) {
-        (Measure::Time, _) => Nanos(own.down_ns).seconds() / horizon.seconds(),
-        (_, None) => own.failed_s / horizon.seconds(),
-        (Measure::Latency, Some(one)) => one.missed / one.requests.max(f64::MIN_POSITIVE),
-        (_, Some(one)) => one.failed / one.requests.max(f64::MIN_POSITIVE),
+        (Measure::Time, _) => Nanos(totals.down_ns).seconds() / horizon.seconds(),
+        (_, None) => totals.failed_s / horizon.seconds(),
+        (Measure::Latency, Some(demand)) => demand.missed / demand.requests.max(f64::MIN_POSITIVE),
+        (_, Some(demand)) => demand.failed / demand.requests.max(f64::MIN_POSITIVE),
     }
 }
 

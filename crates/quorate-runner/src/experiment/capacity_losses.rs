@@ -20,11 +20,11 @@ const FEW: f64 = 12.0;
 /// With more distinct sets, a sample is tried.
 const MAX_SETS: usize = 200;
 
-/// The cluster at rest after one loss.
+/// The quiescent cluster after one loss.
 pub struct Case {
     pub lost: Vec<usize>,
     pub members: Vec<Vec<usize>>,
-    /// For each demand.
+    /// The state of each demand's service.
     pub readings: Vec<Reading>,
     /// The demands whose service is down, or has no node in some tier.
     pub down: Vec<usize>,
@@ -65,7 +65,7 @@ impl Trial<'_> {
         with_width!(scenario, W => self.bench::<W>(scenario)?.losses(lost, true))
     }
 
-    /// Loses so many nodes, whether or not they carry load.
+    /// Loses `count` nodes, whether or not they carry load.
     pub fn losses_of_any(&self, scenario: &Scenario, count: usize) -> Result<Losses, RunError> {
         with_width!(scenario, W => self.bench::<W>(scenario)?.losses(Lost::Nodes(count), false))
     }
@@ -119,7 +119,7 @@ impl<const W: usize> Bench<'_, W> {
         let members = Load::members(&places);
         let services = self.model.services();
         let demands = load.demands.iter();
-        let readings = Vec::from_iter(demands.map(|one| services[one.service].read(&state)));
+        let readings = Vec::from_iter(demands.map(|demand| services[demand.service].read(&state)));
         let is_down = |index: &usize| {
             let stream = &load.workload().streams[*index];
             let lacks_nodes = (stream.stages.iter()).any(|stage| members[stage.on].is_empty());
@@ -134,11 +134,11 @@ impl<const W: usize> Bench<'_, W> {
         Ok((case, work))
     }
 
-    fn losses(&self, lost: Lost, only_bearers: bool) -> Result<Losses, RunError> {
+    fn losses(&self, lost: Lost, only_serving: bool) -> Result<Losses, RunError> {
         let load = load(&self.model)?;
         let whole = |sets: Vec<Group>| (sets.into_iter().map(|set| set.members).collect(), false);
         let (sets, is_sample): (Vec<Vec<usize>>, bool) = match lost {
-            Lost::Nodes(count) if only_bearers => {
+            Lost::Nodes(count) if only_serving => {
                 self.sets(loss_scope::machines_with_load(self.scenario, load), count)?
             }
             Lost::Nodes(count) => self.sets(self.model.blueprint().machines(), count)?,
@@ -196,17 +196,22 @@ impl<const W: usize> Bench<'_, W> {
     /// Classes of nodes that no group, signal or service tells apart while all nodes are up.
     fn classes(&self, among: NodeSet<W>) -> Result<Vec<Vec<usize>>, RunError> {
         let (state, _) = self.state(&[])?;
-        let mut alike = Alike::all(self.scenario.nodes.len());
-        alike.tell_apart(among);
-        alike.tell_apart_by(|node| self.scenario.nodes[node.index()].group);
+        let mut symmetry = Alike::all(self.scenario.nodes.len());
+        symmetry.tell_apart(among);
+        symmetry.tell_apart_by(|node| self.scenario.nodes[node.index()].group);
         let mut sets = Vec::new();
         load(&self.model)?.places(&state, &mut sets);
         let signals = self.model.blueprint().signals();
         sets.extend(signals.map(|(_, id)| state.set(id)));
-        sets.extend(self.scenario.protocols.iter().map(|one| set_of(&one.nodes)));
-        sets.into_iter().for_each(|set| alike.tell_apart(set));
-        (self.model.services().iter()).for_each(|service| service.tell_apart(&mut alike));
-        let mut classes = alike.classes();
+        sets.extend(
+            self.scenario
+                .protocols
+                .iter()
+                .map(|spec| set_of(&spec.nodes)),
+        );
+        sets.into_iter().for_each(|set| symmetry.tell_apart(set));
+        (self.model.services().iter()).for_each(|service| service.tell_apart(&mut symmetry));
+        let mut classes = symmetry.classes();
         classes.retain(|class| among.contains(class[0]));
         let classed: NodeSet<W> = classes.iter().flatten().copied().collect();
         classes.extend((among - classed).iter().map(|node| vec![node]));
@@ -230,19 +235,19 @@ impl<const W: usize> Bench<'_, W> {
 
     fn multi_writers(&self) -> Result<Vec<Group>, RunError> {
         let (state, _) = self.state(&[])?;
-        let mut found = Vec::new();
+        let mut groups = Vec::new();
         for automaton in self.model.automata() {
             let mut flows = Vec::new();
             if let Some(system) = automaton.replication() {
                 system.flows(&state, &mut flows);
             }
             flows.retain(|flow| flow.from.len() > 1 && flow.writers.len() > 1);
-            found.extend(flows.first().map(|flow| Group {
+            groups.extend(flows.first().map(|flow| Group {
                 name: automaton.name().to_owned(),
                 members: flow.writers.iter().map(Node::index).collect(),
             }));
         }
-        Ok(found)
+        Ok(groups)
     }
 }
 

@@ -7,13 +7,13 @@ use crate::sort::Sort;
 
 pub use crate::automaton::special::binomial;
 
-/// The `k`-subsets of `0..n`: all of them if there are at most `most`, otherwise a sample of at
-/// most `most` with constant strides, smallest stride first.
-pub fn of(n: usize, k: usize, most: usize) -> Vec<Vec<usize>> {
+/// The `k`-subsets of `0..n`: all of them if there are at most `limit`, otherwise a sample of at
+/// most `limit` with constant strides, smallest stride first.
+pub fn of(n: usize, k: usize, limit: usize) -> Vec<Vec<usize>> {
     if k > n {
         return Vec::new();
     }
-    if binomial(n, k) <= most as f64 {
+    if binomial(n, k) <= limit as f64 {
         return combinations(n, k);
     }
     let strides = (1..=n).filter(|stride| stride * k <= n);
@@ -24,7 +24,7 @@ pub fn of(n: usize, k: usize, most: usize) -> Vec<Vec<usize>> {
             choice.order();
             choice
         })
-        .take(most)
+        .take(limit)
         .collect();
     picked.order();
     picked.dedup();

@@ -107,10 +107,10 @@ impl<const W: usize> Replayer for Built<W> {
             services: vec![Downtime::default(); self.model.services().len()],
             last_fault: START,
         };
-        let played = (event_loop.begin(self.seed, replication))
+        let result = (event_loop.begin(self.seed, replication))
             .and_then(|()| replay::play(&mut event_loop, &plan, &mut observer));
         meter.charge((START_EVENTS + event_loop.events()) * self.event_work);
-        played.ok()?;
+        result.ok()?;
         let span = (Nanos::ZERO, script.until);
         let (incidents, _) = observer.chronicle.finish(event_loop.state(), span);
         let mut harms = of_incidents(&incidents, script.until.seconds());
@@ -157,17 +157,17 @@ impl<const W: usize> Replayer for Built<W> {
 
     fn parts(&self, services: &[String]) -> Vec<(String, bool)> {
         let all = self.model.services().iter().enumerate();
-        let selected = all.filter(|(_, one)| is_selected(services, &one.name));
+        let selected = all.filter(|(_, service)| is_selected(services, &service.name));
         let needed = selected.fold(0, |all, (index, _)| all | self.model.needed_by(index));
         let replicates = |index| {
             self.model
                 .replicated()
                 .iter()
-                .any(|one| one.automaton == index)
+                .any(|system| system.automaton == index)
         };
         (self.model.automata().enumerate())
             .filter(|(index, _)| services.is_empty() || needed >> index & 1 == 1)
-            .map(|(index, one)| (one.name().to_owned(), replicates(index)))
+            .map(|(index, part)| (part.name().to_owned(), replicates(index)))
             .collect()
     }
 }
@@ -176,23 +176,26 @@ impl<const W: usize> Replayer for Built<W> {
 fn of_incidents(incidents: &[Incident], until_s: f64) -> Harms {
     let mut harms = Harms::new();
     let mut open: Vec<&Incident> = Vec::new();
-    for one in incidents {
-        let mut add =
-            |kind, seconds: f64| *harms.entry((kind, one.part.clone())).or_default() += seconds;
-        let is_split = |open: &[&Incident]| open.iter().any(|other| other.part == one.part);
+    for incident in incidents {
+        let mut add = |kind, seconds: f64| {
+            *harms.entry((kind, incident.part.clone())).or_default() += seconds
+        };
+        let is_split = |open: &[&Incident]| open.iter().any(|other| other.part == incident.part);
         let was_split = is_split(&open);
-        match one.kind {
-            IncidentKind::LostWrites => add(HarmKind::LostWrites, one.lost_s.unwrap_or_default()),
-            IncidentKind::SplitBrain => open.push(one),
+        match incident.kind {
+            IncidentKind::LostWrites => {
+                add(HarmKind::LostWrites, incident.lost_s.unwrap_or_default())
+            }
+            IncidentKind::SplitBrain => open.push(incident),
             IncidentKind::SplitBrainEnd => open.retain(|other| {
-                other.part != one.part
-                    || other.sentence.values.get("about") != one.sentence.values.get("about")
+                other.part != incident.part
+                    || other.sentence.values.get("about") != incident.sentence.values.get("about")
             }),
             IncidentKind::Fencing | IncidentKind::Routing => {}
         }
         match (was_split, is_split(&open)) {
-            (false, true) => add(HarmKind::SplitBrain, until_s - one.t_s),
-            (true, false) => add(HarmKind::SplitBrain, one.t_s - until_s),
+            (false, true) => add(HarmKind::SplitBrain, until_s - incident.t_s),
+            (true, false) => add(HarmKind::SplitBrain, incident.t_s - until_s),
             _ => {}
         }
     }

@@ -55,18 +55,21 @@ impl PeakDemand<'_> {
         let state = loss::after_unless(&model, none, Loss::AtOnce, self.seed, self.stop).ok()?;
         let mut places = Vec::new();
         load.places(&state, &mut places);
-        let (burden, peak) = (
+        let (node_load, peak) = (
             load.burden(&places),
             scenario.load.peak_factor() * self.surge,
         );
         let busiest = |nodes: &[usize]| {
             let of_node = |node: &usize| {
-                [Resource::Cpu, Resource::Memory].map(|one| burden.utilisation(*node, one, peak))
+                [Resource::Cpu, Resource::Memory]
+                    .map(|kind| node_load.utilisation(*node, kind, peak))
             };
             nodes.iter().flat_map(of_node).fold(0.0, f64::max)
         };
         let mut healthy = Healthy {
-            utilisation: Vec::from_iter(scenario.groups.iter().map(|one| busiest(&one.members))),
+            utilisation: Vec::from_iter(
+                scenario.groups.iter().map(|group| busiest(&group.members)),
+            ),
             missed: 0.0,
             slow_when_idle: 0.0,
         };
@@ -74,12 +77,12 @@ impl PeakDemand<'_> {
             let demand = load
                 .demands
                 .iter()
-                .position(|one| one.service == self.service)?;
+                .position(|demand| demand.service == self.service)?;
             let services = load
                 .demands
                 .iter()
-                .map(|one| &model.services()[one.service]);
-            let readings = Vec::from_iter(services.map(|one| one.read(&state)));
+                .map(|demand| &model.services()[demand.service]);
+            let readings = Vec::from_iter(services.map(|service| service.read(&state)));
             let (workload, members) = (load.workload(), Load::members(&places));
             let regime = workload.at_rest();
             let network = Network::new(workload, &members, &readings, &regime);
@@ -117,20 +120,22 @@ fn overloaded<const W: usize>(
         .map_err(|error| RunError::of_replication(0, error))?;
     let mut places = Vec::new();
     load.places(&intact, &mut places);
-    let burden = load.burden(&places);
+    let node_load = load.burden(&places);
     let was_overloaded = |stage: &Stage| {
         let names = load.on(stage).domain(model.blueprint()).iter();
         let mut names = names.map(|node| model.blueprint().node_name(node));
-        names.any(|name| (nodes.nodes.iter()).any(|(one, it)| one == name && it.cpu.peak >= 1.0))
+        names.any(|name| {
+            (nodes.nodes.iter()).any(|(other, node)| other == name && node.cpu.peak >= 1.0)
+        })
     };
-    let mut found = Vec::new();
+    let mut demands = Vec::new();
     for (demand, stream) in load.demands.iter().zip(&load.workload().streams) {
         let mut tiers = Vec::new();
         for (index, stage) in stream.stages.iter().enumerate() {
             // A primary has idle replicas, and a single server behind the first tier holds data.
             let all_serve = places[stage.on].len() == stage.pool && (index == 0 || stage.pool > 1);
             // Autoscaling answers peaks and failures; a tier that is always short needs servers.
-            let is_short = |node: Node| burden.is_above(node.index(), 1.0, 1.0);
+            let is_short = |node: Node| node_load.is_above(node.index(), 1.0, 1.0);
             let fits_mean = !places[stage.on].iter().any(is_short);
             let service_s = stage.service_s(stream);
             tiers.extend(was_overloaded(stage).then(|| TierFacts {
@@ -147,8 +152,8 @@ fn overloaded<const W: usize>(
         let service = &scenario.services[demand.service];
         let behaviour = scenario.traffic.demands.get(&service.name);
         if let Some(behaviour) = behaviour.filter(|_| !tiers.is_empty()) {
-            found.push(OverloadedDemand::new(scenario, service, behaviour, &tiers));
+            demands.push(OverloadedDemand::new(scenario, service, behaviour, &tiers));
         }
     }
-    Ok(found)
+    Ok(demands)
 }

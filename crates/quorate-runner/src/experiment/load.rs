@@ -152,7 +152,7 @@ pub struct ServiceRow {
     /// The response time of served requests at the mean demand, after the worst choice; none where
     /// no request is served, or requests make no work.
     pub latency_s: Option<Percentiles>,
-    /// Likewise in the busiest hour.
+    /// The corresponding response time in the busiest hour.
     pub peak_latency_s: Option<Percentiles>,
     /// The latency objective of the demand, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -213,8 +213,8 @@ fn survey_with_width<const W: usize>(
             scenario.name
         )));
     };
-    let bearers = Vec::from_iter(loss_scope::machines_with_load(scenario, load));
-    let most = question.most.min(bearers.len().saturating_sub(1));
+    let serving = Vec::from_iter(loss_scope::machines_with_load(scenario, load));
+    let max_lost = question.most.min(serving.len().saturating_sub(1));
     let context = Context {
         model: &model,
         load,
@@ -227,8 +227,8 @@ fn survey_with_width<const W: usize>(
     let rows: Vec<Row> = match reach.area {
         Some(Lost::Zone) => vec![context.row_of_areas(scenario, &scenario.zones())?],
         Some(Lost::Region) => vec![context.row_of_areas(scenario, &scenario.regions())?],
-        _ => (0..=most)
-            .map(|lost| context.row_of_nodes(scenario, &bearers, lost))
+        _ => (0..=max_lost)
+            .map(|lost| context.row_of_nodes(scenario, &serving, lost))
             .collect::<Result<_, _>>()?,
     };
     Ok(Survey {
@@ -268,19 +268,19 @@ impl<const W: usize> Context<'_, W> {
     fn row_of_nodes(
         &self,
         scenario: &Scenario,
-        bearers: &[Node],
+        serving: &[Node],
         lost: usize,
     ) -> Result<Row, RunError> {
-        let choices = choices::of(bearers.len(), lost, self.most_choices).into_iter();
-        let sets = choices.map(|choice| choice.iter().map(|place| bearers[*place]).collect());
+        let choices = choices::of(serving.len(), lost, self.most_choices).into_iter();
+        let sets = choices.map(|choice| choice.iter().map(|index| serving[*index]).collect());
         self.row(
             scenario,
             &Vec::from_iter(sets),
-            (lost, binomial(bearers.len(), lost)),
+            (lost, binomial(serving.len(), lost)),
         )
     }
 
-    /// It counts the nodes of the largest area as lost.
+    /// The row for the loss of any one area. Its `lost` is the size of the largest area.
     fn row_of_areas(&self, scenario: &Scenario, areas: &[Group]) -> Result<Row, RunError> {
         let nodes = |area: &Group| area.members.iter().map(|node| Node(*node as u16)).collect();
         let lost = areas
@@ -301,19 +301,19 @@ impl<const W: usize> Context<'_, W> {
         sets: &[NodeSet<W>],
         (lost, of_choices): (usize, f64),
     ) -> Result<Row, RunError> {
-        let found = self.sample(sets)?;
+        let losses = self.sample(sets)?;
         let documented = &scenario.load.documented;
-        let services = self.services(&found);
+        let services = self.services(&losses);
         Ok(Row {
             lost,
-            choices: found.len(),
+            choices: losses.len(),
             of_choices,
-            cpu: busy(&found, 0, documented.cpu.get(lost).copied()),
-            memory: busy(&found, 1, documented.memory.get(lost).copied()),
-            capacity: self.capacity(&found, &services),
+            cpu: busy(&losses, 0, documented.cpu.get(lost).copied()),
+            memory: busy(&losses, 1, documented.memory.get(lost).copied()),
+            capacity: self.capacity(&losses, &services),
             services,
-            recovers_below: self.recovery_limit(&found),
-            unserved: self.unserved(&found),
+            recovers_below: self.recovery_limit(&losses),
+            unserved: self.unserved(&losses),
         })
     }
 
@@ -322,12 +322,12 @@ impl<const W: usize> Context<'_, W> {
         // In bit-reversed order every prefix is spread over the whole list.
         let mut order: Vec<usize> = (0..sets.len()).collect();
         order.order_by_key(|number| number.reverse_bits());
-        let mut found = parallel::try_within(budget::of_model(self.model), order.len(), &|at| {
+        let mut losses = parallel::try_within(budget::of_model(self.model), order.len(), &|at| {
             let (load, work) = self.after(sets[order[at]])?;
             Ok::<_, RunError>(((order[at], load), work))
         })?;
-        found.order_by_key(|(number, _)| *number);
-        Ok(found.into_iter().map(|(_, load)| load).collect())
+        losses.order_by_key(|(number, _)| *number);
+        Ok(losses.into_iter().map(|(_, load)| load).collect())
     }
 
     /// The load after one choice, and the work that it took.
@@ -341,19 +341,22 @@ impl<const W: usize> Context<'_, W> {
             .map_err(|error| RunError::of_replication(0, error))?;
         let mut places = Vec::new();
         self.load.places(&state, &mut places);
-        let burden = self.load.burden(&places);
+        let node_load = self.load.burden(&places);
         let running = state.set(self.model.node_up()) & self.load.bearers();
         let (workload, members) = (self.load.workload(), Load::members(&places));
         let services = self.model.services();
         let demands = self.load.demands.iter();
         let readings: Vec<Reading> = demands
-            .map(|one| services[one.service].read(&state))
+            .map(|demand| services[demand.service].read(&state))
             .collect();
         let regime = workload.at_rest();
         let network = Network::new(workload, &members, &readings, &regime);
         let (mean, peak) = (network.solve(1.0), network.solve(self.peak));
         let (factors, hours) = self.load.settings.distinct_factors();
-        let levels: Vec<Steady<'_>> = factors.iter().map(|one| network.solve(*one)).collect();
+        let levels: Vec<Steady<'_>> = factors
+            .iter()
+            .map(|factor| network.solve(*factor))
+            .collect();
         let services = readings.iter().enumerate().map(|(index, reading)| {
             // Busy hours have more requests, and fail a larger share of them.
             let served = hours.iter().map(|level| {
@@ -361,7 +364,7 @@ impl<const W: usize> Context<'_, W> {
                 factors[*level] * demand.success * (1.0 - demand.flow.unserved())
             });
             let failed = 1.0 - served.sum::<f64>() / self.load.settings.day.iter().sum::<f64>();
-            let [wait, peak_wait] = [&mean, &peak].map(|one| one.demands[index].flow.wait());
+            let [wait, peak_wait] = [&mean, &peak].map(|steady| steady.demands[index].flow.wait());
             (!reading.is_down(), wait, peak_wait, failed.max(0.0))
         });
         let services = services.collect();
@@ -371,7 +374,7 @@ impl<const W: usize> Context<'_, W> {
         });
         let is_served = is_served.collect();
         let routes = |index: usize| {
-            let mut routes = [&mean, &peak].map(|one| Route::of(one, index));
+            let mut routes = [&mean, &peak].map(|steady| Route::of(steady, index));
             if readings[index].is_down() {
                 routes.iter_mut().for_each(|route| route.failed = 1.0);
             }
@@ -379,21 +382,26 @@ impl<const W: usize> Context<'_, W> {
         };
         let load = LossLoad {
             busy: [Resource::Cpu, Resource::Memory]
-                .map(|resource| self.utilisations(&burden, running, resource)),
+                .map(|resource| self.utilisations(&node_load, running, resource)),
             services,
             routes: (0..readings.len()).map(routes).collect(),
-            room: burden.room(self.limit),
+            room: node_load.room(self.limit),
             recovery: recovery::recovers_below(workload, &members, &readings),
             is_served,
         };
         Ok((load, work))
     }
 
-    fn utilisations(&self, burden: &Burden, running: NodeSet<W>, resource: Resource) -> [f64; 4] {
+    fn utilisations(
+        &self,
+        node_load: &Burden,
+        running: NodeSet<W>,
+        resource: Resource,
+    ) -> [f64; 4] {
         let at = |factor: f64| {
             let nodes = running.iter();
             let each: Vec<f64> = nodes
-                .map(|node| burden.utilisation(node.index(), resource, factor))
+                .map(|node| node_load.utilisation(node.index(), resource, factor))
                 .collect();
             let mean = each.iter().sum::<f64>() / each.len().max(1) as f64;
             (mean, each.into_iter().fold(0.0, f64::max))
@@ -402,68 +410,77 @@ impl<const W: usize> Context<'_, W> {
         [mean, worst, peak_mean, peak_worst]
     }
 
-    fn services(&self, found: &[LossLoad]) -> Vec<ServiceRow> {
+    fn services(&self, losses: &[LossLoad]) -> Vec<ServiceRow> {
         let demands = self.load.demands.iter().enumerate();
         demands
             .map(|(index, demand)| {
-                let all = || found.iter().map(|one| one.services[index]);
+                let all = || losses.iter().map(|loss| loss.services[index]);
                 let up = all().filter(|(is_up, ..)| *is_up).count();
                 let waits = all().filter(|(is_up, ..)| *is_up);
                 let objective = self.load.workload().streams[index].clients.latency;
                 let [mean, peak] = [0, 1].map(|level| {
-                    Worst::of(found.iter().map(|one| &one.routes[index][level]), objective)
+                    Worst::of(
+                        losses.iter().map(|loss| &loss.routes[index][level]),
+                        objective,
+                    )
                 });
                 ServiceRow {
                     latency_s: mean.percentiles,
                     peak_latency_s: peak.percentiles,
                     latency_objective: objective
-                        .map(|one| LatencyAfterLoss::new(one, &mean, &peak)),
+                        .map(|goal| LatencyAfterLoss::new(goal, &mean, &peak)),
                     service: self.model.services()[demand.service].name.clone(),
                     up,
-                    wait_s: (up > 0).then(|| waits.clone().map(|s| s.1).sum::<f64>() / up as f64),
-                    peak_wait_s: (up > 0).then(|| waits.map(|s| s.2).fold(0.0, f64::max)),
-                    failed_share: all().map(|s| s.3).sum::<f64>() / found.len() as f64,
+                    wait_s: (up > 0)
+                        .then(|| waits.clone().map(|row| row.1).sum::<f64>() / up as f64),
+                    peak_wait_s: (up > 0).then(|| waits.map(|row| row.2).fold(0.0, f64::max)),
+                    failed_share: all().map(|row| row.3).sum::<f64>() / losses.len() as f64,
                 }
             })
             .collect()
     }
 
-    fn recovery_limit(&self, found: &[LossLoad]) -> Option<RecoveryLimit> {
-        let serves_all = |one: &LossLoad| {
-            !one.is_served.contains(&false) && one.services.iter().all(|(is_up, ..)| *is_up)
+    fn recovery_limit(&self, losses: &[LossLoad]) -> Option<RecoveryLimit> {
+        let serves_all = |loss: &LossLoad| {
+            !loss.is_served.contains(&false) && loss.services.iter().all(|(is_up, ..)| *is_up)
         };
-        let all = found.iter().map(|one| one.recovery);
-        let least = all.min_by(|a, b| a.factor.total_cmp(&b.factor))?;
-        let mean_per_s: f64 = self.load.demands.iter().map(|one| one.rate_per_s).sum();
-        (least.factor.is_finite() && found.iter().all(serves_all)).then(|| RecoveryLimit {
-            factor: least.factor / self.peak,
-            requests_per_s: least.factor * mean_per_s,
-            is_metastable: least.is_metastable,
+        let all = losses.iter().map(|loss| loss.recovery);
+        let lowest = all.min_by(|a, b| a.factor.total_cmp(&b.factor))?;
+        let mean_per_s: f64 = self
+            .load
+            .demands
+            .iter()
+            .map(|demand| demand.rate_per_s)
+            .sum();
+        (lowest.factor.is_finite() && losses.iter().all(serves_all)).then(|| RecoveryLimit {
+            factor: lowest.factor / self.peak,
+            requests_per_s: lowest.factor * mean_per_s,
+            is_metastable: lowest.is_metastable,
         })
     }
 
-    fn unserved(&self, found: &[LossLoad]) -> Vec<String> {
+    fn unserved(&self, losses: &[LossLoad]) -> Vec<String> {
         let demands = self.load.demands.iter().enumerate();
         demands
-            .filter(|(index, _)| found.iter().any(|one| !one.is_served[*index]))
+            .filter(|(index, _)| losses.iter().any(|loss| !loss.is_served[*index]))
             .map(|(_, demand)| self.model.services()[demand.service].name.clone())
             .collect()
     }
 
-    fn capacity(&self, found: &[LossLoad], services: &[ServiceRow]) -> Capacity {
-        let tightest = found
+    fn capacity(&self, losses: &[LossLoad], services: &[ServiceRow]) -> Capacity {
+        let tightest = losses
             .iter()
-            .filter_map(|one| one.room)
+            .filter_map(|loss| loss.room)
             .min_by(|a, b| a.0.total_cmp(&b.0));
         let not_up = services
             .iter()
-            .filter(|service| service.up < found.len())
+            .filter(|service| service.up < losses.len())
             .map(|service| service.service.clone())
             .collect();
-        let is_served = self.unserved(found).is_empty();
+        let is_served = self.unserved(losses).is_empty();
         Capacity {
             factor: match tightest {
-                Some((room, ..)) if is_served => room / self.peak,
+                Some((headroom, ..)) if is_served => headroom / self.peak,
                 Some(_) | None if !is_served => 0.0,
                 _ => f64::INFINITY,
             },
@@ -480,10 +497,10 @@ impl<const W: usize> Context<'_, W> {
     }
 }
 
-fn busy(found: &[LossLoad], resource: usize, documented: Option<f64>) -> Busy {
-    let all = || found.iter().map(|one| one.busy[resource]);
-    let mean = |column: usize| all().map(|b| b[column]).sum::<f64>() / found.len() as f64;
-    let worst = |column: usize| all().map(|b| b[column]).fold(0.0, f64::max);
+fn busy(losses: &[LossLoad], resource: usize, documented: Option<f64>) -> Busy {
+    let all = || losses.iter().map(|loss| loss.busy[resource]);
+    let mean = |column: usize| all().map(|row| row[column]).sum::<f64>() / losses.len() as f64;
+    let worst = |column: usize| all().map(|row| row[column]).fold(0.0, f64::max);
     Busy {
         mean: mean(0),
         worst: worst(1),

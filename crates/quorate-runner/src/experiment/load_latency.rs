@@ -7,8 +7,7 @@ use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Of more distinct cases, only so many are evaluated: the slowest on average, and as many of
-/// those that fail most.
+/// Only this many of the slowest cases are evaluated, and as many of those that fail most requests.
 const MAX_CASES: usize = 16;
 
 /// A latency objective after a loss of nodes.
@@ -21,7 +20,7 @@ pub struct LatencyAfterLoss {
     pub share: f64,
     /// The share that fails or is slower at the mean demand, in the worst case.
     pub missed_share: f64,
-    /// Likewise in the busiest hour.
+    /// The corresponding share in the busiest hour.
     pub peak_missed_share: f64,
     /// Whether the objective is met in both.
     pub holds: bool,
@@ -45,6 +44,7 @@ impl Worst {
     ) -> Worst {
         let distinct: BTreeMap<_, _> = routes.map(|route| (digest(route), route)).collect();
         let mut routes: Vec<&Route> = distinct.into_values().collect();
+        // Ranks cases only. The high power puts routes with an unbounded backlog first.
         let slowness = |route: &Route| match route.failed < 1.0 {
             true => (route.service_s + route.delay_s + 1e-9) / (1.0 - route.unbounded).powi(100),
             false => 0.0,

@@ -1,4 +1,4 @@
-//! Which nodes a capacity analysis loses, where these are not all: it only loses those that carry load.
+//! The scope of a capacity analysis, which only loses nodes that carry load.
 
 use crate::automaton::{Node, NodeSet};
 use crate::diagnostic::{Diagnostic, message};
@@ -7,7 +7,7 @@ use crate::scenario::{Files, Scenario};
 use crate::world::load::Load;
 use serde::{Deserialize, Serialize};
 
-/// Names in a sentence at most.
+/// The maximum number of names listed in a sentence.
 const NAMED: usize = 4;
 
 /// The nodes that N+k capacity speaks of, and the others.

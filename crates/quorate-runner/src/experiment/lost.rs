@@ -9,7 +9,7 @@ use std::str::FromStr;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Lost {
-    /// Any so many of the nodes that carry load.
+    /// Any set of this many nodes that carry load.
     Nodes(usize),
     /// All nodes of any one availability zone.
     Zone,

@@ -16,14 +16,14 @@ use crate::runner::node_losses::Tolerance;
 use crate::scenario::{Files, Scenario};
 use std::sync::atomic::AtomicBool;
 
-/// Larger losses are not tried.
+/// The maximum number of losses tried for each size. The search ends at a size with more.
 const MAX_LOSSES: usize = 400;
 /// A round of maintenance costs as much as many losses, so this many of each size are tried after one.
 const MAX_LOSSES_AFTER_ROUND: usize = 24;
 /// Nodes of one group that are tried for a late recovery.
 const PER_GROUP: usize = 8;
 
-/// `crashes` are those of the service with this index.
+/// The node losses that `service` tolerates. `crashes` are its measured failovers.
 pub(super) fn tolerance(
     (scenario, files): (&Scenario, &dyn Files),
     (service, crashes): (usize, &Crashes),
@@ -234,8 +234,8 @@ impl<'m, const W: usize> Trials<'m, W> {
         Ok(Some(true))
     }
 
-    /// The most nodes of which any may be lost, given that one may, and whether the search ended at
-    /// its limit.
+    /// The largest number of lost nodes that is always survived, and whether the search hit its
+    /// limit. Assumes that a single loss is survived.
     fn tolerated(&mut self, in_sequence: bool) -> Result<(u64, bool), SimulationError> {
         for lost in 2..=self.servers.len() {
             let survives = self.survives(lost, in_sequence)?;
@@ -299,8 +299,7 @@ fn permutations(nodes: &[usize]) -> Vec<Vec<Vec<usize>>> {
         return vec![Vec::new()];
     };
     let insertions = |order: Vec<Vec<usize>>| {
-        (0..=order.len())
-            .map(move |place| [&order[..place], &[vec![*first]], &order[place..]].concat())
+        (0..=order.len()).map(move |at| [&order[..at], &[vec![*first]], &order[at..]].concat())
     };
     permutations(others)
         .into_iter()

@@ -11,7 +11,8 @@ use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
 impl RunOutcome {
-    /// None without nodes or a failover time. `design` is the one of this record.
+    /// The node losses that a service of this record's `design` tolerates. None without nodes or a
+    /// failover time.
     #[doc(hidden)]
     pub fn tolerance(
         &self,
@@ -22,14 +23,14 @@ impl RunOutcome {
         let services = &design.0.services;
         let crashes = self
             .service(service)
-            .and_then(|found| found.crashes.as_ref());
+            .and_then(|result| result.crashes.as_ref());
         let index = services
             .iter()
             .position(|spec| spec.name == self.own_name(service));
         let Some((index, crashes)) = index.zip(crashes).filter(|_| design.0.has_nodes) else {
             return Ok(None);
         };
-        let known = self
+        let cache = self
             .node_losses
             .tolerances
             .get_or_init(|| vec![OnceLock::new(); services.len()]);
@@ -38,10 +39,10 @@ impl RunOutcome {
                 .map(Some)
                 .map_err(not_examined)
         };
-        known[index].get_or_init(examine).clone()
+        cache[index].get_or_init(examine).clone()
     }
 
-    /// None without a demand.
+    /// Peak utilisation with all nodes and with one lost. None without a demand.
     #[doc(hidden)]
     pub fn utilisation(
         &self,

@@ -50,8 +50,8 @@ impl<const W: usize> OutagePlayer for TraceReplay<'_, W> {
         seed: u64,
         run: u64,
     ) -> Result<Vec<Vec<Interval>>, RunError> {
-        let played = self.run(outages, until, (seed, run));
-        played.map_err(|error| RunError::of_replication(run, error))
+        let result = self.run(outages, until, (seed, run));
+        result.map_err(|error| RunError::of_replication(run, error))
     }
 
     fn events(&self) -> u64 {

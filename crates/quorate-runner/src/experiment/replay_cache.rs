@@ -120,17 +120,19 @@ impl<'a> ReplayCache<'a> {
                 replications,
                 stop: self.stop,
             };
-            let played = with_width!(
+            let results = with_width!(
                 &design.scenario,
                 narrow => task.play(&mut self.small, (index, design), observed, &only),
                 wide => task.play(&mut self.large, (index, design), observed, &only),
             )?;
-            self.known.extend(new.iter().map(key).zip(played));
+            self.known.extend(new.iter().map(key).zip(results));
         }
-        let played = scripts.iter().map(|script| &self.known[&key(script)]);
+        let results = scripts.iter().map(|script| &self.known[&key(script)]);
         self.warnings
-            .extend(played.clone().flat_map(|(_, warnings)| warnings.clone()));
-        Ok(played.map(|(courses, _)| courses.clone()).collect())
+            .extend(results.clone().flat_map(|(_, warnings)| warnings.clone()));
+        Ok(results
+            .map(|(trajectories, _)| trajectories.clone())
+            .collect())
     }
 }
 
@@ -160,12 +162,12 @@ impl<const W: usize> SlicedModel<W> {
 
     /// The warnings about a script's gray failures, except for systems outside the slice.
     fn warnings(&self, script: &FaultScript) -> Vec<Diagnostic> {
-        let injections = script.faults.iter().filter_map(|one| one.action.gray());
-        let faults = Vec::from_iter(injections.filter_map(|one| one.fault(&self.scenario).ok()?));
+        let injections = script.faults.iter().filter_map(|fault| fault.action.gray());
+        let faults = Vec::from_iter(injections.filter_map(|gray| gray.fault(&self.scenario).ok()?));
         let mut all = warnings::all(&Vec::from_iter(&faults), &self.scenario);
         all.retain(|warning| {
             let system = warning.values.get("system").and_then(|name| name.as_str());
-            system.is_none_or(|name| self.model.automata().any(|one| one.name() == name))
+            system.is_none_or(|name| self.model.automata().any(|part| part.name() == name))
         });
         all
     }
@@ -177,7 +179,7 @@ fn sliced_model<'s, const W: usize>(
     observed: &Observed<'_>,
 ) -> Result<&'s SlicedModel<W>, RunError> {
     match models.entry((index, observed.key())) {
-        Entry::Occupied(known) => Ok(known.into_mut()),
+        Entry::Occupied(cached) => Ok(cached.into_mut()),
         Entry::Vacant(new) => Ok(new.insert(SlicedModel::new(design, observed, &[])?)),
     }
 }
@@ -199,7 +201,7 @@ impl Task<'_> {
     ) -> Result<Vec<Played>, RunError> {
         // Gray failures are part of a model, so scripts with any get one of their own.
         let mut faults = scripts.iter().flat_map(|script| &script.faults);
-        let sliced = match faults.any(|one| one.action.gray().is_some()) {
+        let sliced = match faults.any(|fault| fault.action.gray().is_some()) {
             true => &SlicedModel::new(design, observed, scripts)?,
             false => sliced_model(models, (index, design), observed)?,
         };
@@ -210,27 +212,31 @@ impl Task<'_> {
         let plans: Vec<Plan<W>> = plans
             .collect::<Result<_, _>>()
             .map_err(RunError::Scenario)?;
-        let idle =
+        let pool =
             Pool::new(|| EventLoop::new(model, false, scenario.run.max_events).remembering());
-        let courses = parallel::try_map(&plans, |plan| {
+        let trajectories = parallel::try_map(&plans, |plan| {
             parallel::try_count(self.replications as usize, &|number| {
-                idle.with(|player| self.play_once(player, plan, number as u64))
+                pool.with(|event_loop| self.play_once(event_loop, plan, number as u64))
             })
         })?;
         let warnings = scripts.iter().map(|script| sliced.warnings(script));
-        Ok(courses.into_iter().map(Arc::new).zip(warnings).collect())
+        Ok(trajectories
+            .into_iter()
+            .map(Arc::new)
+            .zip(warnings)
+            .collect())
     }
 
     fn play_once<const W: usize>(
         &self,
-        player: &mut EventLoop<'_, W>,
+        event_loop: &mut EventLoop<'_, W>,
         plan: &Plan<W>,
         replication: u64,
     ) -> Result<Course, RunError> {
         if self.stop.load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
         }
-        Ok(trajectory::play(player, plan, self.seed, replication)?.swap_remove(0))
+        Ok(trajectory::play(event_loop, plan, self.seed, replication)?.swap_remove(0))
     }
 }
 

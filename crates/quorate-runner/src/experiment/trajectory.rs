@@ -45,21 +45,25 @@ struct Recorder(Vec<Course>);
 
 impl<const W: usize> Witness<W> for Recorder {
     fn fault(&mut self, event_loop: &EventLoop<'_, W>, _index: usize, _more_at_once: bool) {
-        for course in &mut self.0 {
-            course.begin_s = course.begin_s.min(event_loop.now().seconds());
+        for trajectory in &mut self.0 {
+            trajectory.begin_s = trajectory.begin_s.min(event_loop.now().seconds());
         }
         self.event(event_loop, None);
     }
 
     fn event(&mut self, event_loop: &EventLoop<'_, W>, _arming: Option<(Timer, u64)>) {
-        for (course, service) in self.0.iter_mut().zip(event_loop.model().services()) {
+        for (trajectory, service) in self.0.iter_mut().zip(event_loop.model().services()) {
             let now = service.read(event_loop.state()).condition;
-            if course.states.last().is_none_or(|(_, last)| *last != now) {
+            if trajectory
+                .states
+                .last()
+                .is_none_or(|(_, last)| *last != now)
+            {
                 // Until the first fault only the latest state matters.
-                if course.begin_s.is_infinite() {
-                    course.states.clear();
+                if trajectory.begin_s.is_infinite() {
+                    trajectory.states.clear();
                 }
-                course.states.push((event_loop.now().seconds(), now));
+                trajectory.states.push((event_loop.now().seconds(), now));
             }
         }
     }

@@ -82,12 +82,12 @@ impl<'a> Baseline<'a> {
     ) -> Result<Self, RunError> {
         let pool = Pool::new(|| part.simulator(config, progress));
         let simulate = |replication, horizon| {
-            pool.with(|one| part.simulate(one, replication, horizon, progress))
+            pool.with(|simulator| part.simulate(simulator, replication, horizon, progress))
         };
         let whole = |number: usize| simulate(number as u64, config.horizon);
         let simulated = parallel::try_count(config.replications as usize, &whole)?;
-        let is_large = simulated.iter().map(|one| one.events).sum::<u64>() >= MANY_EVENTS;
-        let down_s: Vec<f64> = simulated.iter().map(|one| one.down_s).collect();
+        let is_large = simulated.iter().map(|run| run.events).sum::<u64>() >= MANY_EVENTS;
+        let down_s: Vec<f64> = simulated.iter().map(|run| run.down_s).collect();
         let mut base = Self::of(down_s, is_large, config, progress);
         if base.screens[1].is_empty() {
             return Ok(base);
@@ -161,7 +161,11 @@ impl<'a> Baseline<'a> {
         &self,
         downtime: &mut dyn FnMut(u64, Nanos) -> Result<f64, RunError>,
     ) -> Result<bool, RunError> {
-        let years: f64 = self.prefixes.iter().map(|one| one.horizon.years()).sum();
+        let years: f64 = self
+            .prefixes
+            .iter()
+            .map(|prefix| prefix.horizon.years())
+            .sum();
         let mut left_s = self.negligible_s * years / self.config.horizon.years();
         for prefix in &self.prefixes {
             left_s -= (downtime(prefix.replication, prefix.horizon)? - prefix.down_s).abs();
@@ -176,12 +180,12 @@ impl<'a> Baseline<'a> {
         &self,
         downtime: &mut dyn FnMut(u64) -> Result<f64, RunError>,
     ) -> Result<Downtimes, RunError> {
-        let (mut found, mut shifts_s) = (self.down.clone(), Vec::new());
+        let (mut variant, mut shifts_s) = (self.down.clone(), Vec::new());
         let mut simulate = |replications: &[u64], shifts_s: &mut Vec<f64>| {
             for &replication in replications {
                 let down_s = downtime(replication)?;
                 shifts_s.push(
-                    down_s - std::mem::replace(&mut found.each_s[replication as usize], down_s),
+                    down_s - std::mem::replace(&mut variant.each_s[replication as usize], down_s),
                 );
             }
             Ok::<(), RunError>(())
@@ -189,7 +193,7 @@ impl<'a> Baseline<'a> {
         let all = self.down.each_s.len();
         for screen in &self.screens {
             simulate(screen, &mut shifts_s)?;
-            let shifted_s: f64 = shifts_s.iter().map(|one| one.abs()).sum();
+            let shifted_s: f64 = shifts_s.iter().map(|shift| shift.abs()).sum();
             if shifts_s.len() < all && shifted_s <= self.negligible_s * shifts_s.len() as f64 {
                 return Ok(self.down.clone());
             }
@@ -198,24 +202,24 @@ impl<'a> Baseline<'a> {
         simulate(sample, &mut shifts_s)?;
         // A change that only affects rare outages shifts only the worst replications.
         let milder_s = &shifts_s[(shifts_s.len() - sample.len()) / 2..];
-        if milder_s.iter().all(|one| *one == 0.0) {
-            return Ok(found);
+        if milder_s.iter().all(|shift| *shift == 0.0) {
+            return Ok(variant);
         }
         if rest.is_empty() || !is_steady(&shifts_s) {
             simulate(rest, &mut shifts_s)?;
-            return Ok(found);
+            return Ok(variant);
         }
         // Estimate the mean shift from the sample alone: the worst replications are biased.
         let mut sampled = Moments::new();
         shifts_s[shifts_s.len() - sample.len()..]
             .iter()
-            .for_each(|one| sampled.push(*one));
+            .for_each(|shift| sampled.push(*shift));
         let shift = mean(&sampled, self.config.confidence);
         for &replication in rest {
-            found.each_s[replication as usize] += shift.estimate;
+            variant.each_s[replication as usize] += shift.estimate;
         }
-        found.margin_s = shift.half_width() * self.others.len() as f64 / all as f64;
-        Ok(found)
+        variant.margin_s = shift.half_width() * self.others.len() as f64 / all as f64;
+        Ok(variant)
     }
 }
 
@@ -223,8 +227,8 @@ impl<'a> Baseline<'a> {
 fn is_steady(shifts_s: &[f64]) -> bool {
     let count = shifts_s.len() as f64;
     let mean_s = shifts_s.iter().sum::<f64>() / count;
-    let squares: f64 = shifts_s.iter().map(|one| (one - mean_s).powi(2)).sum();
-    shifts_s.iter().all(|one| one * mean_s > 0.0)
+    let squares: f64 = shifts_s.iter().map(|shift| (shift - mean_s).powi(2)).sum();
+    shifts_s.iter().all(|shift| shift * mean_s > 0.0)
         && (squares / count).sqrt() <= STEADY * mean_s.abs()
 }
 
@@ -233,14 +237,14 @@ fn is_steady(shifts_s: &[f64]) -> bool {
 fn worst_first(base: &[f64], is_large: bool) -> ([Vec<u64>; 2], Vec<u64>) {
     let mut order: Vec<u64> = (0..base.len() as u64).collect();
     order.order_by(|a, b| base[*b as usize].total_cmp(&base[*a as usize]));
-    let few = match base.iter().any(|time| *time > 0.0) {
+    let screened = match base.iter().any(|time| *time > 0.0) {
         true => (order.len() / WORST).max(MIN_WORST).min(order.len()),
         false => order.len(),
     };
-    let mut others = order.split_off(few);
+    let mut others = order.split_off(screened);
     others.order();
     let worse = match is_large && !others.is_empty() {
-        true => order.split_off((few / 4).max(MIN_WORST)),
+        true => order.split_off((screened / 4).max(MIN_WORST)),
         false => Vec::new(),
     };
     ([order, worse], others)
@@ -334,14 +338,14 @@ mod tests {
         let base: Vec<f64> = (0..100)
             .map(|_| 100.0 + 50.0 * uniform(&mut state))
             .collect();
-        let found = Baseline::of(base.clone(), true, &CONFIG, &progress)
+        let variant = Baseline::of(base.clone(), true, &CONFIG, &progress)
             .screen_and_sample(&mut |number| {
                 simulated += 1;
                 Ok(change(base[number as usize]))
             })
             .unwrap();
-        let off = found.each_s.iter().sum::<f64>() - base.into_iter().map(change).sum::<f64>();
-        (simulated, off.abs() / 100.0 <= found.margin_s)
+        let off = variant.each_s.iter().sum::<f64>() - base.into_iter().map(change).sum::<f64>();
+        (simulated, off.abs() / 100.0 <= variant.margin_s)
     }
 
     #[test]
@@ -386,15 +390,15 @@ mod tests {
         let config = testing::effort(100, Nanos::from_seconds(1.2e9));
         let progress = NoProgress::default();
         let base = Baseline::simulate(&part("30min", "5s"), &config, &progress).unwrap();
-        let years = |one: &Prefix| one.horizon.years() / config.horizon.years();
+        let years = |prefix: &Prefix| prefix.horizon.years() / config.horizon.years();
         assert!((1.0..4.9).contains(&base.prefixes.iter().map(years).sum::<f64>()));
-        assert!(base.prefixes.iter().all(|one| one.down_s > 3600.0));
+        assert!(base.prefixes.iter().all(|prefix| prefix.down_s > 3600.0));
         let of_variant = |acts, delay| base.of_variant(&part(acts, delay)).unwrap().each_s;
         assert_eq!(of_variant("30min", "6s"), base.down.each_s);
         let sooner = of_variant("20min", "5s");
         for prefix in &base.prefixes {
-            let place = prefix.replication as usize;
-            assert!(sooner[place] < base.down.each_s[place] - 599.0);
+            let index = prefix.replication as usize;
+            assert!(sooner[index] < base.down.each_s[index] - 599.0);
         }
     }
 

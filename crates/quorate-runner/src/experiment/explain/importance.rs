@@ -90,11 +90,11 @@ fn run_with_width<const W: usize>(
 ) -> Result<ServiceImportance, RunError> {
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
     let components = Components::new(&model, scenario);
-    let found = model
+    let position = model
         .services()
         .iter()
-        .position(|known| known.name == service);
-    let Some(index) = found else {
+        .position(|spec| spec.name == service);
+    let Some(index) = position else {
         return Err(RunError::Effort(format!("there is no service `{service}`")));
     };
     let pool =
@@ -122,24 +122,24 @@ fn run_with_width<const W: usize>(
         simulate(number as u64)
     })?;
     let all: Vec<ComponentTimes> = simulated.into_iter().flatten().collect();
-    let mut found: Vec<Importance> = (0..components.len())
+    let mut ranked: Vec<Importance> = (0..components.len())
         .filter(|component| all.iter().any(|times| times.failed_ns[*component] > 0))
         .map(|component| Importance {
             component: components.name(component).to_owned(),
             kind: components.kind_word(component),
-            fussell_vesely: ratio(&all, config.confidence, |t| {
-                (t.both_ns[component], t.down_ns)
+            fussell_vesely: ratio(&all, config.confidence, |times| {
+                (times.both_ns[component], times.down_ns)
             }),
             birnbaum: birnbaum(&all, config.confidence, component),
         })
         .collect();
-    found.order_by(|a, b| {
+    ranked.order_by(|a, b| {
         b.fussell_vesely
             .estimate
             .total_cmp(&a.fussell_vesely.estimate)
     });
     Ok(ServiceImportance {
-        components: found,
+        components: ranked,
         cuts: cuts(&components, sequences, &all, config.confidence),
         waited: waited(&model, scenario, &all, config.confidence)?,
     })
@@ -161,7 +161,7 @@ fn in_order(cut: &[Vec<u16>], order: &[u16]) -> bool {
     cut.iter().all(|stage| {
         let positions: Option<Vec<usize>> = stage
             .iter()
-            .map(|one| order.iter().position(|failed| failed == one))
+            .map(|component| order.iter().position(|failed| failed == component))
             .collect();
         let Some(positions) = positions else {
             return false;
@@ -186,7 +186,7 @@ fn cuts(
                 .iter()
                 .any(|other| other.len() > 1 && same_faults(other, stages))
     };
-    let mut found: Vec<Cut> = sequences
+    let mut cuts: Vec<Cut> = sequences
         .iter()
         .filter(is_reported)
         .filter_map(|stages| {
@@ -214,8 +214,8 @@ fn cuts(
             })
         })
         .collect();
-    found.order_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
-    found
+    cuts.order_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
+    cuts
 }
 
 /// The share of the downtime spent waiting for each rule.
@@ -235,7 +235,7 @@ fn waited<const W: usize>(
         let rule = timer.map(|timer| Rule::of(model, scenario, &words, timer));
         rules.entry(rule).or_default().push(timer);
     }
-    let mut found: Vec<Waited> = rules
+    let mut waits: Vec<Waited> = rules
         .into_iter()
         .map(|(rule, timers)| {
             let of_rule = |times: &ComponentTimes| {
@@ -248,8 +248,8 @@ fn waited<const W: usize>(
             }
         })
         .collect();
-    found.order_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
-    Ok(found)
+    waits.order_by(|a, b| b.share.estimate.total_cmp(&a.share.estimate));
+    Ok(waits)
 }
 
 /// Ratio estimator: the quotient of two times summed over replications, with an interval from the
@@ -295,10 +295,13 @@ fn sum(all: &[ComponentTimes], of: &dyn Fn(&ComponentTimes) -> (u64, u64)) -> (u
 
 /// Unavailability of the service while the component is down, less that while it works.
 fn birnbaum(all: &[ComponentTimes], confidence: f64, component: usize) -> Estimate {
-    let down = |t: &ComponentTimes| (t.both_ns[component], t.failed_ns[component]);
-    let works = |t: &ComponentTimes| {
-        let both = t.both_ns[component];
-        (t.down_ns - both, t.all_ns - t.failed_ns[component])
+    let down = |times: &ComponentTimes| (times.both_ns[component], times.failed_ns[component]);
+    let works = |times: &ComponentTimes| {
+        let both = times.both_ns[component];
+        (
+            times.down_ns - both,
+            times.all_ns - times.failed_ns[component],
+        )
     };
     let ((b, d), (r, w)) = (sum(all, &down), sum(all, &works));
     if b + r == 0 {
@@ -316,17 +319,17 @@ fn birnbaum(all: &[ComponentTimes], confidence: f64, component: usize) -> Estima
         .iter()
         .map(|times| {
             let ((x, y), (u, v)) = (down(times), works(times));
-            let one = if d == 0 {
+            let while_down = if d == 0 {
                 0.0
             } else {
                 (x as f64 - with * y as f64) / d as f64
             };
-            let other = if w == 0 {
+            let while_up = if w == 0 {
                 0.0
             } else {
                 (u as f64 - without * v as f64) / w as f64
             };
-            one - other
+            while_down - while_up
         })
         .collect();
     with_interval(with - without, &residuals, 1.0, all.len(), confidence).clamped(-1.0, 1.0)
@@ -377,7 +380,7 @@ mod tests {
     #[test]
     fn what_is_down_whenever_the_service_is_has_all_of_it() {
         let all = [times(1000, 10, 20, 10), times(1000, 30, 50, 30)];
-        let fv = ratio(&all, 0.95, |t| (t.both_ns[0], t.down_ns));
+        let fv = ratio(&all, 0.95, |times| (times.both_ns[0], times.down_ns));
         assert_eq!((fv.estimate, fv.low, fv.high), (1.0, 1.0, 1.0));
         let b = birnbaum(&all, 0.95, 0);
         assert!((b.estimate - 40.0 / 70.0).abs() < 1e-12, "{b:?}");

@@ -5,8 +5,9 @@ use crate::engine::incidents::{Allocation, IncidentSampler};
 use crate::runner::incidents::{self, Sample};
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 
-/// The replications of each variant, and those after which one without effect is dropped.
+/// Replications per variant.
 const REPLICATIONS: u64 = 8;
+/// A variant without effect is dropped after this many replications.
 const SCREEN: usize = 2;
 /// The share of the central estimate's incidents that one of these replications has.
 const SHARE: f64 = 1.0 / 64.0;
@@ -43,7 +44,7 @@ impl<'a> IncidentBaseline<'a> {
         Ok(base)
     }
 
-    /// The baseline's values, if the first replications show no effect.
+    /// Downtimes of a variant, or of the baseline if the first replications show no effect.
     pub fn of_variant<const W: usize>(
         &self,
         part: &ServiceModel<W>,
@@ -61,7 +62,7 @@ impl<'a> IncidentBaseline<'a> {
             let Some(totals) = totals else {
                 return self.simulate(part);
             };
-            each_s.push(totals.sum(0, |one| one.down_s));
+            each_s.push(totals.sum(0, |totals| totals.down_s));
             if each_s.len() == SCREEN && self.is_unchanged(&each_s) {
                 return Ok(self.down.clone());
             }
@@ -72,7 +73,7 @@ impl<'a> IncidentBaseline<'a> {
         })
     }
 
-    /// For a variant whose service is not up at the start, so that it has no incidents.
+    /// Plain simulation of a variant that has no incidents because its service starts down.
     fn simulate<const W: usize>(&self, part: &ServiceModel<W>) -> Result<Downtimes, RunError> {
         let config = RunConfig {
             replications: REPLICATIONS,

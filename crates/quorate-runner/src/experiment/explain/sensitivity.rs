@@ -47,11 +47,11 @@ impl Source<'_> {
     fn read(&self, path: &str, value: &str) -> ScenarioResult<Scenario> {
         let mut overrides = self.around.overrides.to_vec();
         overrides.push((path.to_owned(), value.to_owned()));
-        let around = Surroundings {
+        let context = Surroundings {
             overrides: &overrides,
             ..self.around
         };
-        read::scenario(self.name, self.text, &around)
+        read::scenario(self.name, self.text, &context)
     }
 }
 
@@ -151,11 +151,11 @@ pub fn run_from(
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<ServiceSensitivity, RunError> {
-    let found = scenario
+    let index = scenario
         .services
         .iter()
-        .position(|known| known.name == service);
-    let Some(service) = found else {
+        .position(|spec| spec.name == service);
+    let Some(service) = index else {
         return Err(RunError::Effort(format!("there is no service `{service}`")));
     };
     with_width!(scenario, W => perturb::<W>(sample, scenario, source, service, config, progress))
@@ -242,26 +242,29 @@ fn perturb<const W: usize>(
     let size = BATCH * parallel::current_num_threads();
     for (number, batch) in candidates.chunks(size).enumerate() {
         progress.progress((number * size) as u64, candidates.len() as u64);
-        let trials: Vec<Trial<'_, W>> = batch.iter().flat_map(|one| runner.trials(one)).collect();
+        let trials: Vec<Trial<'_, W>> = batch
+            .iter()
+            .flat_map(|candidate| runner.trials(candidate))
+            .collect();
         // One thread per variant, not per replication, so that each variant fills its memoisation
         // cache once.
         let simulated = parallel::map(&trials, |trial| {
-            let found = parallel::map(&trial.variants, |variant| match variant {
+            let downtimes = parallel::map(&trial.variants, |variant| match variant {
                 Variant::Invalid => None,
                 Variant::Same => Some(base.down().clone()),
                 Variant::Other(part) => base.of_variant(part).ok(),
             });
             // After an interruption a missing value does not mean that the variant is invalid.
-            (!progress.stop().load(Ordering::Relaxed)).then_some(found)
+            (!progress.stop().load(Ordering::Relaxed)).then_some(downtimes)
         });
-        for (trial, found) in trials.iter().zip(simulated) {
-            match (trial.perturbation, found) {
+        for (trial, downtimes) in trials.iter().zip(simulated) {
+            match (trial.perturbation, downtimes) {
                 (_, None) => {}
-                (Perturbation::By(factor), Some(found)) => {
-                    runner.record_elasticity(trial.setting, factor, &found, base.down())
+                (Perturbation::By(factor), Some(downtimes)) => {
+                    runner.record_elasticity(trial.setting, factor, &downtimes, base.down())
                 }
-                (Perturbation::To(to), Some(found)) => {
-                    runner.record_flip(trial.setting, to, found[0].as_ref(), base.down())
+                (Perturbation::To(to), Some(downtimes)) => {
+                    runner.record_flip(trial.setting, to, downtimes[0].as_ref(), base.down())
                 }
             }
         }
@@ -372,8 +375,8 @@ impl VariantRunner<'_> {
     /// Drops the settings that exceed [`MAX_RUNS`].
     fn within_limit<'s>(&mut self, candidates: Vec<Candidate<'s>>) -> Vec<Candidate<'s>> {
         let mut runs = 0;
-        let (within, beyond): (Vec<_>, Vec<_>) = candidates.into_iter().partition(|one| {
-            runs += one.runs();
+        let (within, beyond): (Vec<_>, Vec<_>) = candidates.into_iter().partition(|candidate| {
+            runs += candidate.runs();
             runs <= MAX_RUNS
         });
         if !beyond.is_empty() {
@@ -383,8 +386,8 @@ impl VariantRunner<'_> {
         within
     }
 
-    fn trials<'s, const W: usize>(&self, one: &'s Candidate<'_>) -> Vec<Trial<'s, W>> {
-        let setting = one.setting;
+    fn trials<'s, const W: usize>(&self, candidate: &'s Candidate<'_>) -> Vec<Trial<'s, W>> {
+        let setting = candidate.setting;
         let with = |value: Option<&str>| {
             value
                 .and_then(|value| self.with(setting, value))
@@ -400,13 +403,13 @@ impl VariantRunner<'_> {
         let mut trials = Vec::new();
         if setting.is_continuous() {
             let near = by(setting.step(FACTORS[0]));
-            let is_invalid = |one: &Variant<W>| matches!(one, Variant::Invalid);
+            let is_invalid = |variant: &Variant<W>| matches!(variant, Variant::Invalid);
             trials.push(match near.variants.iter().all(is_invalid) {
                 true => by(FACTORS[1]),
                 false => near,
             });
         }
-        for to in &one.others {
+        for to in &candidate.others {
             trials.push(Trial {
                 setting,
                 perturbation: Perturbation::To(to),
@@ -436,11 +439,11 @@ impl VariantRunner<'_> {
         &mut self,
         setting: &Setting,
         factor: f64,
-        found: &[Option<Downtimes>],
+        downtimes: &[Option<Downtimes>],
         base: &Downtimes,
     ) {
         // Use a one-sided difference if one value is invalid, such as a probability above 1.
-        let (larger, smaller, ratio) = match (found[0].as_ref(), found[1].as_ref()) {
+        let (larger, smaller, ratio) = match (downtimes[0].as_ref(), downtimes[1].as_ref()) {
             (Some(larger), Some(smaller)) => (larger, smaller, factor * factor),
             (Some(larger), None) => (larger, base, factor),
             (None, Some(smaller)) => (base, smaller, factor),
@@ -548,12 +551,12 @@ fn elasticity(joint: &Joint<2>, ratio: f64, confidence: f64) -> Estimate {
 }
 
 /// Widens an interval by an independent error, added in quadrature.
-fn widened(mut found: Estimate, margin: f64) -> Estimate {
+fn widened(mut value: Estimate, margin: f64) -> Estimate {
     if margin > 0.0 {
-        found.low = found.estimate - libm::hypot(found.estimate - found.low, margin);
-        found.high = found.estimate + libm::hypot(found.high - found.estimate, margin);
+        value.low = value.estimate - libm::hypot(value.estimate - value.low, margin);
+        value.high = value.estimate + libm::hypot(value.high - value.estimate, margin);
     }
-    found
+    value
 }
 
 fn excludes_zero(estimate: &Estimate) -> bool {
@@ -570,16 +573,16 @@ mod tests {
         for downtime in [1.0, 5.0, 3.0] {
             joint.push([1.5 * downtime, downtime]);
         }
-        let found = elasticity(&joint, 1.5, 0.95);
-        assert!((found.estimate - 1.0).abs() < 1e-12);
-        assert!(found.half_width() < 1e-6 && excludes_zero(&found));
+        let slope = elasticity(&joint, 1.5, 0.95);
+        assert!((slope.estimate - 1.0).abs() < 1e-12);
+        assert!(slope.half_width() < 1e-6 && excludes_zero(&slope));
     }
 
     #[test]
     fn what_never_fails_has_no_elasticity() {
         let mut joint = Joint::<2>::default();
         joint.push([0.0, 0.0]);
-        let found = elasticity(&joint, 1.5, 0.95);
-        assert!(found.estimate.is_nan() && !excludes_zero(&found));
+        let slope = elasticity(&joint, 1.5, 0.95);
+        assert!(slope.estimate.is_nan() && !excludes_zero(&slope));
     }
 }

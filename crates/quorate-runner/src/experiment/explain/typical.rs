@@ -17,7 +17,8 @@ use crate::scenario::{Files, Scenario};
 use crate::sort::Sort;
 use std::sync::atomic::Ordering;
 
-/// The search ends with this many candidates; or with any after these events; or after the most.
+/// The search stops at this many candidates, at `ENOUGH_EVENTS` if it has any, and otherwise at
+/// `MAX_EVENTS`.
 const CANDIDATES: usize = 25;
 const ENOUGH_EVENTS: u64 = 2_000_000;
 const MAX_EVENTS: u64 = 10_000_000;
@@ -31,8 +32,8 @@ pub struct Typical {
     length: Nanos,
 }
 
-/// `row` counts from 1 in the table that `explain` shows with this evaluator. Also returns a note
-/// that names the row.
+/// Finds the typical outage of `row`, which counts from 1 in the table that `explain` shows with
+/// this evaluator. Also returns a note that names the row.
 pub fn outage(
     (scenario, files): Design<'_>,
     service: &str,
@@ -47,7 +48,7 @@ pub fn outage(
     );
     let risks = run
         .service(service)
-        .map_or(&[][..], |found| found.expected_risks());
+        .map_or(&[][..], |result| result.expected_risks());
     let harmful = risks.partition_point(|risk| risk.downtime_s_per_year.estimate > 0.0);
     let refusal = |code| Diagnostic::error(code).service(service).value("row", row);
     let Some(risk) = risks[..harmful].get((row as usize).wrapping_sub(1)) else {
@@ -56,12 +57,15 @@ pub fn outage(
             rows => refusal("no-such-risk").value("rows", rows),
         }));
     };
-    let mut found =
+    let mut outages =
         with_width!(slice, W => candidates::<W>((slice, files), service, risk, config, progress))?;
-    found.order_by_key(|one| one.length);
-    let mut left = found.iter().map(|one| one.length.0 / 2).sum::<u64>();
-    let middle = found.into_iter().find(|one| {
-        left = left.saturating_sub(one.length.0);
+    outages.order_by_key(|outage| outage.length);
+    let mut left = outages
+        .iter()
+        .map(|outage| outage.length.0 / 2)
+        .sum::<u64>();
+    let middle = outages.into_iter().find(|outage| {
+        left = left.saturating_sub(outage.length.0);
         left == 0
     });
     let too_rare = || AnalysisError::Refused(refusal("risk-too-rare").value("cause", risk.text()));
@@ -80,11 +84,14 @@ fn candidates<const W: usize>(
     progress: &dyn ProgressObserver,
 ) -> Result<Vec<Typical>, RunError> {
     let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
-    let service = scenario.services.iter().position(|one| one.name == service);
+    let service = scenario
+        .services
+        .iter()
+        .position(|spec| spec.name == service);
     let sources = Sources::new(&model, scenario);
     let mut classifier = Classifier::new(&model, &sources, config.max_events);
     let mut event_loop = EventLoop::new(&model, true, config.max_events);
-    let (mut found, mut earlier, mut events) = (Vec::new(), 0, 0);
+    let (mut candidates, mut earlier, mut events) = (Vec::new(), 0, 0);
     for number in 0.. {
         if progress.stop().load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
@@ -102,28 +109,29 @@ fn candidates<const W: usize>(
         let (incidents, spent) = incidents.map_err(failed)?;
         for incident in incidents
             .iter()
-            .filter(|one| risk.strata.contains(&one.stratum))
+            .filter(|incident| risk.strata.contains(&incident.stratum))
         {
-            let is_within =
-                |(_, one): &(u64, &Outage)| (incident.began..incident.ended).contains(&one.began);
+            let is_within = |(_, outage): &(u64, &Outage)| {
+                (incident.began..incident.ended).contains(&outage.began)
+            };
             let within = (earlier + 1..).zip(&outages).filter(is_within);
             let typical = within.map(|(count, outage)| Typical {
                 number: count,
                 replication: number,
                 length: outage.ended.since(outage.began),
             });
-            found.extend(typical.max_by_key(|one| one.length));
+            candidates.extend(typical.max_by_key(|outage| outage.length));
         }
         earlier += outages.len() as u64;
         events += spent.max(1);
-        let limit = if found.is_empty() {
+        let limit = if candidates.is_empty() {
             MAX_EVENTS
         } else {
             ENOUGH_EVENTS
         };
-        if found.len() >= CANDIDATES || events >= limit {
+        if candidates.len() >= CANDIDATES || events >= limit {
             break;
         }
     }
-    Ok(found)
+    Ok(candidates)
 }

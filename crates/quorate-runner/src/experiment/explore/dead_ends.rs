@@ -88,9 +88,9 @@ impl DeadEnd {
                 .value("remedy", end.remedy());
             match warnings
                 .iter_mut()
-                .find(|known| known.values == warning.values)
+                .find(|existing| existing.values == warning.values)
             {
-                Some(known) => known.services.push(end.service.clone()),
+                Some(existing) => existing.services.push(end.service.clone()),
                 None => warnings.push(warning.service(&end.service)),
             }
         }
@@ -147,7 +147,7 @@ pub(super) fn of_groups<const W: usize>(
     budget: u64,
 ) -> Result<DeadEnds, RunError> {
     let mut over_budget = false;
-    let mut found: Vec<(usize, DeadEnd)> = Vec::new();
+    let mut ends: Vec<(usize, DeadEnd)> = Vec::new();
     for group in groups {
         let [mut explorer, mut sampled] =
             [MIDPOINTS, SAMPLED].map(|limits| Explorer::new(&group.model, &group.services, limits));
@@ -155,7 +155,7 @@ pub(super) fn of_groups<const W: usize>(
             explorer.heed(progress.stop());
             explorer.allow(budget / 4);
         }
-        match of_group(&mut explorer, &mut sampled, scenario, &mut found) {
+        match of_group(&mut explorer, &mut sampled, scenario, &mut ends) {
             Ok(()) => {}
             Err(ExploreError::Interrupted) => {
                 over_budget |= explorer.is_exhausted() || sampled.is_exhausted()
@@ -163,14 +163,14 @@ pub(super) fn of_groups<const W: usize>(
             Err(error) => return Err(refused(error)),
         }
     }
-    found.order_by_key(|(service, _)| *service);
+    ends.order_by_key(|(service, _)| *service);
     let mut left_out = Vec::new();
     if over_budget {
         left_out.push(Diagnostic::note("dead-ends-over-budget"));
     }
     left_out.extend(skipped_trials(scenario));
     Ok(DeadEnds {
-        list: found.into_iter().map(|(_, dead_end)| dead_end).collect(),
+        list: ends.into_iter().map(|(_, dead_end)| dead_end).collect(),
         left_out,
     })
 }
@@ -231,7 +231,7 @@ fn of_group<const W: usize>(
     explorer: &mut Explorer<'_, W>,
     sampled: &mut Explorer<'_, W>,
     scenario: &Scenario,
-    found: &mut Vec<(usize, DeadEnd)>,
+    ends: &mut Vec<(usize, DeadEnd)>,
 ) -> Result<(), ExploreError> {
     let healthy = explorer.start()?;
     let services = explorer.services().to_vec();
@@ -272,7 +272,7 @@ fn of_group<const W: usize>(
             let titles = (title.as_str(), script_name.as_str());
             let script = sequences::script(titles, healthy.after, &steps, &timeline);
             let dead_end = dead_end(name, &trial.history, remedy, script);
-            found.push((services[position], dead_end));
+            ends.push((services[position], dead_end));
         }
         open.retain(|position| recovers[*position]);
     }
@@ -311,7 +311,10 @@ fn end<'a, const W: usize>(
     End {
         service,
         worst,
-        probability: seen().filter(|(w, _)| *w == worst).map(|(_, p)| p).sum(),
+        probability: seen()
+            .filter(|(condition, _)| *condition == worst)
+            .map(|(_, p)| p)
+            .sum(),
     }
 }
 
@@ -348,12 +351,12 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<'_, W>> {
         |nodes: &[usize]| -> NodeSet<W> { nodes.iter().map(|index| Node(*index as u16)).collect() };
     let all: NodeSet<W> = NodeSet::first_n(scenario.machines());
     let lose = |how: LossOrder, nodes: &[usize], at_a_time: usize| {
-        let some = nodes.chunks(at_a_time);
-        let mut steps: Vec<(Command<W>, ScriptStep<'_>)> = some
-            .map(|some| {
+        let batches = nodes.chunks(at_a_time);
+        let mut steps: Vec<(Command<W>, ScriptStep<'_>)> = batches
+            .map(|batch| {
                 (
-                    how.command(set(some), all),
-                    ScriptStep::Loss(how, names(some)),
+                    how.command(set(batch), all),
+                    ScriptStep::Loss(how, names(batch)),
                 )
             })
             .collect();

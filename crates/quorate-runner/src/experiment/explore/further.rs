@@ -66,26 +66,26 @@ impl<'a, const W: usize> Search<'a, W> {
     pub(super) fn further(
         &self,
         starts: &[(Explorer<'_, W>, QuiescentStates<W>)],
-        found: Vec<GroupLosses<'_, W>>,
-        most: (usize, usize),
+        losses: Vec<GroupLosses<'_, W>>,
+        max_lost: (usize, usize),
         cuts: &[GroupCuts],
         notes: &mut Vec<Diagnostic>,
     ) -> Result<Further, RunError> {
         let mut further = Further::default();
-        for ((start, mut found), cuts) in starts.iter().zip(found).zip(cuts) {
-            let returned = std::mem::take(&mut found.returned);
+        for ((start, mut losses), cuts) in starts.iter().zip(losses).zip(cuts) {
+            let returned = std::mem::take(&mut losses.returned);
             let part = GroupSearch {
                 search: self,
                 start,
-                found: &found,
-                most,
+                found: &losses,
+                most: max_lost,
                 cuts: &cuts.cuts,
                 naming: Naming::new(&cuts.cuts, start.0.model(), self.scenario, start.1.after),
             };
-            let spent = (found.work + cuts.work) as f64;
+            let spent = (losses.work + cuts.work) as f64;
             let each = start.0.spent() / start.0.work().max(1);
-            let least = MIN_WORK.min(self.budget / 8 / each.max(1));
-            let share = |share: f64| ((spent * share) as u64).max(least);
+            let min_work = MIN_WORK.min(self.budget / 8 / each.max(1));
+            let share = |share: f64| ((spent * share) as u64).max(min_work);
             part.explore(
                 returned,
                 (share(SHARE_OF_LOSSES), share(SHARE_OF_CUTS)),
@@ -191,21 +191,21 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let visible = self.visible();
         let mut origins: Vec<Origin<'m, W>> = Vec::new();
         for returned in returned {
-            let rests = &returned.rests;
-            if rests.are_among(initial) {
+            let states = &returned.rests;
+            if states.are_among(initial) {
                 continue;
             }
-            let differs = match rests.look_like(initial, &visible) {
+            let differs = match states.look_like(initial, &visible) {
                 true => Vec::new(),
-                false => self.differences(rests),
+                false => self.differences(states),
             };
             let history = History::Returned(returned.how, returned.node);
             let same = |origin: &&mut Origin<'m, W>| match differs.is_empty() {
-                true => rests.are_among(&origin.rests),
-                false => rests.look_like(&origin.rests, &visible),
+                true => states.are_among(&origin.rests),
+                false => states.look_like(&origin.rests, &visible),
             };
-            if let Some(known) = origins.iter_mut().find(same) {
-                known.histories.push(history);
+            if let Some(origin) = origins.iter_mut().find(same) {
+                origin.histories.push(history);
                 continue;
             }
             let (how, node) = (returned.how, self.node(returned.node));
@@ -213,7 +213,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
                 histories: vec![history],
                 steps: vec![
                     Step::loss(how, &[node], &self.nodes(), returned.after),
-                    Step::back(how, &[node], rests.after),
+                    Step::back(how, &[node], states.after),
                 ],
                 rests: returned.rests,
                 explorer: returned.explorer,
@@ -225,9 +225,9 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         }
         let stays = |origin: &Origin<'m, W>| {
             let explorer = &mut origin.explorer.clone();
-            let is_initial = |rests: &QuiescentStates<W>| rests.look_like(initial, &visible);
-            let rests = unless_stopped(mended(explorer, initial, &origin.rests, is_initial))?;
-            Ok::<_, RunError>(rests.is_some_and(|rests| !is_initial(&rests)))
+            let is_initial = |states: &QuiescentStates<W>| states.look_like(initial, &visible);
+            let states = unless_stopped(mended(explorer, initial, &origin.rests, is_initial))?;
+            Ok::<_, RunError>(states.is_some_and(|states| !is_initial(&states)))
         };
         let mut stays = parallel::try_map(&origins, stays)?.into_iter();
         origins.retain(|_| stays.next() == Some(true));
@@ -240,8 +240,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     }
 
     /// The signals of the most probable of these states that differ from every initial state.
-    fn differences(&self, rests: &QuiescentStates<W>) -> Vec<(String, Vec<String>)> {
-        let likeliest = (rests.list.iter()).max_by(|a, b| a.probability.total_cmp(&b.probability));
+    fn differences(&self, states: &QuiescentStates<W>) -> Vec<(String, Vec<String>)> {
+        let likeliest = (states.list.iter()).max_by(|a, b| a.probability.total_cmp(&b.probability));
         let Some(rest) = likeliest else {
             return Vec::new();
         };
@@ -276,15 +276,15 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             let all = ProcessCommand::Kill(KillTarget::All);
             let nodes = NodeSet::single(*node);
             let order = Act::Order(Command::Process(all, (*process).to_owned(), nodes));
-            let Some(rests) = unless_stopped(explorer.after(initial, &[order]))? else {
+            let Some(states) = unless_stopped(explorer.after(initial, &[order]))? else {
                 return Ok(None);
             };
-            let differs = !rests.look_like(initial, &visible);
+            let differs = !states.look_like(initial, &visible);
             Ok(differs.then(|| Origin {
                 histories: vec![History::Killed((*process).to_owned(), *node)],
-                steps: vec![Step::kill(process, &[self.node(*node)], rests.after)],
-                differs: self.differences(&rests),
-                rests,
+                steps: vec![Step::kill(process, &[self.node(*node)], states.after)],
+                differs: self.differences(&states),
+                rests: states,
                 explorer,
             }))
         };
@@ -299,15 +299,15 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     /// node of each process comes first.
     fn unrated(&self) -> Vec<(&str, Node)> {
         let model = self.model();
-        let mut asked = Vec::new();
+        let mut read_signals = Vec::new();
         for service in &self.found.services {
-            model.services()[*service].signals(&mut asked);
+            model.services()[*service].signals(&mut read_signals);
         }
         let is_read = |name: &str| {
             ["", ".present", ".active"].iter().any(|what| {
                 let signal = format!("proc.{name}{what}");
                 let id = model.blueprint().signal_named(&signal);
-                id.is_some_and(|id| asked.contains(&id) || model.readers(id.0 as usize) != 0)
+                id.is_some_and(|id| read_signals.contains(&id) || model.readers(id.0 as usize) != 0)
             })
         };
         let processes = self.search.scenario.declared_processes().iter();
@@ -331,29 +331,33 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         work: u64,
         further: &mut Further,
     ) -> Result<bool, RunError> {
-        let (nodes, most) = (self.search.scenario.machines(), self.most);
+        let (nodes, max_lost) = (self.search.scenario.machines(), self.most);
         let cost = |lost: usize| {
-            let orders = losses::orders(nodes, lost.min(most.1));
+            let orders = losses::orders(nodes, lost.min(max_lost.1));
             let in_order = if lost == 1 { orders } else { 2 * orders };
             (3 * losses::sets(nodes, lost) + in_order) as f64 * self.cost_of_event()
         };
         let possible = ((work as f64 / cost(1)) as usize).min(origins.len());
         let fits = |lost: &usize| cost(*lost) * possible as f64 <= work as f64;
-        let most_lost = (1..=most.0).rfind(fits).unwrap_or(1);
-        let sets = losses::all_sets::<W>(nodes, most_lost);
+        let affordable = (1..=max_lost.0).rfind(fits).unwrap_or(1);
+        let sets = losses::all_sets::<W>(nodes, affordable);
         let initial = self.initial();
         let lose = |origin: &&Origin<'m, W>| {
             let mut rows = Vec::new();
             let mut last = Vec::new();
             for how in LossOrder::ALL {
                 // A partition needs nodes on both sides.
-                let apart = |set: &&NodeSet<W>| how == LossOrder::AtOnce || set.len() < nodes;
-                let sets: Vec<NodeSet<W>> = sets.iter().filter(apart).copied().collect();
+                let is_possible = |set: &&NodeSet<W>| how == LossOrder::AtOnce || set.len() < nodes;
+                let sets: Vec<NodeSet<W>> = sets.iter().filter(is_possible).copied().collect();
                 let explorer = &mut origin.explorer.clone();
-                let most = most_lost.min(if how.in_order() { most.1 } else { most.0 });
+                let limit = affordable.min(if how.in_order() {
+                    max_lost.1
+                } else {
+                    max_lost.0
+                });
                 // For a single node, sequential and simultaneous loss are the same.
-                if how != LossOrder::InSequence || most > 1 {
-                    let left = survive::without(explorer, &origin.rests, how, &sets, most);
+                if how != LossOrder::InSequence || limit > 1 {
+                    let left = survive::without(explorer, &origin.rests, how, &sets, limit);
                     last = unless_stopped(left)?.unwrap_or_default();
                 }
                 rows.extend(self.rows(origin, how, &last, &initial));
@@ -483,27 +487,27 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let search = |origin: &&Origin<'m, W>| {
             let explorer = &mut origin.explorer.clone();
             explorer.keep_rests(super::KEPT_STATES);
-            let (faults, known) = (&self.cuts.faults, self.known(origin.history()));
+            let (faults, reported) = (&self.cuts.faults, self.known(origin.history()));
             let order = more(origin);
             unless_stopped(cuts::search_further(
                 explorer,
                 &origin.rests,
                 faults,
-                &known,
+                &reported,
                 order,
                 share,
             ))
         };
-        let found: Vec<Option<Cuts>> =
+        let results: Vec<Option<Cuts>> =
             parallel::try_map::<_, _, RunError>(&origins[..possible], search)?;
         let mut all = possible == origins.len();
         for (index, origin) in origins.iter().enumerate() {
-            let found = found.get(index).and_then(Option::as_ref);
-            all &= found.is_some_and(|found| found.complete_to == more(origin));
-            let known = self.known(origin.history());
+            let result = results.get(index).and_then(Option::as_ref);
+            all &= result.is_some_and(|result| result.complete_to == more(origin));
+            let reported = self.known(origin.history());
             for (position, service) in self.services().into_iter().enumerate() {
-                let sequences = found.map_or(&[][..], |found| &found.sequences[position]);
-                let at_once = self.at_once(origin, position, &known[position]);
+                let sequences = result.map_or(&[][..], |result| &result.sequences[position]);
+                let at_once = self.at_once(origin, position, &reported[position]);
                 let cuts = at_once.iter().chain(sequences);
                 further
                     .cuts
@@ -531,7 +535,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             History::Returned(..) => None,
             History::Killed(_, node) => self.naming.loss_of(self.node(*node)),
         };
-        let known = |cuts: &Vec<Sequence>| {
+        let reported = |cuts: &Vec<Sequence>| {
             let stages = || cuts.iter().map(|cut| &cut.stages);
             let after_loss = |stages: &Vec<Stage>| {
                 let (first, others) = stages.split_first()?;
@@ -540,7 +544,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             let after_loss = stages().filter_map(after_loss);
             stages().cloned().chain(after_loss).collect()
         };
-        self.cuts.sequences.iter().map(known).collect()
+        self.cuts.sequences.iter().map(reported).collect()
     }
 
     /// The empty sequence, if the kill alone stops the service and the loss of its node does not.
@@ -548,11 +552,11 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         &self,
         origin: &Origin<'m, W>,
         position: usize,
-        known: &[Vec<Stage>],
+        reported: &[Vec<Stage>],
     ) -> Option<Sequence> {
         let (_, initial) = self.start;
         let is_killed = matches!(origin.history(), History::Killed(..));
-        let is_new = is_killed && works(initial, position) && !known.iter().any(Vec::is_empty);
+        let is_new = is_killed && works(initial, position) && !reported.iter().any(Vec::is_empty);
         let ends = origin.rests.outcomes.iter();
         let stopped = ends.filter(|(seen, _)| seen[position].worst() > Condition::Degraded);
         let (worst, probability) =
@@ -589,6 +593,6 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
 fn end(left: &Left, position: usize) -> (Condition, f64) {
     let worst = losses::worst_of(std::iter::once(&left.outcomes), position);
     let outcomes = left.outcomes.iter();
-    let alike = outcomes.filter(|(seen, _)| seen[position].worst() == worst);
-    (worst, alike.map(|(_, probability)| probability).sum())
+    let matching = outcomes.filter(|(seen, _)| seen[position].worst() == worst);
+    (worst, matching.map(|(_, probability)| probability).sum())
 }

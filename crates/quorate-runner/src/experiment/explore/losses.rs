@@ -37,9 +37,9 @@ impl<const W: usize> Task<W> {
                 let (loss, back) = survive::lose_and_return(explorer, from, how, lost)?;
                 (how, vec![loss], back)
             }
-            Task::InOrder(how, first, most) => {
-                let found = survive::in_order_and_return(explorer, from, how, first, most)?;
-                (how, found.0, found.1)
+            Task::InOrder(how, first, max_lost) => {
+                let result = survive::in_order_and_return(explorer, from, how, first, max_lost)?;
+                (how, result.0, result.1)
             }
         };
         // Further exploration from this state has its own budget.
@@ -71,31 +71,31 @@ pub struct TaskResult<'m, const W: usize> {
     pub work: u64,
 }
 
-/// How many sets of 1 to `most` of `nodes` there are.
-pub fn sets(nodes: usize, most: usize) -> usize {
-    counts(nodes, most, |k| k)
+/// The number of sets of 1 to `max_lost` nodes.
+pub fn sets(nodes: usize, max_lost: usize) -> usize {
+    counts(nodes, max_lost, |k| k)
 }
 
-/// How many ordered selections of 1 to `most` of `nodes` there are.
-pub fn orders(nodes: usize, most: usize) -> usize {
-    counts(nodes, most, |_| 1)
+/// The number of ordered selections of 1 to `max_lost` nodes.
+pub fn orders(nodes: usize, max_lost: usize) -> usize {
+    counts(nodes, max_lost, |_| 1)
 }
 
-fn counts(nodes: usize, most: usize, divisor: impl Fn(usize) -> usize) -> usize {
+fn counts(nodes: usize, max_lost: usize, divisor: impl Fn(usize) -> usize) -> usize {
     let mut sum: usize = 0;
     let mut ways: usize = 1;
-    for k in 1..=most.min(nodes) {
+    for k in 1..=max_lost.min(nodes) {
         ways = ways.saturating_mul(nodes - k + 1) / divisor(k);
         sum = sum.saturating_add(ways);
     }
     sum
 }
 
-/// All sets of 1 to `most` of the first `nodes` nodes, the small ones first.
-pub fn all_sets<const W: usize>(nodes: usize, most: usize) -> Vec<NodeSet<W>> {
+/// All sets of 1 to `max_lost` of the first `nodes` nodes, the small ones first.
+pub fn all_sets<const W: usize>(nodes: usize, max_lost: usize) -> Vec<NodeSet<W>> {
     let mut last: Vec<(NodeSet<W>, usize)> = vec![(NodeSet::EMPTY, 0)];
     let mut all = Vec::new();
-    for _ in 0..most.min(nodes) {
+    for _ in 0..max_lost.min(nodes) {
         last = last
             .iter()
             .flat_map(|(set, from)| (*from..nodes).map(|n| (set.with(Node(n as u16)), n + 1)))
@@ -145,18 +145,18 @@ impl<'m, const W: usize> GroupLosses<'m, W> {
         });
         // The orders that begin with a node include its loss alone.
         done.dedup_by(|a, b| a.how == b.how && a.losses[0].order == b.losses[0].order);
-        let mut found = GroupLosses {
+        let mut group = GroupLosses {
             services: services.to_vec(),
             losses: Vec::new(),
             returned: Vec::new(),
             work: 0,
         };
         for done in done {
-            found.losses.push((done.how, done.losses));
-            found.returned.extend(done.returned);
-            found.work += done.work;
+            group.losses.push((done.how, done.losses));
+            group.returned.extend(done.returned);
+            group.work += done.work;
         }
-        found
+        group
     }
 
     fn by_set(&self) -> BySet<'_, W> {
@@ -176,18 +176,18 @@ type BySet<'l, const W: usize> = HashMap<(LossOrder, NodeSet<W>), Vec<&'l Loss>>
 
 /// Merges groups and orders into one row per set and kind of loss.
 pub fn rows<const W: usize>(
-    found: &[GroupLosses<'_, W>],
+    groups: &[GroupLosses<'_, W>],
     sets: &[NodeSet<W>],
     names: &dyn Fn(Node) -> String,
     service_names: &[String],
 ) -> Vec<Survival> {
-    let found: Vec<_> = (found.iter())
+    let groups: Vec<_> = (groups.iter())
         .map(|group| (&group.services[..], group.by_set()))
         .collect();
     let mut rows = Vec::new();
     for set in sets {
         for how in LossOrder::ALL {
-            if let Some(row) = row(&found, *set, how, names, service_names) {
+            if let Some(row) = row(&groups, *set, how, names, service_names) {
                 rows.push(row);
             }
         }
@@ -196,7 +196,7 @@ pub fn rows<const W: usize>(
 }
 
 fn row<const W: usize>(
-    found: &[(&[usize], BySet<'_, W>)],
+    groups: &[(&[usize], BySet<'_, W>)],
     set: NodeSet<W>,
     how: LossOrder,
     names: &dyn Fn(Node) -> String,
@@ -212,7 +212,7 @@ fn row<const W: usize>(
         exhaustive: true,
     };
     let mut numbers = Vec::new();
-    for (services, by_set) in found {
+    for (services, by_set) in groups {
         let losses = by_set.get(&(how, set))?;
         // All orders, or none: the search may have ended early.
         let orders = if how.in_order() {
@@ -241,8 +241,11 @@ fn row<const W: usize>(
         }
     }
     numbers.order_by_key(|(service, ..)| *service);
-    row.services = numbers.into_iter().map(|(_, c, name)| (name, c)).collect();
-    let position = |name: &String| service_names.iter().position(|n| n == name);
+    row.services = numbers
+        .into_iter()
+        .map(|(_, worst, name)| (name, worst))
+        .collect();
+    let position = |name: &String| service_names.iter().position(|other| other == name);
     row.alternatives.order_by_key(|(name, _)| position(name));
     row.stays_after_repair
         .order_by_key(|(name, _)| position(name));
@@ -255,7 +258,7 @@ fn ends(losses: &[&Loss], position: usize, names: &dyn Fn(Node) -> String) -> Ve
     for (index, loss) in losses.iter().enumerate() {
         for (seen, probability) in &loss.left {
             let share = probability / losses.len() as f64;
-            match ends.iter_mut().find(|(known, ..)| *known == seen[position]) {
+            match ends.iter_mut().find(|(other, ..)| *other == seen[position]) {
                 Some((_, sum, orders)) => {
                     *sum += share;
                     if !orders.contains(&index) {
@@ -276,7 +279,13 @@ fn ends(losses: &[&Loss], position: usize, names: &dyn Fn(Node) -> String) -> Ve
             } else {
                 orders
                     .iter()
-                    .map(|o| losses[*o].order.iter().map(|n| names(*n)).collect())
+                    .map(|order| {
+                        losses[*order]
+                            .order
+                            .iter()
+                            .map(|node| names(*node))
+                            .collect()
+                    })
                     .collect()
             },
         })

@@ -161,11 +161,12 @@ fn groups<const W: usize>(
 ) -> Result<Vec<Group<W>>, RunError> {
     let scenario = &with_working_failovers(scenario);
     let whole: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
-    let asked = |index: &usize| only.is_empty() || only.contains(&scenario.services[*index].name);
+    let is_selected =
+        |index: &usize| only.is_empty() || only.contains(&scenario.services[*index].name);
     let mut parts: Vec<(u128, Vec<usize>)> = Vec::new();
-    for service in (0..scenario.services.len()).filter(asked) {
+    for service in (0..scenario.services.len()).filter(is_selected) {
         let needed = whole.needed_by(service);
-        match parts.iter_mut().find(|(known, _)| *known == needed) {
+        match parts.iter_mut().find(|(other, _)| *other == needed) {
             Some((_, services)) => services.push(service),
             None => parts.push((needed, vec![service])),
         }
@@ -290,10 +291,10 @@ impl<'a, const W: usize> Search<'a, W> {
         let mut more = further::Further::default();
         let mut dead_ends = Vec::new();
         if further {
-            let found =
+            let ends =
                 dead_ends::of_groups(&self.groups, self.scenario, self.progress, self.budget)?;
-            dead_ends = found.list;
-            left_out.extend(found.left_out);
+            dead_ends = ends.list;
+            left_out.extend(ends.left_out);
             if cut_short {
                 left_out.push(Diagnostic::note("histories-over-budget"));
             } else {
@@ -307,7 +308,10 @@ impl<'a, const W: usize> Search<'a, W> {
         let start = self.start(&starts);
         let sampled = sampled_offsets(&survivability, self.question.limits.draws);
         Ok(Findings {
-            nodes: (self.scenario.nodes[..nodes].iter().map(|n| n.name.clone())).collect(),
+            nodes: (self.scenario.nodes[..nodes]
+                .iter()
+                .map(|node| node.name.clone()))
+            .collect(),
             seed: self.question.limits.seed,
             lost: lost.most.0,
             start,
@@ -372,20 +376,20 @@ impl<'a, const W: usize> Search<'a, W> {
     fn name_cuts(
         &self,
         starts: &[(Explorer<'_, W>, QuiescentStates<W>)],
-        found: &[GroupCuts],
+        groups: &[GroupCuts],
         notes: &mut Vec<Diagnostic>,
     ) -> (Vec<(String, Option<usize>)>, Vec<CutSequence>) {
         let mut all = Vec::new();
-        for ((explorer, states), of_group) in starts.iter().zip(found) {
+        for ((explorer, states), of_group) in starts.iter().zip(groups) {
             let cuts = &of_group.cuts;
             let mut names = Vec::new();
             for (position, service) in explorer.services().iter().enumerate() {
                 let name = &self.scenario.services[*service].name;
                 names.push(name.as_str());
                 let (model, begin) = (explorer.model(), states.after);
-                let found = &cuts.sequences[position];
+                let of_service = &cuts.sequences[position];
                 let named = sequences::Naming::new(cuts, model, self.scenario, begin);
-                let named = named.all(found, name);
+                let named = named.all(of_service, name);
                 all.push((*service, named));
             }
             notes.extend(left_out::of_cuts(&names, of_group, self.question.order));
@@ -406,9 +410,9 @@ impl<'a, const W: usize> Search<'a, W> {
 }
 
 /// The result, or `None` if the search was interrupted or exhausted its budget.
-fn unless_stopped<T>(found: Result<T, ExploreError>) -> Result<Option<T>, RunError> {
-    match found {
-        Ok(found) => Ok(Some(found)),
+fn unless_stopped<T>(result: Result<T, ExploreError>) -> Result<Option<T>, RunError> {
+    match result {
+        Ok(value) => Ok(Some(value)),
         Err(ExploreError::Interrupted) => Ok(None),
         Err(error) => Err(refused(error)),
     }
@@ -425,17 +429,17 @@ fn refused(error: ExploreError) -> RunError {
 /// sequential ones.
 fn most(
     nodes: usize,
-    asked: Option<usize>,
+    requested: Option<usize>,
     notes: &mut Vec<Diagnostic>,
 ) -> Result<(usize, usize), AnalysisError> {
-    let wanted = asked.unwrap_or(DEFAULT_LOST).min(nodes);
+    let wanted = requested.unwrap_or(DEFAULT_LOST).min(nodes);
     let fits = |limit: usize, count: fn(usize, usize) -> usize| {
         (1..=wanted)
             .rfind(|k| count(nodes, *k) <= limit)
             .unwrap_or(1)
     };
     let sets = fits(losses::MAX_SETS, losses::sets);
-    if asked.is_some() && sets < wanted {
+    if requested.is_some() && sets < wanted {
         return Err(AnalysisError::Refused(
             Diagnostic::error("too-many-losses")
                 .value("sets", losses::sets(nodes, wanted))

@@ -178,7 +178,7 @@ impl CutSequence {
 /// Why the service is still down at the end of a replay of a cut sequence.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CutReason {
-    /// The first replication in which it is.
+    /// The first replication that ends with the service down.
     pub replication: u64,
     pub rule: RuleLine,
 }
@@ -208,8 +208,8 @@ impl Serialize for CutReason {
 impl Survival {
     /// The worst condition of a service.
     pub fn worst(&self, service: &str) -> Option<Condition> {
-        let found = self.services.iter().find(|(name, _)| name == service);
-        found.map(|(_, condition)| *condition)
+        let entry = self.services.iter().find(|(name, _)| name == service);
+        entry.map(|(_, condition)| *condition)
     }
 
     /// All possible conditions of a service.

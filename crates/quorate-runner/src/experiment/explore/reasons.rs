@@ -12,23 +12,26 @@ use std::sync::atomic::Ordering;
 
 /// Cut sequences that get a reason, times the number of nodes. The first of each service always do.
 const MAX_WORK: usize = 1_024;
-/// Replications in which a sequence that depends on chance may stop its service.
+/// Replications tried for a sequence whose outcome is random.
 const MAX_TRIES: u64 = 8;
 /// Events of one replay.
 const MAX_EVENTS: u64 = 50_000;
-/// Kinds of sequences of each service that get a reason whatever it takes.
+/// Kinds of sequences per service that get a reason regardless of `MAX_WORK`.
 const ALWAYS: usize = 2;
 
 /// Adds reasons to the cut sequences: to one of each kind first, then to those that are alike.
 pub(super) fn add<const W: usize>(
-    found: &mut Findings,
+    findings: &mut Findings,
     model: &Model<W>,
     scenario: &Scenario,
     progress: &dyn ProgressObserver,
 ) {
-    let further = found.further_cut_sequences.iter_mut();
-    let further = further.map(|one| (usize::from(one.after.is_some()), &mut one.cut));
-    let minimal = found.minimal_cut_sequences.iter_mut().map(|cut| (0, cut));
+    let further = findings.further_cut_sequences.iter_mut();
+    let further = further.map(|entry| (usize::from(entry.after.is_some()), &mut entry.cut));
+    let minimal = findings
+        .minimal_cut_sequences
+        .iter_mut()
+        .map(|cut| (0, cut));
     let mut cuts: Vec<(usize, &mut CutSequence)> = minimal.chain(further).collect();
     cuts.order_by_key(|(earlier_faults, cut)| {
         (cut.order + earlier_faults, cut.depends_on_chance())
@@ -41,7 +44,7 @@ pub(super) fn add<const W: usize>(
     let always = ranks.iter().filter(|rank| **rank < ALWAYS).count();
     chosen.truncate(always.max(MAX_WORK / scenario.nodes.len().max(1)));
 
-    let seed = found.seed;
+    let seed = findings.seed;
     let reasons = parallel::map(&chosen, |index| {
         let is_stopped = progress.stop().load(Ordering::Relaxed);
         (!is_stopped).then(|| reason(cuts[*index], model, scenario, seed))?

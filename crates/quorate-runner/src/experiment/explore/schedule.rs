@@ -23,7 +23,7 @@ pub(super) struct Lost<'m, const W: usize> {
     /// Maximum number of lost nodes within the budget: in simultaneous losses, and in sequential
     /// ones.
     pub(super) most: (usize, usize),
-    /// Whether the budget ran out before all losses up to `most` were tried.
+    /// Whether the budget ran out before all losses up to `max_lost` were tried.
     pub(super) cut_short: bool,
 }
 
@@ -45,11 +45,11 @@ impl<const W: usize> Search<'_, W> {
         let mut groups: Vec<Tried<'m, W>> = starts.iter().map(|_| Tried::default()).collect();
         let mut complete = self.run_tasks(starts, &pilot, &mut groups)?;
         let costliest = groups.iter().map(|group| group.work).max().unwrap_or(0);
-        let most = match complete {
+        let max_lost = match complete {
             true => self.affordable(costliest / pilot.len() as u64),
             false => (1, 1),
         };
-        let mut tasks = self.tasks(most);
+        let mut tasks = self.tasks(max_lost);
         tasks.retain(|task| match task {
             Task::Together(_, set) => set.len() > 1,
             Task::InOrder(_, _, length) => *length > 1 || budget::is_small(nodes),
@@ -59,7 +59,7 @@ impl<const W: usize> Search<'_, W> {
         let groups = groups.map(|(start, tried)| GroupLosses::of(start.0.services(), tried.done));
         Ok(Lost {
             groups: groups.collect(),
-            most,
+            most: max_lost,
             cut_short: !complete,
         })
     }
@@ -73,7 +73,7 @@ impl<const W: usize> Search<'_, W> {
     ) -> Result<bool, RunError> {
         let (all, finished) = ((starts.len() * tasks.len()) as u64, AtomicU64::new(0));
         let spent: Vec<u64> = groups.iter().map(|group| group.work).collect();
-        let found = parallel::try_count(starts.len(), &|group| {
+        let results = parallel::try_count(starts.len(), &|group| {
             let left = self.budget.saturating_sub(spent[group]);
             parallel::try_within(left, tasks.len(), &|number| {
                 let (done, work) = self.lose(&starts[group], &tasks[number])?;
@@ -83,9 +83,9 @@ impl<const W: usize> Search<'_, W> {
             })
         })?;
         let mut complete = true;
-        for (group, found) in groups.iter_mut().zip(found) {
-            complete &= found.len() == tasks.len();
-            for (done, work) in found {
+        for (group, results) in groups.iter_mut().zip(results) {
+            complete &= results.len() == tasks.len();
+            for (done, work) in results {
                 complete &= done.is_some();
                 group.work += work;
                 group.done.extend(done);
@@ -128,11 +128,13 @@ impl<const W: usize> Search<'_, W> {
         let mut tasks = Vec::new();
         for how in LossOrder::ALL {
             if how.in_order() {
-                tasks.extend((0..nodes).map(|n| Task::InOrder(how, Node(n as u16), orders)));
+                tasks.extend((0..nodes).map(|node| Task::InOrder(how, Node(node as u16), orders)));
             } else {
                 // A partition needs nodes on both sides.
-                let apart = |set: &NodeSet<W>| how == LossOrder::AtOnce || set.len() < nodes;
-                let sets = losses::all_sets(nodes, sets).into_iter().filter(apart);
+                let is_possible = |set: &NodeSet<W>| how == LossOrder::AtOnce || set.len() < nodes;
+                let sets = losses::all_sets(nodes, sets)
+                    .into_iter()
+                    .filter(is_possible);
                 tasks.extend(sets.map(|set| Task::Together(how, set)));
             }
         }
@@ -156,7 +158,11 @@ impl<const W: usize> Search<'_, W> {
 /// Small losses come first, sets before longer orders, and then the first nodes of every group.
 fn priority<const W: usize>(task: &Task<W>, ranks: &[usize]) -> (usize, bool, usize) {
     match task {
-        Task::Together(_, set) => (set.len(), false, set.iter().map(|n| ranks[n.index()]).sum()),
-        Task::InOrder(_, first, most) => (*most, *most > 1, ranks[first.index()]),
+        Task::Together(_, set) => (
+            set.len(),
+            false,
+            set.iter().map(|node| ranks[node.index()]).sum(),
+        ),
+        Task::InOrder(_, first, length) => (*length, *length > 1, ranks[first.index()]),
     }
 }

@@ -18,7 +18,6 @@ const SLACK_S: f64 = 60.0;
 /// Simultaneous faults, and the time that the cluster then needs to become quiescent.
 #[derive(Clone, Debug)]
 pub struct Step {
-    /// A description.
     description: String,
     /// The fields of one `[[fault]]` table per fault.
     actions: Vec<String>,
@@ -30,7 +29,11 @@ impl Step {
     /// The loss of the nodes `lost`, out of `all`.
     pub fn loss(how: LossOrder, lost: &[&str], all: &[&str], after: Nanos) -> Step {
         let of_nodes = |verb: &str| format!("do = \"{verb}\"\nnodes = [{}]\n", quoted(lost));
-        let rest: Vec<&str> = all.iter().copied().filter(|n| !lost.contains(n)).collect();
+        let rest: Vec<&str> = all
+            .iter()
+            .copied()
+            .filter(|node| !lost.contains(node))
+            .collect();
         let split = |lost: &[&str], rest: &[&str]| {
             let (lost, rest) = (quoted(lost), quoted(rest));
             format!("do = \"partition\"\ngroups = [[{lost}], [{rest}]]\n")
@@ -119,8 +122,8 @@ pub fn timeline(steps: &[Step], end: End<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for step in steps {
         lines.push(step.description.clone());
-        let rests = format!("the cluster settles within {:.1} s", step.after.seconds());
-        lines.push(rests);
+        let line = format!("the cluster settles within {:.1} s", step.after.seconds());
+        lines.push(line);
     }
     let (service, word) = (end.service, end.worst.word().replace('_', "-"));
     lines.push(if end.probability < 1.0 - 1e-9 {
@@ -294,7 +297,7 @@ fn fault_of<const W: usize>(timer: Timer, model: &Model<W>, scenario: &Scenario)
     let is_node = scenario.nodes.iter().any(|node| node.name == component);
     let process = purpose
         .strip_suffix(".crash")
-        .filter(|process| scenario.processes.iter().any(|p| p.name == *process));
+        .filter(|process| scenario.processes.iter().any(|spec| spec.name == *process));
     match process {
         Some(process) if is_node => Fault {
             what: format!("{process} on {component}"),
@@ -317,6 +320,6 @@ fn fault_of<const W: usize>(timer: Timer, model: &Model<W>, scenario: &Scenario)
     }
 }
 
-fn pause_s(rest: Nanos) -> f64 {
-    (rest.seconds() * SLACK + SLACK_S).ceil()
+fn pause_s(settling: Nanos) -> f64 {
+    (settling.seconds() * SLACK + SLACK_S).ceil()
 }

@@ -1,5 +1,5 @@
-//! Losses after which a service works again by itself, but after the deadline, or only in a new
-//! cluster. The search sees the quiescent state alone and starts from the initial one, so these are simulated.
+//! Warns of losses that a service survives only after the recovery deadline, or only before any
+//! maintenance. The search sees neither, so these losses are simulated.
 
 use super::outcome::{Findings, Survival};
 use crate::diagnostic::Diagnostic;
@@ -20,22 +20,22 @@ const MAX_TRIALS: usize = 100;
 /// A warning about the smallest such loss of each service.
 pub(super) fn warnings<const W: usize>(
     (scenario, model): (&Scenario, &Model<W>),
-    found: &Findings,
+    findings: &Findings,
     stop: &AtomicBool,
 ) -> Result<Vec<Diagnostic>, RunError> {
     let may_be_slow = |row: &&Survival| {
         row.how == LossOrder::AtOnce.words()
             && row.rests_within_s > scenario.recovery_deadline.seconds()
     };
-    let mut rows = Vec::from_iter(found.survivability.iter().filter(may_be_slow));
+    let mut rows = Vec::from_iter(findings.survivability.iter().filter(may_be_slow));
     rows.order_by_key(|row| row.lost.len());
 
-    let mut injector = Injector::new(model, found.seed, stop);
+    let mut injector = Injector::new(model, findings.seed, stop);
     let node = |name: &String| Some(model.blueprint().node_named(name)?.index());
     let mut warnings = Vec::new();
     for (index, service) in model.services().iter().enumerate() {
         let recovers = |row: &&&Survival| {
-            (row.worst(&service.name)).is_some_and(|one| one < Condition::ReadOnly)
+            (row.worst(&service.name)).is_some_and(|worst| worst < Condition::ReadOnly)
         };
         let losses = rows.iter().filter(recovers).take(MAX_TRIALS);
         let losses = Vec::from_iter(losses.map(|row| row.lost.iter().filter_map(node).collect()));
@@ -45,7 +45,7 @@ pub(super) fn warnings<const W: usize>(
             &losses,
         )?);
     }
-    let at_once = found
+    let at_once = findings
         .survivability
         .iter()
         .filter(|row| row.how == LossOrder::AtOnce.words());

@@ -45,12 +45,12 @@ pub fn windows<const W: usize>(
         });
         pairs.extend(at_once.take(MAX_PAIRS).map(|row| (*service, row)));
     }
-    let found: Vec<Option<Window>> = parallel::try_map(&pairs, |(service, row)| {
-        let found = window_of(model, *service, scenario, row, rows, (seed, stop));
+    let windows: Vec<Option<Window>> = parallel::try_map(&pairs, |(service, row)| {
+        let result = window_of(model, *service, scenario, row, rows, (seed, stop));
         // After an interruption the range would be too narrow.
-        found.map(|window| window.filter(|_| !stop.load(Ordering::Relaxed)))
+        result.map(|window| window.filter(|_| !stop.load(Ordering::Relaxed)))
     })?;
-    Ok(found.into_iter().flatten().collect())
+    Ok(windows.into_iter().flatten().collect())
 }
 
 fn window_of<const W: usize>(
@@ -69,16 +69,16 @@ fn window_of<const W: usize>(
         return Ok(None);
     };
     // The longest time to a quiescent state after the loss of one node.
-    let rest = (rows.iter())
+    let settling = (rows.iter())
         .filter(|other| other.how == LossOrder::AtOnce.words() && other.lost.len() == 1)
         .map(|other| other.rests_within_s)
         .fold(1.0, f64::max);
     let mut times = Vec::new();
     for order in [(a, b), (b, a)] {
         for replication in 0..REPLICATIONS {
-            let rest = Nanos::from_seconds(2.0 * rest);
-            let phases = (seed, replication);
-            let time = window::longest_until(model, service, order, rest, phases, stop)
+            let settling = Nanos::from_seconds(2.0 * settling);
+            let offsets = (seed, replication);
+            let time = window::longest_until(model, service, order, settling, offsets, stop)
                 .map_err(|error| RunError::Explore(error.to_string()))?;
             times.extend(time.map(Nanos::seconds));
         }

@@ -30,12 +30,12 @@ pub enum State {
 impl Row {
     #[doc(hidden)]
     pub fn state(&self, limit: f64) -> State {
-        let mut objectives = self.services.iter().filter_map(|one| one.latency_objective);
+        let mut objectives = self.services.iter().filter_map(|row| row.latency_objective);
         match () {
             () if !self.down().is_empty() => State::ServiceDown,
             () if exceeds(self.busiest(), 1.0) => State::Overloaded,
             () if exceeds(self.busiest(), limit) => State::AboveLimit,
-            () if objectives.any(|one| !one.holds) => State::TooSlow,
+            () if objectives.any(|objective| !objective.holds) => State::TooSlow,
             () if self.capacity.factor.is_infinite() => State::NoWork,
             () if self.is_sample() => State::Sampled,
             () => State::WithinLimit,
@@ -48,7 +48,7 @@ impl Row {
         self.cpu.peak_worst.max(self.memory.peak_worst)
     }
 
-    /// The same, unless it lacks work that no node takes.
+    /// [`Row::busiest`], or `None` if it is infinite or omits unserved requests.
     #[doc(hidden)]
     pub fn known_utilisation(&self) -> Option<f64> {
         Some(self.busiest()).filter(|share| self.unserved.is_empty() && share.is_finite())

@@ -1,4 +1,4 @@
-//! How a service fared in one timeline. A state between two events of one instant does not count.
+//! The states and downtime of a service in one timeline, ignoring states of zero duration.
 
 use super::timeline::{Event, Timeline};
 use crate::model::measure::Condition;

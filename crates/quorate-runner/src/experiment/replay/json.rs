@@ -17,7 +17,7 @@ pub fn one_or_many<S: Serializer>(timelines: &[Timeline], to: S) -> Result<S::Ok
         replications: &'a [Timeline],
     }
     match timelines {
-        [one] => one.serialize(to),
+        [timeline] => timeline.serialize(to),
         replications => Many {
             schema: SCHEMA,
             replications,

@@ -81,10 +81,10 @@ impl Lines {
         rules: impl Iterator<Item = &'a RuleLine>,
         language: Language,
     ) {
-        for one in incidents {
-            let kind = said(&incident_kind(one), language);
-            let words = format!("!! {kind} - {}", incident(one, language));
-            self.lines.push((one.t_s, words, true));
+        for event in incidents {
+            let kind = said(&incident_kind(event), language);
+            let words = format!("!! {kind} - {}", incident(event, language));
+            self.lines.push((event.t_s, words, true));
         }
         for rule in rules {
             let words = format!("-- {}", full_reason(rule, language));

@@ -63,7 +63,7 @@ pub struct RuleLine {
     pub is_condition: bool,
 }
 
-/// Of more nodes than this, a sentence names only the first and the last.
+/// With more nodes than this, a sentence abbreviates their list.
 const MAX_LISTED: usize = 16;
 
 impl RuleLine {
@@ -146,13 +146,13 @@ impl Timeline {
         for incident in &mut recording.incidents {
             incident.t_s -= span.0;
         }
-        // That no service is overloaded at the start goes without saying.
+        // Omit the initial value of an overload signal if it is empty.
         let outputs = model
             .followed()
             .into_iter()
-            .flat_map(|one| &one.feedback.outputs);
-        let failing = outputs.filter(|one| matches!(one.meaning, Meaning::Failing(_)));
-        let failing: Vec<SetId> = failing.map(|one| one.signal).collect();
+            .flat_map(|load| &load.feedback.outputs);
+        let failing = outputs.filter(|output| matches!(output.meaning, Meaning::Failing(_)));
+        let failing: Vec<SetId> = failing.map(|output| output.signal).collect();
         recording.changes.retain(|change| match change.what {
             Happening::Signal(id, nodes) if failing.contains(&id) => {
                 change.at.0 > 0 || !nodes.is_empty() || !change.rules.is_empty()
@@ -199,7 +199,7 @@ impl Timeline {
         };
         let name = |set: NodeSet<W>| -> Vec<String> {
             set.iter()
-                .map(|n: Node| model.blueprint().node_name(n).to_owned())
+                .map(|node: Node| model.blueprint().node_name(node).to_owned())
                 .collect()
         };
         let rule = |rule: &Rule<W>| RuleLine {
