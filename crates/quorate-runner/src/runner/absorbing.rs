@@ -112,10 +112,10 @@ up = "any(galera.writable)"
 
     #[test]
     fn a_galera_that_nobody_bootstraps_stays_down() {
-        let found = share_of(THREE, 2);
-        // Three times, while the other two are down, one fails: half of the time is left.
+        let bound = share_of(THREE, 2);
+        // Any of the three can fail last, on average with half of the horizon left.
         let expected = 3.0 * (10.0f64 / 1010.0).powi(2) / 1000.0 * 500.0;
-        assert!((found / expected - 1.0).abs() < 0.1, "{found} {expected}");
+        assert!((bound / expected - 1.0).abs() < 0.1, "{bound} {expected}");
         assert_eq!(share_of(THREE, 3), 0.0, "three at a time are looked for");
         let woken = format!(
             "{THREE}\n[operator.dba]\nwhen = \"any(node.up) and not any(galera.primary)\"\n\

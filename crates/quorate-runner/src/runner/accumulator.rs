@@ -170,7 +170,7 @@ impl Accumulator {
         let is_kept = |sum: &ServiceSum| {
             self.services
                 .iter()
-                .any(|own| own.spec.name == sum.spec.name)
+                .any(|kept| kept.spec.name == sum.spec.name)
         };
         for row in &mut first.rows {
             let mut sums = first.services.iter();
@@ -182,7 +182,7 @@ impl Accumulator {
         }
         first
             .tallies
-            .retain(|sum| self.tallies.iter().any(|own| own.name == sum.name));
+            .retain(|sum| self.tallies.iter().any(|kept| kept.name == sum.name));
         debug_assert!(
             first
                 .services
@@ -426,7 +426,7 @@ impl Accumulator {
         let confidence = self.config.confidence;
         let longest_s = sum.outage_lengths.longest_s()?;
         let (total_s, possible_s) = (sum.down.moments().sum(), self.assumed_s());
-        let unseen = Unseen::of(
+        let unobserved = Unseen::of(
             self.replications(),
             total_s,
             longest_s,
@@ -436,13 +436,13 @@ impl Accumulator {
         let years = self.config.horizon.years() * self.replications() as f64;
         // Three digits, so that services with nearly the same figures share the warning.
         let rounded = |value: f64| format!("{value:.2e}").parse().unwrap_or(value);
-        let once_in_years = unseen.once_in * self.config.horizon.years();
+        let once_in_years = unobserved.once_in * self.config.horizon.years();
         Some(
             Diagnostic::warning("long-outage-unobserved")
                 .value("longest_s", rounded(longest_s))
                 .value("repair_s", possible_s)
                 .value("once_in_years", once_in_years.round())
-                .value("possible_s_per_year", rounded(unseen.may_add / years))
+                .value("possible_s_per_year", rounded(unobserved.may_add / years))
                 .value("observed_s_per_year", rounded(total_s / years)),
         )
     }
@@ -559,7 +559,7 @@ impl TallySum {
 }
 
 impl ServiceSum {
-    /// Did every replication see an outage?
+    /// Whether every replication had an outage.
     fn always_failed(&self) -> bool {
         self.first_outages.count() == self.outages.count()
     }

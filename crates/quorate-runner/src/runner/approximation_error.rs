@@ -23,7 +23,7 @@ pub fn widened(outcome: RunOutcome, coarse: &RunOutcome) -> RunOutcome {
     let mut outcome = outcome;
     for (name, service) in &mut outcome.services {
         let mut others = coarse.services.iter();
-        if let Some((_, other)) = others.find(|(known, _)| known == name) {
+        if let Some((_, other)) = others.find(|(other, _)| other == name) {
             widen_service(service, other);
         }
     }
@@ -49,7 +49,7 @@ fn widen_service(service: &mut ServiceOutcome, other: &ServiceOutcome) {
     service.unavailability = share(service.unavailability, other.unavailability);
     service.availability = service.unavailability.complement();
     service.downtime_s_per_year = service.unavailability.scaled(Nanos::SECONDS_PER_YEAR);
-    for (of, other) in [
+    for (fine, other) in [
         (
             &mut service.request_availability,
             other.request_availability,
@@ -58,22 +58,22 @@ fn widen_service(service: &mut ServiceOutcome, other: &ServiceOutcome) {
         (&mut service.no_outage, other.no_outage),
     ] {
         // Work on the small complement, which keeps its significant digits.
-        *of = share(of.complement(), other.complement()).complement();
+        *fine = share(fine.complement(), other.complement()).complement();
     }
     service.outages_per_year = with_error(service.outages_per_year, other.outages_per_year);
     service.mttf_s = with_error(service.mttf_s, other.mttf_s);
-    if let Some((own, other)) = service.read_only.as_mut().zip(other.read_only) {
-        *own = share(*own, other);
+    if let Some((fine, other)) = service.read_only.as_mut().zip(other.read_only) {
+        *fine = share(*fine, other);
     }
-    for (own, other) in [
+    for (fine, other) in [
         (&mut service.mean_outage_s, other.mean_outage_s),
         (
             &mut service.mean_time_between_outages_s,
             other.mean_time_between_outages_s,
         ),
     ] {
-        if let Some((own, other)) = own.as_mut().zip(other) {
-            *own = with_error(*own, other);
+        if let Some((fine, other)) = fine.as_mut().zip(other) {
+            *fine = with_error(*fine, other);
         }
     }
 }
@@ -115,8 +115,8 @@ mod tests {
     fn an_interval_reaches_as_far_beyond_as_the_other_lies_before() {
         // A constant fitted with 8 and with 16 phases.
         let (coarse, fine, truth) = (1.0 + 1.0 / 8.0, 1.0 + 1.0 / 16.0, 1.0);
-        let found = with_error(number(fine), number(coarse));
-        assert!(found.low < truth && coarse < found.high, "{found:?}");
+        let widened = with_error(number(fine), number(coarse));
+        assert!(widened.low < truth && coarse < widened.high, "{widened:?}");
     }
 
     #[test]

@@ -66,7 +66,7 @@ pub fn in_order<T>(
             break;
         }
         match result {
-            Ok(one) => add(one),
+            Ok(value) => add(value),
             Err(RunError::Interrupted) => break,
             Err(error) => return Err(error),
         }
@@ -98,8 +98,8 @@ mod tests {
         assert_eq!((later.len(), earlier.len()), (1, 8));
         assert!(batch.simulate(32..48, fails_from(7)).is_empty());
         let mut kept = Vec::new();
-        let told = in_order([earlier, later], 0, |one| kept.push(one));
-        assert_eq!(told.expect_err("it fails").to_string(), "7 fails");
+        let result = in_order([earlier, later], 0, |value| kept.push(value));
+        assert_eq!(result.expect_err("it fails").to_string(), "7 fails");
         assert_eq!(kept, [0, 1, 2, 3, 4, 5, 6]);
     }
 
@@ -113,7 +113,7 @@ mod tests {
             other => Ok(other),
         });
         let mut kept = Vec::new();
-        in_order([earlier, later], 0, |one| kept.push(one)).expect("no failure");
+        in_order([earlier, later], 0, |value| kept.push(value)).expect("no failure");
         assert_eq!(kept, [0, 1]);
         alone.0.store(true, Ordering::Relaxed);
         assert!(batch.simulate(0..4, Ok).is_empty());

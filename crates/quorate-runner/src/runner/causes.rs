@@ -156,10 +156,10 @@ impl Names {
         }
         for cells in merged.0.chunk_by(|(a, _), (b, _)| a.0.source == b.0.source) {
             let time_in = |manners: &[Manner]| -> f64 {
-                let meant = cells
+                let matching = cells
                     .iter()
                     .filter(|((root, _), _)| !root.overlaps && manners.contains(&root.manner));
-                meant.map(|(_, time)| time).sum()
+                matching.map(|(_, time)| time).sum()
             };
             let roles = [Manner::Primary, Manner::Active];
             let is_any_server = time_in(&[Manner::Plain]) >= ANY_SERVER * time_in(&roles);
@@ -343,7 +343,7 @@ impl CauseSum {
         all
     }
 
-    /// Later replications come from another model; `names` are those of the model so far.
+    /// Stores the times under the current model's `names`, before switching to another model.
     pub fn leave_model(&mut self, names: &Names) {
         names.add(&self.all_times(), &mut self.earlier);
         *self = CauseSum {

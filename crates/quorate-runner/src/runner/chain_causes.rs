@@ -32,31 +32,31 @@ pub(super) fn unknown_note(service: &str) -> Diagnostic {
 
 impl<const W: usize> Traced<W> {
     /// The root causes of `services`, each given as its index and whether its mean is over the
-    /// horizon instead of the steady state. `known` is the chain's solution, if it exists already.
+    /// horizon instead of the steady state. Solves the chain unless `solution` is given.
     pub fn causes(
         &self,
         (model, scenario, config): (&Model<W>, &Scenario, &RunConfig),
-        known: Option<(&SteadyState, Option<&Span>)>,
+        solution: Option<(&SteadyState, Option<&Span>)>,
         services: &[(usize, bool)],
         stop: &AtomicBool,
     ) -> Result<BTreeMap<usize, Causes>, RunError> {
-        let mut found = BTreeMap::new();
+        let mut causes = BTreeMap::new();
         if services.is_empty() {
-            return Ok(found);
+            return Ok(causes);
         }
         let (warm_up_s, horizon_s) = (config.warm_up.seconds(), config.horizon.seconds());
-        let (own_run, own_span);
-        let (run, span) = match known {
-            Some(known) => known,
+        let (new_run, new_span);
+        let (run, span) = match solution {
+            Some(solution) => solution,
             None => {
-                own_run = stationary::long_run_heeding(&self.chain, stop)?;
-                own_span = match services.iter().any(|(_, over_horizon)| *over_horizon) {
+                new_run = stationary::long_run_heeding(&self.chain, stop)?;
+                new_span = match services.iter().any(|(_, over_horizon)| *over_horizon) {
                     true => {
-                        transient::span_heeding(&self.chain, &own_run, warm_up_s, horizon_s, stop)?
+                        transient::span_heeding(&self.chain, &new_run, warm_up_s, horizon_s, stop)?
                     }
                     false => None,
                 };
-                (&own_run, own_span.as_ref())
+                (&new_run, new_span.as_ref())
             }
         };
         let names = Names::new(model, scenario, &self.trace.sources);
@@ -73,9 +73,9 @@ impl<const W: usize> Traced<W> {
             let times = self
                 .trace
                 .causes((model, &self.chain), service, occupancy, stop)?;
-            found.insert(service, names.causes(&times));
+            causes.insert(service, names.causes(&times));
         }
-        Ok(found)
+        Ok(causes)
     }
 }
 

@@ -21,7 +21,8 @@ pub struct LostWrites {
 }
 
 impl LostWrites {
-    /// Those of a whole design. Services share replicated systems, so their losses do not add up.
+    /// The losses of a whole design: the maximum over its services, which share replicated systems
+    /// and so cannot be added up.
     #[doc(hidden)]
     pub fn most_frequent(of_services: impl Iterator<Item = LostWrites>) -> Option<LostWrites> {
         of_services
@@ -34,7 +35,7 @@ impl LostWrites {
     }
 }
 
-/// What was found about one replicated system.
+/// The lost writes and write interruptions of one replicated system.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DataLossOutcome {
     #[serde(flatten)]
@@ -111,8 +112,8 @@ pub(super) fn systems_of<const W: usize>(model: &Model<W>, service: usize) -> Ve
 impl LossSum {
     pub fn new<const W: usize>(model: &Model<W>) -> LossSum {
         let all = model.replicated();
-        let systems = all.iter().enumerate().map(|(index, one)| SystemSum {
-            name: one.name.clone(),
+        let systems = all.iter().enumerate().map(|(index, system)| SystemSum {
+            name: system.name.clone(),
             total: Total::of(vec![index]),
             losses: Durations::new(),
             interruptions: Durations::new(),
@@ -138,7 +139,7 @@ impl LossSum {
             }
             if let Some(series) = record.flapping {
                 let (count, longest) = sum.flapping;
-                let longest = std::cmp::max_by_key(series, longest, |one| one.moves);
+                let longest = std::cmp::max_by_key(series, longest, |run| run.moves);
                 sum.flapping = (count + 1, longest);
             }
         }

@@ -60,7 +60,7 @@ pub struct Description {
     pub is_static: bool,
 }
 
-/// Nodes that are alike.
+/// Nodes with identical properties.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Nodes {
@@ -86,7 +86,7 @@ pub struct Nodes {
     pub mttr_s: Option<f64>,
 }
 
-/// Shared components that are alike.
+/// Shared components with identical properties.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Components {
@@ -145,18 +145,19 @@ impl Description {
             nodes: nodes(scenario),
             components: components(scenario),
             dependencies: (scenario.dependencies.iter())
-                .map(|one| Dependency {
-                    name: one.name.clone(),
-                    mtbf_s: mean(&one.failure),
-                    mttr_s: mean(&one.repair),
+                .map(|spec| Dependency {
+                    name: spec.name.clone(),
+                    mtbf_s: mean(&spec.failure),
+                    mttr_s: mean(&spec.repair),
                 })
                 .collect(),
             further_sites: further_sites(scenario),
             paid_parts: paid_parts(scenario),
-            correlated_failures: (shocks.filter_map(|one| recurring(&one.name, &one.every)))
+            correlated_failures: (shocks.filter_map(|spec| recurring(&spec.name, &spec.every)))
                 .collect(),
-            partitions: (partitions.filter_map(|one| recurring(&one.name, &one.every))).collect(),
-            operator_response_s: (operators.map(|one| one.notices.mean() + one.acts.mean()))
+            partitions: (partitions.filter_map(|spec| recurring(&spec.name, &spec.every)))
+                .collect(),
+            operator_response_s: (operators.map(|spec| spec.notices.mean() + spec.acts.mean()))
                 .filter(|seconds| seconds.is_finite())
                 .map(rounded)
                 .collect(),
@@ -181,7 +182,9 @@ impl Description {
 }
 
 fn mean(time: &Distribution) -> Option<f64> {
-    Some(time.mean()).filter(|s| s.is_finite()).map(rounded)
+    Some(time.mean())
+        .filter(|mean| mean.is_finite())
+        .map(rounded)
 }
 
 /// To the millisecond, so that the last bits of a mean do not reach the result.
@@ -191,7 +194,7 @@ fn rounded(seconds: f64) -> f64 {
 
 fn nodes(scenario: &Scenario) -> Vec<Nodes> {
     let components = scenario.components.iter();
-    let mut sites: Vec<_> = (components.filter(|one| one.kind == ComponentKind::Site)).collect();
+    let mut sites: Vec<_> = (components.filter(|part| part.kind == ComponentKind::Site)).collect();
     if sites.len() > MAX_SITES {
         let regions = scenario.regions();
         let is_region = |name: &str| regions.iter().any(|region| region.name == name);
@@ -204,7 +207,8 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
     }
     sites.order_by_key(|site| site.nodes.len());
     let systems: Vec<System<'_>> = scenario.systems().map(System::of).collect();
-    let is_own = |process: &str| !systems.iter().any(|one| one.texts.contains(&process));
+    let is_standalone =
+        |process: &str| !systems.iter().any(|system| system.texts.contains(&process));
     let mut all: Vec<Nodes> = Vec::new();
     for (index, node) in (scenario.nodes.iter().enumerate()).filter(|_| scenario.has_nodes) {
         let group = (scenario.groups.get(node.group)).map_or(&node.name, |group| &group.name);
@@ -217,7 +221,7 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
         let site = sites
             .iter()
             .find(|site| site.nodes.contains(&scenario.machine_of(index)));
-        let one = Nodes {
+        let entry = Nodes {
             group: group.clone(),
             count: 0,
             site: site.map(|site| site.name.clone()),
@@ -235,28 +239,28 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
             systems: (systems.iter().filter(is_in))
                 .map(|system| system.title.to_owned())
                 .collect(),
-            processes: (processes.iter().filter(|name| is_own(name)))
+            processes: (processes.iter().filter(|name| is_standalone(name)))
                 .map(|name| (*name).to_owned())
                 .collect(),
             mtbf_s: mean(&node.failure),
             mttr_s: mean(&node.repair),
         };
-        tally(&mut all, one, |nodes| &mut nodes.count);
+        tally(&mut all, entry, |nodes| &mut nodes.count);
     }
     all
 }
 
-/// Counts `one` with an entry that differs only in its count, or adds it.
-fn tally<T: PartialEq>(all: &mut Vec<T>, mut one: T, count: fn(&mut T) -> &mut u64) {
-    for known in all.iter_mut() {
-        *count(&mut one) = *count(known);
-        if *known == one {
-            *count(known) += 1;
+/// Increments the element that equals `entry` except for its count, or appends `entry`.
+fn tally<T: PartialEq>(all: &mut Vec<T>, mut entry: T, count: fn(&mut T) -> &mut u64) {
+    for existing in all.iter_mut() {
+        *count(&mut entry) = *count(existing);
+        if *existing == entry {
+            *count(existing) += 1;
             return;
         }
     }
-    *count(&mut one) = 1;
-    all.push(one);
+    *count(&mut entry) = 1;
+    all.push(entry);
 }
 
 /// A protocol instance as a diagram shows it.
@@ -267,7 +271,7 @@ struct System<'a> {
     texts: Vec<&'a str>,
     /// Nodes, groups or processes that only vote.
     witnesses: Vec<&'a str>,
-    /// Those of them that are members without data.
+    /// The witnesses that are members without data.
     arbiters: Vec<&'a str>,
 }
 
@@ -282,7 +286,8 @@ impl<'a> System<'a> {
         let is_one_product = (CATALOGUE.iter())
             .any(|(kind, model)| *kind == spec.kind && presets(model).next().is_none());
         let title = protocol::about(&spec.kind).and_then(|about| about.system.split(',').next());
-        let title = title.filter(|t| is_one_product && t.split(' ').count() <= MAX_TITLE_WORDS);
+        let title =
+            title.filter(|name| is_one_product && name.split(' ').count() <= MAX_TITLE_WORDS);
         System {
             title: title.unwrap_or(&spec.name),
             nodes: &spec.nodes,
@@ -307,13 +312,13 @@ fn components(scenario: &Scenario) -> Vec<Components> {
             ComponentKind::Switch => "switch",
             ComponentKind::Site => "site",
         };
-        let one = Components {
+        let entry = Components {
             kind: kind.to_owned(),
             count: 0,
             mtbf_s: mean(&component.failure),
             mttr_s: mean(&component.repair),
         };
-        tally(&mut all, one, |components| &mut components.count);
+        tally(&mut all, entry, |components| &mut components.count);
     }
     all
 }
@@ -367,10 +372,10 @@ fn paid_parts(scenario: &Scenario) -> Vec<PaidPart> {
 }
 
 fn includes(scenario: &Scenario) -> Vec<String> {
-    let crashes = (scenario.processes.iter()).any(|one| mean(&one.failure).is_some());
+    let crashes = (scenario.processes.iter()).any(|spec| mean(&spec.failure).is_some());
     let maintenances = &scenario.maintenances;
-    let bad_releases = maintenances.iter().any(|one| one.bad.is_some());
-    let failed_failovers = scenario.coverages.iter().any(|one| one.works < 1.0)
+    let bad_releases = maintenances.iter().any(|spec| spec.bad.is_some());
+    let failed_failovers = scenario.coverages.iter().any(|spec| spec.works < 1.0)
         || scenario.environment.failover.is_some();
     let all = [
         ("process_crashes", crashes),
@@ -380,7 +385,7 @@ fn includes(scenario: &Scenario) -> Vec<String> {
         (
             "human_errors",
             !scenario.human_errors.is_empty()
-                || maintenances.iter().any(|one| one.wrong_node > 0.0),
+                || maintenances.iter().any(|spec| spec.wrong_node > 0.0),
         ),
         ("failed_failovers", failed_failovers),
         ("gray_failures", scenario.gray.occurring().next().is_some()),

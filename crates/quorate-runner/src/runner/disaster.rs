@@ -37,7 +37,7 @@ pub struct DisasterRecovery {
     pub data: String,
     /// The RPO of the worst cause. None if that is unknown, or restores fail too often.
     pub rpo_s: Option<f64>,
-    /// The same for the RTO.
+    /// The RTO of the worst cause. None in the same cases as `rpo_s`.
     pub rto_s: Option<f64>,
     /// The RPO that the scenario asks for.
     pub rpo_target_s: Option<f64>,
@@ -46,7 +46,7 @@ pub struct DisasterRecovery {
     /// The probability that it is lost for good within a year; NaN for a service.
     #[serde(deserialize_with = "nan_if_null")]
     pub permanent_loss_per_year: f64,
-    /// What loses writes.
+    /// The causes of lost writes.
     pub causes: Vec<DisasterCause>,
     /// Why its failovers could not be simulated.
     #[serde(skip)]
@@ -93,12 +93,12 @@ pub fn cause_name(cause: &DisasterCause) -> Diagnostic {
     }
 }
 
-/// What loses writes.
+/// A kind of event that loses writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum DisasterKind {
-    /// An operator destroys all of them.
+    /// An operator destroys all replicas.
     Mistake,
     /// Failures destroy all copies before one is rebuilt.
     NodeFailures,
@@ -174,7 +174,7 @@ impl DisasterRecovery {
     pub fn worst(&self, objective: Objective) -> Option<&DisasterCause> {
         let rank = |cause: &DisasterCause| match objective.of(cause) {
             _ if cause.is_unprotected() => f64::INFINITY,
-            found => found.unwrap_or(f64::MAX),
+            value => value.unwrap_or(f64::MAX),
         };
         self.deciding(objective)
             .min_by(|a, b| rank(b).total_cmp(&rank(a)))
@@ -212,7 +212,7 @@ impl DisasterRecovery {
     pub fn is_worse_than(&self, before: &DisasterRecovery) -> bool {
         let exceeds = |now: f64, before: f64| now > MATERIAL_FACTOR * before;
         let is_longer = |objective: Objective| {
-            let [now, before] = [self, before].map(|one| one.value_s(objective));
+            let [now, before] = [self, before].map(|data| data.value_s(objective));
             before.is_some_and(|before| now.is_none_or(|now| exceeds(now, before)))
         };
         exceeds(self.permanent_loss_per_year, before.permanent_loss_per_year)
@@ -283,8 +283,11 @@ pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Vec<
             .services
             .iter()
             .filter_map(|name| rpo_targets_s.get(name).copied());
-        let rate: f64 = (causes.iter().map(|one| one.per_year * one.permanent_loss)).sum();
-        let mut found = DisasterRecovery {
+        let rate: f64 = (causes
+            .iter()
+            .map(|cause| cause.per_year * cause.permanent_loss))
+        .sum();
+        let mut recovery = DisasterRecovery {
             data: data.name.clone(),
             rpo_s: None,
             rto_s: None,
@@ -294,12 +297,12 @@ pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Vec<
             causes,
             failure: failure.clone(),
         };
-        [found.rpo_s, found.rto_s] = Objective::BOTH.map(|objective| {
-            found
+        [recovery.rpo_s, recovery.rto_s] = Objective::BOTH.map(|objective| {
+            recovery
                 .worst(objective)
-                .map_or(Some(0.0), |one| objective.of(one))
+                .map_or(Some(0.0), |cause| objective.of(cause))
         });
-        found
+        recovery
     };
     data_sets
         .iter()
@@ -309,19 +312,19 @@ pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Vec<
         .collect()
 }
 
-/// Why an RPO is unknown, and the guess on which one is met.
+/// Warns if the failovers could not be simulated, or if a met RPO relies on an assumed lag.
 pub fn cautions(scenario: &Scenario, all: &[DisasterRecovery]) -> Vec<Diagnostic> {
-    if let Some(reason) = all.iter().find_map(|found| found.failure.as_ref()) {
+    if let Some(reason) = all.iter().find_map(|recovery| recovery.failure.as_ref()) {
         return vec![Diagnostic::warning("recovery-not-simulated").value("reason", reason)];
     }
-    let allows_losses = |found: &DisasterRecovery| {
-        found
+    let allows_losses = |recovery: &DisasterRecovery| {
+        recovery
             .causes
             .iter()
             .any(|cause| cause.cause == DisasterKind::Failover && cause.rpo_s > Some(0.0))
-            && found
-                .rpo_target_s
-                .is_some_and(|target_s| found.status(Objective::Rpo, target_s) == TargetStatus::Met)
+            && recovery.rpo_target_s.is_some_and(|target_s| {
+                recovery.status(Objective::Rpo, target_s) == TargetStatus::Met
+            })
     };
     if !all.iter().any(allows_losses) {
         return Vec::new();
@@ -375,7 +378,7 @@ pub fn scope_warning(scenario: &Scenario) -> Option<Diagnostic> {
     })
 }
 
-/// Each with its RPO.
+/// The services that have an RPO target but no data set, each with that target.
 fn services_without_data(scenario: &Scenario) -> Vec<(&String, &f64)> {
     scenario
         .rpo_targets_s
@@ -389,7 +392,7 @@ fn services_without_data(scenario: &Scenario) -> Vec<(&String, &f64)> {
         .collect()
 }
 
-/// The same as [`of`] if the design has targets for it, and otherwise nothing.
+/// Like [`of`], but empty if the design has no recovery targets.
 pub fn with_targets(
     design: (&Scenario, &dyn Files),
     seed: u64,
@@ -404,10 +407,12 @@ pub fn with_targets(
 
 /// For an answer on downtime: a warning for each data set that does not meet its targets.
 pub fn missed_targets(all: &[DisasterRecovery]) -> Vec<Diagnostic> {
-    let warning = |found: &DisasterRecovery| {
-        let open = found.targets().filter(|one| one.2 != TargetStatus::Met);
-        let names = Vec::from_iter(open.map(|one| ["RPO", "RTO"][one.0 as usize]));
-        let warning = Diagnostic::warning("advise-recovery-missed").value("data", &found.data);
+    let warning = |recovery: &DisasterRecovery| {
+        let open = recovery
+            .targets()
+            .filter(|target| target.2 != TargetStatus::Met);
+        let names = Vec::from_iter(open.map(|target| ["RPO", "RTO"][target.0 as usize]));
+        let warning = Diagnostic::warning("advise-recovery-missed").value("data", &recovery.data);
         (!names.is_empty()).then(|| warning.value("objectives", names))
     };
     all.iter().filter_map(warning).collect()
@@ -424,10 +429,10 @@ fn cause(
         HazardKind::NodeFailures => (DisasterKind::NodeFailures, None),
         HazardKind::SiteLoss(site) => (DisasterKind::SiteLoss, Some(site)),
     };
-    let mut found = DisasterCause {
+    let mut cause = DisasterCause {
         cause: kind,
         site: site
-            .map(|one| one.name.clone())
+            .map(|site| site.name.clone())
             .filter(|name| !name.is_empty()),
         per_year: hazard.rate_per_s * Nanos::SECONDS_PER_YEAR,
         needs_backup: hazard.restore.is_some(),
@@ -438,20 +443,22 @@ fn cause(
         permanent_loss: 0.0,
     };
     if let Some(restore) = &hazard.restore {
-        [found.rpo_s, found.rto_s] = restore.objectives_s().map_or([None; 2], |s| s.map(Some));
-        (found.mean_loss_s, found.permanent_loss) = (restore.mean_loss_s(), restore.permanent);
+        [cause.rpo_s, cause.rto_s] = restore
+            .objectives_s()
+            .map_or([None; 2], |times| times.map(Some));
+        (cause.mean_loss_s, cause.permanent_loss) = (restore.mean_loss_s(), restore.permanent);
     } else if let Some(site) = site {
         let drills = lose_site(design, data, &site.members, sampling).unwrap_or_default();
-        let lost_s = Vec::from_iter(drills.iter().filter_map(|one| one.lost_s));
-        found.mean_loss_s =
+        let lost_s = Vec::from_iter(drills.iter().filter_map(|drill| drill.lost_s));
+        cause.mean_loss_s =
             covered(&lost_s).map(|_| lost_s.iter().sum::<f64>() / lost_s.len() as f64);
-        found.rpo_s = covered(&lost_s);
-        found.rto_s = covered(&Vec::from_iter(drills.iter().map(|one| one.down_s)));
+        cause.rpo_s = covered(&lost_s);
+        cause.rto_s = covered(&Vec::from_iter(drills.iter().map(|drill| drill.down_s)));
     }
-    found
+    cause
 }
 
-/// The time that [`COVERED`] of these do not exceed.
+/// The [`COVERED`] quantile of the times.
 fn covered(times_s: &[f64]) -> Option<f64> {
     let mut sorted = times_s.to_vec();
     sort_numbers(&mut sorted);
@@ -498,19 +505,19 @@ fn drills<const W: usize>(
     let model: Model<W> = build::model(scenario, files).ok()?;
     let needs_data = |service: &usize| data.services.contains(&model.services()[*service].name);
     let services = Vec::from_iter((0..model.services().len()).filter(needs_data));
-    let systems = Vec::from_iter(services.iter().flat_map(|one| systems_of(&model, *one)));
+    let systems = Vec::from_iter(services.iter().flat_map(|index| systems_of(&model, *index)));
     let horizon = Nanos::from_seconds(BEFORE_S + data.replace_site_s);
     let mut simulator =
         Simulator::new(&model, seed, Nanos::ZERO, horizon, scenario.run.max_events).heeding(stop);
     let drill = |trial: u64| {
         let record = simulator.replicate(trial).ok()?;
-        let records = || services.iter().map(|one| &record.services[*one]);
-        let down = Nanos(records().map(|one| one.down_ns).max()?);
+        let records = || services.iter().map(|index| &record.services[*index]);
+        let down = Nanos(records().map(|service| service.down_ns).max()?);
         let lost = |system: &usize| {
             let losses = record.ledgers[*system].losses.iter();
             losses.map(|loss| loss.lost.seconds()).sum::<f64>()
         };
-        let is_known = systems.is_empty() || records().all(|one| one.up_at_end);
+        let is_known = systems.is_empty() || records().all(|service| service.up_at_end);
         Some(Drill {
             down_s: down.seconds().min(data.replace_site_s),
             lost_s: is_known.then(|| systems.iter().map(lost).fold(0.0, f64::max)),

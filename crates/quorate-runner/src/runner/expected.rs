@@ -29,7 +29,7 @@ impl ServiceOutcome {
         }
     }
 
-    /// The same for a verdict. The central values alone set no upper bound on the mean over the ranges.
+    /// [`Self::expected_share`] for a verdict. With ranges but no forecast, its upper limit is 1.
     #[doc(hidden)]
     pub fn judged_share(&self, by_requests: bool) -> Estimate {
         self.unbounded_without_forecast(self.expected_share(by_requests))

@@ -21,13 +21,13 @@ const RUNS: u64 = 100;
 const YEARS_PER_RUN: f64 = 10.0;
 /// A large design gets fewer runs, and a wider interval.
 const MAX_EVENTS: u64 = 20_000_000;
-/// On each side of the 95% interval.
+/// The probability on each side of the 95% interval.
 const TAIL: f64 = 0.025;
 
 /// The losses of the systems that some services depend on.
 #[derive(Clone, Default)]
 pub(super) struct Losses {
-    /// In ascending order.
+    /// The seconds of writes in each loss, ascending.
     lengths_s: Vec<f64>,
     years: f64,
 }
@@ -92,7 +92,7 @@ fn simulate<const W: usize>(
         BTreeSet::from_iter(services.flat_map(|service| systems_of(&model, service)))
     };
     let systems = Vec::from_iter(lists.iter().map(systems_of_list));
-    let mut found = Vec::from_iter(
+    let mut by_list = Vec::from_iter(
         systems
             .iter()
             .map(|systems| (!systems.is_empty()).then(Losses::default)),
@@ -102,14 +102,14 @@ fn simulate<const W: usize>(
         Simulator::new(&model, seed, Nanos::ZERO, horizon, scenario.run.max_events).heeding(stop);
     let mut events = 0;
     for run in 0..RUNS {
-        if events > MAX_EVENTS || found.iter().all(Option::is_none) {
+        if events > MAX_EVENTS || by_list.iter().all(Option::is_none) {
             break;
         }
         let record = simulator
             .replicate(run)
             .map_err(|error| error.to_string())?;
         events += record.events;
-        for (losses, systems) in found.iter_mut().zip(&systems) {
+        for (losses, systems) in by_list.iter_mut().zip(&systems) {
             let Some(losses) = losses else { continue };
             let new = systems
                 .iter()
@@ -118,11 +118,11 @@ fn simulate<const W: usize>(
             losses.years += YEARS_PER_RUN;
         }
     }
-    found
+    by_list
         .iter_mut()
         .flatten()
         .for_each(|losses| sort_numbers(&mut losses.lengths_s));
-    Ok(found)
+    Ok(by_list)
 }
 
 #[cfg(test)]

@@ -25,7 +25,8 @@ pub fn causes(scenario: &Scenario) -> impl Iterator<Item = &GrayFault> {
     faults.filter(|fault| matches!(fault.effect, Effect::Pause { .. } | Effect::Degrade { .. }))
 }
 
-/// For each service, at the central values. None if it depends on a system whose failovers are not counted.
+/// False failovers per year of each service, at the central values. None for a service that depends
+/// on a system whose failovers are not counted.
 pub fn per_year(
     (scenario, files): (&Scenario, &dyn Files),
     config: &RunConfig,
@@ -36,7 +37,7 @@ pub fn per_year(
         &mut noisy,
         &without_causes::spontaneous_transitions(scenario, files)?,
     );
-    // The others stay without arrivals, because expressions may read their signals.
+    // Keep other gray faults without arrivals, because expressions may read their signals.
     let is_cause = |fault: &GrayFault| causes(scenario).any(|cause| cause == fault);
     noisy
         .gray
@@ -111,7 +112,7 @@ fn watches<const W: usize>(
             .enumerate()
             .any(|(index, automaton)| read >> index & 1 == 1 && automaton.name() == name)
     };
-    let (mut own, mut of_coordinators) = (Vec::new(), Vec::new());
+    let (mut direct, mut of_coordinators) = (Vec::new(), Vec::new());
     for system in scenario.systems().filter(|system| is_read(&system.name)) {
         let Failover {
             role,
@@ -122,7 +123,7 @@ fn watches<const W: usize>(
         let list = if *is_coordinator {
             &mut of_coordinators
         } else {
-            &mut own
+            &mut direct
         };
         for (signal, change) in [
             (role, Change::Takeover),
@@ -138,7 +139,11 @@ fn watches<const W: usize>(
             }
         }
     }
-    Some(if own.is_empty() { of_coordinators } else { own })
+    Some(if direct.is_empty() {
+        of_coordinators
+    } else {
+        direct
+    })
 }
 
 struct Counter<const W: usize> {

@@ -56,7 +56,7 @@ struct SavedForecast {
     mean_interval: Option<[f64; 2]>,
 }
 
-/// It has no cases, so it pairs with no other and names no input.
+/// A saved forecast has no cases, so it cannot be paired and names no input.
 impl From<SavedForecast> for Forecast {
     fn from(
         SavedForecast {
@@ -125,7 +125,7 @@ impl Forecast {
         }
     }
 
-    /// None for a forecast that was read from a file.
+    /// The sample behind the mean; none for a forecast that was read from a file.
     pub(super) fn average(&self) -> Option<&Mean> {
         self.average.as_deref()
     }
@@ -134,12 +134,12 @@ impl Forecast {
     /// affect those, and their means stay as they are.
     #[doc(hidden)]
     pub fn pair(&self, other: &Forecast) -> [Forecast; 2] {
-        let beside = |own: &Forecast, reference: &Forecast| match own
+        let beside = |this: &Forecast, reference: &Forecast| match this
             .response
             .paired_with(&reference.response)
         {
-            Some(response) => own.with_response(response),
-            None => own.clone(),
+            Some(response) => this.with_response(response),
+            None => this.clone(),
         };
         match self.median <= other.median {
             true => [self.clone(), beside(other, self)],
@@ -189,7 +189,7 @@ impl Forecast {
     #[doc(hidden)]
     pub fn minus(&self, other: &Forecast, confidence: f64) -> Estimate {
         match self.average.as_ref().zip(other.average.as_ref()) {
-            Some((own, other)) => own.minus(other, confidence),
+            Some((this, other)) => this.minus(other, confidence),
             None => independent_difference(&self.expected(confidence), &other.expected(confidence)),
         }
     }
@@ -197,8 +197,8 @@ impl Forecast {
     /// The logarithm of its mean over the other's, if both were just computed and are above zero.
     #[doc(hidden)]
     pub fn log_ratio(&self, other: &Forecast, confidence: f64) -> Option<Estimate> {
-        let (own, of_other) = self.average.as_ref().zip(other.average.as_ref())?;
-        (self.mean > 0.0 && other.mean > 0.0).then(|| own.log_ratio(of_other, confidence))
+        let (this, other_mean) = self.average.as_ref().zip(other.average.as_ref())?;
+        (self.mean > 0.0 && other.mean > 0.0).then(|| this.log_ratio(other_mean, confidence))
     }
 
     /// Whether its width is neither negligible nor within the sampling error of its ends.
@@ -224,15 +224,15 @@ impl Forecast {
     /// The forecast if one input were known to have its central value.
     #[doc(hidden)]
     pub fn if_known(&self, input: &str) -> Forecast {
-        let known = self.response.if_known(input);
+        let fixed = self.response.if_known(input);
         // No point has that value, so the cases tell by which factor the mean would change.
         let [before, after] =
-            [&*self.response, &known].map(|response| response.values.iter().sum::<f64>());
+            [&*self.response, &fixed].map(|response| response.values.iter().sum::<f64>());
         Forecast {
             mean: self.mean * after / before.max(f64::MIN_POSITIVE),
             mean_interval: None,
             average: None,
-            ..self.with_response(Arc::new(known))
+            ..self.with_response(Arc::new(fixed))
         }
     }
 
@@ -247,12 +247,12 @@ impl Forecast {
     /// A difference within sampling error thus tends to 50%, not to 0% or 100%.
     #[doc(hidden)]
     pub fn probability_better(&self, other: &Forecast) -> f64 {
-        let win = |(own, other): (&f64, &f64)| match (own - other).abs() <= 1e-9 * own {
+        let win = |(this, other): (&f64, &f64)| match (this - other).abs() <= 1e-9 * this {
             true => 0.5,
-            false => f64::from(own < other),
+            false => f64::from(this < other),
         };
-        let [own, other] = self.pair(other);
-        let wins: f64 = own.cases().iter().zip(other.cases()).map(win).sum();
+        let [this, other] = self.pair(other);
+        let wins: f64 = this.cases().iter().zip(other.cases()).map(win).sum();
         wins / self.cases().len() as f64
     }
 }

@@ -27,7 +27,7 @@ struct NodeGroup {
     cluster: Option<String>,
     role: Role,
     count: u64,
-    /// Those of its servers that only vote.
+    /// The number of its servers that only vote.
     arbiters: u64,
 }
 
@@ -42,7 +42,7 @@ pub struct Inventory {
 
 #[derive(Clone, Debug, Default)]
 pub struct Cost {
-    /// Of all that has a price.
+    /// The yearly cost of all priced parts.
     pub per_year: f64,
     /// The names of the other parts.
     pub unpriced: Vec<String>,
@@ -50,9 +50,9 @@ pub struct Cost {
 
 impl NodeGroup {
     fn of(nodes: &[Nodes]) -> NodeGroup {
-        let (first, count) = (&nodes[0], nodes.iter().map(|alike| alike.count).sum());
+        let (first, count) = (&nodes[0], nodes.iter().map(|entry| entry.count).sum());
         let only_votes =
-            |alike: &Nodes| alike.witness && alike.systems.len() <= 1 && alike.processes.is_empty();
+            |entry: &Nodes| entry.witness && entry.systems.len() <= 1 && entry.processes.is_empty();
         let role = if first.is_virtual || first.host.is_some() {
             Role::Guest
         } else if count == 1 && (zones::is_witness_name(&first.group) || only_votes(first)) {
@@ -62,13 +62,13 @@ impl NodeGroup {
         };
         let arbiters = nodes
             .iter()
-            .filter(|alike| role == Role::Server && alike.is_arbiter && only_votes(alike));
+            .filter(|entry| role == Role::Server && entry.is_arbiter && only_votes(entry));
         NodeGroup {
             name: first.group.clone(),
             cluster: first.cluster.clone(),
             role,
             count,
-            arbiters: arbiters.map(|alike| alike.count).sum(),
+            arbiters: arbiters.map(|entry| entry.count).sum(),
         }
     }
 }
@@ -128,7 +128,7 @@ impl Inventory {
             .collect()
     }
 
-    /// With other sizes, in the same order.
+    /// Replaces the group sizes, which are given in the order of [`Self::sizes`].
     #[must_use]
     pub fn resized(mut self, counts: &[u64]) -> Inventory {
         for (group, count) in self.groups.iter_mut().zip(counts) {
@@ -216,7 +216,7 @@ impl Inventory {
         }
     }
 
-    /// An error names an item for machines that the price list lacks.
+    /// The yearly cost. Fails if the price list lacks an item for machines.
     pub fn cost(&self, costs: &Costs) -> Result<Cost, String> {
         let mut items = vec![(SITE.to_owned(), self.further_sites as f64)];
         for group in &self.groups {
@@ -253,10 +253,10 @@ impl Inventory {
 /// A warning for each item that is neither in the `built_in` list nor the price of anything in these designs,
 /// and one if their sites have no price.
 pub fn price_warnings(costs: &Costs, built_in: &Costs, designs: &[Inventory]) -> Vec<Diagnostic> {
-    let mut known = Vec::from_iter(built_in.prices.iter().map(|(item, _)| item.clone()));
-    known.push(built_in.vm_item(""));
+    let mut items = Vec::from_iter(built_in.prices.iter().map(|(item, _)| item.clone()));
+    items.push(built_in.vm_item(""));
     for design in designs {
-        known.extend(
+        items.extend(
             design
                 .groups
                 .iter()
@@ -264,7 +264,7 @@ pub fn price_warnings(costs: &Costs, built_in: &Costs, designs: &[Inventory]) ->
                 .chain(&design.hosts)
                 .map(|name| format!("node_{name}")),
         );
-        known.extend(
+        items.extend(
             design
                 .parts
                 .iter()
@@ -275,11 +275,11 @@ pub fn price_warnings(costs: &Costs, built_in: &Costs, designs: &[Inventory]) ->
     let unused = costs
         .prices
         .iter()
-        .filter(|(item, _)| !known.contains(item));
+        .filter(|(item, _)| !items.contains(item));
     let warning = |item: &String| {
         Diagnostic::warning("price-unused")
             .value("item", item)
-            .value("help", suggestion(item, &known).unwrap_or_default())
+            .value("help", suggestion(item, &items).unwrap_or_default())
     };
     let lacks_site = !costs.has(SITE) && designs.iter().any(|design| design.further_sites > 0);
     unused

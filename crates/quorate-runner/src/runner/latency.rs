@@ -57,11 +57,11 @@ impl LatencyQuantiles {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct LatencyIntervals {
-    /// Of the median.
+    /// The interval of the median.
     pub p50: [f64; 2],
-    /// Of the 95th percentile.
+    /// The interval of the 95th percentile.
     pub p95: [f64; 2],
-    /// Of the 99th percentile.
+    /// The interval of the 99th percentile.
     pub p99: [f64; 2],
 }
 
@@ -71,14 +71,14 @@ pub struct LatencyIntervals {
 pub struct LatencyObjectiveOutcome {
     /// The time within which a request should be answered, in seconds.
     pub under_s: f64,
-    /// The share of all requests that should be.
+    /// The required share of requests that are answered in time.
     pub share: f64,
-    /// The share of all requests that are not.
+    /// The share of all requests that fail or are slower.
     pub missed_share: Estimate,
     /// With ranges, its mean over them; `missed_share` is then that at the central values.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expected_missed_share: Option<Estimate>,
-    /// Those of each simulated month, as seconds of full outage.
+    /// The misses of each simulated month, as seconds of full outage.
     #[serde(skip)]
     pub months: Months,
 }
@@ -95,10 +95,10 @@ impl LatencyObjectiveOutcome {
 #[derive(Clone, Debug, Default)]
 pub(super) struct ServedSum {
     runs: usize,
-    /// With the requests at each level.
+    /// Each steady-state profile, with its requests at each level of demand.
     steady: BTreeMap<Fingerprint, (Arc<Profile>, Vec<Batches>)>,
     waits: [Waits; BATCHES],
-    /// Requests whose profile found no room.
+    /// Requests whose profile was dropped at [`MAX_PROFILES`].
     unknown: f64,
 }
 
@@ -178,8 +178,8 @@ impl<'de> Deserialize<'de> for LatencyDistribution {
             },
         };
         let saved = ServedSum::default().distribution(0.0, f64::NAN);
-        let found = Option::deserialize(from)?.map(quantiles);
-        saved.0.quantiles.get_or_init(|| found);
+        let parsed = Option::deserialize(from)?.map(quantiles);
+        saved.0.quantiles.get_or_init(|| parsed);
         Ok(saved)
     }
 }

@@ -94,7 +94,7 @@ impl LoadSum {
     pub fn failed_shares(&self, record: &LoadRecord) -> impl Iterator<Item = (usize, f64)> {
         let demands = self.demands.iter().zip(&record.demands);
         demands
-            .map(|((service, _), one)| (*service, one.failed / one.requests.max(f64::MIN_POSITIVE)))
+            .map(|((service, _), sum)| (*service, sum.failed / sum.requests.max(f64::MIN_POSITIVE)))
     }
 
     /// The outcome for a service, if it has a demand. `assumed_s` is the length of an unobserved
@@ -190,7 +190,10 @@ impl DemandSum {
             missed: Moments::new(),
             missed_months: Months::default(),
             cautions: cautions(
-                stream.stages.iter().map(|one| (&one.serving, one.places)),
+                stream
+                    .stages
+                    .iter()
+                    .map(|tier| (&tier.serving, tier.places)),
                 &stream.clients,
             ),
         }
@@ -229,20 +232,20 @@ fn as_duration(requests: f64) -> u64 {
     Nanos::from_seconds(requests / REQUESTS_PER_SECOND).0
 }
 
-fn as_requests(mut found: Quantiles) -> Quantiles {
-    let ends = &mut found.intervals;
+fn as_requests(mut quantiles: Quantiles) -> Quantiles {
+    let ends = &mut quantiles.intervals;
     let ends = [&mut ends.p50, &mut ends.p95, &mut ends.p99, &mut ends.mean];
     let values = [
-        &mut found.p50,
-        &mut found.p95,
-        &mut found.p99,
-        &mut found.max,
-        &mut found.mean,
+        &mut quantiles.p50,
+        &mut quantiles.p95,
+        &mut quantiles.p99,
+        &mut quantiles.max,
+        &mut quantiles.mean,
     ];
     for value in values.into_iter().chain(ends.into_iter().flatten()) {
         *value *= REQUESTS_PER_SECOND;
     }
-    found
+    quantiles
 }
 
 #[cfg(test)]

@@ -39,8 +39,8 @@ impl Evidence<'_> {
     pub fn sentence(&self) -> Option<Text> {
         let root = words::common().subjects.get(self.kind)?;
         let root = causes::with_subject(root, self.subject);
-        let is_most = |(_, share): &&(Text, f64)| *share > 0.5 * self.share;
-        let wait = self.wait.as_ref().filter(is_most).map(|(text, _)| text);
+        let dominates = |(_, share): &&(Text, f64)| *share > 0.5 * self.share;
+        let wait = self.wait.as_ref().filter(dominates).map(|(text, _)| text);
         let short_wait = wait.map(without_settings);
         // The condition and the wait would only repeat that the dependency is down.
         if self.kind == DEPENDENCY {
@@ -90,16 +90,16 @@ impl Evidence<'_> {
             return Some(self.phrase("main_only_server", &[]));
         }
         self.certain_condition()?;
-        let own = weakness(scenario, cause);
+        let direct = weakness(scenario, cause);
         // A weakness further upstream is the reason only if every server is part of it.
         let inherited = || {
             let (protocol, _) = protocol_of(scenario, cause)?;
             let paths = words::of(&protocol.kind).depends_on.iter();
             let signals = paths.filter_map(|path| protocol.parameters.text_if_any(path));
-            let mut found = signals.filter_map(|signal| weakness(scenario, signal.trim()));
-            found.find(|(_, is_any)| *is_any)
+            let mut upstream = signals.filter_map(|signal| weakness(scenario, signal.trim()));
+            upstream.find(|(_, is_any)| *is_any)
         };
-        let (weakness, is_any) = own.or_else(inherited)?;
+        let (weakness, is_any) = direct.or_else(inherited)?;
         let key = match is_any {
             true => "main_any_server",
             false => "main_one_server",
@@ -113,7 +113,7 @@ impl Evidence<'_> {
         let is_site = |root: &&RootCause| {
             root.kind == "component"
                 && (scenario.components.iter())
-                    .any(|one| one.kind == ComponentKind::Site && one.name == root.subject)
+                    .any(|spec| spec.kind == ComponentKind::Site && spec.name == root.subject)
         };
         let share: f64 = roots.iter().filter(is_site).map(|root| root.share).sum();
         let largest = Text::of_part(&roots.iter().find(is_site)?.subject);
@@ -128,8 +128,8 @@ impl Evidence<'_> {
 
     fn phrase(&self, key: &str, values: &[(&str, &Text)]) -> Text {
         let share = Text::same(&whole_percent(self.share));
-        let own = [("service", &self.service), ("share", &share)];
-        let mut text = phrase(key, &[values, &own].concat());
+        let common = [("service", &self.service), ("share", &share)];
+        let mut text = phrase(key, &[values, &common].concat());
         text.en = without_repeated_noun(&text.en, &self.service.en, "service");
         text.ko = without_repeated_noun(&text.ko, &self.service.ko, "서비스");
         text
@@ -147,16 +147,19 @@ fn without_repeated_noun(sentence: &str, name: &str, noun: &str) -> String {
 
 /// The protocol that has a signal, and the signal's name within it.
 fn protocol_of<'a>(scenario: &'a Scenario, signal: &'a str) -> Option<(&'a ProtocolSpec, &'a str)> {
-    let (instance, own) = signal.split_once('.')?;
-    let protocol = scenario.protocols.iter().find(|one| one.name == instance)?;
-    Some((protocol, own))
+    let (instance, name) = signal.split_once('.')?;
+    let protocol = scenario
+        .protocols
+        .iter()
+        .find(|spec| spec.name == instance)?;
+    Some((protocol, name))
 }
 
 /// Why one lost server stops a signal, and whether that is true of every server of the scenario.
 fn weakness(scenario: &Scenario, signal: &str) -> Option<(Text, bool)> {
     let (protocol, signal) = protocol_of(scenario, signal)?;
     let words = words::of(&protocol.kind);
-    let point = (words.single_points.iter()).find(|one| applies(one, protocol, signal))?;
+    let point = (words.single_points.iter()).find(|point| applies(point, protocol, signal))?;
     let is_set = |path: &String| protocol.parameters.is_own(path);
     let is_any =
         protocol.nodes.len() == scenario.nodes.len() && !point.limited_by.iter().any(is_set);
@@ -167,12 +170,12 @@ fn weakness(scenario: &Scenario, signal: &str) -> Option<(Text, bool)> {
 
 fn applies(point: &SinglePoint, protocol: &ProtocolSpec, signal: &str) -> bool {
     let parameters = &protocol.parameters;
-    let is_empty = |path: &String| match parameters.get(path).map(|one| &one.item.value) {
+    let is_empty = |path: &String| match parameters.get(path).map(|entry| &entry.item.value) {
         Some(Value::Table(table)) => table.entries.is_empty(),
         Some(Value::Array(items)) => items.is_empty(),
         _ => false,
     };
-    point.signals.iter().any(|one| one == signal)
+    point.signals.iter().any(|name| name == signal)
         && (point.nodes).is_none_or(|count| count == protocol.nodes.len())
         && point.empty.iter().all(is_empty)
         && !point.unset.iter().any(|path| parameters.is_own(path))
@@ -250,9 +253,9 @@ fn main_cause(
         subject: &root.subject,
         share: root.share,
         wait: wait.map(|wait| (wait.text(), wait.share)),
-        condition: failed.and_then(|one| Some((one.text.clone()?, one.share))),
+        condition: failed.and_then(|cause| Some((cause.text.clone()?, cause.share))),
     };
-    let cause = failed.map_or("", |one| &one.cause);
+    let cause = failed.map_or("", |cause| &cause.cause);
     (evidence.single_point(scenario, cause))
         .or_else(|| evidence.with_sites(scenario, &causes.root_causes))
         .or_else(|| evidence.sentence())
@@ -275,7 +278,7 @@ mod tests {
 
     #[test]
     fn a_condition_is_named_only_if_it_must_overlap_the_root_cause() {
-        let english = |one: Evidence<'_>| one.sentence().expect("a known kind").en;
+        let english = |evidence: Evidence<'_>| evidence.sentence().expect("a known kind").en;
         assert_eq!(
             english(evidence(0.8, 0.9, "a repair")),
             "Failure of rack1 causes about 80% of the shop {share} service's downtime. In these \

@@ -13,8 +13,8 @@ const NOTE: &str = "compare-main-service";
 /// A service with this share of the worst one's downtime is as bad.
 const AS_BAD: f64 = 0.99;
 
-/// The place of the least available service, given the downtimes in the order of the scenario. Of
-/// practically equal ones it is the first: a service that combines others comes after them.
+/// The index of the least available service, given the downtimes in the order of the scenario. Near
+/// ties go to the first, because a service that combines others comes after them.
 pub fn least_available(mut downtimes: impl Iterator<Item = f64> + Clone) -> Option<usize> {
     let worst = downtimes.clone().fold(0.0, f64::max);
     downtimes.position(|downtime| downtime >= AS_BAD * worst)
@@ -23,9 +23,9 @@ pub fn least_available(mut downtimes: impl Iterator<Item = f64> + Clone) -> Opti
 /// Repeats the main service of each design as `main`, unless all designs share a service. `stated`
 /// has the one that each scenario marks.
 pub fn add<'a>(outcomes: &mut [RunOutcome], stated: impl Iterator<Item = Option<&'a str>>) {
-    let has_services = outcomes.iter().all(|one| !one.services.is_empty());
-    let is_shared = |name: &String| outcomes.iter().all(|one| one.service(name).is_some());
-    let mut names = outcomes.iter().take(1).flat_map(|one| &one.services);
+    let has_services = outcomes.iter().all(|run| !run.services.is_empty());
+    let is_shared = |name: &String| outcomes.iter().all(|run| run.service(name).is_some());
+    let mut names = outcomes.iter().take(1).flat_map(|run| &run.services);
     if !has_services || names.any(|(name, _)| is_shared(name)) {
         return;
     }
@@ -54,7 +54,7 @@ impl RunOutcome {
         let worst = least_available(
             self.services
                 .iter()
-                .map(|(_, one)| one.unavailability.estimate),
+                .map(|(_, service)| service.unavailability.estimate),
         );
         let mut names = self.services.iter().map(|(name, _)| name.as_str());
         let Some(index) = names.position(|name| Some(name) == stated).or(worst) else {
@@ -74,7 +74,7 @@ impl RunOutcome {
     /// The service that `main` repeats, if it was added.
     #[doc(hidden)]
     pub fn repeated_service(&self) -> Option<&str> {
-        let note = self.diagnostics.iter().find(|one| one.is(NOTE))?;
+        let note = self.diagnostics.iter().find(|note| note.is(NOTE))?;
         note.values.get("name")?.as_str()
     }
 
@@ -93,7 +93,7 @@ impl RunOutcome {
         let names = only
             .diagnostics
             .iter_mut()
-            .flat_map(|one| &mut one.services);
+            .flat_map(|note| &mut note.services);
         for name in names.filter(|name| Some(name.as_str()) == self.repeated_service()) {
             MAIN.clone_into(name);
         }

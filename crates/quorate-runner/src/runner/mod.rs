@@ -145,9 +145,9 @@ pub enum RunError {
     /// A replication cannot go on.
     #[error("replication {replication}: {error}")]
     Play {
-        /// Which one.
+        /// The number of the replication.
         replication: u64,
-        /// Why.
+        /// The error that ended it.
         error: SimulationError,
     },
     /// The run was cancelled before it had a result.

@@ -51,7 +51,7 @@ impl Months {
         self.down_s.extend(failed.iter().map(seconds));
     }
 
-    /// Is there room for another replication?
+    /// Whether another replication may be added.
     pub(super) fn has_room(&self) -> bool {
         self.down_s.len() < MAX_MONTHS
     }

@@ -22,19 +22,19 @@ pub struct Tolerance {
     pub tolerates_only_crashes: bool,
     /// Whether it survives the loss of any one site. None with a single site.
     pub survives_site_loss: Option<bool>,
-    /// That of the smallest simultaneous loss which it does not survive.
+    /// The tier of the smallest fatal simultaneous loss.
     pub tier: Option<String>,
 
-    /// Says so if it does survive that loss at the start.
+    /// A warning if that loss is fatal only after maintenance.
     pub warning: Option<Diagnostic>,
 }
 
-/// Of the busiest node at the daily peak. It is unknown where requests have no server.
+/// Utilisation of the busiest node at the daily peak; unknown where requests have no server.
 #[derive(Clone, Debug)]
 pub struct Utilisation {
     pub intact: Option<f64>,
     pub one_lost: Option<f64>,
-    /// That of the busiest node after the loss.
+    /// The tier of the busiest node after the loss.
     pub tier: Option<String>,
     /// `cpu` or `memory`, if any demand needs memory.
     pub resource: Option<String>,

@@ -70,7 +70,7 @@ pub struct RunOutcome {
     /// The engine that made the numbers.
     #[serde(default, deserialize_with = "saved::word")]
     pub engine: Word,
-    /// How it made them, where there is more than one way.
+    /// The engine's method, if it has several.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub method: Option<String>,
     /// Whether all means come from a chain that was solved without approximation.
@@ -89,14 +89,14 @@ pub struct RunOutcome {
     pub simulated_years: f64,
     /// Events of all replications.
     pub events: u64,
-    /// Those of refinements and forecasts.
+    /// Events of refinements and forecasts.
     #[serde(skip)]
     pub(crate) further_events: u64,
     #[serde(skip)]
     pub(crate) node_losses: NodeLosses,
     /// Confidence level of all intervals.
     pub confidence: f64,
-    /// Was the run stopped before it was complete?
+    /// Whether the run was stopped before it was complete.
     pub interrupted: bool,
     /// The services by name, in the order of the scenario.
     #[serde(serialize_with = "in_order")]
@@ -106,7 +106,7 @@ pub struct RunOutcome {
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
     #[serde(skip_deserializing)]
     pub maintenance: Vec<(String, RoundsOutcome)>,
-    /// What each replicated system loses, by its name; only a simulation tells.
+    /// The lost writes of each replicated system by name; only simulation measures them.
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
     #[serde(default, deserialize_with = "saved::in_order")]
     pub data_loss: Vec<(String, DataLossOutcome)>,
@@ -208,7 +208,7 @@ impl RunOutcome {
     /// The number of incidents from which its means come, if they do.
     #[doc(hidden)]
     pub fn incidents(&self) -> Option<u64> {
-        let note = (self.diagnostics.iter()).find(|one| one.is("refined-by-incidents"))?;
+        let note = (self.diagnostics.iter()).find(|note| note.is("refined-by-incidents"))?;
         note.values.get("incidents")?.as_u64()
     }
 
@@ -218,37 +218,38 @@ impl RunOutcome {
         let listed = || {
             self.diagnostics
                 .iter()
-                .filter(|one| RunOutcome::is_listed(one))
+                .filter(|entry| RunOutcome::is_listed(entry))
         };
-        let is_note = |one: &&Diagnostic| one.severity == Severity::Note;
+        let is_note = |entry: &&Diagnostic| entry.severity == Severity::Note;
         listed()
-            .filter(move |one| !is_note(one))
+            .filter(move |entry| !is_note(entry))
             .chain(listed().filter(is_note))
     }
 
     /// The warnings about one service or about the whole run, then all notes.
     #[doc(hidden)]
     pub fn remarks_on(&self, service: &str) -> Vec<Diagnostic> {
-        let applies = |one: &&Diagnostic| one.severity == Severity::Note || one.concerns(service);
+        let applies =
+            |entry: &&Diagnostic| entry.severity == Severity::Note || entry.concerns(service);
         self.remarks().filter(applies).cloned().collect()
     }
 
     #[doc(hidden)]
     pub fn service_mut(&mut self, name: &str) -> Option<&mut ServiceOutcome> {
-        let named = self.services.iter_mut().find(|(known, _)| known == name);
+        let named = self.services.iter_mut().find(|(key, _)| key == name);
         named.map(|(_, service)| service)
     }
 
     /// The result of the service with this name.
     pub fn service(&self, name: &str) -> Option<&ServiceOutcome> {
-        let found = self.services.iter().find(|(known, _)| known == name);
-        found.map(|(_, service)| service)
+        let named = self.services.iter().find(|(key, _)| key == name);
+        named.map(|(_, service)| service)
     }
 
     /// The display name of a service, or else its identifier.
     #[doc(hidden)]
     pub fn label<'a>(&'a self, service: &'a str, language: Language) -> &'a str {
-        let label = self.service(service).and_then(|one| one.label.as_ref());
+        let label = self.service(service).and_then(|entry| entry.label.as_ref());
         label.map_or(service, |label| label.get(language))
     }
 
@@ -279,7 +280,10 @@ impl RunOutcome {
     /// The largest relative half width of all measures; infinite if a service was never seen down.
     /// Tally values that never occurred are ignored, because most of them are impossible.
     pub fn worst_relative_error(&self) -> f64 {
-        let services = self.services.iter().map(|(_, s)| s.unavailability);
+        let services = self
+            .services
+            .iter()
+            .map(|(_, service)| service.unavailability);
         let levels = self.tallies.values().flatten().map(|level| level.share);
         worst_relative_error(services, levels)
     }
@@ -287,12 +291,12 @@ impl RunOutcome {
 
 /// Keeps only some services in each warning, and drops a warning that loses all its services.
 pub(super) fn restrict_warnings(diagnostics: &mut Vec<Diagnostic>, keep: impl Fn(&String) -> bool) {
-    diagnostics.retain_mut(|one| {
-        if one.severity != Severity::Warning || one.services.is_empty() {
+    diagnostics.retain_mut(|entry| {
+        if entry.severity != Severity::Warning || entry.services.is_empty() {
             return true;
         }
-        one.services.retain(&keep);
-        !one.services.is_empty()
+        entry.services.retain(&keep);
+        !entry.services.is_empty()
     });
 }
 
@@ -337,7 +341,7 @@ pub fn in_order<S: serde::Serializer, T: Serialize>(
     named: &[(String, T)],
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    serializer.collect_map(named.iter().map(|(name, one)| (name, one)))
+    serializer.collect_map(named.iter().map(|(name, value)| (name, value)))
 }
 
 /// What became of the rounds of a maintenance, each per year of 8766 h.
@@ -388,10 +392,10 @@ pub struct ServiceOutcome {
     /// The range of the expected unavailability over the uncertain inputs, if there are any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub forecast: Option<Forecast>,
-    /// The same for the share of requests that fail, with a demand or a `success` share.
+    /// The forecast of the share of failed requests, with a demand or a `success` share.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request_forecast: Option<Forecast>,
-    /// The same for those that miss the latency objective, with the share that may.
+    /// The forecast of the share that misses the latency objective, and the allowed share.
     #[serde(skip)]
     #[doc(hidden)]
     pub latency_forecast: Option<(Forecast, f64)>,
@@ -535,7 +539,7 @@ pub struct NodesDown {
 /// What happens to the requests of a service.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct DemandOutcome {
-    /// Requests per second that come, the mean of a day.
+    /// The arrival rate in requests per second, averaged over a day.
     pub requests_per_s: f64,
     /// Requests per year that fail: refused, timed out, beyond the capacity, or outside the
     /// `success` share.
@@ -558,8 +562,8 @@ pub struct DemandOutcome {
     /// The largest backlog in one disruption.
     #[serde(skip_deserializing)]
     pub queued_per_outage: Option<Quantiles>,
-    /// Has the demand neither a timeout nor a queue limit? Then a request that waits in an
-    /// overload counts as served, however late.
+    /// Whether the demand has neither a timeout nor a queue limit. A request that waits in an
+    /// overload then counts as served, however late.
     pub waits_without_limit: bool,
     /// The share of requests that fail on a server while the service is up, whatever the load.
     #[serde(default)]
@@ -612,8 +616,7 @@ pub struct NodeLoad {
     pub memory: Utilisation,
 }
 
-/// Mean over time, and largest value. 1 is all that the node has; work that comes to a node
-/// may be more.
+/// Utilisation as a fraction of a node's capacity. It exceeds 1 in an overload.
 #[derive(Clone, Debug, Serialize)]
 pub struct Utilisation {
     /// Mean over all time, down or not.
@@ -636,8 +639,7 @@ pub struct TallyLevel {
 pub struct TallyMean {
     /// The mean value.
     pub mean: Estimate,
-    /// The mean time in seconds that each of those counted stays, where the
-    /// scenario says how many come per second (Little's law).
+    /// The mean sojourn time in seconds by Little's law, if the scenario gives an arrival rate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mean_time_s: Option<Estimate>,
 }

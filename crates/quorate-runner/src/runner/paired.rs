@@ -64,12 +64,12 @@ pub fn missed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Est
     let (a, b) = (Side::of(a, service)?, Side::of(b, service)?);
     let [of_a, of_b] = [&a, &b].map(|side| side.found.load.as_ref()?.latency_objective.as_ref());
     let both = [of_a?, of_b?];
-    let [runs_a, runs_b] = both.map(|one| one.months.replications().map(|run| run.iter().sum()));
+    let [runs_a, runs_b] = both.map(|slo| slo.months.replications().map(|run| run.iter().sum()));
     let by_rows = of_pairs(&a, &b, runs_a.zip(runs_b));
     Some(of_requests(
         [&a, &b],
         BadRequests::Missed,
-        both.map(|one| one.missed_share),
+        both.map(|slo| slo.missed_share),
         Some(by_rows),
     ))
 }
@@ -107,16 +107,16 @@ fn of_pairs(a: &Side<'_>, b: &Side<'_>, pairs: impl Iterator<Item = (f64, f64)>)
     let horizon_s = a.run.horizon_years * Nanos::SECONDS_PER_YEAR;
     let paired = pairs.map(|(x, y)| x - y);
     let unseen_s = a.found.months.unseen_s.max(b.found.months.unseen_s);
-    let found = open_difference(paired, unseen_s, a.run.confidence);
-    found.scaled(1.0 / horizon_s).clamped(-1.0, 1.0)
+    let difference = open_difference(paired, unseen_s, a.run.confidence);
+    difference.scaled(1.0 / horizon_s).clamped(-1.0, 1.0)
 }
 
 /// Whether a saving is conclusive: measured precisely, negligible beside the unavailability
 /// `before`, or significantly negative.
 pub fn is_clear(saved: &Estimate, before: f64) -> bool {
     let extent = (saved.high - saved.estimate).max(saved.estimate - saved.low);
-    let is_nothing = saved.low <= 0.0 && extent <= NEGLIGIBLE * before;
-    is_nothing || saved.high < 0.0 || extent <= CONCLUSIVE * saved.estimate
+    let is_negligible = saved.low <= 0.0 && extent <= NEGLIGIBLE * before;
+    is_negligible || saved.high < 0.0 || extent <= CONCLUSIVE * saved.estimate
 }
 
 /// Whether all replications have nearly the same downtime, so that a pilot run of [`GLANCE`]
@@ -147,18 +147,20 @@ pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Opt
     let saved = by_rows(&a, &b);
     let down = &a.found.unavailability;
     let differ: f64 = was.iter().zip(&is).map(|(was, is)| (was - is).abs()).sum();
-    let is_alike = differ <= EQUAL * was.iter().sum::<f64>();
+    let is_equal = differ <= EQUAL * was.iter().sum::<f64>();
     let all: Vec<f64> = a.down_s().collect();
-    let is_idle = is_alike || is_futile(&all, &is, a.found.months.unseen_s, before.confidence);
-    let is_clear = is_idle && are_representative(&was, &all) || is_clear(&saved, down.estimate);
+    let has_no_effect =
+        is_equal || is_futile(&all, &is, a.found.months.unseen_s, before.confidence);
+    let is_clear =
+        has_no_effect && are_representative(&was, &all) || is_clear(&saved, down.estimate);
     let down = remaining(down, &saved, &b.found.unavailability);
     // Once the common outages are gone, the rare ones remain, which a pilot run does not show.
     let open = (down.high - down.estimate).min(saved.estimate - saved.low);
-    let is_known = first.replications >= FEWEST || open <= NEGLIGIBLE * down.estimate;
+    let is_precise = first.replications >= FEWEST || open <= NEGLIGIBLE * down.estimate;
     Some(Seen {
         down,
         saved,
-        is_clear: is_clear && is_known,
+        is_clear: is_clear && is_precise,
     })
 }
 
@@ -166,7 +168,7 @@ pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Opt
 /// remove the long outages of later ones.
 fn are_representative(first_s: &[f64], all_s: &[f64]) -> bool {
     let worst_s = first_s.iter().copied().fold(0.0, f64::max);
-    let beyond_s: f64 = all_s.iter().map(|one| (one - worst_s).max(0.0)).sum();
+    let beyond_s: f64 = all_s.iter().map(|down| (down - worst_s).max(0.0)).sum();
     beyond_s <= NEGLIGIBLE / 2.0 * all_s.iter().sum::<f64>()
 }
 
@@ -180,11 +182,11 @@ fn is_futile(all_s: &[f64], changed_s: &[f64], unseen_s: f64, confidence: f64) -
     let saved_s = all_s.iter().zip(changed_s).map(|(was, is)| was - is);
     // Without that allowance, but with the skew of a few large differences.
     let seen = open_difference(saved_s, f64::MIN_POSITIVE, confidence);
-    let least_s = unseen_share(unseen_s, all_s.len(), confidence);
+    let resolution_s = unseen_share(unseen_s, all_s.len(), confidence);
     // A possible benefit is judged by its upper bound, a harm by its estimate.
     [seen.high, -seen.estimate, seen.half_width()]
         .iter()
-        .all(|one| *one <= least_s)
+        .all(|effect| *effect <= resolution_s)
 }
 
 /// The unavailability with a change: `before` minus `saved`, or the direct estimate `seen`,
@@ -271,7 +273,7 @@ mod tests {
 
     #[test]
     fn only_what_all_replications_could_not_tell_is_given_up() {
-        // One unseen outage of 600 in 500 replications leaves about 6 open.
+        // An unobserved outage of 600 in 500 replications leaves an uncertainty of about 6.
         let futile = |played: usize, saved: &dyn Fn(usize) -> f64| {
             let changed: Vec<f64> = (0..played).map(|i| 100.0 - saved(i)).collect();
             is_futile(&[100.0; 500], &changed, 600.0, 0.95)

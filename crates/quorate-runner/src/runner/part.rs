@@ -59,20 +59,20 @@ impl Read {
 
     /// The slice of `scenario` for this criterion.
     pub fn of(&self, scenario: &Scenario, files: &dyn Files) -> Scenario {
-        let mut asked = if self.no_requests {
+        let mut kept = if self.no_requests {
             without_requests(scenario)
         } else {
             scenario.clone()
         };
-        (asked.counts_data_loss, asked.traces_causes) = (false, self.causes);
+        (kept.counts_data_loss, kept.traces_causes) = (false, self.causes);
         // Requests of one service wait for those of another.
-        if self.names.is_empty() || asked.services.iter().any(|s| s.demand.is_some()) {
-            return asked;
+        if self.names.is_empty() || kept.services.iter().any(|spec| spec.demand.is_some()) {
+            return kept;
         }
-        asked.services.retain(|s| self.names.contains(&s.name));
-        asked.tallies.retain(|t| self.names.contains(&t.name));
-        let part = with_width!(scenario, W => slice::<W>(&asked, files));
-        part.unwrap_or(asked)
+        kept.services.retain(|spec| self.names.contains(&spec.name));
+        kept.tallies.retain(|spec| self.names.contains(&spec.name));
+        let part = with_width!(scenario, W => slice::<W>(&kept, files));
+        part.unwrap_or(kept)
     }
 }
 
@@ -92,7 +92,7 @@ pub fn restricted_to(scenario: &Scenario, services: &[String]) -> Scenario {
     with_services(scenario, services, false)
 }
 
-/// The same with their lost writes and their requests, which depend on all demands.
+/// Like [`restricted_to`], but keeps lost writes and requests, which depend on all demands.
 pub(super) fn for_incidents(scenario: &Scenario, services: &[String]) -> Scenario {
     let has_demand = scenario
         .services
@@ -133,21 +133,21 @@ pub fn told(part: &Scenario) -> String {
 }
 
 /// Removes the parts that no measure needs. `None` if the remainder is not a valid model.
-fn slice<const W: usize>(asked: &Scenario, files: &dyn Files) -> Option<Scenario> {
-    let model: Model<W> = build::model(asked, files).ok()?;
-    let measures = asked.services.len() + asked.tallies.len();
+fn slice<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Option<Scenario> {
+    let model: Model<W> = build::model(scenario, files).ok()?;
+    let measures = scenario.services.len() + scenario.tallies.len();
     let needed = (0..measures).fold(0, |all, measure| all | model.needed_by(measure));
     let automata = model.automata().enumerate();
     let needed = automata.filter(|(index, _)| needed >> index & 1 == 1);
-    let needed: BTreeSet<String> = needed.map(|(_, one)| one.name().to_owned()).collect();
+    let needed: BTreeSet<String> = needed.map(|(_, part)| part.name().to_owned()).collect();
     let is_needed = |name: &str| needed.contains(name);
-    let idle = idle(asked, &model);
-    let mut part = asked.clone();
+    let idle = idle(scenario, &model);
+    let mut part = scenario.clone();
     part.protocols
-        .retain(|one| is_needed(&one.name) && !idle.contains(&one.name));
-    part.coverages.retain(|one| is_needed(&one.name));
-    part.signals.retain(|one| is_needed(&one.name));
-    part.dependencies.retain(|one| is_needed(&one.signal()));
+        .retain(|spec| is_needed(&spec.name) && !idle.contains(&spec.name));
+    part.coverages.retain(|spec| is_needed(&spec.name));
+    part.signals.retain(|spec| is_needed(&spec.name));
+    part.dependencies.retain(|spec| is_needed(&spec.signal()));
     if !is_needed("proc") {
         part.processes.clear();
     }
@@ -157,54 +157,58 @@ fn slice<const W: usize>(asked: &Scenario, files: &dyn Files) -> Option<Scenario
     }
     let (protocols, coverages) = (&part.protocols, &part.coverages);
     let processes = &part.processes;
-    part.operators.retain(|one| match &one.target {
+    part.operators.retain(|spec| match &spec.target {
         Target::Protocol(name) => {
-            protocols.iter().any(|p| p.name == *name) || coverages.iter().any(|c| c.name == *name)
+            protocols.iter().any(|spec| spec.name == *name)
+                || coverages.iter().any(|spec| spec.name == *name)
         }
-        Target::Process(name) => processes.iter().any(|p| p.name == *name),
+        Target::Process(name) => processes.iter().any(|spec| spec.name == *name),
     });
     build::model::<W>(&part, files).ok().map(|_| part)
 }
 
 /// Protocols that only switch nodes on and off, such as fencing, on nodes that nothing else depends
 /// on.
-fn idle<const W: usize>(asked: &Scenario, model: &Model<W>) -> Vec<String> {
+fn idle<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<String> {
     let set = |nodes: &[usize]| -> NodeSet<W> { nodes.iter().map(|&n| Node(n as u16)).collect() };
-    let paced = |node: &NodeSpec| !node.failure_pace.is_empty() || !node.repair_pace.is_empty();
+    let has_pace = |node: &NodeSpec| !node.failure_pace.is_empty() || !node.repair_pace.is_empty();
     // Any of these could depend on the state of any node.
-    let is_plain = asked.crews.is_empty()
-        && asked.coverages.is_empty()
-        && asked.environment.failover.is_none()
-        && asked.transitions.is_empty()
-        && asked.maintenances.is_empty()
-        && asked.human_errors.is_empty()
-        && !asked.nodes.iter().any(paced)
-        && !asked.processes.iter().any(|p| !p.failure_pace.is_empty());
+    let is_plain = scenario.crews.is_empty()
+        && scenario.coverages.is_empty()
+        && scenario.environment.failover.is_none()
+        && scenario.transitions.is_empty()
+        && scenario.maintenances.is_empty()
+        && scenario.human_errors.is_empty()
+        && !scenario.nodes.iter().any(has_pace)
+        && !scenario
+            .processes
+            .iter()
+            .any(|spec| !spec.failure_pace.is_empty());
     if !is_plain {
         return Vec::new();
     }
-    let measures = asked.services.len() + asked.tallies.len();
+    let measures = scenario.services.len() + scenario.tallies.len();
     let read = (0..measures).fold(0, |all, measure| all | model.read_by(measure));
     let automata = model.automata().enumerate();
     let read: BTreeSet<&str> = automata
         .filter(|(index, _)| read >> index & 1 == 1)
-        .map(|(_, one)| one.name())
+        .map(|(_, automaton)| automaton.name())
         .collect();
     let mut concerned = relevant_nodes(model);
-    for protocol in asked
+    for protocol in scenario
         .protocols
         .iter()
-        .filter(|p| read.contains(p.name.as_str()))
+        .filter(|spec| read.contains(spec.name.as_str()))
     {
         concerned |= set(&protocol.nodes);
     }
-    for process in &asked.processes {
+    for process in &scenario.processes {
         concerned |= set(&process.nodes);
     }
-    let protocols = asked.protocols.iter();
-    let idle = protocols.filter(|p| !read.contains(p.name.as_str()));
-    idle.filter(|p| !set(&p.nodes).intersects(concerned))
-        .map(|p| p.name.clone())
+    let protocols = scenario.protocols.iter();
+    let idle = protocols.filter(|spec| !read.contains(spec.name.as_str()));
+    idle.filter(|spec| !set(&spec.nodes).intersects(concerned))
+        .map(|spec| spec.name.clone())
         .collect()
 }
 
@@ -323,7 +327,7 @@ demand = { rate = "5/s", busy = 0.5 }
             + "[signals]\ndb_ok = 'galera.writable'";
         let part = Read::downtime_of("write").of(&testing::scenario(&text), &NoFiles);
         assert_eq!(
-            Vec::from_iter(part.protocols.iter().map(|one| &one.name)),
+            Vec::from_iter(part.protocols.iter().map(|spec| &spec.name)),
             ["galera"]
         );
     }

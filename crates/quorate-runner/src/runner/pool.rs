@@ -23,9 +23,9 @@ impl<T, F: Fn() -> T> Pool<T, F> {
     /// Runs `work` with an idle object, or with a new one.
     pub fn with<R>(&self, work: impl FnOnce(&mut T) -> R) -> R {
         let free = self.free().pop();
-        let mut one = free.unwrap_or_else(&self.new);
-        let result = work(&mut one);
-        self.free().push(one);
+        let mut object = free.unwrap_or_else(&self.new);
+        let result = work(&mut object);
+        self.free().push(object);
         result
     }
 

@@ -218,7 +218,7 @@ impl<'a> Refiner<'a> {
         )
     }
 
-    /// Refines by incident sampling, unless that has had its turn.
+    /// Refines by incident sampling, unless the design tries that method first anyway.
     pub(super) fn incidents_last(
         &self,
         outcome: &mut RunOutcome,
@@ -383,7 +383,7 @@ pub(super) fn with_exact_means(simulated: RunOutcome, exact: RunOutcome) -> RunO
     };
     // Warnings about the simulated means no longer apply.
     outcome.edit_diagnostics(|all| {
-        all.retain(|one| one.is("run-interrupted") || one.is("primary-keeps-moving"))
+        all.retain(|note| note.is("run-interrupted") || note.is("primary-keeps-moving"))
     });
     outcome.diagnose(exact.diagnostics);
     outcome

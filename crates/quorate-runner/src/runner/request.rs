@@ -97,9 +97,9 @@ pub struct Request {
 }
 
 impl Request {
-    /// The run configuration for a scenario. `most` caps the scenario's own number of replications,
+    /// The run configuration for a scenario. `cap` limits the scenario's number of replications,
     /// but not one that the user gave.
-    pub fn effort(&self, scenario: &Scenario, most: u64) -> RunConfig {
+    pub fn effort(&self, scenario: &Scenario, cap: u64) -> RunConfig {
         let run = &scenario.run;
         let horizon = self.horizon_ns.map_or(run.horizon, Nanos);
         let from_years = self
@@ -114,7 +114,7 @@ impl Request {
         let replications = self
             .replications
             .or(from_years)
-            .unwrap_or(self.level.of(from_file.min(most)));
+            .unwrap_or(self.level.of(from_file.min(cap)));
         let is_plain = self.is_counted() || self.engine != EngineName::Auto;
         let limit = match self.rel_err {
             None if is_plain => replications.min(PRECISION_LIMIT - 1),

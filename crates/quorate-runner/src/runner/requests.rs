@@ -41,7 +41,7 @@ pub(super) fn simulated(
     config: &RunConfig,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
-    if outcome.interrupted || !scenario.services.iter().any(|s| s.demand.is_some()) {
+    if outcome.interrupted || !scenario.services.iter().any(|spec| spec.demand.is_some()) {
         return Ok(outcome);
     }
     // The requested precision applies to the downtime only.
@@ -50,22 +50,22 @@ pub(super) fn simulated(
         relative_error: None,
         ..*config
     };
-    let found = match super::run(scenario, files, &config, observer) {
+    let run = match super::run(scenario, files, &config, observer) {
         Err(RunError::Interrupted) => {
             outcome.interrupted = true;
             return Ok(outcome);
         }
-        found => found?,
+        run => run?,
     };
     for (name, service) in &mut outcome.services {
-        if let Some(simulated) = found.service(name).filter(|one| one.load.is_some()) {
+        if let Some(simulated) = run.service(name).filter(|result| result.load.is_some()) {
             service.request_availability = simulated.request_availability;
             service.load.clone_from(&simulated.load);
         }
     }
-    outcome.load = found.load;
-    outcome.interrupted = found.interrupted;
-    let note = Diagnostic::note("requests-simulated").value("replications", found.replications);
+    outcome.load = run.load;
+    outcome.interrupted = run.interrupted;
+    let note = Diagnostic::note("requests-simulated").value("replications", run.replications);
     outcome.diagnose([note.value("engine", outcome.engine)]);
     Ok(outcome)
 }
@@ -146,7 +146,7 @@ impl RunOutcome {
             match super::run(scenario, files, &config, observer) {
                 // The caller keeps what it has.
                 Err(RunError::Interrupted) => {}
-                found => self.diagnose(found?.failed_requests_warning(service)),
+                run => self.diagnose(run?.failed_requests_warning(service)),
             }
         }
         Ok(())
@@ -172,12 +172,12 @@ impl ServiceOutcome {
         // Rounding error of a share that was stored as its complement.
         const ROUNDING: f64 = 1e-15;
         // A run in which nothing fails has no bound on its downtime.
-        let most = if down.high < 1.0 {
+        let bound = if down.high < 1.0 {
             down.high
         } else {
             down.estimate
         };
-        failed.low > most + ROUNDING && failed.estimate > 2.0 * down.estimate
+        failed.low > bound + ROUNDING && failed.estimate > 2.0 * down.estimate
     }
 
     /// The forecast of failed requests, if more of them may fail than downtime explains.

@@ -7,20 +7,20 @@ use std::sync::{Mutex, PoisonError};
 /// An identifier that results hold as a static string. Under this name serde does not borrow it.
 pub type Word = &'static str;
 
-/// Each distinct word is allocated once, and kept for the life of the program.
+/// Interns a word: each distinct one is allocated once, and kept for the life of the program.
 pub fn word<'de, D: Deserializer<'de>>(from: D) -> Result<Word, D::Error> {
     Ok(optional_word(from)?.unwrap_or_default())
 }
 
 pub(crate) fn optional_word<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Word>, D::Error> {
     static KNOWN: Mutex<BTreeSet<Word>> = Mutex::new(BTreeSet::new());
-    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut interned = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
     Ok(Option::<String>::deserialize(from)?.map(|text| {
-        let word = known
+        let word = interned
             .get(text.as_str())
             .copied()
             .unwrap_or_else(|| text.leak());
-        known.insert(word);
+        interned.insert(word);
         word
     }))
 }

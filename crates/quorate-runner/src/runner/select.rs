@@ -194,7 +194,8 @@ pub(super) fn with_design_diagnostics(mut outcome: RunOutcome, scenario: &Scenar
     outcome.of(scenario)
 }
 
-/// The chain of a design without maintenance may be small enough to solve.
+/// Whether to go straight to incidents. Not if a chain could report all measures, because it may be
+/// small enough to solve.
 pub(super) fn starts_with_incidents(
     scenario: &Scenario,
     config: &RunConfig,
@@ -384,12 +385,12 @@ pub(super) fn by_incidents(
 ) -> Result<RunOutcome, RunError> {
     let events = SHORT_EVENTS * config.replications * u64::from(effort.with_distributions);
     let simulate = |partial, first, is_enough: &dyn Fn(&RunOutcome) -> bool| {
-        let looks = InterimAnalysis {
+        let interim = InterimAnalysis {
             partial,
             first,
             is_enough,
         };
-        run_until(scenario, files, config, Some(looks), observer)
+        run_until(scenario, files, config, Some(interim), observer)
     };
     let short = simulate(None, FEW_REPLICATIONS, &|run| run.events >= events)?;
     let mut run = short.in_full();
@@ -413,8 +414,8 @@ pub(super) fn by_incidents(
     };
     let is_sampled = |name: &String| {
         let mut all = estimates.iter().flat_map(|estimates| &estimates.services);
-        all.any(|(known, means)| {
-            known == name
+        all.any(|(sampled, means)| {
+            sampled == name
                 && means.unavailability.estimate > 0.0
                 && (effort.is_coarse || is_narrow(&means.unavailability))
         })
@@ -426,7 +427,7 @@ pub(super) fn by_incidents(
         let notes = Vec::from_iter(
             run.diagnostics
                 .into_iter()
-                .filter(|one| one.is("incidents-not-used")),
+                .filter(|note| note.is("incidents-not-used")),
         );
         run = RunOutcome {
             further_events: run.further_events,
@@ -496,13 +497,13 @@ pub(super) fn refine_variant(
     service: &str,
     observer: &dyn ProgressObserver,
 ) -> Result<(), RunError> {
-    let (budget, is_asked) = (Budget::AMONG_MANY, &|name: &str| name == service);
+    let (budget, wanted) = (Budget::AMONG_MANY, &|name: &str| name == service);
     refine(
         outcome,
         scenario,
         files,
         config,
-        is_asked,
+        wanted,
         &Budget {
             events: 0,
             ..budget
@@ -522,10 +523,10 @@ pub(super) fn refine_variant(
     }
     match outcome
         .service(service)
-        .and_then(|found| found.unavailability_method)
+        .and_then(|result| result.unavailability_method)
     {
         Some(MeanMethod::Incidents) => Ok(()),
-        _ => refine_others(outcome, (&refiner, scenario), is_asked, &budget, observer),
+        _ => refine_others(outcome, (&refiner, scenario), wanted, &budget, observer),
     }
 }
 

@@ -43,7 +43,7 @@ impl<'a> Shares<'a> {
         }
     }
 
-    /// The same for further work, which names its stages but adds no progress.
+    /// Like [`Self::begin`], for extra work that names its stages but adds no progress.
     #[doc(hidden)]
     pub fn aside(&self, what: &str) -> Share<'_> {
         Share {
@@ -129,8 +129,8 @@ mod tests {
         second.progress(25, 50);
         third.progress(50, 50);
         second.progress(10, 500);
-        let told = seen.0.into_inner().expect("nobody panics");
-        assert_eq!(told, [(1500, 4000), (2500, 4000), (2500, 4000)]);
+        let reported = seen.0.into_inner().expect("nobody panics");
+        assert_eq!(reported, [(1500, 4000), (2500, 4000), (2500, 4000)]);
     }
 
     #[test]
@@ -141,7 +141,7 @@ mod tests {
         first.progress(50, 50);
         first.progress(200, 500);
         first.end();
-        let told = seen.0.into_inner().expect("nobody panics");
-        assert_eq!(told, [(100, 2000), (400, 2000), (1000, 2000)]);
+        let reported = seen.0.into_inner().expect("nobody panics");
+        assert_eq!(reported, [(100, 2000), (400, 2000), (1000, 2000)]);
     }
 }

@@ -168,10 +168,10 @@ impl<'a, const W: usize> Solver<'a, W> {
             self.observer.progress(index as u64, groups.len() as u64);
             let generated = generated.get_mut(index).and_then(Option::take);
             match self.solve(*needed, measures, generated) {
-                Ok((part, otherwise)) => {
+                Ok((part, coarse)) => {
                     solved.push(part);
-                    others.resize_with(others.len().max(otherwise.len()), Vec::new);
-                    for (list, other) in others.iter_mut().zip(otherwise) {
+                    others.resize_with(others.len().max(coarse.len()), Vec::new);
+                    for (list, other) in others.iter_mut().zip(coarse) {
                         list.push(other);
                     }
                 }
@@ -231,7 +231,7 @@ impl<'a, const W: usize> Solver<'a, W> {
         let mut groups: Vec<Group> = Vec::new();
         for measure in 0..count {
             let needed = self.whole.needed_by(measure);
-            match groups.iter_mut().find(|(known, _)| *known == needed) {
+            match groups.iter_mut().find(|(key, _)| *key == needed) {
                 Some((_, measures)) => measures.push(measure),
                 None => groups.push((needed, vec![measure])),
             }
@@ -346,9 +346,9 @@ impl<'a, const W: usize> Solver<'a, W> {
         let run = stationary::long_run_heeding(&chain, stop)?;
         // A coarse chain may be truncated further; it only serves the error estimate.
         let worst = self.worst_truncation(&model, &chain, &run, measures);
-        if let Some(known) = worst.filter(|known| known.is_useless() && !limits.coarse) {
+        if let Some(cut) = worst.filter(|cut| cut.is_useless() && !limits.coarse) {
             // `states` includes the one that stands for the truncated rest.
-            return Err(self.too_large(needed, &known, states > limits.states));
+            return Err(self.too_large(needed, &cut, states > limits.states));
         }
         let (warm_up, horizon) = (self.config.warm_up, self.config.horizon);
         let (warm_up_s, horizon_s) = (warm_up.seconds(), horizon.seconds());
@@ -379,12 +379,12 @@ impl<'a, const W: usize> Solver<'a, W> {
             self.read(&model, &chain, &run, span.as_ref(), of, &mut solved)?;
         }
         if let Some(traced) = &traced {
-            let known = (!is_lumped && chain.len() == states).then_some((&run, span.as_ref()));
+            let solution = (!is_lumped && chain.len() == states).then_some((&run, span.as_ref()));
             let services: Vec<_> = (solved.services.iter())
                 .map(|(service, answer)| (*service, numbers::span_of(answer, limits).is_some()))
                 .collect();
             let of = (&model, self.scenario, self.config);
-            solved.causes = traced.causes(of, known, &services, stop)?;
+            solved.causes = traced.causes(of, solution, &services, stop)?;
         }
         Ok(solved)
     }
@@ -399,12 +399,12 @@ impl<'a, const W: usize> Solver<'a, W> {
     ) -> Result<Chain, SolveError> {
         let total_s = (self.config.warm_up + self.config.horizon).seconds();
         let part = chain.longest_clock_s() / total_s;
-        let least = match chain.approximations.is_empty() {
+        let threshold = match chain.approximations.is_empty() {
             true => NEGLIGIBLE_IF_EXACT,
             false => NEGLIGIBLE_IF_APPROXIMATE,
         };
         let stages = limits.stages / if limits.coarse { 2 } else { 1 };
-        if part <= least || chain.len() * stages > MAX_EXPANDED_STATES {
+        if part <= threshold || chain.len() * stages > MAX_EXPANDED_STATES {
             return Ok(chain);
         }
         let reason = Diagnostic::note("long-timeouts").value("phases", limits.stages);
@@ -507,9 +507,9 @@ fn find<'s, A>(
         .flat_map(|part| {
             of(part)
                 .iter()
-                .map(move |(known, answer)| (known, part, answer))
+                .map(move |(key, answer)| (key, part, answer))
         })
-        .find(|(known, ..)| **known == index)
+        .find(|(key, ..)| **key == index)
         .map(|(_, part, answer)| (part, answer))
 }
 

@@ -26,7 +26,7 @@ pub fn allowed(target: f64) -> f64 {
 }
 
 impl TargetStatus {
-    /// For a bad share, and the good share that is required.
+    /// Compares a bad share, such as unavailability, with the required good share.
     #[doc(hidden)]
     pub fn of(share: &Estimate, target: f64) -> TargetStatus {
         TargetStatus::at_most(share, allowed(target))

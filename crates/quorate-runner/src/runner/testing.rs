@@ -8,13 +8,13 @@ use crate::scenario::{NoFiles, Scenario, read};
 
 /// A scenario that needs no files.
 pub fn scenario(text: &str) -> Scenario {
-    let around = read::Surroundings {
+    let context = read::Surroundings {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,
         overrides: &[],
     };
-    read::scenario("test.toml", text, &around).expect("a scenario")
+    read::scenario("test.toml", text, &context).expect("a scenario")
 }
 
 /// A fixed sample size, without a warm-up.

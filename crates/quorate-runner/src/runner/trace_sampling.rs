@@ -22,7 +22,7 @@ const UNUSUAL: f64 = 1.5;
 pub(super) enum TraceSampling {
     None,
     All,
-    /// Those in which a service is down for longer than its limit, in seconds.
+    /// Replications in which a service is down for longer than its limit, in seconds.
     Above(Vec<f64>),
 }
 

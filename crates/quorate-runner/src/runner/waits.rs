@@ -34,11 +34,11 @@ impl Rule {
     ) -> Rule {
         let blueprint = model.blueprint();
         let owner = blueprint.timer_info(timer).owner.0 as usize;
-        let part = model.automata().nth(owner).map_or("", |one| one.name());
+        let part = model.automata().nth(owner).map_or("", |part| part.name());
         let stream = &blueprint.timer_streams()[timer.0 as usize];
-        let own = stream.purpose.strip_prefix(part);
-        let own = own.and_then(|rest| rest.strip_prefix('.'));
-        let purpose = own.unwrap_or(&stream.purpose);
+        let suffix = stream.purpose.strip_prefix(part);
+        let suffix = suffix.and_then(|rest| rest.strip_prefix('.'));
+        let purpose = suffix.unwrap_or(&stream.purpose);
         let (about, purpose) = match of_pair(purpose) {
             Some(purpose) => ("", purpose),
             None => purpose.rsplit_once('.').unwrap_or(("", purpose)),
@@ -70,10 +70,10 @@ impl fmt::Display for Rule {
 
 /// The kind of a part, and the remainder of its name.
 fn kind<'a>(scenario: &'a Scenario, part: &'a str) -> (&'a str, &'a str) {
-    if let Some(protocol) = scenario.protocols.iter().find(|one| one.name == part) {
+    if let Some(protocol) = scenario.protocols.iter().find(|spec| spec.name == part) {
         return (&protocol.kind, "");
     }
-    if scenario.coverages.iter().any(|one| one.name == part) {
+    if scenario.coverages.iter().any(|spec| spec.name == part) {
         return ("coverage", part);
     }
     part.split_once('.').unwrap_or((part, ""))

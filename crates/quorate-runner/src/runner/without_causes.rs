@@ -24,8 +24,10 @@ pub fn spontaneous_transitions(
         let timers = (0..).map(Timer).zip(blueprint.timer_streams());
         Ok(timers
             .filter(|(timer, _)| blueprint.timer_info(*timer).class == TimerClass::Chance)
-            .filter(|(timer, one)| one.purpose == "happens" && event_loop.time_of(*timer).is_some())
-            .map(|(_, one)| one.component.clone())
+            .filter(|(timer, stream)| {
+                stream.purpose == "happens" && event_loop.time_of(*timer).is_some()
+            })
+            .map(|(_, stream)| stream.component.clone())
             .collect())
     })
 }
@@ -46,47 +48,47 @@ pub fn remove(scenario: &mut Scenario, transitions: &[String]) -> Vec<String> {
             removed.push(path);
         }
     };
-    for one in &mut scenario.components {
-        disable(&mut one.failure, format!("component.{}", one.name));
-        one.repair = Distribution::Deterministic { value: 1.0 };
+    for spec in &mut scenario.components {
+        disable(&mut spec.failure, format!("component.{}", spec.name));
+        spec.repair = Distribution::Deterministic { value: 1.0 };
     }
-    for one in &mut scenario.dependencies {
-        let path = one.signal();
-        disable(&mut one.failure, path);
-        one.repair = Distribution::Deterministic { value: 1.0 };
+    for spec in &mut scenario.dependencies {
+        let path = spec.signal();
+        disable(&mut spec.failure, path);
+        spec.repair = Distribution::Deterministic { value: 1.0 };
     }
-    for mut one in scenario.shocks.drain(..) {
-        disable(&mut one.every, format!("shock.{}", one.name));
+    for mut shock in scenario.shocks.drain(..) {
+        disable(&mut shock.every, format!("shock.{}", shock.name));
     }
-    for mut one in scenario.partitions.drain(..) {
-        disable(&mut one.every, format!("partition.{}", one.name));
+    for mut spec in scenario.partitions.drain(..) {
+        disable(&mut spec.every, format!("partition.{}", spec.name));
     }
-    for one in scenario.gray.faults.drain(..) {
-        if let Some(mut arrival) = one.arrival {
-            disable(&mut arrival.every, format!("gray_failure.{}", one.name));
+    for fault in scenario.gray.faults.drain(..) {
+        if let Some(mut arrival) = fault.arrival {
+            disable(&mut arrival.every, format!("gray_failure.{}", fault.name));
         }
     }
-    for one in &mut scenario.processes {
-        disable(&mut one.failure, format!("process.{}.failure", one.name));
+    for spec in &mut scenario.processes {
+        disable(&mut spec.failure, format!("process.{}.failure", spec.name));
     }
     if let Some(hangs) = &mut scenario.environment.hangs {
         disable(&mut hangs.every, "environment.hangs".to_owned());
     }
-    for one in &mut scenario.maintenances {
-        disable(&mut one.every, format!("maintenance.{}", one.name));
-        disable(&mut one.first, format!("maintenance.{}", one.name));
+    for spec in &mut scenario.maintenances {
+        disable(&mut spec.every, format!("maintenance.{}", spec.name));
+        disable(&mut spec.first, format!("maintenance.{}", spec.name));
     }
-    for one in &mut scenario.transitions {
-        if transitions.contains(&one.name) {
-            disable(&mut one.after, format!("transition.{}", one.name));
+    for spec in &mut scenario.transitions {
+        if transitions.contains(&spec.name) {
+            disable(&mut spec.after, format!("transition.{}", spec.name));
         }
     }
-    for one in scenario.human_errors.drain(..) {
-        removed.push(format!("human_error.{}", one.name));
+    for spec in scenario.human_errors.drain(..) {
+        removed.push(format!("human_error.{}", spec.name));
     }
-    for one in &mut scenario.protocols {
-        let paths = one.parameters.disable_failures();
-        removed.extend(paths.iter().map(|path| format!("{}.{path}", one.name)));
+    for spec in &mut scenario.protocols {
+        let paths = spec.parameters.disable_failures();
+        removed.extend(paths.iter().map(|path| format!("{}.{path}", spec.name)));
     }
     scenario.counts_data_loss = false;
     removed

@@ -61,7 +61,7 @@ pub fn simulated(down_s: &[f64], config: &RunConfig) -> Option<YearOutcome> {
         let rank = (p * sorted.len() as f64).ceil() as usize;
         sorted.get(rank.max(1) - 1).copied()
     };
-    let without = sorted.iter().take_while(|s| **s == 0.0).count();
+    let without = sorted.iter().take_while(|down| **down == 0.0).count();
     let share = |years: usize| years as f64 / sorted.len() as f64;
     Some(YearOutcome {
         how: "simulated",

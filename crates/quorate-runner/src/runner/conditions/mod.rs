@@ -24,14 +24,14 @@ const EXPANDED: usize = 2;
 
 /// Why `service` is down while `cause`, a part of its expression, is false.
 pub fn describe(scenario: &Scenario, service: &str, cause: &str) -> Text {
-    let spec = scenario.services.iter().find(|one| one.name == service);
+    let spec = scenario.services.iter().find(|spec| spec.name == service);
     let describer = Describer {
         scenario: Some(scenario),
     };
     describer.cause(cause, spec.map(|spec| &spec.up))
 }
 
-/// The same from the cause alone, for results whose scenario is not at hand.
+/// Like [`describe`], for results whose scenario is not available.
 pub fn infer(cause: &str) -> Text {
     Describer { scenario: None }.cause(cause, None)
 }
@@ -67,7 +67,7 @@ impl Need {
         };
         let mut names = Vec::new();
         up.names(&mut names);
-        names.iter().any(|one| one.text == name).then_some(need)
+        names.iter().any(|other| other.text == name).then_some(need)
     }
 }
 
@@ -149,7 +149,7 @@ impl Describer<'_> {
         clause.unwrap_or_else(|| self.in_general(&names))
     }
 
-    /// For quorum rules and arithmetic, whose full text would not help.
+    /// A general clause for quorum rules and arithmetic, whose full text would not help.
     fn in_general(&self, names: &[&Name]) -> Text {
         let is_signal = |name: &&&Name| name.text.contains('.');
         let mut signals = names.iter().filter(is_signal).map(|name| &name.text);
@@ -161,7 +161,7 @@ impl Describer<'_> {
         }
     }
 
-    /// What is the case when a condition holds, or does not; none if that has no short form.
+    /// The clause for a condition being true or false; none if it has no short form.
     fn condition(&self, condition: &Condition, holds: bool) -> Option<Text> {
         let of_members = |key, set| phrase(key, &[("members", &self.members(set))]);
         Some(match (condition, holds) {
@@ -231,7 +231,7 @@ impl Describer<'_> {
     /// The clause of a signal of the scenario, from its definition, if that is short.
     fn expanded(&self, name: &str, levels: usize) -> Option<Text> {
         let (scenario, levels) = (self.scenario?, levels.checked_sub(1)?);
-        let definition = scenario.signals.iter().find(|one| one.name == name)?;
+        let definition = scenario.signals.iter().find(|spec| spec.name == name)?;
         let signal_of = |set: &SetExpression| match set {
             SetExpression::Name(name) if !is_node_set(scenario, &name.text) => {
                 Some(name.text.clone())

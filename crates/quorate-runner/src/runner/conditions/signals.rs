@@ -38,15 +38,15 @@ impl<'a> Signal<'a> {
     /// Looks a name up. Without a scenario, as for a saved result, the system is inferred from it.
     pub fn named(name: &'a str, scenario: Option<&'a Scenario>) -> Signal<'a> {
         let (first, rest) = name.split_once('.').unwrap_or((name, ""));
-        let found = Signal::of_world(name, first, rest).or_else(|| match scenario {
+        let signal = Signal::of_world(name, first, rest).or_else(|| match scenario {
             Some(scenario) => Signal::of_scenario(scenario, name, first, rest),
             None => Signal::inferred(first, rest),
         });
         let key = if rest.is_empty() { "signal" } else { "unknown" };
-        found.unwrap_or_else(|| Signal::new(words::common(), key, first))
+        signal.unwrap_or_else(|| Signal::new(words::common(), key, first))
     }
 
-    /// What it holds, as a plural noun.
+    /// The members of the signal, as a plural noun.
     pub fn members(&self) -> Text {
         self.fill(&self.words.members[&self.key])
     }
@@ -102,9 +102,9 @@ impl<'a> Signal<'a> {
 
     fn of_system(words: &'static Words, system: &'a str, rest: &'a str) -> Option<Signal<'a>> {
         let is_family = |key: &str| key == ADDRESS || key.split('.').next() == Some("resource");
-        let own = Signal::known(words, rest, "").filter(|_| !is_family(rest));
-        let found = own.or_else(|| Signal::of_family(words, "resource", rest))?;
-        Some(Signal { system, ..found })
+        let exact = Signal::known(words, rest, "").filter(|_| !is_family(rest));
+        let signal = exact.or_else(|| Signal::of_family(words, "resource", rest))?;
+        Some(Signal { system, ..signal })
     }
 
     fn of_scenario(
@@ -113,38 +113,40 @@ impl<'a> Signal<'a> {
         first: &'a str,
         rest: &'a str,
     ) -> Option<Signal<'a>> {
-        if scenario.coverages.iter().any(|one| one.name == first) {
+        if scenario.coverages.iter().any(|spec| spec.name == first) {
             return Signal::of_family(words::common(), "coverage", name);
         }
-        let is_owner = |one: &&ProtocolSpec| match rest.is_empty() {
-            true => one.parameters.text_if_any(ADDRESS) == Some(name),
-            false => one.name == first,
+        let is_owner = |spec: &&ProtocolSpec| match rest.is_empty() {
+            true => spec.parameters.text_if_any(ADDRESS) == Some(name),
+            false => spec.name == first,
         };
         let protocol = scenario.protocols.iter().find(is_owner)?;
         let (words, system) = (words::of(&protocol.kind), system_of(protocol));
-        let found = match rest.is_empty() {
+        let signal = match rest.is_empty() {
             true => Signal::known(words, ADDRESS, "")?,
             false => Signal::of_system(words, system, rest)?,
         };
-        let is_alike = |one: &&ProtocolSpec| system_of(one) == system;
-        let has_siblings = scenario.protocols.iter().filter(is_alike).count() > 1;
+        let is_sibling = |spec: &&ProtocolSpec| system_of(spec) == system;
+        let has_siblings = scenario.protocols.iter().filter(is_sibling).count() > 1;
         Some(Signal {
             instance: has_siblings.then_some(first),
-            ..found
+            ..signal
         })
     }
 
     /// The system after which the instance is named, or else the only one with such a signal.
     fn inferred(first: &'a str, rest: &'a str) -> Option<Signal<'a>> {
         if rest.is_empty() {
-            let mut addresses = words::all().filter_map(|(_, one)| Signal::known(one, ADDRESS, ""));
+            let mut addresses =
+                words::all().filter_map(|(_, texts)| Signal::known(texts, ADDRESS, ""));
             return addresses.next().filter(|_| first == USUAL_ADDRESS);
         }
-        let is_namesake = |kind: &str, one: &Words| kind == first || one.names.contains_key(first);
-        if let Some((_, words)) = words::all().find(|(kind, one)| is_namesake(kind, one)) {
+        let is_namesake =
+            |kind: &str, texts: &Words| kind == first || texts.names.contains_key(first);
+        if let Some((_, words)) = words::all().find(|(kind, texts)| is_namesake(kind, texts)) {
             return Signal::of_system(words, first, rest);
         }
-        let mut owners = words::all().filter(|(_, one)| one.members.contains_key(rest));
+        let mut owners = words::all().filter(|(_, texts)| texts.members.contains_key(rest));
         let (kind, words) = owners.next().filter(|_| owners.next().is_none())?;
         Signal::of_system(words, kind, rest)
     }

@@ -47,7 +47,7 @@ fn every_signal_of_every_kind_and_preset_has_words() {
             }));
         }
         for key in words.members.keys().chain(words.conditions.keys()) {
-            let is_signal = keys.iter().any(|(known, _)| known == key);
+            let is_signal = keys.iter().any(|(name, _)| name == key);
             assert!(is_signal, "{kind} has no signal `{key}`");
         }
         for system in presets(model).chain([*kind]) {
@@ -88,17 +88,17 @@ fn every_cause_of_the_shipped_designs_and_templates_has_words() {
     let mut count = 0;
     for (name, text) in designs.chain(templates) {
         let files = ShippedFiles(name.split('/').next().unwrap_or_default().to_owned());
-        let around = read::Surroundings {
+        let context = read::Surroundings {
             files: &files,
             catalogue: CATALOGUE,
             profile: None,
             overrides: &[],
         };
-        let scenario = read::scenario(name, &text, &around).expect("a valid scenario");
+        let scenario = read::scenario(name, &text, &context).expect("a valid scenario");
         let causes: Vec<(String, Vec<String>)> = with_width!(&scenario, W => {
             let model = build::model::<W>(&scenario, &files).expect("a model");
             let services = model.services().iter();
-            services.map(|one| (one.name.clone(), one.blame.causes().to_vec())).collect()
+            services.map(|service| (service.name.clone(), service.blame.causes().to_vec())).collect()
         });
         for (service, causes) in &causes {
             for cause in causes {
@@ -203,8 +203,8 @@ fn signals_of_the_scenario_are_explained_by_their_definition() {
 
 #[test]
 fn instances_are_named_only_where_a_system_has_several() {
-    let one = "[protocol.a]\nkind = \"consul\"\n";
-    let two = format!("{one}[protocol.b]\nkind = \"consul\"\n");
+    let single = "[protocol.a]\nkind = \"consul\"\n";
+    let two = format!("{single}[protocol.b]\nkind = \"consul\"\n");
     let clause = |parts: &str| {
         describe(
             &scenario(&format!("{parts}[service.s]\nup = \"any(a.writable)\"\n")),
@@ -213,7 +213,7 @@ fn instances_are_named_only_where_a_system_has_several() {
         )
         .en
     };
-    assert_eq!(clause(one), "Consul cannot commit writes");
+    assert_eq!(clause(single), "Consul cannot commit writes");
     assert_eq!(clause(&two), "Consul cannot commit writes (a)");
 }
 

@@ -14,7 +14,7 @@ const LEAST_EVENTS: u64 = 2_000_000;
 /// Reading a variant, building its models and searching its cut sets cost about this many events.
 const VARIANT_EVENTS: u64 = 20_000;
 
-/// The default has no limit.
+/// A budget of events for one search. The default has no limit.
 #[derive(Default)]
 pub struct Allowance {
     limit: Option<u64>,
@@ -23,7 +23,7 @@ pub struct Allowance {
 }
 
 impl Allowance {
-    /// From the design's record at quick effort.
+    /// Derives the budget from the design's record at quick effort.
     pub fn quick(record: &RunOutcome) -> Allowance {
         // Simulation grows with the replications, and incidents and forecasts with their square root.
         let step = STEP as f64;
@@ -38,7 +38,7 @@ impl Allowance {
         self.spent.set(self.spent.get() + events);
     }
 
-    /// Asks for one more variant.
+    /// Charges for one more variant, and returns whether the budget allows it.
     pub fn permits_variant(&self) -> bool {
         self.has_refused
             .set(self.limit.is_some_and(|limit| self.spent.get() > limit));

@@ -46,7 +46,7 @@ impl<'a> CaseIncidents<'a> {
         select::takes_incidents(scenario, config)
     }
 
-    /// From a pilot of this design; none if the method fails for it.
+    /// Allocates incidents from a pilot of this design; none if the method fails for it.
     pub fn new(
         (scenario, files): (&Scenario, &dyn Files),
         config: &RunConfig,
@@ -66,7 +66,7 @@ impl<'a> CaseIncidents<'a> {
         }))
     }
 
-    /// None if the method fails in this case.
+    /// Samples one case; none if the method fails in it.
     pub fn sample(
         &self,
         (scenario, files): (&Scenario, &dyn Files),

@@ -5,11 +5,11 @@ use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome};
 
-/// No design with this many machines is that slow, so it needs no probe.
+/// Designs with at most this many machines are fast enough to skip the probe.
 const FEW_MACHINES: usize = 16;
 /// The probe simulates the horizon divided by this.
 const PROBE_DIVISOR: u64 = 20;
-/// An event takes longer with each machine, so work is their product. This much takes about ten seconds.
+/// The budget in events times machines, as each machine slows an event down. About ten seconds.
 const WORK: u64 = 50_000_000;
 /// This many VMs slow an event down as much as one machine.
 const VMS_PER_MACHINE: usize = 8;

@@ -33,11 +33,11 @@ pub const HALVING: u64 = 4;
 /// user fixes the sample size.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Purpose {
-    /// All that a Markov chain tells, if it is solved.
+    /// A single design, with all figures of its Markov chain if that is solved.
     Alone,
     /// Simulation runs that pair with those of other designs.
     Compared,
-    /// The same, with all the configured replications: a point of a sweep.
+    /// A point of a sweep: like `Compared`, with all the configured replications.
     Point,
     /// Precise central values, from which the effects of changes are measured. They are refined also
     /// with a fixed sample size.
@@ -46,7 +46,7 @@ pub enum Purpose {
     Periods,
     /// As for a comparison, but a small Markov chain is solved in full, also with a fixed sample size.
     Claim,
-    /// The same with any chain that `run` would solve.
+    /// Like `Claim`, with any chain that `run` would solve.
     UndecidedClaim,
 }
 
@@ -62,7 +62,7 @@ pub struct Evaluator {
 }
 
 impl Evaluator {
-    /// The first design supplies what the request leaves open.
+    /// Creates an evaluator. The first design supplies the defaults of the request.
     pub fn new(
         request: &Request,
         designs: &[Design<'_>],
@@ -82,7 +82,7 @@ impl Evaluator {
         Ok(evaluator)
     }
 
-    /// For a baseline, where a caller has no request.
+    /// An evaluator of a baseline, for callers without a request.
     pub fn of_config(config: &RunConfig, designs: &[Design<'_>]) -> Evaluator {
         Evaluator {
             choice: EngineChoice {
@@ -97,7 +97,7 @@ impl Evaluator {
         }
     }
 
-    /// For a variant, with the draws that it gets when it is run alone.
+    /// An evaluator of a variant, with the draws that it gets when it is run alone.
     #[must_use]
     pub fn of_variant(&self, variant: Design<'_>) -> Evaluator {
         Evaluator {
@@ -114,7 +114,7 @@ impl Evaluator {
         self.forecaster.is_some()
     }
 
-    /// With the work of this many replications.
+    /// A copy with its budgets scaled to this many replications.
     #[must_use]
     pub fn sized(&self, replications: u64) -> Evaluator {
         let times = (replications / self.config.replications).max(1);
@@ -136,7 +136,8 @@ impl Evaluator {
         }
     }
 
-    /// For a check whose figures are not shown: simulation, which the small budget of a variant `refines`.
+    /// Switches to plain simulation, for checks whose figures are not shown. With `refines`, it is
+    /// refined within the small budget of a variant.
     #[must_use]
     pub fn rough(mut self, refines: bool) -> Evaluator {
         (self.choice.counted, self.budget, self.purpose) =
@@ -144,7 +145,7 @@ impl Evaluator {
         self
     }
 
-    /// For a caller that reads no mean over the ranges.
+    /// Skips the forecast, for callers that read no mean over the ranges.
     #[must_use]
     pub fn without_forecast(self) -> Evaluator {
         Evaluator {
@@ -207,8 +208,8 @@ impl Evaluator {
         Ok(record)
     }
 
-    /// The same for a caller that reads only a part. That is evaluated alone where the rest would not
-    /// change its figures.
+    /// Like [`Self::availability`], but evaluates only the slice that `read` selects if that gives
+    /// the same figures.
     pub fn availability_of(
         &self,
         read: &Read,
@@ -257,8 +258,10 @@ impl Evaluator {
             .services
             .iter()
             .map(|(_, service)| service.unavailability);
-        let most = shares.clone().fold(0.0, |most, share| share.high.max(most));
-        if shares.any(|share| share.high == most && precision::is_narrow(&share)) {
+        let highest = shares
+            .clone()
+            .fold(0.0, |highest, share| share.high.max(highest));
+        if shares.any(|share| share.high == highest && precision::is_narrow(&share)) {
             return Ok(run);
         }
         self.central((design.0, design.1), observer)
@@ -394,7 +397,7 @@ impl Evaluator {
     }
 
     fn described(&self, mut run: RunOutcome, scenario: &Scenario) -> RunOutcome {
-        // The reports on these list the diagnostics of the design themselves.
+        // The reports for these purposes list the design's diagnostics themselves.
         if matches!(self.purpose, Purpose::Baseline | Purpose::Periods) {
             run.put_into_words(scenario);
             return run;

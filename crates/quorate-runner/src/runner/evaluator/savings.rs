@@ -90,7 +90,7 @@ impl<'a> Savings<'a> {
         self.record.service(service)?.incidents.as_deref()
     }
 
-    /// The savings of those `affected` services that the baseline's plan of incidents can tell.
+    /// The savings of the `affected` services that the baseline's incident plan covers.
     fn by_incidents(
         &self,
         scenario: &Scenario,
@@ -103,7 +103,7 @@ impl<'a> Savings<'a> {
             return Ok(Default::default());
         };
         // With all sampled services, an incident ends where it does in the baseline.
-        let names = scenario.services.iter().map(|one| one.name.as_str());
+        let names = scenario.services.iter().map(|spec| spec.name.as_str());
         let names = names.filter(|name| self.sample_of(name).is_some());
         let incidents = Incidents {
             scenario: &Read::downtimes_of(names).of(scenario, self.files),
@@ -112,7 +112,7 @@ impl<'a> Savings<'a> {
             observer: progress,
         };
         let samples = incidents.of_variant(first)?;
-        let worth = |name: &&str| {
+        let saving = |name: &&str| {
             let (before, after) = (self.sample_of(name)?, samples.get(*name)?);
             Some(Worth {
                 service: (*name).to_owned(),
@@ -120,7 +120,7 @@ impl<'a> Savings<'a> {
                 saved_minutes: before.minus(after).scaled(MINUTES),
             })
         };
-        Ok(affected.iter().filter_map(worth).collect())
+        Ok(affected.iter().filter_map(saving).collect())
     }
 
     /// The saving for each service, and the replications that it took. Services whose model slice is
@@ -130,8 +130,8 @@ impl<'a> Savings<'a> {
         scenario: &Scenario,
         progress: &dyn ProgressObserver,
     ) -> Result<(Vec<Worth>, u64), RunError> {
-        let is_there = |name: &str| scenario.services.iter().any(|one| one.name == name);
-        let parts = || self.parts.iter().filter(|(name, _)| is_there(name));
+        let exists = |name: &str| scenario.services.iter().any(|spec| spec.name == name);
+        let parts = || self.parts.iter().filter(|(name, _)| exists(name));
         let is_affected = |(name, part): &&(String, String)| {
             told(&Read::downtime_of(name).of(scenario, self.files)) != *part
         };
@@ -145,11 +145,11 @@ impl<'a> Savings<'a> {
         } else {
             self.record.replications
         };
-        affected.retain(|name| sampled.iter().all(|worth| worth.service != *name));
-        let mut found = Vec::new();
+        affected.retain(|name| sampled.iter().all(|saving| saving.service != *name));
+        let mut results = Vec::new();
         if !affected.is_empty() {
             let (screened, decided) = self.screen(scenario, &affected, progress)?;
-            let is_open = |name: &&str| !decided.iter().any(|worth| worth.service == *name);
+            let is_open = |name: &&str| !decided.iter().any(|saving| saving.service == *name);
             let open: Vec<&str> = affected.iter().copied().filter(is_open).collect();
             let partial = match screened {
                 Some(screened) if open.is_empty() => screened,
@@ -159,9 +159,12 @@ impl<'a> Savings<'a> {
             };
             let run = partial.so_far();
             replications = run.replications;
-            found = savings(self.pilot_run(), &run);
-            found.extend(decided);
-            if let Some(ranked) = found.iter_mut().find(|worth| worth.service == self.name) {
+            results = savings(self.pilot_run(), &run);
+            results.extend(decided);
+            if let Some(ranked) = results
+                .iter_mut()
+                .find(|saving| saving.service == self.name)
+            {
                 let evaluator = ChangeEvaluator {
                     service: &self.name,
                     before: self.record,
@@ -186,8 +189,8 @@ impl<'a> Savings<'a> {
         let of_service = |(name, _): &(String, String)| {
             let simulated = sampled
                 .iter()
-                .chain(&found)
-                .find(|worth| worth.service == *name);
+                .chain(&results)
+                .find(|saving| saving.service == *name);
             simulated.map_or_else(|| self.unaffected(name), Worth::clone)
         };
         Ok((parts().map(of_service).collect(), replications))
@@ -204,7 +207,7 @@ impl<'a> Savings<'a> {
     ) -> Result<PartialRun, RunError> {
         let part = Read::downtimes_of(services.iter().copied()).of(scenario, self.files);
         let is_in_steps = partial.is_some() || replications < self.pilot.replications;
-        let looks = InterimAnalysis {
+        let interim = InterimAnalysis {
             partial,
             first: replications,
             is_enough: &|_| true,
@@ -213,7 +216,7 @@ impl<'a> Savings<'a> {
             &part,
             self.files,
             &self.pilot,
-            is_in_steps.then_some(looks),
+            is_in_steps.then_some(interim),
             progress,
         )
     }
@@ -236,18 +239,21 @@ impl<'a> Savings<'a> {
             return Ok((None, Vec::new()));
         }
         let partial = self.simulate(scenario, affected, None, paired::GLANCE, progress)?;
-        let mut found = savings(self.pilot_run(), &partial.so_far());
-        found.retain(|worth| {
-            let before = self.unaffected(&worth.service).downtime_minutes;
-            is_even(&worth.service) && paired::is_clear(&worth.saved_minutes, before.estimate)
+        let mut results = savings(self.pilot_run(), &partial.so_far());
+        results.retain(|saving| {
+            let before = self.unaffected(&saving.service).downtime_minutes;
+            is_even(&saving.service) && paired::is_clear(&saving.saved_minutes, before.estimate)
         });
-        Ok((Some(partial), found))
+        Ok((Some(partial), results))
     }
 
     /// The result for a service that the change cannot affect: a saving of exactly zero.
     fn unaffected(&self, name: &str) -> Worth {
         let nothing = Estimate::exact(0.0, self.config.confidence);
-        let down = self.record.service(name).map(|found| found.unavailability);
+        let down = self
+            .record
+            .service(name)
+            .map(|result| result.unavailability);
         Worth {
             service: name.to_owned(),
             downtime_minutes: down.map_or(nothing, |down| down.scaled(MINUTES)),

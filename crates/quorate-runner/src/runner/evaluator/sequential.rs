@@ -43,7 +43,7 @@ impl ChangeEvaluator<'_> {
         decides: &dyn Fn(&Estimate) -> bool,
         progress: &dyn ProgressObserver,
     ) -> Result<Evaluation, RunError> {
-        let simulate = |looks| run_until(changed, self.files, self.config, looks, progress);
+        let simulate = |analysis| run_until(changed, self.files, self.config, analysis, progress);
         let is_complete = |run: &RunOutcome| run.replications >= self.config.replications;
         let interim = |run: &RunOutcome| paired::first_look(self.before, run, self.service);
         let is_clear = |seen: &paired::Seen| seen.is_clear && decides(&seen.down);
@@ -74,7 +74,7 @@ impl ChangeEvaluator<'_> {
         let is_sampled = evaluation
             .run
             .service(self.service)
-            .is_some_and(|found| found.unavailability_method == Some(MeanMethod::Incidents));
+            .is_some_and(|service| service.unavailability_method == Some(MeanMethod::Incidents));
         if is_complete || is_sampled || self.is_enough(&evaluation, decides) {
             return Ok(evaluation);
         }
@@ -88,8 +88,8 @@ impl ChangeEvaluator<'_> {
 
     fn with_interim(&self, mut run: RunOutcome, seen: &paired::Seen) -> Evaluation {
         let mut services = run.services.iter_mut();
-        if let Some((_, found)) = services.find(|(name, _)| name == self.service) {
-            found.put_downtime(seen.down);
+        if let Some((_, service)) = services.find(|(name, _)| name == self.service) {
+            service.put_downtime(seen.down);
         }
         let saved = Some(seen.saved);
         Evaluation { run, saved }

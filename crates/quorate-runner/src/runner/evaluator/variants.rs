@@ -72,7 +72,7 @@ impl Variants<'_> {
                 paired::is_even(run, service)
                     && run
                         .service(service)
-                        .is_some_and(|found| self.decides(&found.unavailability))
+                        .is_some_and(|result| self.decides(&result.unavailability))
             };
             let run = self.simulate(part, config, self.pilot(), &is_enough)?;
             let run = self.refined(run, part)?;
@@ -92,7 +92,7 @@ impl Variants<'_> {
         .evaluate(part, None, first, &|down| self.decides(down), progress)
     }
 
-    /// The same for its requests.
+    /// Like [`Self::downtime`], for a measure of requests.
     pub fn requests(
         &self,
         part: &Scenario,
@@ -121,13 +121,13 @@ impl Variants<'_> {
     pub fn extended(&self, part: &Scenario) -> Result<RunOutcome, RunError> {
         let mut run =
             self.until_decided(part, Some(2 * self.config.replications), &Budget::ALONE)?;
-        let is_asked = &|name: &str| name == self.service;
+        let is_selected = &|name: &str| name == self.service;
         select::refine(
             &mut run,
             part,
             self.files,
             self.config,
-            is_asked,
+            is_selected,
             &Budget::ALONE,
             self.progress,
         )?;
@@ -143,7 +143,7 @@ impl Variants<'_> {
             .filter(|pilot| self.stopping == Stopping::Early && *pilot >= paired::FEWEST)
     }
 
-    /// None unless incidents suit both the variant and its `base`.
+    /// Estimates by incident sampling; none unless that suits both the variant and its `base`.
     fn by_incidents(
         &self,
         part: &Scenario,
@@ -161,12 +161,12 @@ impl Variants<'_> {
             with_distributions: base.is_none(),
             ..Effort::new(&Budget::AMONG_MANY)
         };
-        let is_asked = &|name: &str| name == self.service;
+        let is_selected = &|name: &str| name == self.service;
         select::by_incidents(
             part,
             self.files,
             self.config,
-            is_asked,
+            is_selected,
             effort,
             self.progress,
         )
@@ -182,8 +182,8 @@ impl Variants<'_> {
     ) -> Result<RunOutcome, RunError> {
         let configured = self.config.replications;
         let is_enough = |run: &RunOutcome| {
-            run.service(self.service).is_none_or(|found| {
-                let share = (self.judged)(found, self.allowed);
+            run.service(self.service).is_none_or(|result| {
+                let share = (self.judged)(result, self.allowed);
                 if run.replications < configured {
                     self.decides(&share) && share.relative_half_width() <= PRECISE
                 } else {
@@ -199,7 +199,7 @@ impl Variants<'_> {
         self.simulate(part, &extended, first, &is_enough)
     }
 
-    /// With interim analyses from the `first` replications on, if that is given.
+    /// Simulates, with interim analyses from `first` replications on if that is given.
     fn simulate(
         &self,
         part: &Scenario,

@@ -12,7 +12,7 @@ pub(super) fn fatal_groups(pilots: &[Pilot], groups: &[usize]) -> Vec<usize> {
         pilots
             .iter()
             .zip(groups)
-            .any(|(pilot, own)| own == group && pilot[trial].is_none())
+            .any(|(pilot, other)| other == group && pilot[trial].is_none())
     };
     groups
         .iter()
@@ -41,13 +41,14 @@ pub(super) fn nodes(pilots: &[Pilot], groups: &[usize]) -> Vec<usize> {
         return Vec::new();
     }
     let total = |node: &usize| trials().map(|trial| time(*node, trial)).sum::<f64>();
-    let always = (viable.iter().copied()).filter(|node| trials().all(|t| is_long(*node, t)));
+    let always =
+        (viable.iter().copied()).filter(|node| trials().all(|trial| is_long(*node, trial)));
     if let Some(node) = always.max_by(|a, b| total(a).total_cmp(&total(b))) {
         return vec![node];
     }
     let ever = viable
         .iter()
-        .filter(|node| trials().any(|t| is_long(**node, t)));
+        .filter(|node| trials().any(|trial| is_long(**node, trial)));
     let candidates = Vec::from_iter(ever.map(|node| groups[*node]));
     let is_candidate = |node: &usize| candidates.contains(&groups[*node]);
     viable.iter().copied().filter(is_candidate).collect()

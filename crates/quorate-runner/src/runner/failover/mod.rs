@@ -43,7 +43,10 @@ impl ServiceOutcome {
     /// Each failover time in seconds with the share of the failovers up to it.
     #[doc(hidden)]
     pub fn failover_time_steps(&self) -> Vec<(f64, f64)> {
-        let times = self.crashes.as_ref().map_or(&[][..], |one| &one.times_s);
+        let times = self
+            .crashes
+            .as_ref()
+            .map_or(&[][..], |crashes| &crashes.times_s);
         let shares = (1..).map(|rank| f64::from(rank) / times.len() as f64);
         times.iter().copied().zip(shares).collect()
     }
@@ -55,22 +58,22 @@ pub(super) fn add(
     (scenario, files): (&Scenario, &dyn Files),
     stop: &AtomicBool,
 ) {
-    let mut found = match of_services((scenario, files), outcome.seed, stop) {
-        Ok(found) => found,
+    let mut crashes = match of_services((scenario, files), outcome.seed, stop) {
+        Ok(crashes) => crashes,
         Err(error) => return outcome.diagnose(not_examined(error)),
     };
     for (name, service) in &mut outcome.services {
-        service.crashes = found.remove(name);
+        service.crashes = crashes.remove(name);
     }
 }
 
-/// The warning for an experiment that has failed. The result itself tells of an interruption.
+/// The warning for a failed experiment. An interruption gets none: the result reports it.
 pub fn not_examined(error: RunError) -> Vec<Diagnostic> {
     let warning = Diagnostic::warning("node-loss-not-examined").value("reason", error.to_string());
     Vec::from_iter((!matches!(error, RunError::Interrupted)).then_some(warning))
 }
 
-/// By service; empty if the design is too large.
+/// The crash trials by service; empty if the design is too large.
 pub fn of_services(
     (scenario, files): (&Scenario, &dyn Files),
     seed: u64,
@@ -112,12 +115,12 @@ fn independent_roles<const W: usize>(scenario: &Scenario) -> Vec<Vec<Command<W>>
             .switchover
             .as_ref()
             .filter(|role| role.is_independent)?;
-        let place = |node| Command::Operator {
+        let move_to = |node| Command::Operator {
             protocol: system.name.clone(),
             action: switchover.action.clone(),
             nodes: NodeSet::of_indices([node]),
         };
-        Some(system.nodes.iter().map(place).collect())
+        Some(system.nodes.iter().map(move_to).collect())
     });
     roles.collect()
 }
@@ -172,21 +175,21 @@ fn measure<const W: usize>(
             for &node in &sample.active {
                 let node = Node(node as u16);
                 let recoveries = match crashed.entry(node.0) {
-                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Occupied(cached) => cached.into_mut(),
                     Entry::Vacant(new) => new.insert(fallible.crash(node, trial)?),
                 };
-                let found = recoveries[service].take();
-                if found.is_none() && !sample.is_any_fatal {
+                let recovery = recoveries[service].take();
+                if recovery.is_none() && !sample.is_any_fatal {
                     sample.is_any_fatal = reliable.crash(node, trial)?[service].is_none();
                 }
-                let both = longest.zip(found);
-                longest = both.map(|(a, b)| std::cmp::max_by_key(a, b, |one| one.time));
+                let both = longest.zip(recovery);
+                longest = both.map(|(a, b)| std::cmp::max_by_key(a, b, |recovery| recovery.time));
             }
             sample.crashes += 1;
             sample.recoveries.extend(longest);
         }
     }
-    let names = model.services().iter().map(|one| one.name.clone());
+    let names = model.services().iter().map(|service| service.name.clone());
     let has_tiers = Inventory::of(scenario).has_tiers();
     let crashes = samples
         .iter()
@@ -208,7 +211,7 @@ fn pilots<const W: usize>(
             }
             let recoveries = injector.crash(Node(node as u16), trial as u64)?;
             for (pilots, recovery) in pilots.iter_mut().zip(recoveries) {
-                pilots[node][trial] = recovery.map(|one| one.time.seconds());
+                pilots[node][trial] = recovery.map(|recovery| recovery.time.seconds());
             }
         }
     }
@@ -233,7 +236,11 @@ impl Sample {
         scenario: &Scenario,
         has_tiers: bool,
     ) -> Crashes {
-        let mut times_s = Vec::from_iter(self.recoveries.iter().map(|one| one.time.seconds()));
+        let mut times_s = Vec::from_iter(
+            self.recoveries
+                .iter()
+                .map(|recovery| recovery.time.seconds()),
+        );
         sort_numbers(&mut times_s);
         let count = times_s.len() as u64;
         let quantile = |rank| sample_quantile(&times_s, rank, 0.95).estimate;

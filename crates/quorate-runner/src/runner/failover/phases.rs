@@ -10,14 +10,14 @@ use crate::scenario::Scenario;
 use crate::scenario::waits::WaitWords;
 use std::collections::BTreeMap;
 
-/// The means over at least one recovery.
+/// The mean length of each phase. `recoveries` must not be empty.
 pub(super) fn mean<const W: usize>(
     recoveries: &[Recovery],
     model: &Model<W>,
     scenario: &Scenario,
 ) -> FailoverPhases {
     let mut by_timer: BTreeMap<Timer, f64> = BTreeMap::new();
-    for wait in recoveries.iter().flat_map(|one| &one.waits) {
+    for wait in recoveries.iter().flat_map(|recovery| &recovery.waits) {
         *by_timer.entry(wait.timer).or_default() += wait.to.since(wait.from).seconds();
     }
     let words = WaitWords::built_in().expect("they are part of the program");

@@ -68,7 +68,7 @@ impl Forecast {
         break_evens(self.inputs(), exceeds)
     }
 
-    /// The same for the values at which this design and the other change places.
+    /// Like [`Self::break_evens`], for the values at which two designs swap ranks.
     #[doc(hidden)]
     pub fn break_evens_with(&self, other: &Forecast) -> Vec<BreakEven> {
         let is_new =
@@ -126,13 +126,14 @@ impl Forecast {
         let Response { cases, values, .. } = &*self.response;
         let negligible = (1e-6 * self.high).max(f64::MIN_POSITIVE);
         let estimates = sobol_indices(&cases.scores, values, negligible);
-        let few = &cases.scores[..cases.scores.len().min(BOOTSTRAP.1)];
+        let subset = &cases.scores[..cases.scores.len().min(BOOTSTRAP.1)];
         let replicates = Vec::from_iter((0..BOOTSTRAP.0).map(|replicate| {
             let values = Vec::from_iter(
-                few.iter()
+                subset
+                    .iter()
                     .map(|scores| self.response.at(Some(replicate), scores)),
             );
-            sobol_indices(few, &values, negligible)
+            sobol_indices(subset, &values, negligible)
         }));
         let ends = [-UPPER_SCORE, UPPER_SCORE];
         let share = |(index, (dimension, range)): (usize, (usize, &Range))| {
@@ -146,7 +147,7 @@ impl Forecast {
             }
         };
         let mut shares: Vec<InputShare> = self.inputs().enumerate().map(share).collect();
-        shares.retain(|one| one.share >= MIN_SHARE);
+        shares.retain(|input| input.share >= MIN_SHARE);
         shares.sort_by(|a, b| b.share.total_cmp(&a.share));
         shares
     }
@@ -159,7 +160,7 @@ impl Forecast {
     /// The scores with one dimension at `score` and all others at their central values.
     fn scores(&self, dimension: usize, score: f64) -> Vec<f64> {
         let dimensions = self.response.cases.dimensions.iter();
-        let scores = dimensions.map(|own| if *own == dimension { score } else { 0.0 });
+        let scores = dimensions.map(|axis| if *axis == dimension { score } else { 0.0 });
         scores.collect()
     }
 
@@ -170,12 +171,12 @@ impl Forecast {
 
     /// Whether this unavailability is above the other's there, if all bootstrap replicates agree.
     fn is_worse(&self, other: &Forecast, dimension: usize, score: f64) -> Option<bool> {
-        let (own_scores, other_scores) = (
+        let (scores, other_scores) = (
             self.scores(dimension, score),
             other.scores(dimension, score),
         );
         let mut orders = (0..REPLICATES).map(|replicate| {
-            self.response.at(Some(replicate), &own_scores)
+            self.response.at(Some(replicate), &scores)
                 > other.response.at(Some(replicate), &other_scores)
         });
         let first = orders.next()?;

@@ -38,7 +38,7 @@ impl Mean {
             let common: f64 = values
                 .iter()
                 .zip(shared)
-                .map(|(own, other)| own.min(*other))
+                .map(|(this, other)| this.min(*other))
                 .sum();
             let slope =
                 (common / shared.iter().sum::<f64>().max(f64::MIN_POSITIVE)).clamp(0.0, 1.0);
@@ -62,17 +62,17 @@ impl Mean {
         weighted_total(&Moments::from_iter(self.estimates), largest, confidence).clamped(0.0, 1.0)
     }
 
-    /// By the delta method.
+    /// The logarithm of the ratio of two means, with an interval by the delta method.
     pub(super) fn log_ratio(&self, other: &Mean, confidence: f64) -> Estimate {
         let mut joint = Joint::default();
         self.estimates
             .into_iter()
             .zip(other.estimates)
             .for_each(|pair| joint.push(pair.into()));
-        let [own, other] = joint.means();
+        let [this, other] = joint.means();
         joint.smooth(
-            libm::log(own / other),
-            [1.0 / own, -1.0 / other],
+            libm::log(this / other),
+            [1.0 / this, -1.0 / other],
             confidence,
         )
     }
@@ -82,7 +82,7 @@ impl Mean {
             .estimates
             .iter()
             .zip(other.estimates)
-            .map(|(own, other)| own - other);
+            .map(|(this, other)| this - other);
         estimate::mean(&Moments::from_iter(differences), confidence).clamped(-1.0, 1.0)
     }
 }

@@ -37,8 +37,8 @@ fn relative(a: f64, b: f64) -> f64 {
 impl Observed {
     pub fn new(points: &[Point], series: &Series, is_exact: bool) -> Observed {
         let weights = points.iter().map(|point| point.weight).enumerate();
-        let places = Vec::from_iter(weights.filter(|(_, weight)| *weight >= MIN_WEIGHT));
-        let kept = || places.iter().map(|(index, _)| *index);
+        let weights = Vec::from_iter(weights.filter(|(_, weight)| *weight >= MIN_WEIGHT));
+        let kept = || weights.iter().map(|(index, _)| *index);
         Observed {
             fitted: Observations {
                 numbers: kept().map(|index| points[index].number).collect(),
@@ -51,7 +51,7 @@ impl Observed {
                 is_exact,
             },
             causes: series.causes.keys().map(|(name, _)| *name).collect(),
-            places,
+            places: weights,
         }
     }
 
@@ -100,11 +100,11 @@ impl Observed {
     }
 
     /// This design minus the `reference`, by cause, where both had the same inputs; and the sum of
-    /// both there. The inputs are those of the reference, followed by the others; `places` are its own.
+    /// both there. The reference's inputs come first; `positions` locates this design's among all.
     pub fn minus(
         &self,
         reference: &Observed,
-        places: &[usize],
+        positions: &[usize],
     ) -> Option<(Observations, Vec<f64>)> {
         let others = BTreeMap::from_iter(reference.fitted.numbers.iter().zip(0usize..));
         let shared = self
@@ -112,25 +112,25 @@ impl Observed {
             .numbers
             .iter()
             .enumerate()
-            .filter_map(|(own, number)| {
+            .filter_map(|(index, number)| {
                 let other = *others.get(number)?;
                 let mut scores = reference.fitted.points[other].clone();
-                for (score, place) in self.fitted.points[own].iter().zip(places) {
-                    match scores.get(*place) {
-                        Some(known) if known != score => return None,
+                for (score, position) in self.fitted.points[index].iter().zip(positions) {
+                    match scores.get(*position) {
+                        Some(existing) if existing != score => return None,
                         Some(_) => {}
                         None => scores.push(*score),
                     }
                 }
-                Some((own, other, scores))
+                Some((index, other, scores))
             });
         let shared = Some(Vec::from_iter(shared)).filter(|shared| shared.len() >= MIN_SHARED)?;
         let (mut parts, mut sums) = (BTreeMap::new(), vec![0.0; shared.len()]);
-        for (at, (own, other, _)) in shared.iter().enumerate() {
+        for (at, (index, other, _)) in shared.iter().enumerate() {
             let subtracted = reference
                 .by_cause(*other)
                 .map(|(cause, value)| (cause, -value));
-            for (cause, value) in self.by_cause(*own).chain(subtracted) {
+            for (cause, value) in self.by_cause(*index).chain(subtracted) {
                 parts
                     .entry(cause)
                     .or_insert_with(|| vec![0.0; shared.len()])[at] += value;
@@ -140,7 +140,7 @@ impl Observed {
         let differences = Observations {
             numbers: shared
                 .iter()
-                .map(|(own, ..)| self.fitted.numbers[*own])
+                .map(|(index, ..)| self.fitted.numbers[*index])
                 .collect(),
             points: shared.into_iter().map(|(.., scores)| scores).collect(),
             parts: parts.into_values().collect(),

@@ -29,21 +29,21 @@ pub(in crate::runner) struct Cases {
 }
 
 impl Cases {
-    /// These inputs followed by those that only `other` has, and the place of each of the other's.
+    /// These inputs followed by those that only `other` has, and the index of each of the other's.
     fn joined(&self, other: &Cases) -> (Cases, Vec<usize>) {
         let mut all = self.clone();
-        let place = |(index, dimension): (usize, &usize)| {
-            let known = all.dimensions.iter().position(|own| own == dimension);
-            known.unwrap_or_else(|| {
+        let position = |(index, dimension): (usize, &usize)| {
+            let existing = all.dimensions.iter().position(|axis| axis == dimension);
+            existing.unwrap_or_else(|| {
                 all.dimensions.push(*dimension);
                 all.ranges.push(other.ranges[index].clone());
                 let cases = all.scores.iter_mut().zip(&other.scores);
-                cases.for_each(|(own, other)| own.push(other[index]));
+                cases.for_each(|(scores, other)| scores.push(other[index]));
                 all.dimensions.len() - 1
             })
         };
-        let places = other.dimensions.iter().enumerate().map(place).collect();
-        (all, places)
+        let positions = other.dimensions.iter().enumerate().map(position).collect();
+        (all, positions)
     }
 }
 
@@ -69,7 +69,7 @@ impl Function {
         });
         if let Some((_, below_last)) = self.quantiles.split_last() {
             let key = value * tie_break(scores);
-            value = self.quantiles[below_last.partition_point(|(known, _)| *known < key)].1;
+            value = self.quantiles[below_last.partition_point(|(bound, _)| *bound < key)].1;
         }
         (value + offset).clamp(0.0, 1.0)
     }
@@ -85,13 +85,13 @@ pub(in crate::runner) struct Response {
     observed: Option<Observed>,
     /// The value in each case.
     pub(super) values: Vec<f64>,
-    /// The same with a draw of its sampling error, paired between designs.
+    /// `values` with a draw of their sampling error, paired between designs.
     pub(super) noisy: Vec<f64>,
     pub(super) percentiles: [f64; 3],
     /// Two standard errors of the outer percentiles, on the log scale.
     pub(super) noise: f64,
     pub(super) input_shares: OnceLock<Vec<InputShare>>,
-    /// The last pairs: a report asks for each often.
+    /// A cache of the latest pairs, which a report requests repeatedly.
     paired: Mutex<Vec<Pair>>,
 }
 
@@ -187,15 +187,15 @@ impl Response {
         self.function.at(replicate, scores)
     }
 
-    /// With one input at its central value in all cases.
+    /// The response with one input fixed at its central value.
     pub(super) fn if_known(&self, input: &str) -> Response {
         let mut cases = Cases::clone(&self.cases);
-        if let Some(known) = cases
+        if let Some(index) = cases
             .ranges
             .iter()
             .position(|range| range.name == input || range.label() == input)
         {
-            cases.scores.iter_mut().for_each(|case| case[known] = 0.0);
+            cases.scores.iter_mut().for_each(|case| case[index] = 0.0);
         }
         Response::new(self.function.clone(), Arc::new(cases), None)
     }
@@ -205,7 +205,7 @@ impl Response {
     pub(super) fn paired_with(&self, reference: &Arc<Response>) -> Option<Arc<Response>> {
         let mut kept = self.paired.lock().unwrap_or_else(PoisonError::into_inner);
         let key = Arc::downgrade(reference);
-        if let Some((_, paired)) = kept.iter().find(|(known, _)| known.ptr_eq(&key)) {
+        if let Some((_, paired)) = kept.iter().find(|(cached, _)| cached.ptr_eq(&key)) {
             return paired.clone();
         }
         kept.truncate(KEPT_PAIRS - 1);
@@ -214,9 +214,9 @@ impl Response {
     }
 
     fn fit_difference(&self, reference: &Response) -> Option<Response> {
-        let (own, other) = self.observed.as_ref().zip(reference.observed.as_ref())?;
-        let (cases, places) = reference.cases.joined(&self.cases);
-        let (differences, sums) = own.minus(other, &places)?;
+        let (this, other) = self.observed.as_ref().zip(reference.observed.as_ref())?;
+        let (cases, positions) = reference.cases.joined(&self.cases);
+        let (differences, sums) = this.minus(other, &positions)?;
         let offset = Surface::of_differences(
             &differences,
             &Vec::from_iter(cases.ranges.iter().map(Range::sigma)),
@@ -234,7 +234,7 @@ impl Response {
         let separately = |scores: &[f64]| {
             self.at(
                 None,
-                &Vec::from_iter(places.iter().map(|place| scores[*place])),
+                &Vec::from_iter(positions.iter().map(|at| scores[*at])),
             ) - reference.at(None, scores)
         };
         (error(&|scores| offset.value(scores)) <= error(&separately)).then(|| {

@@ -34,29 +34,29 @@ pub(super) struct Effort {
 }
 
 impl Effort {
-    /// For a design whose plain replication has this many events.
+    /// The effort for a design whose plain replication has `plain_events` events.
     pub fn new(scenario: &Scenario, replications: u64, plain_events: u64) -> Effort {
-        let (asked, plain) = (
+        let (requested, plain) = (
             (replications as f64 / USUAL_REPLICATIONS).sqrt(),
             plain_events as f64,
         );
         let is_costly = plain > COSTLY.0;
         let scale = match is_costly {
             true => {
-                asked
+                requested
                     * (COSTLY.1 / scenario.run.replications as f64)
                         .min(1.0)
                         .sqrt()
             }
-            false => asked,
+            false => requested,
         };
         // Sobol points are balanced at powers of two.
         let first_points =
             (libm::exp2(libm::round(libm::log2(POINTS * scale))) as usize).max(FEWEST_POINTS);
         let events = (EVENTS.0 * scale.min(1.0)).max(EVENTS.1 * plain);
         // Only where the configured replications are costly do the points grow in proportion to them.
-        let growth = asked.max(asked * asked * (plain / EVENTS.0).min(1.0));
-        let most = growth * POINTS * GROWTH / (1.0 + f64::from(is_costly));
+        let growth = requested.max(requested * requested * (plain / EVENTS.0).min(1.0));
+        let limit = growth * POINTS * GROWTH / (1.0 + f64::from(is_costly));
         let rounds = ((events / (4.0 * plain + START_EVENTS.1)) as u64).max(1);
         Effort {
             pilot_points: (first_points / 2).clamp(FEWEST_POINTS, POINTS as usize),
@@ -65,7 +65,7 @@ impl Effort {
             most_points: if is_costly && replications < scenario.run.replications {
                 first_points
             } else {
-                first_points.max(most as usize)
+                first_points.max(limit as usize)
             },
             error: ERROR / scale,
             plain_rounds: ((events / (plain + START_EVENTS.0)) as u64).clamp(1, MAX_ROUNDS),

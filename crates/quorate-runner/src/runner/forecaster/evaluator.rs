@@ -22,9 +22,9 @@ const MAX_STATES: usize = 200;
 const MAX_TRANSIENT: f64 = 1e-3;
 /// A node is often down from this ratio of MTTR to MTBF on.
 const OFTEN_DOWN: f64 = 0.05;
-/// Replications of a forecast begin here, apart from those at the central values.
+/// The first replication number of a forecast, clear of those used at the central values.
 const FIRST_REPLICATION: u64 = 3 << 48;
-/// Those of trials lie this far behind them.
+/// Added to the replication numbers of trials, to give them independent random numbers.
 const TRIAL_OFFSET: u64 = 1 << 47;
 /// The most replications of one point.
 pub(super) const MAX_ROUNDS: u64 = 1 << 8;
@@ -59,7 +59,7 @@ pub(super) struct Evaluation {
     pub services: Vec<ServiceShares>,
     pub totals: IncidentTotals,
     pub layout: Layout,
-    /// What the downtime by overlapping faults goes with: that of any two, and that of two nodes.
+    /// Proxies for the downtime from overlaps: of any two faults, and of two node failures.
     pub overlaps: [f64; 2],
 }
 
@@ -70,11 +70,11 @@ pub(super) fn at_scores(
     scores: &[f64],
 ) -> Result<Scenario, RunError> {
     let score = |name: &str| {
-        let place = scenario
+        let index = scenario
             .ranges()
             .iter()
             .position(|range| range.name == name);
-        place.map_or(0.0, |place| scores[place])
+        index.map_or(0.0, |index| scores[index])
     };
     read::drawn(scenario, files, &score).map_err(RunError::Scenario)
 }
@@ -306,7 +306,7 @@ impl PointEvaluator<'_> {
         Ok(totals)
     }
 
-    /// None with another method, or if the cluster is seldom healthy at these inputs.
+    /// Samples incidents; none with another method, or if the cluster is seldom healthy here.
     fn incidents<const W: usize>(
         &self,
         (part, model, sources): Built<'_, W>,
@@ -362,14 +362,14 @@ impl PointEvaluator<'_> {
             let design = (&part, &model, &Names::new(&model, &part, &sources));
             Vec::from_iter(self.services.iter().map(|name| Breakdown::of(runs, index_of(name, &part), design)))
         });
-        for (name, found) in self.services.iter().zip(&mut all) {
+        for (name, breakdown) in self.services.iter().zip(&mut all) {
             main_cause::describe(
                 self.scenario,
                 name,
-                &mut found.causes,
-                &mut found.attribution,
+                &mut breakdown.causes,
+                &mut breakdown.attribution,
             );
-            found.risks.retain(|_| has_risks);
+            breakdown.risks.retain(|_| has_risks);
         }
         Ok(all)
     }

@@ -1,4 +1,4 @@
-//! An input can add or remove parts of a model, which changes the indices that results refer to.
+//! Maps the indices in results between models, because an input can add or remove parts.
 
 use crate::automaton::Timer;
 use crate::engine::causes::{Mechanism, Root, Source, Sources};
@@ -26,24 +26,24 @@ impl Layout {
         }
     }
 
-    /// Gives results of this model the indices of another. What that lacks becomes unknown.
+    /// Converts `totals` to the indices of `other`. Causes that it lacks become unknown.
     pub fn translate(&self, totals: &mut IncidentTotals, other: &Layout) {
         if self == other {
             return;
         }
         let source = |index: u32| {
-            let place = other
+            let position = other
                 .sources
                 .iter()
-                .position(|known| *known == self.sources[index as usize]);
-            place.map_or(Root::UNKNOWN.source, |place| place as u32)
+                .position(|entry| *entry == self.sources[index as usize]);
+            position.map_or(Root::UNKNOWN.source, |position| position as u32)
         };
         let timer = |mechanism: Mechanism| {
             let (_, name) = self
                 .timers
                 .iter()
                 .find(|(timer, _)| mechanism == Mechanism::Timer(*timer))?;
-            Some(other.timers.iter().find(|(_, known)| known == name)?.0)
+            Some(other.timers.iter().find(|(_, entry)| entry == name)?.0)
         };
         for sums in &mut totals.strata {
             sums.stratum.initiator.source = source(sums.stratum.initiator.source);

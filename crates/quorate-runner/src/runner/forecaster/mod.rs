@@ -106,7 +106,11 @@ impl Forecaster {
         if outcome.interrupted {
             return Ok(());
         }
-        let names: Vec<String> = outcome.services.iter().map(|(n, _)| n.clone()).collect();
+        let names: Vec<String> = outcome
+            .services
+            .iter()
+            .map(|(name, _)| name.clone())
+            .collect();
         let mut forecasts = match self.forecast(design, &names, outcome, observer) {
             Err(RunError::Interrupted) => {
                 outcome.interrupted = true;
@@ -116,27 +120,27 @@ impl Forecaster {
             forecasts => forecasts?,
         };
         for (name, service) in &mut outcome.services {
-            if let Some(found) = forecasts.services.remove(name) {
+            if let Some(result) = forecasts.services.remove(name) {
                 service.forecast_basis = Some(ForecastBasis {
-                    engine: found.engine.name(),
-                    points: found.points,
-                    sampling_error: found.unavailability.sampling_error(),
-                    inputs: found.unavailability.input_shares(),
+                    engine: result.engine.name(),
+                    points: result.points,
+                    sampling_error: result.unavailability.sampling_error(),
+                    inputs: result.unavailability.input_shares(),
                 });
-                service.expected = found.expected;
-                service.forecast = Some(found.unavailability);
-                service.request_forecast = found.failed_requests;
+                service.expected = result.expected;
+                service.forecast = Some(result.unavailability);
+                service.request_forecast = result.failed_requests;
                 if let Some(objective) = service
                     .load
                     .as_mut()
                     .and_then(|load| load.latency_objective.as_mut())
                 {
-                    objective.expected_missed_share = found
+                    objective.expected_missed_share = result
                         .missed_latency
                         .as_ref()
                         .map(|(forecast, _)| forecast.expected(outcome.confidence));
                 }
-                service.latency_forecast = found.missed_latency;
+                service.latency_forecast = result.missed_latency;
                 let judged = service.experienced_forecast().zip(service.claimed);
                 // `1 - claimed` has lost digits.
                 service.claim_probability = judged.map(|(forecast, claimed)| {

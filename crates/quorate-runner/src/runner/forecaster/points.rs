@@ -154,10 +154,10 @@ impl Series {
                 .iter()
                 .map(|point| point.services[service].total(measure)),
         );
-        let least = totals.iter().copied().reduce(f64::min);
+        let minimum = totals.iter().copied().reduce(f64::min);
         Series {
             causes,
-            floor: least
+            floor: minimum
                 .filter(|_| measure != Measure::Downtime)
                 .unwrap_or(0.0),
             totals,

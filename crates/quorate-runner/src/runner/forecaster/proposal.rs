@@ -35,7 +35,7 @@ struct Component {
 }
 
 impl Proposal {
-    /// Before anything is known about a design with these dimensions.
+    /// The initial proposal, for a design without a pilot.
     pub fn wide(dimensions: &[usize]) -> Proposal {
         let widened = dimensions
             .iter()
@@ -50,7 +50,7 @@ impl Proposal {
         }
     }
 
-    /// For these measures of a pilot, which count equally, and its two measures of `overlaps`.
+    /// Fits a proposal to a pilot's `measures`, which count equally, and to its `overlaps`.
     pub fn fitted(
         dimensions: &[usize],
         pilot: &[Point],
@@ -127,8 +127,8 @@ impl Proposal {
         let relative_density = |component: &Component| {
             let logs = component.shifts.iter().map(|(dimension, shift)| {
                 let drawn = score(dimension);
-                let own = (drawn - shift) / component.spread;
-                0.5 * (drawn * drawn - own * own) - libm::log(component.spread)
+                let z = (drawn - shift) / component.spread;
+                0.5 * (drawn * drawn - z * z) - libm::log(component.spread)
             });
             component.probability * libm::exp(logs.sum())
         };
@@ -230,13 +230,13 @@ mod tests {
 
     #[test]
     fn a_steep_power_law_has_its_lognormal_mean() {
-        let found = mean(|z| (3.0 * z[0] - 2.0 * z[1]).exp());
-        assert!((found / 6.5f64.exp() - 1.0).abs() < 0.05, "{found}");
+        let estimate = mean(|z| (3.0 * z[0] - 2.0 * z[1]).exp());
+        assert!((estimate / 6.5f64.exp() - 1.0).abs() < 0.05, "{estimate}");
     }
 
     #[test]
     fn a_threshold_has_its_tail_probability() {
-        let found = mean(|z| f64::from(z[1] > 2.326));
-        assert!((found / 0.01 - 1.0).abs() < 0.1, "{found}");
+        let estimate = mean(|z| f64::from(z[1] > 2.326));
+        assert!((estimate / 0.01 - 1.0).abs() < 0.1, "{estimate}");
     }
 }

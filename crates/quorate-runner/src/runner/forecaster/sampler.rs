@@ -45,12 +45,12 @@ pub(in crate::runner) struct Plan {
 
 pub(super) struct Sample {
     pub plan: Arc<Plan>,
-    /// Those of the pilot, and from `first_averaged` on the others.
+    /// The pilot's points, followed from `first_averaged` by the averaged ones.
     pub points: Vec<Point>,
     pub first_averaged: usize,
     /// The points drawn after the pilot, including those that could not be evaluated.
     pub drawn: usize,
-    /// The weight of each of those, and the reason.
+    /// The weight and the error of each point that could not be evaluated.
     pub failures: Vec<(f64, RunError)>,
     /// The weighted sum over each scrambling.
     totals: Vec<IncidentTotals>,
@@ -112,7 +112,7 @@ impl Sample {
     }
 }
 
-/// A point without its results, and those.
+/// A point whose `services` are still empty, and its evaluation.
 type Evaluated = (Point, Result<Evaluation, RunError>);
 
 pub(super) struct Sampler<'a> {
@@ -121,7 +121,7 @@ pub(super) struct Sampler<'a> {
     effort: Effort,
     /// The work of a simulated point before any pilot.
     even: Work,
-    /// At the central values.
+    /// The layout of the model at the central values.
     layout: Layout,
     done: AtomicU64,
 }
@@ -141,13 +141,16 @@ impl<'a> Sampler<'a> {
             },
             false => Method::Simulate,
         };
-        let least = Work {
+        let minimal = Work {
             method: method(1, 1),
             max_events: u64::MAX,
             rounds: 1,
         };
-        let probe =
-            evaluator.evaluate(&vec![0.0; dimensions.len()], (FIRST_PILOT - 1, 1.0), &least)?;
+        let probe = evaluator.evaluate(
+            &vec![0.0; dimensions.len()],
+            (FIRST_PILOT - 1, 1.0),
+            &minimal,
+        )?;
         let effort = Effort::new(
             evaluator.scenario,
             evaluator.config.replications,
@@ -254,12 +257,12 @@ impl<'a> Sampler<'a> {
 
     fn tells_difference(&self, sample: &Sample, baseline: &Mean, measure: Measure) -> bool {
         let (mut differences, mut others) = (Moments::new(), Moments::new());
-        for (own, other) in sample
+        for (value, other) in sample
             .weighted(&self.series(&sample.points, (0, measure)))
             .into_iter()
             .zip(&baseline.values)
         {
-            differences.push(own - other);
+            differences.push(value - other);
             others.push(*other);
         }
         let size = (PAIRED.0 * differences.mean().abs()).max(PAIRED.1 * others.mean());
@@ -289,7 +292,7 @@ impl<'a> Sampler<'a> {
         }
     }
 
-    /// Its first round has the same inputs and incidents in all similar designs.
+    /// Runs the pilot. Its first round has the same inputs and incidents in all similar designs.
     fn pilot(&self) -> Result<Sample, RunError> {
         let mut plan = Plan {
             services: self.evaluator.services.clone(),
@@ -327,12 +330,12 @@ impl<'a> Sampler<'a> {
                     undivided,
                 );
             }
-            let is_known = |series: &Series| {
+            let is_covered = |series: &Series| {
                 effective_points(&series.totals[before..], &points[before..])
                     >= PILOT_ROUNDS.1 * size as f64
             };
-            let fewest = (POINTS_PER_INPUT * self.dimensions.len()).min(self.effort.first_points);
-            if (round + 1) * size >= fewest && measures.iter().all(is_known) {
+            let needed = (POINTS_PER_INPUT * self.dimensions.len()).min(self.effort.first_points);
+            if (round + 1) * size >= needed && measures.iter().all(is_covered) {
                 break;
             }
         }
@@ -383,7 +386,7 @@ impl<'a> Sampler<'a> {
         let PointEvaluator {
             observer, config, ..
         } = &self.evaluator;
-        let most = (PILOT_ROUNDS.0 * self.effort.pilot_points + self.effort.most_points) as u64;
+        let total = (PILOT_ROUNDS.0 * self.effort.pilot_points + self.effort.most_points) as u64;
         parallel::try_count(numbers.len(), &|index| {
             let number = numbers.start + index;
             let (scores, weight) = plan.draw(config.seed, number, self.dimensions);
@@ -392,8 +395,8 @@ impl<'a> Sampler<'a> {
                 .evaluate(&scores, (number, weight), &plan.work);
             self.check_interrupted()?;
             observer.progress(
-                (self.done.fetch_add(1, Ordering::Relaxed) + 1).min(most),
-                most,
+                (self.done.fetch_add(1, Ordering::Relaxed) + 1).min(total),
+                total,
             );
             Ok((
                 Point {

@@ -22,7 +22,7 @@ impl Space {
     pub fn of<'a>(scenarios: impl Iterator<Item = &'a Scenario>) -> Space {
         let mut space = Space::default();
         let mut lists = Vec::from_iter(scenarios.map(Scenario::ranges));
-        // Designs with all the ranges then get the draws that they get alone, wherever a single server stands.
+        // Longest list first, so that a design with all ranges gets the same draws as when alone.
         lists.order_by_key(|ranges| Reverse(ranges.len()));
         lists.into_iter().for_each(|ranges| drop(space.add(ranges)));
         space
@@ -40,26 +40,26 @@ impl Space {
     /// A range shares the dimension of the same name. Failing that, it shares one with the same key
     /// and ends: designs often call the same servers `db` and `server`.
     fn add(&mut self, ranges: &[Range]) -> Vec<usize> {
-        let named = |range: &Range| self.ranges.iter().position(|r| r.name == range.name);
-        let mut found: Vec<Option<usize>> = ranges.iter().map(named).collect();
+        let named = |range: &Range| self.ranges.iter().position(|old| old.name == range.name);
+        let mut assigned: Vec<Option<usize>> = ranges.iter().map(named).collect();
         let key = |range: &Range| range.name.rsplit('.').next().map(str::to_owned);
         for (index, range) in ranges.iter().enumerate() {
-            if found[index].is_some() {
+            if assigned[index].is_some() {
                 continue;
             }
             let is_twin = |dimension: &usize| {
-                let known = &self.ranges[*dimension];
-                !found.contains(&Some(*dimension))
-                    && known.has_ends_of(range)
-                    && key(known) == key(range)
+                let existing = &self.ranges[*dimension];
+                !assigned.contains(&Some(*dimension))
+                    && existing.has_ends_of(range)
+                    && key(existing) == key(range)
             };
             let twin = (0..self.ranges.len()).find(is_twin);
-            found[index] = twin.or_else(|| {
+            assigned[index] = twin.or_else(|| {
                 self.ranges.push(range.clone());
                 Some(self.ranges.len() - 1)
             });
         }
-        found.into_iter().flatten().collect()
+        assigned.into_iter().flatten().collect()
     }
 }
 

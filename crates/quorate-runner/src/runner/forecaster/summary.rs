@@ -48,16 +48,16 @@ impl Summary<'_> {
             Some(_) => Vec::new(),
         };
         let mut breakdowns = breakdowns.into_iter();
-        // A variant is asked about its first service only.
-        let asked = self.baseline.map_or(usize::MAX, |_| 1);
-        for (service, name) in sampler.evaluator.services.iter().enumerate().take(asked) {
+        // Only the first service of a variant is forecast.
+        let count = self.baseline.map_or(usize::MAX, |_| 1);
+        for (service, name) in sampler.evaluator.services.iter().enumerate().take(count) {
             let measures = sampler.measures(service);
             let optional = |measure| {
                 measures
                     .contains(&measure)
                     .then(|| self.forecast(service, measure))
             };
-            let found = ServiceForecast {
+            let result = ServiceForecast {
                 unavailability: self.forecast(service, Measure::Downtime),
                 failed_requests: optional(Measure::FailedRequests),
                 missed_latency: optional(Measure::MissedLatency)
@@ -70,12 +70,15 @@ impl Summary<'_> {
                     EngineKind::Simulate
                 },
             };
-            if found.unavailability.mean <= 0.0 && !sample.is_solved() {
+            if result.unavailability.mean <= 0.0 && !sample.is_solved() {
                 all.diagnostics
                     .push(Diagnostic::warning("forecast-without-outages").service(name));
                 continue;
             }
-            let means = found.failed_requests.iter().chain([&found.unavailability]);
+            let means = result
+                .failed_requests
+                .iter()
+                .chain([&result.unavailability]);
             let errors = means
                 .map(|forecast| forecast.expected(FORECAST_CONFIDENCE).high / forecast.mean - 1.0);
             for (warning, error) in [
@@ -85,7 +88,7 @@ impl Summary<'_> {
                 ),
                 (
                     Diagnostic::warning("forecast-imprecise"),
-                    found.unavailability.sampling_error(),
+                    result.unavailability.sampling_error(),
                 ),
             ] {
                 all.diagnostics.extend(
@@ -93,7 +96,7 @@ impl Summary<'_> {
                 );
             }
 
-            all.services.insert(name.clone(), found);
+            all.services.insert(name.clone(), result);
         }
         // An interruption would look like a surface that fails its check.
         sampler.check_interrupted()

@@ -13,7 +13,7 @@ use crate::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Its JSON keys are those that a service has for the central values.
+/// The components of a mean downtime. Its JSON keys match those of the central estimate.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Breakdown {
@@ -24,7 +24,7 @@ pub struct Breakdown {
     pub risks: Vec<Risk>,
     #[serde(flatten, skip_serializing_if = "Option::is_none")]
     pub lost_writes: Option<LostWrites>,
-    /// The same for each replicated system.
+    /// The lost writes of each replicated system.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub data_loss: BTreeMap<String, LostWrites>,
     #[serde(skip_serializing_if = "Option::is_none")]

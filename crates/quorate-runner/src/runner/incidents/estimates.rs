@@ -30,7 +30,7 @@ const CONTRADICTION: f64 = 0.5;
 /// The means of all services of a design.
 pub struct Estimates {
     pub services: Vec<(String, Means)>,
-    /// For each replicated system.
+    /// The lost writes of each replicated system.
     losses: Vec<LostWrites>,
     pub incidents: u64,
     pub(crate) events: u64,
@@ -59,10 +59,10 @@ impl Estimates {
             Names::new(model, scenario, sources),
         );
         let means = |service: usize| {
-            let largest_s = runs.largest(|one| one.failed[service].largest);
-            let largest = runs.largest(|one| one.outages[service]);
+            let largest_s = runs.largest(|sums| sums.failed[service].largest);
+            let largest = runs.largest(|sums| sums.outages[service]);
             let per_year = |of: fn(&ServiceTotals) -> f64, largest| {
-                runs.per_year(&|one| of(&one.services[service]), largest)
+                runs.per_year(&|sums| of(&sums.services[service]), largest)
             };
             let share = |of| {
                 let seconds = per_year(of, largest_s);
@@ -71,23 +71,23 @@ impl Estimates {
             let sample = Sample::of(
                 runs,
                 (service, super::demand_of(model, service)),
-                share(|one| one.down_s),
+                share(|sums| sums.down_s),
                 plan.clone(),
             );
             Means {
                 unavailability: sample.mean,
-                failed: share(|one| one.failed_s),
-                read_only: share(|one| one.read_only_s),
-                outages_per_year: per_year(|one| one.outages, largest),
+                failed: share(|sums| sums.failed_s),
+                read_only: share(|sums| sums.read_only_s),
+                outages_per_year: per_year(|sums| sums.outages, largest),
                 planned: PlannedOutcome {
-                    planned_downtime_s_per_year: per_year(|one| one.planned_s, largest_s),
+                    planned_downtime_s_per_year: per_year(|sums| sums.planned_s, largest_s),
                     unplanned_downtime_s_per_year: per_year(
-                        |one| one.down_s - one.planned_s,
+                        |sums| sums.down_s - sums.planned_s,
                         largest_s,
                     ),
-                    planned_outages_per_year: per_year(|one| one.planned_outages, largest),
+                    planned_outages_per_year: per_year(|sums| sums.planned_outages, largest),
                     unplanned_outages_per_year: per_year(
-                        |one| one.outages - one.planned_outages,
+                        |sums| sums.outages - sums.planned_outages,
                         largest,
                     ),
                 },
@@ -100,40 +100,40 @@ impl Estimates {
         Estimates {
             services: (services.map(|(index, spec)| (spec.name.clone(), means(index)))).collect(),
             losses: Vec::from_iter((0..model.replicated().len()).map(|at| runs.lost_writes(&[at]))),
-            incidents: runs.strata().map(|one| u64::from(one.samples)).sum(),
-            events: all.iter().map(|one| one.events).sum(),
+            incidents: runs.strata().map(|sums| u64::from(sums.samples)).sum(),
+            events: all.iter().map(|sums| sums.events).sum(),
         }
     }
 
     /// Replaces the means of a plain run's services, where these are the more precise, and says so.
     pub fn refine(self, outcome: &mut RunOutcome) {
-        let (mut refined, mut remarks) = (Vec::new(), Vec::new());
+        let (mut refined, mut notes) = (Vec::new(), Vec::new());
 
         for (name, mut means) in self.services {
             let Some(service) = outcome.service_mut(&name) else {
                 continue;
             };
             means.refine_requests(service);
-            let (own, plain) = (&mut means.unavailability, service.unavailability);
-            if !improves(own, &plain) {
+            let (sampled, plain) = (&mut means.unavailability, service.unavailability);
+            if !improves(sampled, &plain) {
                 let reason = message("incidents-less-precise");
                 let note = Diagnostic::note("incidents-not-used").value("reason", reason);
-                remarks.push(note.service(&name));
+                notes.push(note.service(&name));
                 continue;
             }
             // Routine incidents get few samples, so the plain run may have seen what these miss.
-            if contradicts(&plain, own) {
-                own.high = plain.high;
+            if contradicts(&plain, sampled) {
+                sampled.high = plain.high;
                 let warning = Diagnostic::warning("incidents-below-simulation").service(&name);
                 let seconds = plain.estimate * Nanos::SECONDS_PER_YEAR;
-                remarks.push(warning.value("simulated_s_per_year", seconds));
+                notes.push(warning.value("simulated_s_per_year", seconds));
             }
 
             means.replace_in(service);
             refined.push(name);
         }
         if refined.is_empty() {
-            return outcome.diagnose(remarks);
+            return outcome.diagnose(notes);
         }
         for ((_, system), losses) in outcome.data_loss.iter_mut().zip(self.losses) {
             system.per_year = with_observed(losses, system.per_year);
@@ -141,7 +141,7 @@ impl Estimates {
         outcome.edit_diagnostics(|all| restrict_warnings(all, |name| !refined.contains(name)));
         let note = Diagnostic::note("refined-by-incidents").services(&refined);
         let note = (note.value("incidents", self.incidents)).value("events", self.events);
-        outcome.diagnose([note].into_iter().chain(remarks));
+        outcome.diagnose([note].into_iter().chain(notes));
     }
 
     /// Replaces the means that the other engines have left imprecise. Variants of such a design are not
@@ -180,21 +180,21 @@ impl Estimates {
     /// place, and others widen their intervals.
     pub(crate) fn correct_splitting(self, outcome: &mut RunOutcome) {
         for (name, means) in self.services {
-            let own = means.unavailability;
+            let sampled = means.unavailability;
             let Some(service) = outcome
                 .service_mut(&name)
-                .filter(|service| own.estimate > service.unavailability.high)
+                .filter(|service| sampled.estimate > service.unavailability.high)
             else {
                 continue;
             };
-            if own.low > service.unavailability.estimate {
+            if sampled.low > service.unavailability.estimate {
                 means.replace_in(service);
                 // Variants of this design are not sampled by incidents, so nothing pairs with these.
                 service.incidents = None;
                 outcome.diagnose([Diagnostic::note("splitting-below-incidents").service(&name)]);
             } else {
                 service.put_downtime(Estimate {
-                    high: own.high,
+                    high: sampled.high,
                     ..service.unavailability
                 });
             }
@@ -210,12 +210,13 @@ impl Estimates {
 
 /// A sample without any failure bounds nothing. The widths are relative, because the lower of two
 /// equally precise estimates has the narrower interval, and taking it would be a bias.
-fn improves(own: &Estimate, plain: &Estimate) -> bool {
-    own.estimate > 0.0 && own.half_width() * plain.estimate <= plain.half_width() * own.estimate
+fn improves(sampled: &Estimate, plain: &Estimate) -> bool {
+    sampled.estimate > 0.0
+        && sampled.half_width() * plain.estimate <= plain.half_width() * sampled.estimate
 }
 
-fn contradicts(plain: &Estimate, own: &Estimate) -> bool {
-    plain.low - own.high > CONTRADICTION * (plain.estimate - plain.low)
+fn contradicts(plain: &Estimate, sampled: &Estimate) -> bool {
+    plain.low - sampled.high > CONTRADICTION * (plain.estimate - plain.low)
 }
 
 impl Means {
@@ -226,8 +227,9 @@ impl Means {
             return false;
         };
         let refine = |kind, share: &mut Estimate| {
-            let own = self.sample.requests(kind).map(|sample| sample.mean);
-            let better = own.filter(|own| improves(own, share) && !contradicts(share, own));
+            let sampled = self.sample.requests(kind).map(|sample| sample.mean);
+            let better =
+                sampled.filter(|sampled| improves(sampled, share) && !contradicts(share, sampled));
             *share = better.unwrap_or(*share);
             better.is_some()
         };
@@ -253,8 +255,8 @@ impl Means {
         service.read_only = service.read_only.and(Some(self.read_only));
         service.outages_per_year = self.outages_per_year;
         service.planned = service.planned.take().and(Some(self.planned));
-        if let Some((own, plain)) = self.breakdown.lost_writes.zip(service.lost_writes) {
-            service.lost_writes = Some(with_observed(own, plain));
+        if let Some((sampled, plain)) = self.breakdown.lost_writes.zip(service.lost_writes) {
+            service.lost_writes = Some(with_observed(sampled, plain));
         }
         service.causes = self.breakdown.causes;
         service.attribution = self.breakdown.attribution;
@@ -265,9 +267,9 @@ impl Means {
 }
 
 /// Incidents without any loss bound nothing, so the plain run's figures then remain.
-fn with_observed(own: LostWrites, plain: LostWrites) -> LostWrites {
-    match own.data_loss_events.estimate > 0.0 && own.lost_seconds.estimate > 0.0 {
-        true => own,
+fn with_observed(sampled: LostWrites, plain: LostWrites) -> LostWrites {
+    match sampled.data_loss_events.estimate > 0.0 && sampled.lost_seconds.estimate > 0.0 {
+        true => sampled,
         false => plain,
     }
 }

@@ -50,7 +50,7 @@ pub fn suits(scenario: &Scenario, config: &RunConfig) -> bool {
     !scenario.environment.applied.is_empty() && applies(scenario, config)
 }
 
-/// A warm-up carries over from one incident to the next.
+/// Whether incidents can be sampled. A warm-up would carry over from one incident to the next.
 pub(crate) fn applies(scenario: &Scenario, config: &RunConfig) -> bool {
     !scenario.services.is_empty() && config.warm_up == Nanos::ZERO
 }
@@ -85,7 +85,7 @@ impl Incidents<'_> {
         with_width!(self.scenario, W => self.estimate_with_width::<W>(u64::MAX, plan))
     }
 
-    /// The same for some of the services.
+    /// Like [`Self::estimate`], for a subset of the services.
     pub(crate) fn estimate_of(
         &self,
         services: &[String],
@@ -115,7 +115,7 @@ impl Incidents<'_> {
         let plan = baseline.plan.first_look();
         let first = sample(&plan)?;
         match first.get(service) {
-            Some(own) if !baseline.tells_difference(own) => sample(&baseline.plan),
+            Some(variant) if !baseline.tells_difference(variant) => sample(&baseline.plan),
             _ => Ok(first),
         }
     }
@@ -254,8 +254,9 @@ fn suitable(
     pilot: Vec<IncidentTotals>,
     config: &RunConfig,
 ) -> Result<Vec<IncidentTotals>, Diagnostic> {
-    let is_permanent =
-        |one: &StratumTotals| one.longest_open.seconds() > PERMANENT * config.horizon.seconds();
+    let is_permanent = |totals: &StratumTotals| {
+        totals.longest_open.seconds() > PERMANENT * config.horizon.seconds()
+    };
     match pilot
         .iter()
         .flat_map(|totals| &totals.strata)

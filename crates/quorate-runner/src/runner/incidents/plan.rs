@@ -5,7 +5,7 @@ use crate::engine::incidents::{Allocation, IncidentTotals};
 use crate::runner::RunConfig;
 use std::sync::Arc;
 
-/// The fewest and most replications. Few large ones stratify better, but an interval needs some.
+/// Bounds on the replications. Few large ones stratify better, but an interval needs several.
 const REPLICATIONS: (u64, u64) = (8, 128);
 /// Incidents get this share of the events of the configured plain replications, and at least this
 /// many times the square root of their number.
@@ -14,7 +14,7 @@ const MIN_EVENTS: f64 = 25_000.0;
 /// The relative half width that is aimed at, times the square root of the configured replications:
 /// 2.5% for the 300 of a template.
 const ERROR: f64 = 0.43;
-/// The least and most work of a second stage, relative to the first.
+/// The minimum and maximum work of a second stage, relative to the first.
 const SECOND_STAGE: (f64, f64) = (0.5, 3.0);
 /// A first look at a variant has the replications of the first stage divided by this.
 const FIRST_LOOK: u64 = 3;
@@ -76,16 +76,16 @@ impl Plan {
 
     /// The events of a plain replication.
     pub fn plain_events(&self) -> f64 {
-        let all = self.pilot.iter().map(|one| one.plain_events);
+        let all = self.pilot.iter().map(|totals| totals.plain_events);
         all.sum::<u64>() as f64 / self.pilot.len() as f64
     }
 
-    /// For one of many small replications, which gets this share of the plan's events.
+    /// The allocation for a small replication that gets this share of the plan's events.
     pub fn for_points(&self, share: f64) -> Allocation {
         self.for_events(share * self.events)
     }
 
-    /// For a small replication of this many events.
+    /// The allocation for a small replication of this many events.
     pub fn for_events(&self, events: f64) -> Allocation {
         Allocation::small(&self.pilot, events)
     }

@@ -17,11 +17,11 @@ pub(crate) struct Replications<'a> {
 
 impl Replications<'_> {
     pub fn strata(&self) -> impl Iterator<Item = &StratumTotals> {
-        self.all.iter().flat_map(|one| &one.strata)
+        self.all.iter().flat_map(|run| &run.strata)
     }
 
     pub fn totals(&self, measure: &dyn Fn(&StratumTotals) -> f64) -> impl Iterator<Item = f64> {
-        (self.all.iter()).map(move |one| one.strata.iter().map(measure).sum())
+        (self.all.iter()).map(move |run| run.strata.iter().map(measure).sum())
     }
 
     pub fn sum(&self, service: usize) -> ServiceTotals {
@@ -64,8 +64,8 @@ impl Replications<'_> {
             return 0.0;
         };
         let downtimes = (0..first.services.len()).map(|service| {
-            let largest_s = self.largest(|one| one.failed[service].largest);
-            self.per_year(&|one| one.services[service].down_s, largest_s)
+            let largest_s = self.largest(|sums| sums.failed[service].largest);
+            self.per_year(&|sums| sums.services[service].down_s, largest_s)
         });
         let requests =
             (0..first.requests.len()).map(|demand| self.bad_share(demand, BadRequests::Failed));
@@ -78,14 +78,14 @@ impl Replications<'_> {
     /// Losses need a fault in a short window, which a sample can miss. So the upper bounds allow for
     /// one among the second faults that are sampled most thinly.
     pub fn lost_writes(&self, systems: &[usize]) -> LostWrites {
-        let sum = |one: &StratumTotals, of: fn(&Losses) -> f64| -> f64 {
-            systems.iter().map(|system| of(&one.losses[*system])).sum()
+        let sum = |sums: &StratumTotals, of: fn(&Losses) -> f64| -> f64 {
+            systems.iter().map(|system| of(&sums.losses[*system])).sum()
         };
-        let events = self.largest(|one| one.lost_events.largest);
-        let seconds = self.largest(|one| one.lost_seconds.largest);
+        let events = self.largest(|sums| sums.lost_events.largest);
+        let seconds = self.largest(|sums| sums.lost_seconds.largest);
         let mut lost = LostWrites {
-            data_loss_events: self.per_year(&|one| sum(one, |lost| lost.events), events),
-            lost_seconds: self.per_year(&|one| sum(one, |lost| lost.seconds), seconds),
+            data_loss_events: self.per_year(&|sums| sum(sums, |lost| lost.events), events),
+            lost_seconds: self.per_year(&|sums| sum(sums, |lost| lost.seconds), seconds),
         };
         let mut all = IncidentTotals::default();
         self.all.iter().for_each(|totals| all.add(totals, 1.0));
@@ -94,12 +94,12 @@ impl Replications<'_> {
             Course::SecondFault => totals.incidents / f64::from(totals.samples.max(1)),
             _ => 0.0,
         });
-        let unseen = weights.fold(0.0, f64::max);
-        let unseen = self.per_year(&|_| 0.0, unseen).high;
+        let missed = weights.fold(0.0, f64::max);
+        let missed = self.per_year(&|_| 0.0, missed).high;
         let (events, seconds) = (&mut lost.data_loss_events, &mut lost.lost_seconds);
         let seconds_each = seconds.estimate / events.estimate.max(f64::MIN_POSITIVE);
-        for (mean, unseen) in [(events, unseen), (seconds, unseen * seconds_each)] {
-            mean.high = mean.estimate + libm::hypot(mean.high - mean.estimate, unseen);
+        for (mean, missed) in [(events, missed), (seconds, missed * seconds_each)] {
+            mean.high = mean.estimate + libm::hypot(mean.high - mean.estimate, missed);
         }
         lost
     }

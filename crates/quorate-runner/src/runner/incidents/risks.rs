@@ -25,7 +25,7 @@ const COSTLY: f64 = 3.0;
 pub struct Risk {
     /// What happens, in English.
     pub cause: String,
-    /// The same as an identifier, e.g. `component` or `failed_failover`.
+    /// The cause as an identifier, e.g. `component` or `failed_failover`.
     #[serde(default, deserialize_with = "saved::word")]
     pub kind: Word,
     /// The name in the scenario of what fails or acts; may be empty.
@@ -57,8 +57,8 @@ impl Risk {
 
 /// The cause of a row, in both languages.
 pub(crate) fn text(kind: &str, subject: &str, with_second_fault: bool) -> Text {
-    let own = || Some(with_subject(words::common().phrases.get(kind)?, subject));
-    let text = (root_text(kind, subject).or_else(own)).unwrap_or_else(|| Text::same(kind));
+    let phrase = || Some(with_subject(words::common().phrases.get(kind)?, subject));
+    let text = (root_text(kind, subject).or_else(phrase)).unwrap_or_else(|| Text::same(kind));
     match with_second_fault {
         true => words::phrase("then_second_fault", &[("cause", &text)]),
         false => text,
@@ -81,13 +81,13 @@ pub(super) fn table(
     design: (&Scenario, &Names),
 ) -> Vec<Risk> {
     let mut strata: BTreeMap<&Stratum, Sums> = BTreeMap::new();
-    for one in runs.strata() {
-        let sums = strata.entry(&one.stratum).or_default();
-        sums.incidents += match one.stratum == Stratum::UNDIVIDED {
-            true => one.services[service].outages,
-            false => one.incidents,
+    for totals in runs.strata() {
+        let sums = strata.entry(&totals.stratum).or_default();
+        sums.incidents += match totals.stratum == Stratum::UNDIVIDED {
+            true => totals.services[service].outages,
+            false => totals.incidents,
         };
-        sums.down_s += one.services[service].down_s;
+        sums.down_s += totals.services[service].down_s;
     }
     let (mut rows, mut row_of) = (BTreeMap::<Row, f64>::new(), BTreeMap::new());
     for (stratum, sums) in &strata {
@@ -96,33 +96,36 @@ pub(super) fn table(
             course: Course::Usual,
         };
         let deviated = (strata.iter())
-            .filter(|(one, _)| one.initiator == usual.initiator && one.course != Course::Usual);
+            .filter(|(key, _)| key.initiator == usual.initiator && key.course != Course::Usual);
         let deviated: f64 = deviated.map(|(_, sums)| sums.incidents).sum();
         let (parent, of_parent) = (row(&usual, design), strata[&usual]);
         let usual_incidents = (of_parent.incidents - deviated).max(f64::MIN_POSITIVE);
-        let own = match sums.down_s > COSTLY * of_parent.down_s * sums.incidents / usual_incidents {
-            true => row(stratum, design),
-            false => parent.clone(),
-        };
-        *rows.entry(own.clone()).or_default() += sums.incidents;
+        let target =
+            match sums.down_s > COSTLY * of_parent.down_s * sums.incidents / usual_incidents {
+                true => row(stratum, design),
+                false => parent.clone(),
+            };
+        *rows.entry(target.clone()).or_default() += sums.incidents;
         if stratum.course != Course::Usual {
             *rows.entry(parent).or_default() -= sums.incidents;
         }
-        row_of.insert(*stratum, own);
+        row_of.insert(*stratum, target);
     }
     let years = runs.all.len() as f64 * runs.config.horizon.years();
     let risk = |(row, incidents): (Row, f64)| {
-        let of_row = |one: &StratumTotals, value: f64| match row_of[&one.stratum] == row {
+        let of_row = |totals: &StratumTotals, value: f64| match row_of[&totals.stratum] == row {
             true => value,
             false => 0.0,
         };
         let largest = runs
             .strata()
-            .map(|one| of_row(one, one.failed[service].largest));
-        let down_s = |one: &StratumTotals| of_row(one, one.services[service].down_s);
+            .map(|totals| of_row(totals, totals.failed[service].largest));
+        let down_s = |totals: &StratumTotals| of_row(totals, totals.services[service].down_s);
         let downtime = runs.per_year(&down_s, largest.fold(0.0, f64::max));
-        let strata = runs.strata().filter(|one| row_of[&one.stratum] == row);
-        let strata = strata.map(|one| one.name.clone()).collect();
+        let strata = runs
+            .strata()
+            .filter(|totals| row_of[&totals.stratum] == row);
+        let strata = strata.map(|totals| totals.name.clone()).collect();
         let ((kind, subject), with_second_fault) = row;
         let is_schedule = matches!(kind, "unknown" | "load") && downtime.estimate <= 0.0;
         (incidents > 0.0 && !is_schedule).then(|| Risk {
@@ -155,7 +158,7 @@ fn row(stratum: &Stratum, (scenario, names): (&Scenario, &Names)) -> Row {
         manner: Manner::Plain,
         overlaps: false,
     });
-    let mut tasks = (scenario.maintenances.iter()).filter(|one| one.name == initiator.1);
+    let mut tasks = (scenario.maintenances.iter()).filter(|task| task.name == initiator.1);
     if initiator.0 == "maintenance" && tasks.any(is_always_bad) {
         initiator.0 = "bad_release";
     }
@@ -163,7 +166,7 @@ fn row(stratum: &Stratum, (scenario, names): (&Scenario, &Names)) -> Row {
         return (initiator, stratum.course == Course::SecondFault);
     };
     let (family, name) = automaton.split_once('.').unwrap_or((automaton, ""));
-    let task = scenario.maintenances.iter().find(|one| one.name == name);
+    let task = scenario.maintenances.iter().find(|task| task.name == name);
     let cause = match (family, task) {
         ("maintenance", Some(task)) => match (task.bad.is_some(), task.wrong_node > 0.0) {
             (true, false) => ("bad_release", name.to_owned()),
@@ -172,7 +175,11 @@ fn row(stratum: &Stratum, (scenario, names): (&Scenario, &Names)) -> Row {
         },
         ("human_error", _) => ("human_error", name.to_owned()),
         ("coverage" | "vm", _) => ("failed_failover", String::new()),
-        _ if scenario.coverages.iter().any(|one| one.name == *automaton) => {
+        _ if scenario
+            .coverages
+            .iter()
+            .any(|spec| spec.name == *automaton) =>
+        {
             ("failed_failover", automaton.clone())
         }
         _ => initiator,
@@ -190,17 +197,18 @@ fn is_common(scenario: &Scenario, kind: &str, subject: &str) -> bool {
         "dependency" => true,
         "component" => {
             let mut components = scenario.components.iter();
-            (scenario.dependencies.iter()).any(|one| one.name == subject)
-                || components.any(|one| {
-                    one.name == subject
-                        && one.redundancy.is_none()
-                        && scenario.is_under_all_nodes(one)
+            (scenario.dependencies.iter()).any(|spec| spec.name == subject)
+                || components.any(|spec| {
+                    spec.name == subject
+                        && spec.redundancy.is_none()
+                        && scenario.is_under_all_nodes(spec)
                 })
         }
         // A rolling release may be rolled back before it reaches the last of many nodes.
-        "bad_release" => (scenario.maintenances.iter()).any(|one| {
-            let is_at_once = one.batch >= one.nodes.len() && (one.batch > 1 || is_always_bad(one));
-            one.name == subject && is_at_once
+        "bad_release" => (scenario.maintenances.iter()).any(|task| {
+            let is_at_once =
+                task.batch >= task.nodes.len() && (task.batch > 1 || is_always_bad(task));
+            task.name == subject && is_at_once
         }),
         _ => false,
     }

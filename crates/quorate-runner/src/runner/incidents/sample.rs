@@ -19,7 +19,7 @@ pub struct Sample {
     pub plan: Arc<Plan>,
     pub mean: Estimate,
     shares: Vec<f64>,
-    /// With a demand, the same for each kind of [`BadRequests`].
+    /// One sample for each kind of [`BadRequests`]; empty without a demand.
     requests: Vec<Sample>,
     /// The largest contribution of one incident, in seconds.
     largest_s: f64,
@@ -34,7 +34,7 @@ impl Sample {
         plan: Arc<Plan>,
     ) -> Sample {
         let horizon_s = runs.config.horizon.seconds();
-        let down = |one: &StratumTotals| one.services[service].down_s / horizon_s;
+        let down = |totals: &StratumTotals| totals.services[service].down_s / horizon_s;
         let of_requests = |demand: usize, kind: BadRequests| Sample {
             plan: plan.clone(),
             mean: runs.bad_share(demand, kind),
@@ -55,12 +55,12 @@ impl Sample {
             plan,
             mean,
             shares: runs.totals(&down).collect(),
-            largest_s: runs.largest(|one| one.failed[service].largest),
+            largest_s: runs.largest(|totals| totals.failed[service].largest),
             config: *runs.config,
         }
     }
 
-    /// None without a demand, or without any such request: that would bound nothing.
+    /// The sample of bad requests; none without a demand, or if it has none and so gives no bound.
     pub(crate) fn requests(&self, kind: BadRequests) -> Option<&Sample> {
         self.requests
             .get(kind as usize)

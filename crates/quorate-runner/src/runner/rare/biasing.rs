@@ -70,15 +70,15 @@ pub fn run<const W: usize>(
         observer.progress(index as u64, of);
         let sum = simulate(&model, index, config, observer)?;
         let causes = model.services()[index].blame.causes();
-        let mut found = sum.outcome(spec, causes);
-        if found.unavailability.estimate > 0.0 {
-            found.causes = long_run_causes(&model, scenario, index, observer.stop())
+        let mut result = sum.outcome(spec, causes);
+        if result.unavailability.estimate > 0.0 {
+            result.causes = long_run_causes(&model, scenario, index, observer.stop())
                 .unwrap_or_else(|| {
                     outcome.diagnose([unknown_note(&spec.name)]);
                     Causes::unknown()
                 });
         }
-        outcome.services.push((spec.name.clone(), found));
+        outcome.services.push((spec.name.clone(), result));
         outcome.diagnose(concentration(&sum.totals).map(|warning| warning.service(&spec.name)));
         cycles += sum.cycles;
         states = states.max(sum.states);
@@ -122,7 +122,7 @@ fn simulate<const W: usize>(
     let stop = observer.stop();
     let new = || Ok(ImportanceSampler::new(model, service, config.seed)?.heeding(stop));
     let mut sum = Sum::new(new().map_err(refuse)?.states(), config.confidence);
-    let (wanted, most) = match config.relative_error {
+    let (wanted, limit) = match config.relative_error {
         Some(wanted) => (wanted, MAX_BATCHES.0),
         None => (DEFAULT_ERROR, MAX_BATCHES.1),
     };
@@ -156,17 +156,18 @@ fn simulate<const W: usize>(
         }
         let done = sum.totals.len() as u64;
         let error = sum.share(&sum.down).relative_half_width();
-        if sum.interrupted || error <= wanted || done >= most {
+        if sum.interrupted || error <= wanted || done >= limit {
             if done == 0 {
                 return Err(RunError::Interrupted);
             }
             return Ok(sum);
         }
+        // The error falls with the square root of the sample size. Add a margin of 10%.
         let needed = (done as f64 * (error / wanted).powi(2) * 1.1).min(1e18) as u64;
         next_check = (needed
             .clamp(done + done / 4, done * 4)
             .next_multiple_of(CHUNK))
-        .min(most);
+        .min(limit);
     }
 }
 

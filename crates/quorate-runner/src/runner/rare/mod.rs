@@ -36,7 +36,7 @@ pub fn run(
     run_within(scenario, files, (config, None), method, observer)
 }
 
-/// The same, but splitting is refused if it would take more than this many events, clones included.
+/// Like [`run`], but refuses splitting beyond the budget of events in `work`, clones included.
 pub(super) fn run_within(
     scenario: &Scenario,
     files: &dyn Files,

@@ -50,11 +50,13 @@ fn peer_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<Pee
             mean_s: scenario.nodes[node.index()].failure.mean(),
         };
         let protocols = scenario.protocols.iter();
-        let runs: Vec<bool> = protocols.map(|p| p.nodes.contains(&node.index())).collect();
+        let runs: Vec<bool> = protocols
+            .map(|spec| spec.nodes.contains(&node.index()))
+            .collect();
         if !runs.contains(&true) || !event.mean_s.is_finite() {
             continue;
         }
-        match groups.iter_mut().find(|(known, _)| *known == runs) {
+        match groups.iter_mut().find(|(key, _)| *key == runs) {
             Some((_, peers)) => peers.push((node, event)),
             None => groups.push((runs, vec![(node, event)])),
         }
@@ -65,20 +67,20 @@ fn peer_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<Pee
 /// Adds the sets that come from replacing one peer by another, again and again, up to the number
 /// of cut sets that a search may return.
 fn with_exchanges(cuts: &[Vec<Event>], peers: &Peers) -> Vec<Vec<Event>> {
-    let has = |cut: &[Event], event: &Event| cut.iter().any(|e| e.timer == event.timer);
+    let has = |cut: &[Event], event: &Event| cut.iter().any(|item| item.timer == event.timer);
     let failures: Vec<Event> = peers.iter().map(|(_, event)| *event).collect();
     let mut all = cuts.to_vec();
     let mut next = 0;
     while let Some(cut) = all.get(next).cloned() {
         next += 1;
-        for place in (0..cut.len()).filter(|place| has(&failures, &cut[*place])) {
+        for index in (0..cut.len()).filter(|index| has(&failures, &cut[*index])) {
             for other in failures.iter().filter(|other| !has(&cut, other)) {
                 if all.len() >= CutLimits::default().cuts {
                     return all;
                 }
                 let mut image = cut.clone();
-                image[place] = *other;
-                if !(all.iter()).any(|known| known.iter().all(|event| has(&image, event))) {
+                image[index] = *other;
+                if !(all.iter()).any(|set| set.iter().all(|event| has(&image, event))) {
                     all.push(image);
                 }
             }
@@ -92,7 +94,11 @@ fn roles_move<const W: usize>(cuts: &[Vec<Event>], peers: &Peers, model: &Model<
     let after = |lost| loss::after_return(model, lost, 0).ok();
     let untouched = after(NodeSet::EMPTY);
     (peers.iter())
-        .filter(|(_, failure)| cuts.iter().flatten().any(|e| e.timer == failure.timer))
+        .filter(|(_, failure)| {
+            cuts.iter()
+                .flatten()
+                .any(|item| item.timer == failure.timer)
+        })
         .take(PROBES)
         .any(|(node, _)| after(NodeSet::single(*node)) != untouched)
 }

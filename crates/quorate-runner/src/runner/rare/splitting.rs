@@ -124,7 +124,7 @@ impl<'a, const W: usize> Runner<'a, W> {
         let blueprint = model.blueprint();
         let cuts = roles::for_every_placement(&group.cuts.cuts, self.scenario, model);
         let distance = Distance::new(&cuts, blueprint.timer_count());
-        let services = group.services.iter().fold(0, |all, s| all | 1 << s);
+        let services = group.services.iter().fold(0, |all, at| all | 1 << at);
         Levels::new(blueprint, distance, services)
     }
 
@@ -167,15 +167,15 @@ impl<'a, const W: usize> Runner<'a, W> {
     fn cuts(&self, service: usize, limits: CutLimits) -> Result<Cuts, RunError> {
         let model = self.model(self.whole.needed_by(service))?;
         let mut generator = searcher(&model);
-        let asked = &model.services()[service];
-        let down = |state: &_| asked.read(state).condition >= Condition::ReadOnly;
+        let target = &model.services()[service];
+        let down = |state: &_| target.read(state).condition >= Condition::ReadOnly;
         let stop = self.observer.stop();
-        let found = cuts(&mut generator, &down, limits, stop);
+        let result = cuts(&mut generator, &down, limits, stop);
         if stop.load(Ordering::Relaxed) {
             // The search may have ended before it knew them all.
             return Err(RunError::Interrupted);
         }
-        found.map_err(|overflow| RunError::Rare(overflow.to_string()))
+        result.map_err(|overflow| RunError::Rare(overflow.to_string()))
     }
 
     fn pass(
@@ -255,7 +255,7 @@ impl<'a, const W: usize> Runner<'a, W> {
                 .map(|service| (*service, ServiceSum::new(causes(service))))
                 .collect(),
             tallies: tallies
-                .map(|t| TallySum::new(t.limit as usize + 1))
+                .map(|tally| TallySum::new(tally.limit as usize + 1))
                 .collect(),
             rows: Vec::new(),
             events: Vec::new(),
@@ -311,7 +311,7 @@ impl<'a, const W: usize> Runner<'a, W> {
                 pool.with(|splitter| {
                     batch.simulate(first..to.min(first + CHUNK), |replication| {
                         let totals = splitter.replicate(replication);
-                        totals.map_err(|e| failed(&format!("replication {replication}"), e))
+                        totals.map_err(|error| failed(&format!("replication {replication}"), error))
                     })
                 })
             });
@@ -353,7 +353,9 @@ impl<'a, const W: usize> Runner<'a, W> {
         let mut columns = Vec::new();
         for (index, spec) in self.scenario.services.iter().enumerate() {
             let (pass, at) = (passes.iter())
-                .find_map(|pass| Some((pass, pass.services.iter().position(|(s, _)| *s == index)?)))
+                .find_map(|pass| {
+                    Some((pass, pass.services.iter().position(|(at, _)| *at == index)?))
+                })
                 .expect("every service has a pass");
             let causes = self.whole.services()[index].blame.causes();
             let service = pass.services[at]
@@ -366,9 +368,12 @@ impl<'a, const W: usize> Runner<'a, W> {
         }
         let replications = passes.iter().map(|pass| pass.rows.len()).min().unwrap_or(0);
         outcome.per_replication = (0..replications)
-            .map(|r| ReplicationRow {
-                services: columns.iter().map(|(pass, at)| pass.rows[r][*at]).collect(),
-                events: passes.iter().map(|pass| pass.events[r]).sum(),
+            .map(|run| ReplicationRow {
+                services: columns
+                    .iter()
+                    .map(|(pass, at)| pass.rows[run][*at])
+                    .collect(),
+                events: passes.iter().map(|pass| pass.events[run]).sum(),
             })
             .collect();
         outcome.replications = replications as u64;

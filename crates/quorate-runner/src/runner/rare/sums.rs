@@ -63,15 +63,16 @@ impl Scale {
     /// The mean per replication. If all replications gave the same total, the sample variance is
     /// zero; the interval then allows for a different total that was not observed.
     fn total(&self, values: &Moments, assumed: f64) -> Estimate {
-        let found = rare_total(values, assumed, self.config.confidence);
+        let total = rare_total(values, assumed, self.config.confidence);
         if values.variance() > 0.0 || values.sum() <= 0.0 {
-            return found;
+            return total;
         }
-        let unseen = -(0.5 * (1.0 - self.config.confidence)).ln() / values.count() as f64;
+        // Poisson upper bound on the rate of an event that no replication showed.
+        let margin = -(0.5 * (1.0 - self.config.confidence)).ln() / values.count() as f64;
         Estimate {
-            low: found.low.min(found.estimate * (1.0 - unseen).max(0.0)),
-            high: found.high.max(found.estimate * (1.0 + unseen)),
-            ..found
+            low: total.low.min(total.estimate * (1.0 - margin).max(0.0)),
+            high: total.high.max(total.estimate * (1.0 + margin)),
+            ..total
         }
     }
 }

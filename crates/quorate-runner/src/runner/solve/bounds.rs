@@ -54,12 +54,12 @@ impl<const W: usize> Solver<'_, W> {
         }
         let mut pilots = Vec::new();
         for part in PILOT_DIVISORS {
-            let few = Limits {
+            let pilot = Limits {
                 states: limits.states / part,
                 bytes: limits.most_bytes() / part,
                 ..*limits
             };
-            let chain = merged_heeding(generate_traced(model, None, &few, stop)?.chain, stop)?;
+            let chain = merged_heeding(generate_traced(model, None, &pilot, stop)?.chain, stop)?;
             let run = stationary::long_run_heeding(&chain, stop)?;
             pilots.extend(self.worst_truncation(model, &chain, &run, measures));
         }
@@ -89,13 +89,13 @@ impl<const W: usize> Solver<'_, W> {
         run: &SteadyState,
         measures: &[usize],
     ) -> Result<Option<Span>, SolveError> {
-        let way = stationary::on_the_way(chain, self.observer.stop())?;
-        let way_s: f64 = way.time_s.iter().sum();
-        if way_s == 0.0 {
+        let transient = stationary::on_the_way(chain, self.observer.stop())?;
+        let transient_s: f64 = transient.time_s.iter().sum();
+        if transient_s == 0.0 {
             return Ok(None);
         }
         let horizon_s = self.config.horizon.seconds();
-        let part = (way_s / horizon_s).min(1.0);
+        let part = (transient_s / horizon_s).min(1.0);
         let services = self.whole.services().len();
         let matters = measures.iter().any(|measure| {
             let value = |state: usize| match measure.checked_sub(services) {
@@ -106,7 +106,7 @@ impl<const W: usize> Solver<'_, W> {
                 let times = times.iter().enumerate();
                 times.map(|(state, time)| time * value(state)).sum()
             };
-            let (before, after) = (mean(&way.time_s) / way_s, mean(&run.share));
+            let (before, after) = (mean(&transient.time_s) / transient_s, mean(&run.share));
             part * (before - after).abs() > ABSORPTION_MATTERS * before.max(after)
         });
         if matters {
@@ -122,8 +122,8 @@ impl<const W: usize> Solver<'_, W> {
                 .collect()
         };
         Ok(Some(Span {
-            share: both(&way.time_s, &run.share),
-            visits_per_s: both(&way.visits, &run.visits_per_s),
+            share: both(&transient.time_s, &run.share),
+            visits_per_s: both(&transient.visits, &run.visits_per_s),
             at_end: run.share.clone(),
         }))
     }

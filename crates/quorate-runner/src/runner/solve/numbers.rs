@@ -56,17 +56,17 @@ impl<const W: usize> Solver<'_, W> {
         let share = |value: f64| self.estimate(value, error, answer.beyond).clamped(0.0, 1.0);
         let plain = |value: f64| self.estimate(value, error, 0.0);
         // Outages in truncated states are assumed to be as long as the others.
-        let unseen = shares.outages_per_s * answer.beyond / shares.down.max(f64::MIN_POSITIVE);
-        let outages_per_s = self.estimate(shares.outages_per_s, error, unseen);
+        let truncated = shares.outages_per_s * answer.beyond / shares.down.max(f64::MIN_POSITIVE);
+        let outages_per_s = self.estimate(shares.outages_per_s, error, truncated);
         let underflows = shares.down < SMALLEST && part.can_fail.contains(&index);
-        let bounded = |found: Estimate, bound: f64| match underflows {
+        let bounded = |value: Estimate, bound: f64| match underflows {
             true => Estimate {
                 estimate: 0.0,
                 low: 0.0,
-                high: found.high.max(bound),
-                ..found
+                high: value.high.max(bound),
+                ..value
             },
-            false => found,
+            false => value,
         };
         let unavailability = bounded(share(shares.down), SMALLEST);
         if underflows {
@@ -177,27 +177,27 @@ impl<const W: usize> Solver<'_, W> {
                 .map(|(value, share)| value as f64 * share)
                 .sum()
         };
-        let most = answer.steady.len().saturating_sub(1) as f64;
+        let max = answer.steady.len().saturating_sub(1) as f64;
         let span = answer.span.as_ref().filter(|span| {
-            self.limits.compared || start_matters(mean_of(span), mean_of(&answer.steady), most)
+            self.limits.compared || start_matters(mean_of(span), mean_of(&answer.steady), max)
         });
         let levels = span.unwrap_or(&answer.steady);
         let error = part.error + self.start_share(span.is_some());
         // Truncated states may have any value of the tally.
-        let unlisted = part.beyond.unwrap_or(0.0);
-        let somewhere = |found: Estimate, most: f64| Estimate {
-            low: (found.low - unlisted * most).max(0.0),
-            high: found.high + unlisted * most,
-            ..found
+        let truncated = part.beyond.unwrap_or(0.0);
+        let widened = |value: Estimate, max: f64| Estimate {
+            low: (value.low - truncated * max).max(0.0),
+            high: value.high + truncated * max,
+            ..value
         };
         let highest = levels.len().saturating_sub(1) as f64;
-        let mean = somewhere(self.estimate(mean_of(levels), error, 0.0), highest);
+        let mean = widened(self.estimate(mean_of(levels), error, 0.0), highest);
         let shares = levels
             .iter()
             .enumerate()
             .map(|(value, share)| TallyLevel {
                 value: value as u64,
-                share: somewhere(self.estimate(*share, error, 0.0), 1.0).clamped(0.0, 1.0),
+                share: widened(self.estimate(*share, error, 0.0), 1.0).clamped(0.0, 1.0),
             })
             .collect();
         let mean_time_s = flow_per_s.map(|flow| mean.scaled(1.0 / flow));
@@ -211,9 +211,9 @@ pub(super) fn span_of<'a>(answer: &'a ServiceAnswer, limits: &Limits) -> Option<
     span.filter(|span| limits.compared || start_matters(span.down, answer.steady.down, 1.0))
 }
 
-/// Whether two means between 0 and `most` differ. Their complements are compared too, because
+/// Whether two means between 0 and `max` differ. Their complements are compared too, because
 /// absorption can make the uptime the small quantity.
-fn start_matters(span: f64, steady: f64, most: f64) -> bool {
+fn start_matters(span: f64, steady: f64, max: f64) -> bool {
     let differ = |a: f64, b: f64| (a - b).abs() > START_MATTERS * a.max(b);
-    differ(span, steady) || differ(most - span, most - steady)
+    differ(span, steady) || differ(max - span, max - steady)
 }

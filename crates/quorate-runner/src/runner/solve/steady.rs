@@ -32,7 +32,7 @@ pub(in crate::runner) fn steady_state(
 impl<const W: usize> Solver<'_, W> {
     fn steady_state(&self) -> Result<BTreeMap<usize, Steady>, SolveError> {
         let (stop, mut all) = (self.observer.stop(), BTreeMap::new());
-        // Those of the whole model, so that all chains number their causes alike.
+        // Use the sources of the whole model, so that all chains give a cause the same index.
         let sources = Arc::new(Sources::for_chain(&self.whole, self.scenario));
         for (needed, services) in self.groups() {
             let model = self.model(needed)?;
@@ -40,8 +40,8 @@ impl<const W: usize> Solver<'_, W> {
                 generate_traced(&model, Some(sources.clone()), self.limits, stop)?;
             let run = stationary::long_run_heeding(&chain, stop)?;
             let worst = self.worst_truncation(&model, &chain, &run, &services);
-            if let Some(known) = worst.filter(|known| known.is_useless()) {
-                return Err(self.too_large(needed, &known, chain.len() > self.limits.states));
+            if let Some(cut) = worst.filter(|cut| cut.is_useless()) {
+                return Err(self.too_large(needed, &cut, chain.len() > self.limits.states));
             }
             for service in services {
                 let causes = model.services()[service].blame.causes().len();
