@@ -1,5 +1,5 @@
-//! A fault script played for somebody who looks on: how things stand after every instant at which
-//! anything changes, why each service is down, and what runs until the next change.
+//! Records the replay of a fault script as animation frames: the state after each instant with a
+//! change, why each service is down, and the timers that run until the next change.
 
 use super::gray;
 use super::scene::{Scene, numbers};
@@ -27,10 +27,10 @@ use std::collections::BTreeMap;
 const REACH: &str = "net.reach";
 /// The signal of the nodes that clients reach.
 const REACHED: &str = "net.clients";
-/// While nothing else changes, rules are asked for at most so often.
+/// The minimum interval between evaluations of the rules while nothing else changes.
 const PAUSE: Nanos = Nanos(10 * Nanos::SECOND.0);
 
-/// How things stand from an instant on; of sets and services only what is new.
+/// The state from an instant on. Signals and services are included only if they changed.
 struct Frame<const W: usize> {
     at: Nanos,
     /// Faults of the script, by number.
@@ -43,7 +43,7 @@ struct Frame<const W: usize> {
     running: Vec<(Nanos, Timer)>,
 }
 
-/// A service as it is seen.
+/// The state of a service, and the reason if it is down.
 #[derive(Clone, PartialEq)]
 struct Seen<const W: usize> {
     reading: Reading,
@@ -56,11 +56,11 @@ struct Why<const W: usize> {
     part: String,
     says: String,
     nodes: NodeSet<W>,
-    /// Does a rule forbid it? Else the software may be about to help itself.
+    /// Whether a protocol rule keeps it down. Otherwise it may be about to recover.
     is_rule: bool,
 }
 
-/// Plays a script: a frame for each instant at which something changes, and what was waited for.
+/// Replays a script. Returns a frame for each instant with a change, and the timers waited for.
 pub(super) fn play<const W: usize>(
     model: &Model<W>,
     scenario: &Scenario,
@@ -68,14 +68,14 @@ pub(super) fn play<const W: usize>(
     language: Language,
     wait_words: &WaitWords,
 ) -> Result<(Vec<Value>, Vec<Value>), SimulationError> {
-    let mut player = EventLoop::new(model, false, scenario.run.max_events);
-    player.begin(scenario.run.seed, 0)?;
-    let mut camera = Camera::new(model, scenario, language);
-    replay::play(&mut player, plan, &mut camera)?;
-    Ok((camera.tell(), camera.waits(scenario, wait_words)))
+    let mut event_loop = EventLoop::new(model, false, scenario.run.max_events);
+    event_loop.begin(scenario.run.seed, 0)?;
+    let mut recorder = Camera::new(model, scenario, language);
+    replay::play(&mut event_loop, plan, &mut recorder)?;
+    Ok((recorder.tell(), recorder.waits(scenario, wait_words)))
 }
 
-/// Makes frames while a script is played.
+/// Records frames during a replay.
 struct Camera<'a, const W: usize> {
     model: &'a Model<W>,
     scenario: &'a Scenario,
@@ -89,8 +89,8 @@ struct Camera<'a, const W: usize> {
     services: Vec<Option<Seen<W>>>,
     asked_at: Nanos,
     frames: Vec<Frame<W>>,
-    /// Timers whose end has changed something, or has led to that, with their end. They began with
-    /// this event; none: they ran when the change before was made, or longer.
+    /// The timers that caused a change, directly or indirectly, keyed by expiry. The value is the
+    /// start time; `None` if the timer was already running at the previous change.
     telling: BTreeMap<(Nanos, Timer), Option<Nanos>>,
     /// The events since the last change, and the armings before them.
     trail: Vec<Step>,
@@ -101,9 +101,9 @@ struct Camera<'a, const W: usize> {
 struct Step {
     at: Nanos,
     timer: Timer,
-    /// The number of the arming that has run out.
+    /// The sequence number of the arming that expired.
     arming: u64,
-    /// Armings up to its end.
+    /// The total number of armings after this event.
     armings: u64,
 }
 
@@ -151,21 +151,21 @@ impl<'a, const W: usize> Camera<'a, W> {
         &mut self.frames[last]
     }
 
-    /// Looks at the sets, and once the instant is over at the services: what holds for no time at
-    /// all, between the events of one instant, is no state that anybody sees.
-    fn look(&mut self, player: &EventLoop<'_, W>, more_at_once: bool) {
-        let at = player.now();
-        self.rules.follow(player.state());
-        for place in 0..self.signals.len() {
-            let (id, last) = &mut self.signals[place];
-            let (id, value) = (*id, player.state().set(*id));
+    /// Records changed signals and, once the instant is over, services. States between the events
+    /// of one instant have zero duration and are not shown.
+    fn look(&mut self, event_loop: &EventLoop<'_, W>, more_at_once: bool) {
+        let at = event_loop.now();
+        self.rules.follow(event_loop.state());
+        for index in 0..self.signals.len() {
+            let (id, last) = &mut self.signals[index];
+            let (id, value) = (*id, event_loop.state().set(*id));
             if last.replace(value) != Some(value) {
                 self.frame(at).signals.insert(id, value);
             }
         }
-        let next = player.next_time().unwrap_or(Nanos::NEVER);
+        let next = event_loop.next_time().unwrap_or(Nanos::NEVER);
         if !more_at_once && next > at {
-            self.update_scene(player);
+            self.update_scene(event_loop);
         }
         let is_new = self.frames.last().is_some_and(|last| last.at == at);
         if more_at_once || next <= at || !(is_new || next >= self.asked_at + PAUSE) {
@@ -173,24 +173,24 @@ impl<'a, const W: usize> Camera<'a, W> {
         }
         self.asked_at = at;
         for index in 0..self.services.len() {
-            let reading = self.model.services()[index].read(player.state());
-            let why = reading.is_down().then(|| self.why(player, index));
-            let seen = Seen { reading, why };
-            if self.services[index].as_ref() != Some(&seen) {
-                self.services[index] = Some(seen.clone());
-                self.frame(at).services.insert(index, seen);
+            let reading = self.model.services()[index].read(event_loop.state());
+            let why = reading.is_down().then(|| self.why(event_loop, index));
+            let status = Seen { reading, why };
+            if self.services[index].as_ref() != Some(&status) {
+                self.services[index] = Some(status.clone());
+                self.frame(at).services.insert(index, status);
             }
         }
         if self.frames.last().is_some_and(|last| last.at == at) {
-            self.frame(at).running = running(self.model, player);
+            self.frame(at).running = running(self.model, event_loop);
         }
     }
 
-    fn update_scene(&mut self, player: &EventLoop<'_, W>) {
-        let at = player.now();
+    fn update_scene(&mut self, event_loop: &EventLoop<'_, W>) {
+        let at = event_loop.now();
         let current = self.frames.last_mut().filter(|last| last.at == at);
         let mut changes = current.map_or(Value::Null, |frame| frame.scene.take());
-        self.state.copy_from(player.state());
+        self.state.copy_from(event_loop.state());
         self.model.inspect(&mut self.state, |step| {
             self.scene.update(step, &self.chronicle, at, &mut changes);
         });
@@ -200,8 +200,8 @@ impl<'a, const W: usize> Camera<'a, W> {
     }
 
     /// The rule that explains most, or else an incident, or the nodes or signals that are missing.
-    fn why(&mut self, player: &EventLoop<'_, W>, service: usize) -> Why<W> {
-        self.state.copy_from(player.state());
+    fn why(&mut self, event_loop: &EventLoop<'_, W>, service: usize) -> Why<W> {
+        self.state.copy_from(event_loop.state());
         let (model, rules) = (self.model, &self.rules);
         let held = rules.reasons(model, service, &mut self.state);
         let first = held.first().map(|held| (held.by, held.reason));
@@ -220,8 +220,8 @@ impl<'a, const W: usize> Camera<'a, W> {
             let Service { name, blame, .. } = &model.services()[service];
             let cause = &blame.causes()[blame.cause(&self.state)];
             let nodes = |signal: &str| {
-                let found = model.blueprint().signal_named(signal);
-                found.map_or(NodeSet::EMPTY, |id| self.state.set(id))
+                let signal_id = model.blueprint().signal_named(signal);
+                signal_id.map_or(NodeSet::EMPTY, |id| self.state.set(id))
             };
             // The system works, but on the other side of a partition.
             let is_cut_off = blame.causes().iter().any(|cause| cause == REACHED)
@@ -249,30 +249,30 @@ impl<'a, const W: usize> Camera<'a, W> {
         }
     }
 
-    /// Something has changed: the timer that ran out, the one whose end set that one off, and so on
-    /// back to the change before are what was waited for.
-    fn look_back(&mut self, player: &EventLoop<'_, W>) {
-        let mut place = self.trail.len().checked_sub(1);
-        while let Some(index) = place {
+    /// Records the critical path of a change: the timer that expired, the timer whose expiry armed
+    /// it, and so on back to the previous change.
+    fn look_back(&mut self, event_loop: &EventLoop<'_, W>) {
+        let mut cursor = self.trail.len().checked_sub(1);
+        while let Some(index) = cursor {
             let Step {
                 at, timer, arming, ..
             } = self.trail[index];
             let earlier = &self.trail[..index];
             let cause = earlier.partition_point(|step| step.armings < arming);
-            place = (arming > self.armings && cause < index).then_some(cause);
-            let from = place.map(|cause| self.trail[cause].at);
+            cursor = (arming > self.armings && cause < index).then_some(cause);
+            let from = cursor.map(|cause| self.trail[cause].at);
             self.telling.insert((at, timer), from);
         }
         self.trail.clear();
-        self.armings = player.armings();
+        self.armings = event_loop.armings();
     }
 
-    /// What was waited for, in the order in which it ended.
+    /// The timers on the critical paths, in order of expiry.
     fn waits(&self, scenario: &Scenario, wait_words: &WaitWords) -> Vec<Value> {
         let blueprint = self.model.blueprint();
         let waits = self.telling.iter().filter_map(|(&(ends, timer), from)| {
             let rule = Rule::of(self.model, scenario, wait_words, timer);
-            // Their timers also bring the next fault, for which no service waits.
+            // Gray-failure timers also schedule the next fault, for which no service waits.
             if [GRAY_FAULTS, GRAY_PATHS].contains(&rule.part.as_str()) {
                 return None;
             }
@@ -299,7 +299,7 @@ impl<'a, const W: usize> Camera<'a, W> {
             info.name == REACH
         });
         let first_reach = first_reach.map_or(0, |(id, _)| id.0);
-        let tell = |frame: &Frame<W>| {
+        let to_json = |frame: &Frame<W>| {
             let (mut signals, mut reach) = (Map::new(), Map::new());
             for (id, value) in &frame.signals {
                 if self.gray.contains_key(id) {
@@ -311,18 +311,18 @@ impl<'a, const W: usize> Camera<'a, W> {
                     false => reach.insert((id.0 - first_reach).to_string(), numbers(*value)),
                 };
             }
-            let services = frame.services.iter().map(|(index, seen)| {
-                let why = seen.why.as_ref().map(
+            let services = frame.services.iter().map(|(index, status)| {
+                let why = status.why.as_ref().map(
                     |why| json!({ "part": why.part, "says": why.says, "nodes": numbers(why.nodes), "is_rule": why.is_rule }),
                 );
-                let told = json!({
-                    "state": seen.reading.condition.word(),
-                    "success": seen.reading.success,
+                let object = json!({
+                    "state": status.reading.condition.word(),
+                    "success": status.reading.success,
                     "why": why,
                 });
-                (self.model.services()[*index].name.clone(), told)
+                (self.model.services()[*index].name.clone(), object)
             });
-            let mut told = json!({
+            let mut object = json!({
                 "t_s": frame.at.seconds(),
                 "faults": frame.faults,
                 "signals": signals,
@@ -330,58 +330,58 @@ impl<'a, const W: usize> Camera<'a, W> {
                 "services": services.collect::<Map<String, Value>>(),
             });
             for (key, changes) in frame.scene.as_object().into_iter().flatten() {
-                told[key] = changes.clone();
+                object[key] = changes.clone();
             }
             for (id, (table, key)) in &self.gray {
                 if let Some(nodes) = frame.signals.get(id) {
-                    told[*table][key] = numbers(*nodes);
+                    object[*table][key] = numbers(*nodes);
                 }
             }
-            told
+            object
         };
-        self.frames.iter().map(tell).collect()
+        self.frames.iter().map(to_json).collect()
     }
 }
 
 impl<const W: usize> Witness<W> for Camera<'_, W> {
-    fn fault(&mut self, player: &EventLoop<'_, W>, index: usize, more_at_once: bool) {
-        self.frame(player.now()).faults.push(index);
-        self.chronicle.fault(player, more_at_once);
-        self.look(player, more_at_once);
+    fn fault(&mut self, event_loop: &EventLoop<'_, W>, index: usize, more_at_once: bool) {
+        self.frame(event_loop.now()).faults.push(index);
+        self.chronicle.fault(event_loop, more_at_once);
+        self.look(event_loop, more_at_once);
         self.trail.clear();
-        self.armings = player.armings();
+        self.armings = event_loop.armings();
     }
 
-    fn event(&mut self, player: &EventLoop<'_, W>, arming: Option<(Timer, u64)>) {
-        self.chronicle.event(player);
-        self.look(player, false);
+    fn event(&mut self, event_loop: &EventLoop<'_, W>, arming: Option<(Timer, u64)>) {
+        self.chronicle.event(event_loop);
+        self.look(event_loop, false);
         if let Some((timer, arming)) = arming {
             self.trail.push(Step {
-                at: player.now(),
+                at: event_loop.now(),
                 timer,
                 arming,
-                armings: player.armings(),
+                armings: event_loop.armings(),
             });
         }
         if self
             .frames
             .last()
-            .is_some_and(|last| last.at == player.now())
+            .is_some_and(|last| last.at == event_loop.now())
         {
-            self.look_back(player);
+            self.look_back(event_loop);
         }
     }
 }
 
 /// The reactions of the software that are under way, the nearest first.
-fn running<const W: usize>(model: &Model<W>, player: &EventLoop<'_, W>) -> Vec<(Nanos, Timer)> {
+fn running<const W: usize>(model: &Model<W>, event_loop: &EventLoop<'_, W>) -> Vec<(Nanos, Timer)> {
     let timers = (0..model.blueprint().timer_count()).map(|index| Timer(index as u32));
     let is_reaction =
         |timer: &Timer| model.blueprint().timer_info(*timer).class == TimerClass::Reaction;
-    let mut found: Vec<(Nanos, Timer)> = timers
+    let mut pending: Vec<(Nanos, Timer)> = timers
         .filter(is_reaction)
-        .filter_map(|timer| Some((player.time_of(timer)?, timer)))
+        .filter_map(|timer| Some((event_loop.time_of(timer)?, timer)))
         .collect();
-    found.order();
-    found
+    pending.order();
+    pending
 }

@@ -29,7 +29,7 @@ pub struct Risk {
     with_second_fault: bool,
 }
 
-/// None if no script shows the risk.
+/// A fault script that shows the risk, if there is one.
 pub fn script(
     scenario: &Scenario,
     files: &dyn Files,
@@ -42,7 +42,7 @@ pub fn script(
     })
 }
 
-/// Values are written in TOML as in JSON.
+/// Formats a `[[fault]]` table. Its values have the same syntax in TOML as in JSON.
 fn fault(at_s: f64, fields: Value) -> String {
     let fields = fields.as_object().into_iter().flatten();
     let lines = String::from_iter(fields.map(|(key, value)| format!("{key} = {value}\n")));
@@ -87,11 +87,11 @@ impl<const W: usize> Search<'_, W> {
                 let able = self
                     .model
                     .automata()
-                    .filter(|one| one.actions().contains(&"fail_next"));
-                let arming = able.map(|one| {
+                    .filter(|part| part.actions().contains(&"fail_next"));
+                let arming = able.map(|part| {
                     fault(
                         FIRST_S - 1.0,
-                        json!({ "do": "operator", "protocol": one.name(), "action": "fail_next" }),
+                        json!({ "do": "operator", "protocol": part.name(), "action": "fail_next" }),
                     )
                 });
                 let arming = String::from_iter(arming);
@@ -117,7 +117,7 @@ impl<const W: usize> Search<'_, W> {
 
     /// An action on each node of a group, or on every node if there is no such group.
     fn on_each_node(&self, at_s: f64, action: &str, group: &str) -> Vec<String> {
-        let group = self.scenario.groups.iter().find(|one| one.name == group);
+        let group = self.scenario.groups.iter().find(|spec| spec.name == group);
         let nodes = self.scenario.nodes.iter().enumerate();
         let nodes =
             nodes.filter(|(index, _)| group.is_none_or(|group| group.members.contains(index)));
@@ -130,17 +130,17 @@ impl<const W: usize> Search<'_, W> {
     fn shocks(&self, name: &str) -> Vec<String> {
         let drawn = self.events(Kind::Shock, name);
         let does_harm = |script: &String| self.downtime(script) > Some(Nanos::ZERO);
-        let shock = self.scenario.shocks.iter().find(|one| one.name == name);
+        let shock = self.scenario.shocks.iter().find(|spec| spec.name == name);
         let Some(shock) = shock.filter(|_| !drawn.iter().any(does_harm)) else {
             return drawn;
         };
-        let most = match &shock.hits {
+        let max_hits = match &shock.hits {
             Hits::Each(_) => shock.nodes.len(),
             Hits::Sizes(sizes) => sizes.iter().map(|(size, _)| *size).max().unwrap_or(0),
         };
         let crashes = self.scenario.groups.iter().map(|group| {
             let hit = group.members.iter().filter(|at| shock.nodes.contains(at));
-            let names = Vec::from_iter(hit.take(most).map(|at| &self.scenario.nodes[*at].name));
+            let names = Vec::from_iter(hit.take(max_hits).map(|at| &self.scenario.nodes[*at].name));
             fault(FIRST_S, json!({ "do": "crash", "nodes": names }))
         });
         drawn.iter().cloned().chain(crashes).collect()
@@ -152,17 +152,17 @@ impl<const W: usize> Search<'_, W> {
             self.model.blueprint(),
             Sources::new(self.model, self.scenario),
         );
-        let mut at_rest = EventLoop::new(self.model, true, self.scenario.run.max_events);
-        let has_begun = at_rest.begin(self.scenario.run.seed, 0).is_ok();
-        let is_meant = |timer: &Timer| {
+        let mut healthy = EventLoop::new(self.model, true, self.scenario.run.max_events);
+        let has_begun = healthy.begin(self.scenario.run.seed, 0).is_ok();
+        let is_match = |timer: &Timer| {
             let source = &sources.list()[sources.source_of(*timer) as usize];
             let can_happen = blueprint.timer_info(*timer).class == TimerClass::Chance
-                && at_rest.time_of(*timer).is_some();
+                && healthy.time_of(*timer).is_some();
             has_begun && can_happen && source.kind == kind && source.subject == subject
         };
         let timers = (0..blueprint.timer_count() as u32)
             .map(Timer)
-            .filter(is_meant);
+            .filter(is_match);
         timers
             .map(|timer| {
                 fault(

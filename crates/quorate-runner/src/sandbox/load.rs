@@ -23,14 +23,14 @@ pub(super) fn utilisations<const W: usize>(
     };
     let mut places = Vec::new();
     load.places(state, &mut places);
-    let burden = load.burden(&places);
-    let of_node = |node| burden.utilisation(node, Resource::Cpu, factor);
+    let node_load = load.burden(&places);
+    let of_node = |node| node_load.utilisation(node, Resource::Cpu, factor);
     (0..load.nodes()).map(of_node).collect()
 }
 
 /// The utilisation of each node in today's busiest hour, with all nodes up.
 pub fn at_peak(scenario: &Scenario, files: &dyn Files) -> Result<Vec<f64>, SandboxError> {
-    if scenario.services.iter().all(|one| one.demand.is_none()) {
+    if scenario.services.iter().all(|spec| spec.demand.is_none()) {
         return Ok(Vec::new());
     }
     with_width!(scenario, W => {
@@ -51,10 +51,10 @@ pub(super) fn over_time<const W: usize>(
     let demands = model.load().into_iter().flat_map(|load| &load.demands);
     let services = demands.map(|demand| model.services()[demand.service].name.clone());
     let samples = recording.load.iter().map(|samples| {
-        let all = samples.iter().map(|one| {
+        let all = samples.iter().map(|sample| {
             json!({
-                "t_s": one.t_s, "requests_per_s": one.requests_per_s, "goodput_per_s": one.goodput_per_s,
-                "utilisation": one.utilisation, "queue": one.queue,
+                "t_s": sample.t_s, "requests_per_s": sample.requests_per_s, "goodput_per_s": sample.goodput_per_s,
+                "utilisation": sample.utilisation, "queue": sample.queue,
             })
         });
         all.collect::<Value>()

@@ -29,9 +29,9 @@ pub fn typical(scenario: &Scenario, files: &dyn Files) -> Result<Value, SandboxE
         for (index, service) in model.services().iter().enumerate() {
             let years = (0..YEARS).map(|number| outages(&mut event_loop, index, &replication(number)));
             let mut years = years.collect::<Result<Vec<_>, _>>()?;
-            years.order_by_key(|year| year.iter().map(|one| one.ended.since(one.began).0).sum::<u64>());
+            years.order_by_key(|year| year.iter().map(|outage| outage.ended.since(outage.began).0).sum::<u64>());
             let median = years[years.len() / 2].iter();
-            let spans = median.map(|one| json!([one.began, one.ended].map(|at| at.since(start).seconds())));
+            let spans = median.map(|outage| json!([outage.began, outage.ended].map(|at| at.since(start).seconds())));
             services.insert(service.name.clone(), spans.collect());
         }
     });

@@ -10,7 +10,7 @@ use crate::scenario::{ProtocolSpec, Scenario};
 enum Term<const W: usize> {
     In(SetId),
     Fixed(NodeSet<W>),
-    /// A role that the protocol at this place reports for the instances of a process.
+    /// A role that the protocol with this index reports for the instances of a process.
     Instance(usize, &'static str, SetId),
 }
 
@@ -58,13 +58,13 @@ impl<'a, const W: usize> Scope<'a, W> {
             _ => format!("{}.{name}", self.prefix),
         };
         let mut all = (0..blueprint.set_count() as u32).map(SetId);
-        let found = (blueprint.signal_named(&name))
+        let set = (blueprint.signal_named(&name))
             .or_else(|| all.find(|id| blueprint.set_info(*id).name == name));
         crate::data::debug_check(
-            found.is_some(),
+            set.is_some(),
             format_args!("words.toml names the unknown set {name}"),
         );
-        found
+        set
     }
 
     fn term(&self, text: &'static str) -> Option<Term<W>> {
@@ -182,10 +182,10 @@ pub(super) fn all<'a, const W: usize>(
             }
         }
     }
-    let is_ambiguous = |one: &Daemon<'a, W>| {
+    let is_ambiguous = |row: &Daemon<'a, W>| {
         let namesakes = rows
             .iter()
-            .filter(|other| other.name == one.name && other.nodes.intersects(one.nodes));
+            .filter(|other| other.name == row.name && other.nodes.intersects(row.nodes));
         namesakes.count() > 1
     };
     let ambiguous: Vec<bool> = rows.iter().map(is_ambiguous).collect();
@@ -215,9 +215,9 @@ fn processes_of<'a, const W: usize>(
     spec: &ProtocolSpec,
     path: &str,
 ) -> Vec<&'a str> {
-    let automaton = model.automata().find(|one| one.name() == spec.name);
-    let reads = automaton.map(|one| one.reads()).unwrap_or_default();
-    let is_meant = |name: &&str| match spec.parameters.text(path) {
+    let automaton = model.automata().find(|part| part.name() == spec.name);
+    let reads = automaton.map(|part| part.reads()).unwrap_or_default();
+    let is_named = |name: &&str| match spec.parameters.text(path) {
         Ok(text) => text.trim_start_matches("proc.") == *name,
         Err(_) => (model.blueprint().signal_named(&format!("proc.{name}")))
             .is_some_and(|id| reads.contains(&id)),
@@ -225,8 +225,8 @@ fn processes_of<'a, const W: usize>(
     scenario
         .processes
         .iter()
-        .map(|one| one.name.as_str())
-        .filter(is_meant)
+        .map(|spec| spec.name.as_str())
+        .filter(is_named)
         .collect()
 }
 
@@ -236,15 +236,15 @@ fn add_resources<'a, const W: usize>(
     entry: &'static words::Daemon,
     rows: &mut Vec<Daemon<'a, W>>,
 ) {
-    let automaton = model.automata().find(|one| one.name() == spec.name);
-    let killable = automaton.map(|one| one.processes()).unwrap_or_default();
+    let automaton = model.automata().find(|part| part.name() == spec.name);
+    let killable = automaton.map(|part| part.processes()).unwrap_or_default();
     for name in spec.parameters.names(&entry.resources) {
         let mut scope = Scope::new(model, Some(spec), &format!("{}.{name}", spec.name));
         scope.table = format!("{}.{name}", entry.resources);
         let mut row = scope.daemon(entry, name, None);
         row.process = killable
             .iter()
-            .any(|one| one.0 == *name)
+            .any(|process| process.0 == *name)
             .then(|| name.clone());
         rows.push(row);
     }
@@ -265,9 +265,9 @@ pub(super) fn name_of(entry: &words::Daemon, spec: &ProtocolSpec, language: Lang
     entry.name.replace("{system}", system)
 }
 
-/// The place of a protocol among the automata.
+/// The index of a protocol among the automata.
 fn place_of<const W: usize>(model: &Model<W>, spec: &ProtocolSpec) -> Option<usize> {
-    model.automata().position(|one| one.name() == spec.name)
+    model.automata().position(|part| part.name() == spec.name)
 }
 
 fn set_of<const W: usize>(nodes: &[usize]) -> NodeSet<W> {
@@ -284,9 +284,11 @@ fn select<const W: usize>(
         let value = match term {
             Term::In(id) => step.state().set(*id),
             Term::Fixed(fixed) => *fixed,
-            Term::Instance(place, role, process) => {
-                let voting = model.automata().nth(*place).and_then(|one| one.voting());
-                voting.map_or(NodeSet::EMPTY, |one| one.hosts_with(role, *process, step))
+            Term::Instance(index, role, process) => {
+                let voting = model.automata().nth(*index).and_then(|part| part.voting());
+                voting.map_or(NodeSet::EMPTY, |voting| {
+                    voting.hosts_with(role, *process, step)
+                })
             }
         };
         nodes = if *negated {
@@ -309,10 +311,10 @@ pub(super) struct Activity<const W: usize> {
 impl<const W: usize> Daemon<'_, W> {
     pub fn activity(&self, model: &Model<W>, step: &Step<'_, W>) -> Activity<W> {
         let (mut rest, mut working, mut roles) = (self.nodes, self.nodes, Vec::new());
-        for (place, (selector, role)) in self.roles.iter().enumerate() {
+        for (index, (selector, role)) in self.roles.iter().enumerate() {
             let nodes = select(selector, rest, model, step);
             rest -= nodes;
-            working -= nodes.when(place < self.idle_states);
+            working -= nodes.when(index < self.idle_states);
             if !nodes.is_empty() {
                 roles.push((nodes, *role));
             }

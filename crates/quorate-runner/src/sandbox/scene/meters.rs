@@ -40,14 +40,14 @@ pub(super) fn all<'a, const W: usize>(
 ) -> Vec<Meter<'a, W>> {
     let mut meters = Vec::new();
     for spec in &scenario.protocols {
-        let automaton = model.automata().find(|one| one.name() == spec.name);
-        let Some(voting) = automaton.and_then(|one| one.voting()) else {
+        let automaton = model.automata().find(|part| part.name() == spec.name);
+        let Some(voting) = automaton.and_then(|part| part.voting()) else {
             continue;
         };
-        let entry = words::of(&spec.kind).daemons.iter().find(|one| one.votes);
-        let is_alike =
+        let entry = words::of(&spec.kind).daemons.iter().find(|row| row.votes);
+        let is_sibling =
             |other: &&ProtocolSpec| other.parameters.preset() == spec.parameters.preset();
-        let is_unique = scenario.protocols.iter().filter(is_alike).count() == 1;
+        let is_unique = scenario.protocols.iter().filter(is_sibling).count() == 1;
         let name = entry
             .filter(|_| is_unique)
             .map_or_else(|| spec.name.clone(), |entry| name_of(entry, spec, language));
@@ -138,18 +138,18 @@ impl<const W: usize> Meter<'_, W> {
     }
 }
 
-/// Adds a node to the side that counts as it does.
+/// Adds a node to the side with the same ballot, or starts a new side.
 fn join(sides: &mut Vec<Side>, node: Node, ballot: Ballot) {
     if let Some(side) = sides.iter_mut().find(|side| side.ballot == ballot) {
-        if let Err(place) = side.nodes.binary_search(&node.0) {
-            side.nodes.insert(place, node.0);
+        if let Err(index) = side.nodes.binary_search(&node.0) {
+            side.nodes.insert(index, node.0);
         }
         return;
     }
     let strength = |ballot: &Ballot| (ballot.quorate, ballot.votes());
-    let place = sides.partition_point(|side| strength(&side.ballot) >= strength(&ballot));
+    let index = sides.partition_point(|side| strength(&side.ballot) >= strength(&ballot));
     sides.insert(
-        place,
+        index,
         Side {
             nodes: vec![node.0],
             ballot,
@@ -173,18 +173,18 @@ fn deserted(last: Option<&Side>) -> Side {
 
 fn describe(sides: &[Side], kind: &str, language: Language) -> Value {
     let text = |key: &str| {
-        let found = (words::common().votes.get(key)).or_else(|| words::of(kind).votes.get(key));
+        let phrase = (words::common().votes.get(key)).or_else(|| words::of(kind).votes.get(key));
         crate::data::debug_check(
-            found.is_some(),
+            phrase.is_some(),
             format_args!("models/{kind}/words.toml lacks votes.{key}"),
         );
-        found.map(|text| text.get(language))
+        phrase.map(|text| text.get(language))
     };
     let side = |Side { nodes, ballot }: &Side| {
-        let voters = ballot.voters.iter().map(|one| {
+        let voters = ballot.voters.iter().map(|voter| {
             json!({
-                "node": one.node.map(|node| node.0), "says": one.kind.and_then(text),
-                "votes": one.votes, "counts": one.counts,
+                "node": voter.node.map(|node| node.0), "says": voter.kind.and_then(text),
+                "votes": voter.votes, "counts": voter.counts,
             })
         });
         json!({

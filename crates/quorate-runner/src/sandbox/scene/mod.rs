@@ -53,10 +53,10 @@ impl<'a, const W: usize> Scene<'a, W> {
 
     /// The rows of the nodes' cards.
     pub fn daemons(&self) -> Value {
-        let row = |one: &Daemon<'a, W>| {
+        let row = |daemon: &Daemon<'a, W>| {
             json!({
-                "name": one.name, "nodes": numbers(one.nodes),
-                "protocol": one.protocol.map(|spec| &spec.name), "process": one.process,
+                "name": daemon.name, "nodes": numbers(daemon.nodes),
+                "protocol": daemon.protocol.map(|spec| &spec.name), "process": daemon.process,
             })
         };
         self.daemons.iter().map(row).collect()
@@ -64,7 +64,7 @@ impl<'a, const W: usize> Scene<'a, W> {
 
     /// The vote meters.
     pub fn quorums(&self) -> Value {
-        let meter = |one: &Meter<'a, W>| json!({ "name": one.name, "protocol": one.protocol.map(|spec| &spec.name) });
+        let meter = |meter: &Meter<'a, W>| json!({ "name": meter.name, "protocol": meter.protocol.map(|spec| &spec.name) });
         self.meters.iter().map(meter).collect()
     }
 
@@ -109,7 +109,7 @@ impl<'a, const W: usize> Scene<'a, W> {
             frame["utilisation"] = rounded_json(json!(utilisations));
             self.utilisations = utilisations;
         }
-        let mut roles = self.activities.iter().flat_map(|one| &one.roles);
+        let mut roles = self.activities.iter().flat_map(|activity| &activity.roles);
         let is_split = chronicle.has_split_brain() || roles.any(|(_, role)| role.split_brain);
         let harm = (
             chronicle.running_losses(),
@@ -125,14 +125,14 @@ impl<'a, const W: usize> Scene<'a, W> {
         let is_protocol = |name: &str| self.scenario.protocols.iter().any(|spec| spec.name == name);
         !self.model.replicated().is_empty()
             || (self.model.automata())
-                .any(|one| one.narrator().is_some() && is_protocol(one.name()))
+                .any(|part| part.narrator().is_some() && is_protocol(part.name()))
     }
 
     fn update_daemons(&mut self, step: &Step<'_, W>, frame: &mut Value) {
         let now = self
             .daemons
             .iter()
-            .map(|one| one.activity(self.model, step))
+            .map(|daemon| daemon.activity(self.model, step))
             .collect();
         let before = std::mem::replace(&mut self.activities, now);
         for (index, activity) in self.activities.iter().enumerate() {
@@ -170,11 +170,11 @@ impl<'a, const W: usize> Scene<'a, W> {
         let mut pairs = Vec::new();
         for (daemon, activity) in self.daemons.iter().zip(&self.activities) {
             let [senders, receivers] = activity.messages[kind];
-            let is_own = daemon.protocol.is_some_and(|spec| spec.name == protocol);
-            for from in senders.when(is_own && senders.len() * receivers.len() <= MOST_PAIRS) {
+            let is_match = daemon.protocol.is_some_and(|spec| spec.name == protocol);
+            for from in senders.when(is_match && senders.len() * receivers.len() <= MOST_PAIRS) {
                 for to in receivers.without(from) {
-                    if let Err(place) = pairs.binary_search(&[from.0, to.0]) {
-                        pairs.insert(place, [from.0, to.0]);
+                    if let Err(index) = pairs.binary_search(&[from.0, to.0]) {
+                        pairs.insert(index, [from.0, to.0]);
                     }
                 }
             }
@@ -192,9 +192,9 @@ fn serving<const W: usize>(
 ) -> NodeSet<W> {
     let of = |part: &Test<W>| serving(part, state, blueprint);
     let signals = |part: &Test<W>| {
-        let mut found = Vec::new();
-        part.signals(&mut found);
-        found
+        let mut ids = Vec::new();
+        part.signals(&mut ids);
+        ids
     };
     match test {
         _ if !test.holds(state) => NodeSet::EMPTY,
@@ -230,10 +230,10 @@ fn serving<const W: usize>(
 
 fn describe_harm(systems: &[RunningLoss], split_brain: Option<bool>, now: Nanos) -> Value {
     let (mut losses, mut lost, mut rate) = (0, 0.0, 0.0);
-    for one in systems {
-        losses += one.count;
-        lost += one.lost.seconds() + one.rate * now.since(one.since).seconds();
-        rate += one.rate;
+    for loss in systems {
+        losses += loss.count;
+        lost += loss.lost.seconds() + loss.rate * now.since(loss.since).seconds();
+        rate += loss.rate;
     }
     let is_known = !systems.is_empty();
     json!({
@@ -244,11 +244,11 @@ fn describe_harm(systems: &[RunningLoss], split_brain: Option<bool>, now: Nanos)
 
 /// The groups of nodes that fail together and are no components.
 pub fn domains(scenario: &Scenario) -> Value {
-    let mut found = Vec::new();
+    let mut domains = Vec::new();
     let mut add = |kind: &str, name: &str, nodes: &[usize]| {
-        let is_component = scenario.components.iter().any(|one| one.name == name);
+        let is_component = scenario.components.iter().any(|spec| spec.name == name);
         if !is_component && (1..scenario.nodes.len()).contains(&nodes.len()) {
-            found.push(json!({ "name": name, "kind": kind, "nodes": nodes }));
+            domains.push(json!({ "name": name, "kind": kind, "nodes": nodes }));
         }
     };
     for (kind, groups) in [
@@ -262,7 +262,7 @@ pub fn domains(scenario: &Scenario) -> Value {
     for shock in &scenario.shocks {
         add("shock", &shock.name, &shock.nodes);
     }
-    found.into()
+    domains.into()
 }
 
 /// Nodes by their indices.

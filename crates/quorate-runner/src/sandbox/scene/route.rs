@@ -22,7 +22,7 @@ pub(super) fn of<const W: usize>(
     let Test::And(parts) = test else {
         return None;
     };
-    let own = |name: &str| format!("{}.{name}", path::instance_name(service));
+    let qualified = |name: &str| format!("{}.{name}", path::instance_name(service));
     let reads = |part: &Test<W>, name: &str| {
         let mut signals = Vec::new();
         part.signals(&mut signals);
@@ -30,7 +30,7 @@ pub(super) fn of<const W: usize>(
             .signal_named(name)
             .is_some_and(|id| signals.contains(&id))
     };
-    let [entry, target, served] = ["entry", "target", "served"].map(own);
+    let [entry, target, served] = ["entry", "target", "served"].map(qualified);
     let balancers = parts.iter().find(|part| reads(part, &entry));
     let servers = parts.iter().find(|part| reads(part, &target))?;
     let of_clients = [entry.as_str(), &target, &served, "net.clients"];
