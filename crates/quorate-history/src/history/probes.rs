@@ -6,7 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::sort::sort_numbers;
 
 /// A drill is taken to have no more long outages than this.
-const MOST_OUTAGES: usize = 10;
+const MAX_OUTAGES: usize = 10;
 
 /// What the times of a log count from.
 #[derive(Clone, Debug)]
@@ -95,7 +95,7 @@ fn usual_gap(mut gaps: Vec<f64>) -> Option<f64> {
     sort_numbers(&mut gaps);
     let median = gaps[gaps.len().checked_sub(1)? / 2];
     // The longest may be outages.
-    gaps.truncate(gaps.len() - (gaps.len() / 4).min(MOST_OUTAGES));
+    gaps.truncate(gaps.len() - (gaps.len() / 4).min(MAX_OUTAGES));
     let mut left_s = 0.25 * gaps.iter().sum::<f64>();
     let by_time = gaps.into_iter().find(|gap_s| {
         left_s -= gap_s;

@@ -16,7 +16,7 @@ use crate::world::workload::Workload;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Up to this many sets of lost nodes are all tried, whatever their symmetry.
-const FEW: f64 = 12.0;
+const MAX_EXHAUSTIVE: f64 = 12.0;
 /// With more distinct sets, a sample is tried.
 const MAX_SETS: usize = 200;
 
@@ -162,7 +162,7 @@ impl<const W: usize> Bench<'_, W> {
             let choices = choices::of(nodes.len(), count, MAX_SETS).into_iter();
             choices.map(|choice| Vec::from_iter(choice.into_iter().map(|index| nodes[index])))
         };
-        if binomial(nodes.len(), count) <= FEW {
+        if binomial(nodes.len(), count) <= MAX_EXHAUSTIVE {
             return Ok((evenly().collect(), false));
         }
         let classes = self.classes(among)?;

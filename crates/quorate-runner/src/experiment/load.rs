@@ -219,7 +219,7 @@ fn survey_with_width<const W: usize>(
         model: &model,
         load,
         question,
-        most_choices: reach.choices,
+        max_choices: reach.choices,
         stop,
         limit: question.limit.unwrap_or(scenario.load.limit),
         peak: scenario.load.peak_factor() * reach.surge,
@@ -243,7 +243,7 @@ struct Context<'a, const W: usize> {
     model: &'a Model<W>,
     load: &'a Load<W>,
     question: &'a Question,
-    most_choices: usize,
+    max_choices: usize,
     stop: &'a AtomicBool,
     limit: f64,
     peak: f64,
@@ -271,7 +271,7 @@ impl<const W: usize> Context<'_, W> {
         serving: &[Node],
         lost: usize,
     ) -> Result<Row, RunError> {
-        let choices = choices::of(serving.len(), lost, self.most_choices).into_iter();
+        let choices = choices::of(serving.len(), lost, self.max_choices).into_iter();
         let sets = choices.map(|choice| choice.iter().map(|index| serving[*index]).collect());
         self.row(
             scenario,

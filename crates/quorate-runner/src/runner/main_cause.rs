@@ -13,7 +13,7 @@ use crate::scenario::document::Value;
 use crate::scenario::{ComponentKind, ProtocolSpec, Scenario};
 
 /// Columns of the sentence: two lines of 100 with a short introduction.
-const WIDEST: usize = 175;
+const MAX_COLUMNS: usize = 175;
 
 /// Root causes that are the loss of one server.
 const ONE_SERVER: [&str; 3] = ["server_crash", "primary_crash", "active_crash"];
@@ -70,7 +70,7 @@ impl Evidence<'_> {
             (None, short_wait),
         ];
         let mut sentences = choices.into_iter().map(|(a, b)| compose(a, b));
-        let fits = |text: &Text| columns(&text.en).max(columns(&text.ko)) <= WIDEST;
+        let fits = |text: &Text| columns(&text.en).max(columns(&text.ko)) <= MAX_COLUMNS;
         Some(sentences.find(fits).unwrap_or_else(|| compose(None, None)))
     }
 

@@ -273,7 +273,7 @@ fn run_with_width<const W: usize>(
     let interim = interim.as_ref();
     let mut max_replications = u64::MAX;
     if observer.reads_rows() {
-        max_replications = most_rows(scenario);
+        max_replications = max_rows(scenario);
     } else {
         accumulator = accumulator.without_rows();
     }
@@ -336,7 +336,7 @@ fn run_with_width<const W: usize>(
 }
 
 /// The most replications whose rows may be kept.
-fn most_rows(scenario: &Scenario) -> u64 {
+fn max_rows(scenario: &Scenario) -> u64 {
     MAX_ROWS / scenario.services.len().max(1) as u64
 }
 

@@ -78,7 +78,7 @@ impl<'a, const W: usize> Search<'a, W> {
                 search: self,
                 start,
                 found: &losses,
-                most: max_lost,
+                max_lost,
                 cuts: &cuts.cuts,
                 naming: Naming::new(&cuts.cuts, start.0.model(), self.scenario, start.1.after),
             };
@@ -112,7 +112,7 @@ struct GroupSearch<'p, 'a, 'm, const W: usize> {
     found: &'p GroupLosses<'m, W>,
     /// Maximum number of lost nodes in the initial state: in simultaneous losses, and in sequential
     /// ones.
-    most: (usize, usize),
+    max_lost: (usize, usize),
     cuts: &'p Cuts,
     naming: Naming<'p>,
 }
@@ -331,7 +331,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         work: u64,
         further: &mut Further,
     ) -> Result<bool, RunError> {
-        let (nodes, max_lost) = (self.search.scenario.machines(), self.most);
+        let (nodes, max_lost) = (self.search.scenario.machines(), self.max_lost);
         let cost = |lost: usize| {
             let orders = losses::orders(nodes, lost.min(max_lost.1));
             let in_order = if lost == 1 { orders } else { 2 * orders };

@@ -189,7 +189,7 @@ struct Search<'a, const W: usize> {
     progress: &'a dyn ProgressObserver,
     groups: Vec<Group<W>>,
     /// Maximum number of lost nodes: in simultaneous losses, and in sequential ones.
-    most: (usize, usize),
+    max_lost: (usize, usize),
     /// Work for the losses of each group, and as much again for its cut sequences.
     budget: u64,
     left_out: Vec<Diagnostic>,
@@ -213,13 +213,13 @@ impl<'a, const W: usize> Search<'a, W> {
             .into());
         }
         let mut left_out = Vec::new();
-        let most = most(scenario.machines(), question.lost, &mut left_out)?;
+        let max_lost = max_lost(scenario.machines(), question.lost, &mut left_out)?;
         Ok(Search {
             scenario,
             question,
             progress,
             groups,
-            most,
+            max_lost,
             budget,
             left_out,
         })
@@ -264,17 +264,22 @@ impl<'a, const W: usize> Search<'a, W> {
         let is_stopped = || self.progress.stop().load(Ordering::Relaxed);
         let cut_short = lost.cut_short && !is_stopped();
         let nodes = self.scenario.machines() * usize::from(self.scenario.has_nodes);
-        if lost.most.0 < self.most.0 {
+        if lost.max_lost.0 < self.max_lost.0 {
             // The budget is the tighter limit, so omit the notes on the fixed limits.
             left_out.clear();
         }
-        left_out.extend(left_out::of_losses(nodes, self.most, lost.most, cut_short));
+        left_out.extend(left_out::of_losses(
+            nodes,
+            self.max_lost,
+            lost.max_lost,
+            cut_short,
+        ));
         let (distance, minimal_cut_sequences) = self.name_cuts(&starts, &cuts, &mut left_out);
         let names = |node: Node| self.scenario.nodes[node.index()].name.clone();
         let services: Vec<String> = (self.scenario.services.iter())
             .map(|service| service.name.clone())
             .collect();
-        let sets = losses::all_sets::<W>(nodes, lost.most.0);
+        let sets = losses::all_sets::<W>(nodes, lost.max_lost.0);
         let survivability = losses::rows(&lost.groups, &sets, &names, &services);
         let mut windows = Vec::new();
         for Group { services, model } in &self.groups {
@@ -298,7 +303,7 @@ impl<'a, const W: usize> Search<'a, W> {
             if cut_short {
                 left_out.push(Diagnostic::note("histories-over-budget"));
             } else {
-                more = self.further(&starts, lost.groups, lost.most, &cuts, &mut left_out)?;
+                more = self.further(&starts, lost.groups, lost.max_lost, &cuts, &mut left_out)?;
             }
         }
         let interrupted = is_stopped();
@@ -313,7 +318,7 @@ impl<'a, const W: usize> Search<'a, W> {
                 .map(|node| node.name.clone()))
             .collect(),
             seed: self.question.limits.seed,
-            lost: lost.most.0,
+            lost: lost.max_lost.0,
             start,
             survivability,
             windows,
@@ -427,7 +432,7 @@ fn refused(error: ExploreError) -> RunError {
 
 /// The maximum number of lost nodes within the fixed limits: in simultaneous losses, and in
 /// sequential ones.
-fn most(
+fn max_lost(
     nodes: usize,
     requested: Option<usize>,
     notes: &mut Vec<Diagnostic>,

@@ -22,7 +22,7 @@ pub(super) struct Lost<'m, const W: usize> {
     pub(super) groups: Vec<GroupLosses<'m, W>>,
     /// Maximum number of lost nodes within the budget: in simultaneous losses, and in sequential
     /// ones.
-    pub(super) most: (usize, usize),
+    pub(super) max_lost: (usize, usize),
     /// Whether the budget ran out before all losses up to `max_lost` were tried.
     pub(super) cut_short: bool,
 }
@@ -59,7 +59,7 @@ impl<const W: usize> Search<'_, W> {
         let groups = groups.map(|(start, tried)| GroupLosses::of(start.0.services(), tried.done));
         Ok(Lost {
             groups: groups.collect(),
-            most: max_lost,
+            max_lost,
             cut_short: !complete,
         })
     }
@@ -115,7 +115,7 @@ impl<const W: usize> Search<'_, W> {
             let losses = 3 * losses::sets(nodes, *sets) + 2 * losses::orders(nodes, *orders);
             each.saturating_mul(losses as u64) <= self.budget
         };
-        let (sets, orders) = self.most;
+        let (sets, orders) = self.max_lost;
         let smaller = (1..=sets)
             .rev()
             .flat_map(|sets| [(sets, sets), (sets, sets - 1)]);

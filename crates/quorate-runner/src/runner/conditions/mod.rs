@@ -16,7 +16,7 @@ use signals::Signal;
 pub(super) use signals::system_of;
 
 /// A longer clause is replaced by a general one.
-const LONGEST: usize = 120;
+const MAX_CHARS: usize = 120;
 /// The most servers that a clause names.
 const NAMED_NODES: usize = 3;
 /// How many levels of the scenario's own signals are expanded.
@@ -145,7 +145,7 @@ impl Describer<'_> {
             }
             (None, None) => None,
         };
-        let clause = clause.filter(|clause| clause.en.chars().count() <= LONGEST);
+        let clause = clause.filter(|clause| clause.en.chars().count() <= MAX_CHARS);
         clause.unwrap_or_else(|| self.in_general(&names))
     }
 

@@ -10,7 +10,7 @@ use std::cell::Cell;
 /// variant that crosses the limit, a command then stays within five.
 const DEFAULT_RUNS: f64 = 1.25;
 /// About two seconds, so that the search of a small design is complete.
-const LEAST_EVENTS: u64 = 2_000_000;
+const MIN_EVENTS: u64 = 2_000_000;
 /// Reading a variant, building its models and searching its cut sets cost about this many events.
 const VARIANT_EVENTS: u64 = 20_000;
 
@@ -29,7 +29,7 @@ impl Allowance {
         let step = STEP as f64;
         let default_run = step * record.events as f64 + step.sqrt() * record.further_events as f64;
         Allowance {
-            limit: Some(LEAST_EVENTS.max((DEFAULT_RUNS * default_run) as u64)),
+            limit: Some(MIN_EVENTS.max((DEFAULT_RUNS * default_run) as u64)),
             ..Allowance::default()
         }
     }

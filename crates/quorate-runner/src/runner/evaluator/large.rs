@@ -14,7 +14,7 @@ const WORK: u64 = 50_000_000;
 /// This many VMs slow an event down as much as one machine.
 const VMS_PER_MACHINE: usize = 8;
 /// An interval needs two runs, if need be shorter ones.
-const FEWEST_RUNS: u64 = 2;
+const MIN_RUNS: u64 = 2;
 /// A design gets a forecast if that work pays for this many runs, a third of what one takes.
 const ENOUGH_RUNS: u64 = 32;
 
@@ -34,8 +34,8 @@ pub(super) fn few_runs(
     };
     let events = runner::run(scenario, files, &probe, observer)?.events;
     let size = scenario.machines() + (scenario.nodes.len() - scenario.machines()) / VMS_PER_MACHINE;
-    let probes = (WORK / (events * size as u64).max(1)).max(FEWEST_RUNS);
-    let replications = (probes / PROBE_DIVISOR).max(FEWEST_RUNS);
+    let probes = (WORK / (events * size as u64).max(1)).max(MIN_RUNS);
+    let replications = (probes / PROBE_DIVISOR).max(MIN_RUNS);
     if replications >= ENOUGH_RUNS {
         return Ok(None);
     }

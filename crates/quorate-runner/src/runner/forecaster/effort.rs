@@ -18,13 +18,13 @@ const START_EVENTS: (f64, f64) = (50.0, 500.0);
 /// With more plain events at a point, as in a whole stack, the normal precision is at most that of this
 /// many replications.
 const COSTLY: (f64, f64) = (50_000.0, 100.0);
-const FEWEST_POINTS: usize = 32;
+const MIN_POINTS: usize = 32;
 
 #[derive(Clone, Copy)]
 pub(super) struct Effort {
     pub pilot_points: usize,
     pub first_points: usize,
-    pub most_points: usize,
+    pub max_points: usize,
     pub error: f64,
     /// The plain replications of a point.
     pub plain_rounds: u64,
@@ -52,17 +52,17 @@ impl Effort {
         };
         // Sobol points are balanced at powers of two.
         let first_points =
-            (libm::exp2(libm::round(libm::log2(POINTS * scale))) as usize).max(FEWEST_POINTS);
+            (libm::exp2(libm::round(libm::log2(POINTS * scale))) as usize).max(MIN_POINTS);
         let events = (EVENTS.0 * scale.min(1.0)).max(EVENTS.1 * plain);
         // Only where the configured replications are costly do the points grow in proportion to them.
         let growth = requested.max(requested * requested * (plain / EVENTS.0).min(1.0));
         let limit = growth * POINTS * GROWTH / (1.0 + f64::from(is_costly));
         let rounds = ((events / (4.0 * plain + START_EVENTS.1)) as u64).max(1);
         Effort {
-            pilot_points: (first_points / 2).clamp(FEWEST_POINTS, POINTS as usize),
+            pilot_points: (first_points / 2).clamp(MIN_POINTS, POINTS as usize),
             first_points,
             // Further points would make a rough forecast of a stack nearly as slow as a normal one.
-            most_points: if is_costly && replications < scenario.run.replications {
+            max_points: if is_costly && replications < scenario.run.replications {
                 first_points
             } else {
                 first_points.max(limit as usize)

@@ -223,7 +223,7 @@ impl<'a> Sampler<'a> {
     pub fn sample(&self) -> Result<Sample, RunError> {
         let mut sample = self.pilot()?;
         self.extend(&mut sample, self.effort.first_points)?;
-        while sample.drawn < self.effort.most_points && !self.is_precise(&sample) {
+        while sample.drawn < self.effort.max_points && !self.is_precise(&sample) {
             let more = (sample.drawn / 8).next_multiple_of(BATCH);
             self.extend(&mut sample, more)?;
         }
@@ -386,7 +386,7 @@ impl<'a> Sampler<'a> {
         let PointEvaluator {
             observer, config, ..
         } = &self.evaluator;
-        let total = (PILOT_ROUNDS.0 * self.effort.pilot_points + self.effort.most_points) as u64;
+        let total = (PILOT_ROUNDS.0 * self.effort.pilot_points + self.effort.max_points) as u64;
         parallel::try_count(numbers.len(), &|index| {
             let number = numbers.start + index;
             let (scores, weight) = plan.draw(config.seed, number, self.dimensions);

@@ -20,7 +20,7 @@ use crate::runner::causes::Names;
 use crate::runner::outcome::{ReplicationRow, worst_relative_error};
 use crate::runner::parallel;
 use crate::runner::pool::Pool;
-use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, most_rows, target};
+use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, max_rows, target};
 use crate::scenario::{Files, Scenario};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -77,7 +77,7 @@ pub fn run<const W: usize>(
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
     let runner = Runner::<W>::new(scenario, files, config, observer)?;
-    let target = target(config, scenario.services.len(), most_rows(scenario))?;
+    let target = target(config, scenario.services.len(), max_rows(scenario))?;
     let mut passes = Vec::new();
     let groups = runner.groups()?;
     let count = groups.len() as u64;

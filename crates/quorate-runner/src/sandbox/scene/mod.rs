@@ -20,7 +20,7 @@ use meters::Meter;
 use serde_json::{Value, json};
 
 /// Messages between more pairs of nodes are left out: no board could show them.
-const MOST_PAIRS: usize = 1024;
+const MAX_PAIRS: usize = 1024;
 
 /// Follows one simulation.
 pub(super) struct Scene<'a, const W: usize> {
@@ -171,7 +171,7 @@ impl<'a, const W: usize> Scene<'a, W> {
         for (daemon, activity) in self.daemons.iter().zip(&self.activities) {
             let [senders, receivers] = activity.messages[kind];
             let is_match = daemon.protocol.is_some_and(|spec| spec.name == protocol);
-            for from in senders.when(is_match && senders.len() * receivers.len() <= MOST_PAIRS) {
+            for from in senders.when(is_match && senders.len() * receivers.len() <= MAX_PAIRS) {
                 for to in receivers.without(from) {
                     if let Err(index) = pairs.binary_search(&[from.0, to.0]) {
                         pairs.insert(index, [from.0, to.0]);

@@ -1,6 +1,6 @@
 //! The nodes through which the requests of a service with a `path` pass.
 
-use super::{MOST_PAIRS, serving};
+use super::{MAX_PAIRS, serving};
 use crate::automaton::evaluate::Test;
 use crate::automaton::{Blueprint, NodeSet, State};
 use crate::scenario::path;
@@ -52,7 +52,7 @@ impl<const W: usize> Route<W> {
         let mut pairs = Vec::new();
         for (index, callees) in self.steps.iter().enumerate().skip(1) {
             let callers = self.steps[(index - 1).min(self.servers)];
-            for from in callers.when(callers.len() * callees.len() <= MOST_PAIRS) {
+            for from in callers.when(callers.len() * callees.len() <= MAX_PAIRS) {
                 pairs.extend(callees.without(from).iter().map(|to| [from.0, to.0]));
             }
         }
