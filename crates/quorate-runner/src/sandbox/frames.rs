@@ -28,7 +28,7 @@ const REACH: &str = "net.reach";
 /// The signal of the nodes that clients reach.
 const REACHED: &str = "net.clients";
 /// The minimum interval between evaluations of the rules while nothing else changes.
-const PAUSE: Nanos = Nanos(10 * Nanos::SECOND.0);
+const CHECK_INTERVAL: Nanos = Nanos(10 * Nanos::SECOND.0);
 
 /// The state from an instant on. Signals and services are included only if they changed.
 struct Frame<const W: usize> {
@@ -36,7 +36,7 @@ struct Frame<const W: usize> {
     /// Faults of the script, by number.
     faults: Vec<usize>,
     signals: BTreeMap<SetId, NodeSet<W>>,
-    services: BTreeMap<usize, Seen<W>>,
+    services: BTreeMap<usize, ServiceStatus<W>>,
     /// The changes of roles, votes, messages and harm.
     scene: Value,
     /// Reactions of the software that are under way, and until when.
@@ -45,14 +45,14 @@ struct Frame<const W: usize> {
 
 /// The state of a service, and the reason if it is down.
 #[derive(Clone, PartialEq)]
-struct Seen<const W: usize> {
+struct ServiceStatus<const W: usize> {
     reading: Reading,
-    why: Option<Why<W>>,
+    why: Option<DownReason<W>>,
 }
 
 /// Why a service is down.
 #[derive(Clone, PartialEq)]
-struct Why<const W: usize> {
+struct DownReason<const W: usize> {
     part: String,
     says: String,
     nodes: NodeSet<W>,
@@ -70,13 +70,13 @@ pub(super) fn play<const W: usize>(
 ) -> Result<(Vec<Value>, Vec<Value>), SimulationError> {
     let mut event_loop = EventLoop::new(model, false, scenario.run.max_events);
     event_loop.begin(scenario.run.seed, 0)?;
-    let mut recorder = Camera::new(model, scenario, language);
+    let mut recorder = FrameRecorder::new(model, scenario, language);
     replay::play(&mut event_loop, plan, &mut recorder)?;
-    Ok((recorder.tell(), recorder.waits(scenario, wait_words)))
+    Ok((recorder.to_json(), recorder.waits(scenario, wait_words)))
 }
 
 /// Records frames during a replay.
-struct Camera<'a, const W: usize> {
+struct FrameRecorder<'a, const W: usize> {
     model: &'a Model<W>,
     scenario: &'a Scenario,
     language: Language,
@@ -86,12 +86,12 @@ struct Camera<'a, const W: usize> {
     state: State<W>,
     signals: Vec<(SetId, Option<NodeSet<W>>)>,
     gray: gray::Entries,
-    services: Vec<Option<Seen<W>>>,
-    asked_at: Nanos,
+    services: Vec<Option<ServiceStatus<W>>>,
+    checked_at: Nanos,
     frames: Vec<Frame<W>>,
     /// The timers that caused a change, directly or indirectly, keyed by expiry. The value is the
     /// start time; `None` if the timer was already running at the previous change.
-    telling: BTreeMap<(Nanos, Timer), Option<Nanos>>,
+    critical_timers: BTreeMap<(Nanos, Timer), Option<Nanos>>,
     /// The events since the last change, and the armings before them.
     trail: Vec<Step>,
     armings: u64,
@@ -107,7 +107,7 @@ struct Step {
     armings: u64,
 }
 
-impl<'a, const W: usize> Camera<'a, W> {
+impl<'a, const W: usize> FrameRecorder<'a, W> {
     fn new(model: &'a Model<W>, scenario: &'a Scenario, language: Language) -> Self {
         let blueprint = model.blueprint();
         let sets = (0..blueprint.set_count()).map(|set| SetId(set as u32));
@@ -116,7 +116,7 @@ impl<'a, const W: usize> Camera<'a, W> {
             let info = blueprint.set_info(*set);
             info.public || info.name == REACH || gray.contains_key(set)
         });
-        Camera {
+        FrameRecorder {
             model,
             scenario,
             language,
@@ -127,9 +127,9 @@ impl<'a, const W: usize> Camera<'a, W> {
             signals: shown.map(|id| (id, None)).collect(),
             gray,
             services: vec![None; model.services().len()],
-            asked_at: Nanos::ZERO,
+            checked_at: Nanos::ZERO,
             frames: Vec::new(),
-            telling: BTreeMap::new(),
+            critical_timers: BTreeMap::new(),
             trail: Vec::new(),
             armings: 0,
         }
@@ -153,7 +153,7 @@ impl<'a, const W: usize> Camera<'a, W> {
 
     /// Records changed signals and, once the instant is over, services. States between the events
     /// of one instant have zero duration and are not shown.
-    fn look(&mut self, event_loop: &EventLoop<'_, W>, more_at_once: bool) {
+    fn observe(&mut self, event_loop: &EventLoop<'_, W>, more_at_once: bool) {
         let at = event_loop.now();
         self.rules.follow(event_loop.state());
         for index in 0..self.signals.len() {
@@ -168,14 +168,14 @@ impl<'a, const W: usize> Camera<'a, W> {
             self.update_scene(event_loop);
         }
         let is_new = self.frames.last().is_some_and(|last| last.at == at);
-        if more_at_once || next <= at || !(is_new || next >= self.asked_at + PAUSE) {
+        if more_at_once || next <= at || !(is_new || next >= self.checked_at + CHECK_INTERVAL) {
             return;
         }
-        self.asked_at = at;
+        self.checked_at = at;
         for index in 0..self.services.len() {
             let reading = self.model.services()[index].read(event_loop.state());
             let why = reading.is_down().then(|| self.why(event_loop, index));
-            let status = Seen { reading, why };
+            let status = ServiceStatus { reading, why };
             if self.services[index].as_ref() != Some(&status) {
                 self.services[index] = Some(status.clone());
                 self.frame(at).services.insert(index, status);
@@ -200,7 +200,7 @@ impl<'a, const W: usize> Camera<'a, W> {
     }
 
     /// The rule that explains most, or else an incident, or the nodes or signals that are missing.
-    fn why(&mut self, event_loop: &EventLoop<'_, W>, service: usize) -> Why<W> {
+    fn why(&mut self, event_loop: &EventLoop<'_, W>, service: usize) -> DownReason<W> {
         self.state.copy_from(event_loop.state());
         let (model, rules) = (self.model, &self.rules);
         let held = rules.reasons(model, service, &mut self.state);
@@ -209,7 +209,7 @@ impl<'a, const W: usize> Camera<'a, W> {
         let nodes_down = rules.machines(model, service, &self.state);
         let down = nodes_down.map_or(NodeSet::EMPTY, |reason| reason.nodes);
         if !is_rule && let Some(aftermath) = self.chronicle.aftermath(service, down) {
-            return Why {
+            return DownReason {
                 part: aftermath.part,
                 says: (aftermath.sentence).text(Wording::neutral(self.language)),
                 nodes: aftermath.nodes,
@@ -229,7 +229,7 @@ impl<'a, const W: usize> Camera<'a, W> {
                 && !nodes(cause).intersects(nodes(REACHED));
             let cause = if is_cut_off { REACHED } else { cause };
             let clause = conditions::describe(self.scenario, name, cause);
-            return Why {
+            return DownReason {
                 part: String::new(),
                 says: clause.get(self.language).to_owned(),
                 nodes: NodeSet::EMPTY,
@@ -241,7 +241,7 @@ impl<'a, const W: usize> Camera<'a, W> {
             true => message("board-only-server-off").text(Wording::neutral(self.language)),
             false => text::reason(&reason, self.language),
         };
-        Why {
+        DownReason {
             part: part.map_or_else(String::new, |part| part.name().to_owned()),
             says,
             nodes: reason.nodes,
@@ -251,7 +251,7 @@ impl<'a, const W: usize> Camera<'a, W> {
 
     /// Records the critical path of a change: the timer that expired, the timer whose expiry armed
     /// it, and so on back to the previous change.
-    fn look_back(&mut self, event_loop: &EventLoop<'_, W>) {
+    fn trace_critical_path(&mut self, event_loop: &EventLoop<'_, W>) {
         let mut cursor = self.trail.len().checked_sub(1);
         while let Some(index) = cursor {
             let Step {
@@ -261,7 +261,7 @@ impl<'a, const W: usize> Camera<'a, W> {
             let cause = earlier.partition_point(|step| step.armings < arming);
             cursor = (arming > self.armings && cause < index).then_some(cause);
             let from = cursor.map(|cause| self.trail[cause].at);
-            self.telling.insert((at, timer), from);
+            self.critical_timers.insert((at, timer), from);
         }
         self.trail.clear();
         self.armings = event_loop.armings();
@@ -270,29 +270,32 @@ impl<'a, const W: usize> Camera<'a, W> {
     /// The timers on the critical paths, in order of expiry.
     fn waits(&self, scenario: &Scenario, wait_words: &WaitWords) -> Vec<Value> {
         let blueprint = self.model.blueprint();
-        let waits = self.telling.iter().filter_map(|(&(ends, timer), from)| {
-            let rule = Rule::of(self.model, scenario, wait_words, timer);
-            // Gray-failure timers also schedule the next fault, for which no service waits.
-            if [GRAY_FAULTS, GRAY_PATHS].contains(&rule.part.as_str()) {
-                return None;
-            }
-            let ran = |frame: &&Frame<W>| frame.running.contains(&(ends, timer));
-            let seen = || Some(self.frames.iter().find(ran)?.at);
-            let from = from.or_else(seen)?;
-            let component = &blueprint.timer_streams()[timer.0 as usize].component;
-            Some(json!({
-                "from_s": from.seconds(),
-                "until_s": ends.seconds(),
-                "node": blueprint.node_named(component).map(|node| node.0),
-                "part": rule.part,
-                "says": rule.words,
-            }))
-        });
+        let waits = self
+            .critical_timers
+            .iter()
+            .filter_map(|(&(ends, timer), from)| {
+                let rule = Rule::of(self.model, scenario, wait_words, timer);
+                // Gray-failure timers also schedule the next fault, for which no service waits.
+                if [GRAY_FAULTS, GRAY_PATHS].contains(&rule.part.as_str()) {
+                    return None;
+                }
+                let ran = |frame: &&Frame<W>| frame.running.contains(&(ends, timer));
+                let seen = || Some(self.frames.iter().find(ran)?.at);
+                let from = from.or_else(seen)?;
+                let component = &blueprint.timer_streams()[timer.0 as usize].component;
+                Some(json!({
+                    "from_s": from.seconds(),
+                    "until_s": ends.seconds(),
+                    "node": blueprint.node_named(component).map(|node| node.0),
+                    "part": rule.part,
+                    "says": rule.words,
+                }))
+            });
         waits.collect()
     }
 
     /// All frames, with names.
-    fn tell(&self) -> Vec<Value> {
+    fn to_json(&self) -> Vec<Value> {
         let blueprint = self.model.blueprint();
         let first_reach = self.signals.iter().find(|(id, _)| {
             let info = blueprint.set_info(*id);
@@ -343,18 +346,18 @@ impl<'a, const W: usize> Camera<'a, W> {
     }
 }
 
-impl<const W: usize> Witness<W> for Camera<'_, W> {
+impl<const W: usize> Witness<W> for FrameRecorder<'_, W> {
     fn fault(&mut self, event_loop: &EventLoop<'_, W>, index: usize, more_at_once: bool) {
         self.frame(event_loop.now()).faults.push(index);
         self.chronicle.fault(event_loop, more_at_once);
-        self.look(event_loop, more_at_once);
+        self.observe(event_loop, more_at_once);
         self.trail.clear();
         self.armings = event_loop.armings();
     }
 
     fn event(&mut self, event_loop: &EventLoop<'_, W>, arming: Option<(Timer, u64)>) {
         self.chronicle.event(event_loop);
-        self.look(event_loop, false);
+        self.observe(event_loop, false);
         if let Some((timer, arming)) = arming {
             self.trail.push(Step {
                 at: event_loop.now(),
@@ -368,7 +371,7 @@ impl<const W: usize> Witness<W> for Camera<'_, W> {
             .last()
             .is_some_and(|last| last.at == event_loop.now())
         {
-            self.look_back(event_loop);
+            self.trace_critical_path(event_loop);
         }
     }
 }

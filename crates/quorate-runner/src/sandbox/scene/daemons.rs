@@ -81,7 +81,7 @@ impl<'a, const W: usize> Scope<'a, W> {
                 Term::Fixed(blueprint.all_nodes().when(is_set))
             }
             ("@", role) => {
-                Term::Instance(place_of(self.model, self.protocol?)?, role, self.process?)
+                Term::Instance(index_of(self.model, self.protocol?)?, role, self.process?)
             }
             _ if text == "members" => Term::Fixed(set_of(&self.protocol?.nodes)),
             _ => Term::In(self.set(text)?),
@@ -266,7 +266,7 @@ pub(super) fn name_of(entry: &words::Daemon, spec: &ProtocolSpec, language: Lang
 }
 
 /// The index of a protocol among the automata.
-fn place_of<const W: usize>(model: &Model<W>, spec: &ProtocolSpec) -> Option<usize> {
+fn index_of<const W: usize>(model: &Model<W>, spec: &ProtocolSpec) -> Option<usize> {
     model.automata().position(|part| part.name() == spec.name)
 }
 
