@@ -62,29 +62,29 @@ fn load<const W: usize>(model: &Model<W>) -> Result<&Load<W>, RunError> {
 impl Trial<'_> {
     /// Loses nodes that carry load, a zone or a region.
     pub fn losses(&self, scenario: &Scenario, lost: Lost) -> Result<Losses, RunError> {
-        with_width!(scenario, W => self.bench::<W>(scenario)?.losses(lost, true))
+        with_width!(scenario, W => self.simulator::<W>(scenario)?.losses(lost, true))
     }
 
     /// Loses `count` nodes, whether or not they carry load.
     pub fn losses_of_any(&self, scenario: &Scenario, count: usize) -> Result<Losses, RunError> {
-        with_width!(scenario, W => self.bench::<W>(scenario)?.losses(Lost::Nodes(count), false))
+        with_width!(scenario, W => self.simulator::<W>(scenario)?.losses(Lost::Nodes(count), false))
     }
 
     /// The most nodes of a group that can be lost without a service going down.
     pub fn tolerance(&self, scenario: &Scenario, group: usize) -> Result<usize, RunError> {
-        with_width!(scenario, W => self.bench::<W>(scenario)?.tolerance(group))
+        with_width!(scenario, W => self.simulator::<W>(scenario)?.tolerance(group))
     }
 
     /// Each system in which several nodes accept writes that all must apply, and those nodes.
     pub fn multi_writers(&self, scenario: &Scenario) -> Result<Vec<Group>, RunError> {
-        with_width!(scenario, W => self.bench::<W>(scenario)?.multi_writers())
+        with_width!(scenario, W => self.simulator::<W>(scenario)?.multi_writers())
     }
 
-    fn bench<'s, const W: usize>(
+    fn simulator<'s, const W: usize>(
         &'s self,
         scenario: &'s Scenario,
-    ) -> Result<Bench<'s, W>, RunError> {
-        Ok(Bench {
+    ) -> Result<LossSimulator<'s, W>, RunError> {
+        Ok(LossSimulator {
             scenario,
             model: build::model(scenario, self.files).map_err(RunError::Scenario)?,
             how: self.how,
@@ -94,7 +94,7 @@ impl Trial<'_> {
     }
 }
 
-struct Bench<'a, const W: usize> {
+struct LossSimulator<'a, const W: usize> {
     scenario: &'a Scenario,
     model: Model<W>,
     how: Loss,
@@ -102,7 +102,7 @@ struct Bench<'a, const W: usize> {
     stop: &'a AtomicBool,
 }
 
-impl<const W: usize> Bench<'_, W> {
+impl<const W: usize> LossSimulator<'_, W> {
     fn state(&self, lost: &[usize]) -> Result<(State<W>, u64), RunError> {
         // One loss takes fewer events than the event loop's polling interval.
         if self.stop.load(Ordering::Relaxed) {

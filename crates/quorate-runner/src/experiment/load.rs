@@ -258,7 +258,7 @@ struct LossLoad {
     services: Vec<(bool, f64, f64, f64)>,
     /// For each demand: at the mean demand, and in the busiest hour.
     routes: Vec<[Route; 2]>,
-    room: Option<(f64, usize, Resource)>,
+    headroom: Option<(f64, usize, Resource)>,
     recovery: Recovery,
     /// For each demand: whether any node serves it.
     is_served: Vec<bool>,
@@ -385,7 +385,7 @@ impl<const W: usize> Context<'_, W> {
                 .map(|resource| self.utilisations(&node_load, running, resource)),
             services,
             routes: (0..readings.len()).map(routes).collect(),
-            room: node_load.room(self.limit),
+            headroom: node_load.room(self.limit),
             recovery: recovery::recovers_below(workload, &members, &readings),
             is_served,
         };
@@ -470,7 +470,7 @@ impl<const W: usize> Context<'_, W> {
     fn capacity(&self, losses: &[LossLoad], services: &[ServiceRow]) -> Capacity {
         let tightest = losses
             .iter()
-            .filter_map(|loss| loss.room)
+            .filter_map(|loss| loss.headroom)
             .min_by(|a, b| a.0.total_cmp(&b.0));
         let not_up = services
             .iter()

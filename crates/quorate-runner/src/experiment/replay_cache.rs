@@ -70,7 +70,7 @@ pub type Script<'s> = (&'s str, &'s FaultScript);
 type Key = (usize, String, String, u64);
 
 /// The trajectories of a script, and the warnings about its gray failures.
-type Played = (Arc<Vec<Course>>, Vec<Diagnostic>);
+type Replayed = (Arc<Vec<Course>>, Vec<Diagnostic>);
 
 /// Sliced models by design index and subject.
 type Models<const W: usize> = HashMap<(usize, String), SlicedModel<W>>;
@@ -80,7 +80,7 @@ type Models<const W: usize> = HashMap<(usize, String), SlicedModel<W>>;
 pub struct ReplayCache<'a> {
     /// The warnings about all scripts that were asked for since it was last cleared.
     pub warnings: Vec<Diagnostic>,
-    known: HashMap<Key, Played>,
+    replays: HashMap<Key, Replayed>,
     small: Models<1>,
     large: Models<16>,
     pub stop: &'a AtomicBool,
@@ -91,7 +91,7 @@ impl<'a> ReplayCache<'a> {
     pub fn new(stop: &'a AtomicBool) -> ReplayCache<'a> {
         ReplayCache {
             warnings: Vec::new(),
-            known: HashMap::new(),
+            replays: HashMap::new(),
             small: HashMap::new(),
             large: HashMap::new(),
             stop,
@@ -110,7 +110,7 @@ impl<'a> ReplayCache<'a> {
         let key = |script: &Script<'_>| (index, observed.key(), script.0.to_owned(), replications);
         let new: Vec<Script<'_>> = scripts
             .iter()
-            .filter(|script| !self.known.contains_key(&key(script)))
+            .filter(|script| !self.replays.contains_key(&key(script)))
             .copied()
             .collect();
         if !new.is_empty() {
@@ -125,9 +125,9 @@ impl<'a> ReplayCache<'a> {
                 narrow => task.play(&mut self.small, (index, design), observed, &only),
                 wide => task.play(&mut self.large, (index, design), observed, &only),
             )?;
-            self.known.extend(new.iter().map(key).zip(results));
+            self.replays.extend(new.iter().map(key).zip(results));
         }
-        let results = scripts.iter().map(|script| &self.known[&key(script)]);
+        let results = scripts.iter().map(|script| &self.replays[&key(script)]);
         self.warnings
             .extend(results.clone().flat_map(|(_, warnings)| warnings.clone()));
         Ok(results
@@ -198,7 +198,7 @@ impl Task<'_> {
         (index, design): (usize, &Design<'_>),
         observed: &Observed<'_>,
         scripts: &[&FaultScript],
-    ) -> Result<Vec<Played>, RunError> {
+    ) -> Result<Vec<Replayed>, RunError> {
         // Gray failures are part of a model, so scripts with any get one of their own.
         let mut faults = scripts.iter().flat_map(|script| &script.faults);
         let sliced = match faults.any(|fault| fault.action.gray().is_some()) {
@@ -216,7 +216,7 @@ impl Task<'_> {
             Pool::new(|| EventLoop::new(model, false, scenario.run.max_events).remembering());
         let trajectories = parallel::try_map(&plans, |plan| {
             parallel::try_count(self.replications as usize, &|number| {
-                pool.with(|event_loop| self.play_once(event_loop, plan, number as u64))
+                pool.with(|event_loop| self.replay_once(event_loop, plan, number as u64))
             })
         })?;
         let warnings = scripts.iter().map(|script| sliced.warnings(script));
@@ -227,7 +227,7 @@ impl Task<'_> {
             .collect())
     }
 
-    fn play_once<const W: usize>(
+    fn replay_once<const W: usize>(
         &self,
         event_loop: &mut EventLoop<'_, W>,
         plan: &Plan<W>,

@@ -216,7 +216,7 @@ fn perturb<const W: usize>(
             .seconds()
             .min(config.horizon.seconds()),
         invalid: Vec::new(),
-        found: ServiceSensitivity::default(),
+        effects: ServiceSensitivity::default(),
     };
     let (candidates, others) = runner.choose(&model, &settings);
     let candidates = runner.within_limit(candidates);
@@ -233,11 +233,11 @@ fn perturb<const W: usize>(
     };
     let base = match base {
         // Without a baseline there is nothing to compare with.
-        Err(RunError::Interrupted) => return Ok(runner.found),
+        Err(RunError::Interrupted) => return Ok(runner.effects),
         simulated => simulated?,
     };
     let seen_s: f64 = base.down().each_s.iter().sum();
-    runner.found.seen_s_per_year =
+    runner.effects.seen_s_per_year =
         seen_s / base.down().each_s.len() as f64 / config.horizon.years();
     let size = BATCH * parallel::current_num_threads();
     for (number, batch) in candidates.chunks(size).enumerate() {
@@ -320,7 +320,7 @@ struct VariantRunner<'a> {
     /// difference.
     unobserved_s: f64,
     invalid: Vec<String>,
-    found: ServiceSensitivity,
+    effects: ServiceSensitivity,
 }
 
 impl VariantRunner<'_> {
@@ -381,7 +381,8 @@ impl VariantRunner<'_> {
         });
         if !beyond.is_empty() {
             let note = Diagnostic::note("sensitivity-run-limit").value("runs", MAX_RUNS);
-            self.found.diagnose([note.value("settings", beyond.len())]);
+            self.effects
+                .diagnose([note.value("settings", beyond.len())]);
         }
         within
     }
@@ -457,10 +458,10 @@ impl VariantRunner<'_> {
         let margin = (larger.margin_s / longer + smaller.margin_s / shorter) / ratio.ln();
         let elasticity = widened(elasticity(&joint, ratio, self.config.confidence), margin);
         if !excludes_zero(&elasticity) {
-            self.found.without_effect += 1;
+            self.effects.without_effect += 1;
             return;
         }
-        self.found.sensitivity.push(Sensitivity {
+        self.effects.sensitivity.push(Sensitivity {
             parameter: setting.path.clone(),
             value: setting.value.clone(),
             elasticity,
@@ -486,10 +487,10 @@ impl VariantRunner<'_> {
         let seconds = open_difference(paired, self.unobserved_s, self.config.confidence);
         let minutes = widened(seconds, other.margin_s).scaled(1.0 / 60.0 / years);
         if !excludes_zero(&minutes) {
-            self.found.without_effect += 1;
+            self.effects.without_effect += 1;
             return;
         }
-        self.found.flips.push(Flip {
+        self.effects.flips.push(Flip {
             parameter: setting.path.clone(),
             value: setting.value.clone(),
             to: to.to_owned(),
@@ -504,10 +505,10 @@ impl VariantRunner<'_> {
         base: &Reference<'_>,
     ) -> ServiceSensitivity {
         let strength = |estimate: &Estimate| estimate.estimate.abs();
-        self.found
+        self.effects
             .sensitivity
             .order_by(|a, b| strength(&b.elasticity).total_cmp(&strength(&a.elasticity)));
-        self.found.flips.order_by(|a, b| {
+        self.effects.flips.order_by(|a, b| {
             strength(&b.minutes_per_year).total_cmp(&strength(&a.minutes_per_year))
         });
         let mut notes = Vec::new();
@@ -527,8 +528,8 @@ impl VariantRunner<'_> {
         let method =
             Diagnostic::note(base.method()).value("replications", self.config.replications);
         notes.push(method.value("factor", FACTORS[0]));
-        self.found.diagnose(notes);
-        self.found
+        self.effects.diagnose(notes);
+        self.effects
     }
 }
 

@@ -77,7 +77,7 @@ impl<'a, const W: usize> Search<'a, W> {
             let part = GroupSearch {
                 search: self,
                 start,
-                found: &losses,
+                baseline: &losses,
                 max_lost,
                 cuts: &cuts.cuts,
                 naming: Naming::new(&cuts.cuts, start.0.model(), self.scenario, start.1.after),
@@ -109,7 +109,7 @@ impl<'a, const W: usize> Search<'a, W> {
 struct GroupSearch<'p, 'a, 'm, const W: usize> {
     search: &'p Search<'a, W>,
     start: &'p (Explorer<'m, W>, QuiescentStates<W>),
-    found: &'p GroupLosses<'m, W>,
+    baseline: &'p GroupLosses<'m, W>,
     /// Maximum number of lost nodes in the initial state: in simultaneous losses, and in sequential
     /// ones.
     max_lost: (usize, usize),
@@ -168,7 +168,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     }
 
     fn services(&self) -> Vec<&str> {
-        let services = self.found.services.iter();
+        let services = self.baseline.services.iter();
         services
             .map(|service| self.search.scenario.services[*service].name.as_str())
             .collect()
@@ -300,7 +300,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     fn unrated(&self) -> Vec<(&str, Node)> {
         let model = self.model();
         let mut read_signals = Vec::new();
-        for service in &self.found.services {
+        for service in &self.baseline.services {
             model.services()[*service].signals(&mut read_signals);
         }
         let is_read = |name: &str| {
@@ -372,16 +372,16 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
 
     /// The mean work per event in the initial state, where each loss is followed by a return.
     fn cost_of_event(&self) -> f64 {
-        let losses = self.found.losses.iter();
+        let losses = self.baseline.losses.iter();
         let losses: usize = losses.map(|(_, losses)| losses.len()).sum();
-        self.found.work as f64 / (2 * losses.max(1)) as f64
+        self.baseline.work as f64 / (2 * losses.max(1)) as f64
     }
 
     /// The worst condition of each service after each loss in the initial state.
     fn initial(&self) -> HashMap<(LossOrder, NodeSet<W>), Vec<Condition>> {
         let mut initial: HashMap<(LossOrder, NodeSet<W>), Vec<Condition>> = HashMap::new();
-        let services = self.found.services.len();
-        for (how, losses) in &self.found.losses {
+        let services = self.baseline.services.len();
+        for (how, losses) in &self.baseline.losses {
             for loss in losses {
                 let set = loss.order.iter().copied().collect();
                 let worst = initial.entry((*how, set));
@@ -487,7 +487,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let search = |origin: &&Origin<'m, W>| {
             let explorer = &mut origin.explorer.clone();
             explorer.keep_rests(super::KEPT_STATES);
-            let (faults, reported) = (&self.cuts.faults, self.known(origin.history()));
+            let (faults, reported) = (&self.cuts.faults, self.reported(origin.history()));
             let order = more(origin);
             unless_stopped(cuts::search_further(
                 explorer,
@@ -504,7 +504,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         for (index, origin) in origins.iter().enumerate() {
             let result = results.get(index).and_then(Option::as_ref);
             all &= result.is_some_and(|result| result.complete_to == more(origin));
-            let reported = self.known(origin.history());
+            let reported = self.reported(origin.history());
             for (position, service) in self.services().into_iter().enumerate() {
                 let sequences = result.map_or(&[][..], |result| &result.sequences[position]);
                 let at_once = self.at_once(origin, position, &reported[position]);
@@ -530,7 +530,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
 
     /// For each service, the sequences that need not be reported again: those of the initial state
     /// and, after a kill, those that follow the loss of the whole node.
-    fn known(&self, history: &History) -> Vec<Vec<Vec<Stage>>> {
+    fn reported(&self, history: &History) -> Vec<Vec<Vec<Stage>>> {
         let loss = match history {
             History::Returned(..) => None,
             History::Killed(_, node) => self.naming.loss_of(self.node(*node)),

@@ -19,7 +19,7 @@ pub const MAX_ORDERS: usize = 2_000;
 #[derive(Clone, Debug)]
 pub enum Task<const W: usize> {
     /// A set that is lost at one instant.
-    Together(LossOrder, NodeSet<W>),
+    Simultaneous(LossOrder, NodeSet<W>),
     /// All orders that begin with this node, up to the given length.
     InOrder(LossOrder, Node, usize),
 }
@@ -33,7 +33,7 @@ impl<const W: usize> Task<W> {
     ) -> Result<TaskResult<'m, W>, ExploreError> {
         let begin = explorer.work();
         let (how, losses, back) = match *self {
-            Task::Together(how, lost) => {
+            Task::Simultaneous(how, lost) => {
                 let (loss, back) = survive::lose_and_return(explorer, from, how, lost)?;
                 (how, vec![loss], back)
             }

@@ -40,7 +40,7 @@ impl<const W: usize> Search<'_, W> {
         let mut pilot = self.tasks((1, 1));
         if budget::is_small(nodes) {
             // Longer orders begin with these, and nearly always fit.
-            pilot.retain(|task| matches!(task, Task::Together(..)));
+            pilot.retain(|task| matches!(task, Task::Simultaneous(..)));
         }
         let mut groups: Vec<Tried<'m, W>> = starts.iter().map(|_| Tried::default()).collect();
         let mut complete = self.run_tasks(starts, &pilot, &mut groups)?;
@@ -51,7 +51,7 @@ impl<const W: usize> Search<'_, W> {
         };
         let mut tasks = self.tasks(max_lost);
         tasks.retain(|task| match task {
-            Task::Together(_, set) => set.len() > 1,
+            Task::Simultaneous(_, set) => set.len() > 1,
             Task::InOrder(_, _, length) => *length > 1 || budget::is_small(nodes),
         });
         complete &= self.run_tasks(starts, &tasks, &mut groups)?;
@@ -135,7 +135,7 @@ impl<const W: usize> Search<'_, W> {
                 let sets = losses::all_sets(nodes, sets)
                     .into_iter()
                     .filter(is_possible);
-                tasks.extend(sets.map(|set| Task::Together(how, set)));
+                tasks.extend(sets.map(|set| Task::Simultaneous(how, set)));
             }
         }
         let ranks = self.ranks();
@@ -158,7 +158,7 @@ impl<const W: usize> Search<'_, W> {
 /// Small losses come first, sets before longer orders, and then the first nodes of every group.
 fn priority<const W: usize>(task: &Task<W>, ranks: &[usize]) -> (usize, bool, usize) {
     match task {
-        Task::Together(_, set) => (
+        Task::Simultaneous(_, set) => (
             set.len(),
             false,
             set.iter().map(|node| ranks[node.index()]).sum(),
