@@ -120,11 +120,11 @@ impl ServedSum {
         }
     }
 
-    /// `unseen` is the number of requests in a disruption that no run may have met.
-    pub fn distribution(&self, unseen: f64, confidence: f64) -> LatencyDistribution {
+    /// `unobserved` is the number of requests in a disruption that no run may have met.
+    pub fn distribution(&self, unobserved: f64, confidence: f64) -> LatencyDistribution {
         LatencyDistribution(Arc::new(Deferred {
             served: self.clone(),
-            unseen,
+            unobserved,
             confidence,
             quantiles: OnceLock::new(),
         }))
@@ -147,7 +147,7 @@ pub struct LatencyDistribution(Arc<Deferred>);
 #[derive(Debug)]
 struct Deferred {
     served: ServedSum,
-    unseen: f64,
+    unobserved: f64,
     confidence: f64,
     quantiles: OnceLock<Option<LatencyQuantiles>>,
 }
@@ -258,7 +258,7 @@ impl Deferred {
             }
             mean(&residuals, self.confidence).half_width()
         };
-        let unseen = (self.unseen + served.unknown) / requests;
+        let unobserved = (self.unobserved + served.unknown) / requests;
         let [p50, p95, p99] = [0.5, 0.05, 0.01].map(|level: f64| {
             let at = exceeded_by(level, usual_s, |time| total(&slower(time)) / requests);
             let end = |side: f64, more: f64| {
@@ -269,7 +269,7 @@ impl Deferred {
                 })
             };
             let low = end(-1.0, -served.unknown / requests);
-            (at, [low.min(at), end(1.0, unseen).max(at)])
+            (at, [low.min(at), end(1.0, unobserved).max(at)])
         });
         Some(LatencyQuantiles {
             p50: p50.0,

@@ -35,7 +35,7 @@ struct DemandSum {
     failed: Moments,
     delayed: Moments,
     waited: Moments,
-    troubles: [Durations; 3],
+    per_outage: [Durations; 3],
     months: Months,
     served: ServedSum,
     objective: Option<LatencyObjective>,
@@ -114,7 +114,7 @@ impl LoadSum {
         };
         let served = requests - sum.failed.mean();
         let waited = rare_total(&sum.waited, assumed * assumed_s, confidence);
-        let per_outage = |kind: usize| sum.troubles[kind].quantiles(confidence).map(as_requests);
+        let per_outage = |kind: usize| sum.per_outage[kind].quantiles(confidence).map(as_requests);
         Some(DemandOutcome {
             requests_per_s: sum.rate_per_s,
             failed_requests_per_year: failed.scaled(1.0 / years),
@@ -183,7 +183,7 @@ impl DemandSum {
             failed: Moments::new(),
             delayed: Moments::new(),
             waited: Moments::new(),
-            troubles: [Durations::new(), Durations::new(), Durations::new()],
+            per_outage: [Durations::new(), Durations::new(), Durations::new()],
             months: Months::default(),
             served: ServedSum::default(),
             objective: stream.clients.latency,
@@ -214,7 +214,7 @@ impl DemandSum {
             (self.missed_months).add_failed(&record.missed_by_month, self.rate_per_s);
         }
         let mut counts = Vec::with_capacity(record.troubles.len());
-        for (kind, all) in self.troubles.iter_mut().enumerate() {
+        for (kind, all) in self.per_outage.iter_mut().enumerate() {
             counts.clear();
             counts.extend(record.troubles.iter().map(|trouble| {
                 as_duration([trouble.failed, trouble.delayed, trouble.queued][kind])

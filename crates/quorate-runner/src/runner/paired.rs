@@ -38,7 +38,7 @@ pub fn unavailability(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<E
         return Some(difference);
     }
     if !(a.is_sample_mean() && b.is_sample_mean()) {
-        let (a, b) = (&a.found.unavailability, &b.found.unavailability);
+        let (a, b) = (&a.outcome.unavailability, &b.outcome.unavailability);
         return Some(independent_difference(a, b));
     }
     Some(by_rows(&a, &b))
@@ -48,7 +48,7 @@ pub fn unavailability(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<E
 /// in both.
 pub fn failed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Estimate> {
     let (a, b) = (Side::of(a, service)?, Side::of(b, service)?);
-    let (of_a, of_b) = (a.found.load.as_ref()?, b.found.load.as_ref()?);
+    let (of_a, of_b) = (a.outcome.load.as_ref()?, b.outcome.load.as_ref()?);
     let by_rows = (a.has_simulated_rows() && b.has_simulated_rows())
         .then(|| of_pairs(&a, &b, a.failed_s().zip(b.failed_s())));
     Some(of_requests(
@@ -62,7 +62,7 @@ pub fn failed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Est
 /// Like [`failed_share`], for the requests that miss the latency objective.
 pub fn missed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Estimate> {
     let (a, b) = (Side::of(a, service)?, Side::of(b, service)?);
-    let [of_a, of_b] = [&a, &b].map(|side| side.found.load.as_ref()?.latency_objective.as_ref());
+    let [of_a, of_b] = [&a, &b].map(|side| side.outcome.load.as_ref()?.latency_objective.as_ref());
     let both = [of_a?, of_b?];
     let [runs_a, runs_b] = both.map(|slo| slo.months.replications().map(|run| run.iter().sum()));
     let by_rows = of_pairs(&a, &b, runs_a.zip(runs_b));
@@ -81,7 +81,7 @@ fn of_requests(
     [a, b]: [Estimate; 2],
     by_rows: Option<Estimate>,
 ) -> Estimate {
-    let [of_a, of_b] = sides.map(|side| side.found.incidents.as_ref()?.requests(kind));
+    let [of_a, of_b] = sides.map(|side| side.outcome.incidents.as_ref()?.requests(kind));
     let sampled = of_a
         .zip(of_b)
         .filter(|(of_a, of_b)| [of_a.mean, of_b.mean] == [a, b]);
@@ -95,7 +95,7 @@ fn of_requests(
 
 /// The difference of the unavailabilities, if both come from incidents.
 fn by_incidents(a: &Side<'_>, b: &Side<'_>) -> Option<Estimate> {
-    Some((a.found.incidents.as_ref()?).minus(b.found.incidents.as_ref()?))
+    Some((a.outcome.incidents.as_ref()?).minus(b.outcome.incidents.as_ref()?))
 }
 
 fn by_rows(a: &Side<'_>, b: &Side<'_>) -> Estimate {
@@ -106,7 +106,7 @@ fn by_rows(a: &Side<'_>, b: &Side<'_>) -> Estimate {
 fn of_pairs(a: &Side<'_>, b: &Side<'_>, pairs: impl Iterator<Item = (f64, f64)>) -> Estimate {
     let horizon_s = a.run.horizon_years * Nanos::SECONDS_PER_YEAR;
     let paired = pairs.map(|(x, y)| x - y);
-    let unseen_s = a.found.months.unseen_s.max(b.found.months.unseen_s);
+    let unseen_s = a.outcome.months.unseen_s.max(b.outcome.months.unseen_s);
     let difference = open_difference(paired, unseen_s, a.run.confidence);
     difference.scaled(1.0 / horizon_s).clamped(-1.0, 1.0)
 }
@@ -145,15 +145,15 @@ pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Opt
         return None;
     }
     let saved = by_rows(&a, &b);
-    let down = &a.found.unavailability;
+    let down = &a.outcome.unavailability;
     let differ: f64 = was.iter().zip(&is).map(|(was, is)| (was - is).abs()).sum();
     let is_equal = differ <= EQUAL * was.iter().sum::<f64>();
     let all: Vec<f64> = a.down_s().collect();
     let has_no_effect =
-        is_equal || is_futile(&all, &is, a.found.months.unseen_s, before.confidence);
+        is_equal || is_futile(&all, &is, a.outcome.months.unseen_s, before.confidence);
     let is_clear =
         has_no_effect && are_representative(&was, &all) || is_clear(&saved, down.estimate);
-    let down = remaining(down, &saved, &b.found.unavailability);
+    let down = remaining(down, &saved, &b.outcome.unavailability);
     // Once the common outages are gone, the rare ones remain, which a pilot run does not show.
     let open = (down.high - down.estimate).min(saved.estimate - saved.low);
     let is_precise = first.replications >= FEWEST || open <= NEGLIGIBLE * down.estimate;
@@ -204,14 +204,18 @@ fn remaining(before: &Estimate, saved: &Estimate, seen: &Estimate) -> Estimate {
 struct Side<'a> {
     run: &'a RunOutcome,
     index: usize,
-    found: &'a ServiceOutcome,
+    outcome: &'a ServiceOutcome,
 }
 
 impl<'a> Side<'a> {
     fn of(run: &'a RunOutcome, service: &str) -> Option<Side<'a>> {
         let index = run.services.iter().position(|(name, _)| name == service)?;
-        let found = &run.services[index].1;
-        Some(Side { run, index, found })
+        let outcome = &run.services[index].1;
+        Some(Side {
+            run,
+            index,
+            outcome,
+        })
     }
 
     /// Seconds down in each replication.
@@ -234,7 +238,8 @@ impl<'a> Side<'a> {
     }
 
     fn is_even(&self) -> bool {
-        let outages = self.found.outages_per_year.estimate * self.run.horizon_years * GLANCE as f64;
+        let outages =
+            self.outcome.outages_per_year.estimate * self.run.horizon_years * GLANCE as f64;
         let all: Vec<f64> = self.down_s().collect();
         outages >= MANY_OUTAGES
             && Concentration::of(&all).effective_events >= MIN_EFFECTIVE_SHARE * all.len() as f64
@@ -245,7 +250,7 @@ impl<'a> Side<'a> {
         let rows = self.run.per_replication.len() as f64;
         let horizon_s = self.run.horizon_years * Nanos::SECONDS_PER_YEAR;
         let mean = self.down_s().sum::<f64>() / horizon_s / rows;
-        let reported = self.found.unavailability.estimate;
+        let reported = self.outcome.unavailability.estimate;
         rows > 0.0 && (mean - reported).abs() <= ROUNDING * mean.max(reported)
     }
 }

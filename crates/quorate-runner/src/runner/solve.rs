@@ -102,7 +102,7 @@ struct Solution {
     /// Number of states generated.
     states: usize,
     /// Number of states after lumping.
-    merged: usize,
+    lumped: usize,
     approximations: Vec<Diagnostic>,
     /// Relative numerical error.
     error: f64,
@@ -366,7 +366,7 @@ impl<'a, const W: usize> Solver<'a, W> {
             causes: BTreeMap::new(),
             tallies: Vec::new(),
             states,
-            merged: chain.len(),
+            lumped: chain.len(),
             approximations,
             error: run.error,
             method: run.method,
@@ -515,8 +515,8 @@ fn find<'s, A>(
 
 fn method(solved: &[Solution], exact: bool) -> String {
     let largest = solved.iter().max_by_key(|part| part.states);
-    let states = largest.map_or_else(String::new, |part| match part.merged < part.states {
-        true => format!("{} states merged to {}, ", part.states, part.merged),
+    let states = largest.map_or_else(String::new, |part| match part.lumped < part.states {
+        true => format!("{} states merged to {}, ", part.states, part.lumped),
         false => format!("{} states, ", part.states),
     });
     let method = largest.map_or("", |part| part.method);

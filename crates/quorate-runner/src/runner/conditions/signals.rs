@@ -76,23 +76,23 @@ impl<'a> Signal<'a> {
         }
     }
 
-    fn known(words: &'static Words, key: &str, about: &'a str) -> Option<Signal<'a>> {
+    fn lookup(words: &'static Words, key: &str, about: &'a str) -> Option<Signal<'a>> {
         (words.members.contains_key(key)).then(|| Signal::new(words, key, about))
     }
 
     /// A signal `NAME` or `NAME.STATE` of a family whose names the scenario chooses.
     fn of_family(words: &'static Words, family: &str, name: &'a str) -> Option<Signal<'a>> {
         match name.split_once('.') {
-            Some((about, state)) => Signal::known(words, &format!("{family}.{state}"), about),
-            None => Signal::known(words, family, name),
+            Some((about, state)) => Signal::lookup(words, &format!("{family}.{state}"), about),
+            None => Signal::lookup(words, family, name),
         }
     }
 
     fn of_world(name: &str, first: &str, rest: &'a str) -> Option<Signal<'a>> {
         match first {
-            _ if rest == FAILED_FAILOVER => Signal::known(words::common(), FAILED_FAILOVER, ""),
-            "load" if rest == "unresponsive" => Signal::known(words::common(), name, ""),
-            "node" | "net" => Signal::known(words::common(), name, ""),
+            _ if rest == FAILED_FAILOVER => Signal::lookup(words::common(), FAILED_FAILOVER, ""),
+            "load" if rest == "unresponsive" => Signal::lookup(words::common(), name, ""),
+            "node" | "net" => Signal::lookup(words::common(), name, ""),
             _ if NAMED_PARTS.contains(&first) && !rest.is_empty() => {
                 Signal::of_family(words::common(), first, rest)
             }
@@ -102,7 +102,7 @@ impl<'a> Signal<'a> {
 
     fn of_system(words: &'static Words, system: &'a str, rest: &'a str) -> Option<Signal<'a>> {
         let is_family = |key: &str| key == ADDRESS || key.split('.').next() == Some("resource");
-        let exact = Signal::known(words, rest, "").filter(|_| !is_family(rest));
+        let exact = Signal::lookup(words, rest, "").filter(|_| !is_family(rest));
         let signal = exact.or_else(|| Signal::of_family(words, "resource", rest))?;
         Some(Signal { system, ..signal })
     }
@@ -123,7 +123,7 @@ impl<'a> Signal<'a> {
         let protocol = scenario.protocols.iter().find(is_owner)?;
         let (words, system) = (words::of(&protocol.kind), system_of(protocol));
         let signal = match rest.is_empty() {
-            true => Signal::known(words, ADDRESS, "")?,
+            true => Signal::lookup(words, ADDRESS, "")?,
             false => Signal::of_system(words, system, rest)?,
         };
         let is_sibling = |spec: &&ProtocolSpec| system_of(spec) == system;
@@ -138,7 +138,7 @@ impl<'a> Signal<'a> {
     fn inferred(first: &'a str, rest: &'a str) -> Option<Signal<'a>> {
         if rest.is_empty() {
             let mut addresses =
-                words::all().filter_map(|(_, texts)| Signal::known(texts, ADDRESS, ""));
+                words::all().filter_map(|(_, texts)| Signal::lookup(texts, ADDRESS, ""));
             return addresses.next().filter(|_| first == USUAL_ADDRESS);
         }
         let is_namesake =

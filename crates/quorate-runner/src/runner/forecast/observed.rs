@@ -26,7 +26,7 @@ pub(super) struct Observed {
     /// For each of its parts, the name of the cause.
     causes: Vec<u64>,
     /// For each of its points, the index in the sample and the weight.
-    places: Vec<(usize, f64)>,
+    weights: Vec<(usize, f64)>,
 }
 
 /// The difference of two non-negative values as a fraction of the larger.
@@ -51,7 +51,7 @@ impl Observed {
                 is_exact,
             },
             causes: series.causes.keys().map(|(name, _)| *name).collect(),
-            places: weights,
+            weights,
         }
     }
 
@@ -65,13 +65,13 @@ impl Observed {
                 .iter()
                 .map(|scores| surface.value(scores)),
         );
-        let miss = |at: usize| relative(totals[at], predicted[at]) * self.places[at].1.min(1.0);
+        let miss = |at: usize| relative(totals[at], predicted[at]) * self.weights[at].1.min(1.0);
         let mut order = Vec::from_iter(0..totals.len());
         order.order_by(|a, b| miss(*a).total_cmp(&miss(*b)));
         let is_noise = |at: usize, repetitions: usize| {
             let (first, predicted) = (totals[at], predicted[at]);
             let values =
-                (0..repetitions).filter_map(|repetition| repeat(self.places[at].0, repetition));
+                (0..repetitions).filter_map(|repetition| repeat(self.weights[at].0, repetition));
             let new = Moments::from_iter(values).mean();
             // Where outages are rare, zeros say nothing.
             new + first == 0.0

@@ -248,14 +248,14 @@ impl<'a> Sampler<'a> {
         );
         while sample.drawn == 0
             || sample.drawn < baseline.values.len()
-                && !self.tells_difference(&sample, baseline, measure)
+                && !self.resolves_difference(&sample, baseline, measure)
         {
             self.extend(&mut sample, BATCH)?;
         }
         Ok(sample)
     }
 
-    fn tells_difference(&self, sample: &Sample, baseline: &Mean, measure: Measure) -> bool {
+    fn resolves_difference(&self, sample: &Sample, baseline: &Mean, measure: Measure) -> bool {
         let (mut differences, mut others) = (Moments::new(), Moments::new());
         for (value, other) in sample
             .weighted(&self.series(&sample.points, (0, measure)))

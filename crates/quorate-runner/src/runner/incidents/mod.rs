@@ -112,10 +112,10 @@ impl Incidents<'_> {
             let estimates = self.estimate(Some(plan))?;
             Ok(estimates.map(Estimates::samples).unwrap_or_default())
         };
-        let plan = baseline.plan.first_look();
+        let plan = baseline.plan.interim();
         let first = sample(&plan)?;
         match first.get(service) {
-            Some(variant) if !baseline.tells_difference(variant) => sample(&baseline.plan),
+            Some(variant) if !baseline.resolves_difference(variant) => sample(&baseline.plan),
             _ => Ok(first),
         }
     }

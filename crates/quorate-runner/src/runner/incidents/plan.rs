@@ -16,8 +16,8 @@ const MIN_EVENTS: f64 = 25_000.0;
 const ERROR: f64 = 0.43;
 /// The minimum and maximum work of a second stage, relative to the first.
 const SECOND_STAGE: (f64, f64) = (0.5, 3.0);
-/// A first look at a variant has the replications of the first stage divided by this.
-const FIRST_LOOK: u64 = 3;
+/// The interim plan of a variant has the replications of the first stage divided by this.
+const INTERIM_DIVISOR: u64 = 3;
 
 /// How the work of an estimate is divided. Variants of a design share one, which pairs their
 /// incidents.
@@ -29,7 +29,7 @@ pub struct Plan {
     /// The allocation and the replications of each stage.
     pub(super) stages: Vec<(Allocation, u64)>,
     /// Whether it is the beginning of another plan.
-    pub(super) is_first_look: bool,
+    pub(super) is_interim: bool,
 }
 
 impl Plan {
@@ -38,7 +38,7 @@ impl Plan {
         let runs = config.replications as f64;
         let mut plan = Plan {
             pilot: pilot.into(),
-            is_first_look: false,
+            is_interim: false,
             events: MIN_EVENTS * runs.sqrt(),
             stages: Vec::new(),
         };
@@ -64,13 +64,16 @@ impl Plan {
     }
 
     /// The first replications, which mostly suffice for a paired difference.
-    pub fn first_look(&self) -> Arc<Plan> {
+    pub fn interim(&self) -> Arc<Plan> {
         let (allocation, count) = &self.stages[0];
         Arc::new(Plan {
             pilot: self.pilot.clone(),
             events: self.events,
-            stages: vec![(allocation.clone(), (count / FIRST_LOOK).max(REPLICATIONS.0))],
-            is_first_look: true,
+            stages: vec![(
+                allocation.clone(),
+                (count / INTERIM_DIVISOR).max(REPLICATIONS.0),
+            )],
+            is_interim: true,
         })
     }
 

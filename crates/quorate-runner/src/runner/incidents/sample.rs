@@ -69,8 +69,8 @@ impl Sample {
 
     /// This share minus the other's, replication by replication.
     pub fn minus(&self, other: &Sample) -> Estimate {
-        let is_first_look = self.plan.is_first_look || other.plan.is_first_look;
-        if self.shares.len() != other.shares.len() && !is_first_look {
+        let is_interim = self.plan.is_interim || other.plan.is_interim;
+        if self.shares.len() != other.shares.len() && !is_interim {
             return independent_difference(&self.mean, &other.mean);
         }
         let paired = self.shares.iter().zip(&other.shares).map(|(a, b)| a - b);
@@ -80,7 +80,7 @@ impl Sample {
     }
 
     /// Whether the difference from a `variant` needs no more replications.
-    pub fn tells_difference(&self, variant: &Sample) -> bool {
+    pub fn resolves_difference(&self, variant: &Sample) -> bool {
         let difference = self.minus(variant);
         let allowed = (PRECISE.0 * difference.estimate.abs()).max(PRECISE.1 * self.mean.estimate);
         difference.half_width() <= allowed
