@@ -142,7 +142,7 @@ pub(super) fn paired(mut events: Vec<Event>) -> Pairs {
 
 impl Pairs {
     /// Warnings about events without a partner. They lack the file.
-    pub fn remarks(&self) -> impl Iterator<Item = Diagnostic> {
+    pub fn warnings(&self) -> impl Iterator<Item = Diagnostic> {
         let counts = [
             (
                 Diagnostic::warning("json-starts-repeated"),

@@ -128,7 +128,7 @@ pub(super) fn read(
             ignored,
         ),
     ];
-    let notes = notes.into_iter().flatten().chain(pairs.remarks());
+    let notes = notes.into_iter().flatten().chain(pairs.warnings());
     let mut diagnostics = Vec::from_iter(notes.map(|note| note.value("file", file)));
     diagnostics.extend(keys.selection.report(file)?);
     if pairs.outages.is_empty() && pairs.lone_ends > 0 {

@@ -346,7 +346,7 @@ impl Yearless {
 
     /// The wall times around an instant at which this date falls on this weekday, rising. They are
     /// at least five years apart.
-    fn around(self, instant_s: f64) -> impl Iterator<Item = f64> {
+    fn candidates(self, instant_s: f64) -> impl Iterator<Item = f64> {
         let year = 1970 + (instant_s / YEAR_S) as i16 as i32;
         let dates = (year - 12..=year + 12).filter_map(move |year| self.in_year(year));
         dates.filter(move |wall_s| (wall_s / DAY_S).rem_euclid(7.0) as usize == self.weekday)
@@ -355,12 +355,12 @@ impl Yearless {
     /// A longer silence is likelier a wrong clock, which would shift all later years.
     fn following(self, previous_s: f64) -> Option<f64> {
         let plausible = previous_s - YEAR_S..previous_s + 3.0 * YEAR_S;
-        (self.around(previous_s)).find(|wall_s| plausible.contains(wall_s))
+        (self.candidates(previous_s)).find(|wall_s| plausible.contains(wall_s))
     }
 
     fn near_period(self, options: &ReadOptions) -> Option<f64> {
         let near_s = (options.from_s).or(options.to_s.map(|to_s| to_s - 2.0 * YEAR_S))?;
         let distance = |wall_s: &f64| (wall_s - near_s).abs();
-        (self.around(near_s)).min_by(|a, b| distance(a).total_cmp(&distance(b)))
+        (self.candidates(near_s)).min_by(|a, b| distance(a).total_cmp(&distance(b)))
     }
 }

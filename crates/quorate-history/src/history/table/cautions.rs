@@ -3,7 +3,7 @@
 use super::cells::{Column, Kind, SAMPLE, Table};
 use super::conventions::Conventions;
 use super::header::Role;
-use super::layout::{Layout, When};
+use super::layout::{Layout, TimeColumns};
 use super::severities::{Counts, listed};
 use super::words;
 use crate::diagnostic::Diagnostic;
@@ -68,7 +68,7 @@ pub(super) fn of_times(
     conventions: &Conventions,
     options: &ReadOptions,
 ) -> Vec<Diagnostic> {
-    let is_whole = |when: &When| when.main.kind == Kind::DateAndTime;
+    let is_whole = |when: &TimeColumns| when.main.kind == Kind::DateAndTime;
     let Some(end) = layout
         .end
         .filter(|end| is_whole(end) && is_whole(&layout.start))

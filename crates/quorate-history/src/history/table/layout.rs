@@ -14,20 +14,20 @@ const NO_COLUMN: &str = "none";
 
 /// The column of a start or an end, and the one with its time of day if that is apart.
 #[derive(Clone, Copy)]
-pub(super) struct When<'a> {
+pub(super) struct TimeColumns<'a> {
     pub main: &'a Column,
     pub clock: Option<&'a Column>,
 }
 
-impl When<'_> {
+impl TimeColumns<'_> {
     pub fn has_time_of_day(&self) -> bool {
         self.clock.is_some() || self.main.kind != Kind::Date
     }
 }
 
 pub(super) struct Layout<'a> {
-    pub start: When<'a>,
-    pub end: Option<When<'a>>,
+    pub start: TimeColumns<'a>,
+    pub end: Option<TimeColumns<'a>>,
     /// If there is an end as well, it stands in for missing ends and checks the others.
     pub duration: Option<&'a Column>,
     pub node: Option<&'a Column>,
@@ -72,7 +72,7 @@ impl<'a> Layout<'a> {
         let is_flag = |column: &Column| {
             let is_answer =
                 |cell: &str| words::yes_or_no(cell).is_some() || options.is_planned(cell);
-            has_words(column) && most(column, |cell| is_answer(cell) || cell.contains("plan"))
+            has_words(column) && most_cells(column, |cell| is_answer(cell) || cell.contains("plan"))
         };
         let is_share = |column: &Column| {
             let is_word =
@@ -82,7 +82,8 @@ impl<'a> Layout<'a> {
                 number.is_none_or(|share| share <= 1.0)
             };
             let is_number = |cell: &str| number::any(cell.trim_end_matches(['%', ' '])).is_some();
-            most(column, |cell| is_word(cell) || is_number(cell)) && column.filled().all(is_share)
+            most_cells(column, |cell| is_word(cell) || is_number(cell))
+                && column.filled().all(is_share)
         };
         let ignores_severity = options.columns.severity.as_deref() == Some(NO_COLUMN);
         let severity_column = |is_usable: &dyn Fn(&Column) -> bool| match ignores_severity {
@@ -163,7 +164,7 @@ impl<'a> Layout<'a> {
 
     /// Says which columns are read.
     pub fn note(&self, table: &Table, options: &ReadOptions) -> Diagnostic {
-        let of_time = |when: When<'a>| [when.main].into_iter().chain(when.clock).collect();
+        let of_time = |when: TimeColumns<'a>| [when.main].into_iter().chain(when.clock).collect();
         let duration = self.duration.filter(|_| self.end.is_none());
         let causes = self.cause.iter().chain(&self.cause_columns).copied();
         let bare = duration.filter(|column| column.kind == Kind::Number);
@@ -211,7 +212,7 @@ fn names(columns: &[&Column]) -> Vec<String> {
 }
 
 /// Whether most of the first cells of a column are of a kind.
-fn most(column: &Column, is_of_kind: impl Fn(&str) -> bool) -> bool {
+fn most_cells(column: &Column, is_of_kind: impl Fn(&str) -> bool) -> bool {
     let sample = column.filled().take(SAMPLE);
     let (all, fitting) = sample.fold((0, 0), |(all, fitting), (_, cell)| {
         (all + 1, fitting + usize::from(is_of_kind(cell)))
@@ -318,7 +319,7 @@ impl<'a> Finder<'a> {
     }
 
     /// The columns that hold the times of a role, if any do.
-    fn when(&self, role: Role) -> Result<Option<When<'a>>, Diagnostic> {
+    fn when(&self, role: Role) -> Result<Option<TimeColumns<'a>>, Diagnostic> {
         let is_time = |column: &Column| {
             // `Down time` and `Recovery time` are lengths, unless the cells have dates, or there
             // is a `Recovery date` as well.
@@ -337,7 +338,7 @@ impl<'a> Finder<'a> {
         };
         let columns = match self.named(role)? {
             Some(named) if named.len() == 2 => {
-                return Ok(Some(When {
+                return Ok(Some(TimeColumns {
                     main: named[0],
                     clock: Some(named[1]),
                 }));
@@ -356,7 +357,7 @@ impl<'a> Finder<'a> {
         }
         let (main, clock) = (self.only(role, &others)?, self.only(role, &clocks));
         let Some(main) = main else {
-            return Ok(clock?.map(|main| When { main, clock: None }));
+            return Ok(clock?.map(|main| TimeColumns { main, clock: None }));
         };
         let is_its_time = |column: &&Column| {
             let rank = column.header.rank(role);
@@ -371,12 +372,12 @@ impl<'a> Finder<'a> {
             Some(beside) if clocks.len() != 1 => Some(beside),
             _ => clock?,
         };
-        Ok(Some(When { main, clock }))
+        Ok(Some(TimeColumns { main, clock }))
     }
 
     /// A column that has the name for a time but no readable cell: an empty one is fine, and
     /// reading another gives the error with its line.
-    fn unreadable(&self, role: Role) -> Option<When<'a>> {
+    fn unreadable(&self, role: Role) -> Option<TimeColumns<'a>> {
         let is_unreadable = |column: &Column| matches!(column.kind, Kind::Empty | Kind::Text);
         let may_be_length = |column: &Column| column.header.rank(Role::Duration).is_some();
         let plain = self.best(role, |column| {
@@ -384,10 +385,10 @@ impl<'a> Finder<'a> {
         });
         let any = self.best(role, is_unreadable);
         let main = *plain.first().or(any.first())?;
-        Some(When { main, clock: None })
+        Some(TimeColumns { main, clock: None })
     }
 
-    fn start(&self) -> Result<When<'a>, Diagnostic> {
+    fn start(&self) -> Result<TimeColumns<'a>, Diagnostic> {
         let start = self.when(Role::Start)?.or(self.unreadable(Role::Start));
         let is_share = |name: &String| has_word(name, "percent availability");
         let error = match self.table.names.iter().any(is_share) {
@@ -399,8 +400,8 @@ impl<'a> Finder<'a> {
 
     fn end_and_duration(
         &self,
-        start: When<'a>,
-    ) -> Result<(Option<When<'a>>, Option<&'a Column>), Diagnostic> {
+        start: TimeColumns<'a>,
+    ) -> Result<(Option<TimeColumns<'a>>, Option<&'a Column>), Diagnostic> {
         if let Some(named) = self.named(Role::Duration)? {
             return Ok((None, named.first().copied()));
         }

@@ -12,7 +12,7 @@ use crate::history::time::number;
 /// Columns of numbers that name a row and measure nothing.
 const LABELS: &str = "id index status code port shard year month week weekday dow unnamed";
 /// Columns that count a part of the requests, or something beside them.
-const BESIDE: &str = "error errors failed failures timeouts retries users sessions connections \
+const SECONDARY: &str = "error errors failed failures timeouts retries users sessions connections \
     servers instances pods replicas 오류 에러";
 const REQUESTS: &str = "request requests req reqs queries calls transactions traffic throughput \
     rate value anfragen requetes 요청 트래픽";
@@ -196,18 +196,18 @@ fn value_columns<'a>(
         !is_other_quantity(name) || name.contains("_count")
     });
     let mut narrow = |keeps: &dyn Fn(&Column) -> bool| {
-        if !are_alike(&numbers) && numbers.iter().any(|column| keeps(column)) {
+        if !are_parts(&numbers) && numbers.iter().any(|column| keeps(column)) {
             numbers.retain(|column| keeps(column));
         }
     };
-    narrow(&|column| !has_word(&column.header.name, BESIDE));
+    narrow(&|column| !has_word(&column.header.name, SECONDARY));
     narrow(&|column| {
         ["total", "all", "합계", "전체"]
             .iter()
             .any(|name| column.header.is_named(name))
     });
     narrow(&|column| measure(table, column).is_some() || has_word(&column.header.name, REQUESTS));
-    if numbers.len() > 1 && !are_alike(&numbers) {
+    if numbers.len() > 1 && !are_parts(&numbers) {
         let error = table.about(Diagnostic::error("series-value-ambiguous"));
         return Err(error.value("columns", names(&numbers)));
     }
@@ -215,7 +215,7 @@ fn value_columns<'a>(
 }
 
 /// Whether columns are parts of one quantity, such as `web-1` and `web-2`.
-fn are_alike(columns: &[&Column]) -> bool {
+fn are_parts(columns: &[&Column]) -> bool {
     let name = |column: &&Column| column.header.name.to_lowercase();
     let names: Vec<String> = columns.iter().map(name).collect();
     let Some(first) = names.first() else {
@@ -232,7 +232,7 @@ fn are_alike(columns: &[&Column]) -> bool {
         return true;
     }
     let prefix = |name: &String| Some(name.split_once('-')?.0.to_owned());
-    let is_part = |name: &String| !has_word(name, STATISTICS) && !has_word(name, BESIDE);
+    let is_part = |name: &String| !has_word(name, STATISTICS) && !has_word(name, SECONDARY);
     prefix(first).is_some()
         && (names.iter()).all(|name| prefix(name) == prefix(first) && is_part(name))
 }

@@ -2,7 +2,7 @@
 
 use super::cells::{Column, Kind, Shape, Table};
 use super::conventions::{Conventions, Count, SERIAL_DAYS, SERIAL_ORIGIN_S};
-use super::layout::{Layout, When};
+use super::layout::{Layout, TimeColumns};
 use super::words;
 use crate::diagnostic::Diagnostic;
 use crate::history::time::{DAY_S, Stamp, Zone, time_of_day_s};
@@ -93,7 +93,7 @@ impl<'a> Times<'a> {
         if is_blank || is_sum || (shape != Shape::Data && layout.node.is_some_and(has_no_node)) {
             return Ok(None);
         }
-        let has_end = |end: When| Stamp::parse(end.main.cell(row)).is_some();
+        let has_end = |end: TimeColumns| Stamp::parse(end.main.cell(row)).is_some();
         match self.moment(layout.start, row) {
             Err(_) if shape != Shape::Data && !layout.end.is_some_and(has_end) => Ok(None),
             start => start.map(Some),
@@ -175,7 +175,7 @@ impl<'a> Times<'a> {
         total_s > 0.0 && total_s > 0.5 * (last_s - first_s)
     }
 
-    fn end(&mut self, when: When, start: &Moment, row: usize) -> Result<Moment, Diagnostic> {
+    fn end(&mut self, when: TimeColumns, start: &Moment, row: usize) -> Result<Moment, Diagnostic> {
         if when.main.kind != Kind::Clock {
             return self.moment(when, row);
         }
@@ -195,7 +195,7 @@ impl<'a> Times<'a> {
         time_of_day_s(column.cell(row)).ok_or_else(error)
     }
 
-    fn moment(&mut self, when: When, row: usize) -> Result<Moment, Diagnostic> {
+    fn moment(&mut self, when: TimeColumns, row: usize) -> Result<Moment, Diagnostic> {
         let (table, column) = (self.table, when.main);
         let cell = column.cell(row);
         let unreadable = || match cell.is_empty() {
