@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn an_interval_reaches_as_far_beyond_as_the_other_lies_before() {
+    fn the_interval_covers_the_true_and_the_coarse_value() {
         // A constant fitted with 8 and with 16 phases.
         let (coarse, fine, truth) = (1.0 + 1.0 / 8.0, 1.0 + 1.0 / 16.0, 1.0);
         let widened = with_error(number(fine), number(coarse));

@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_failure_is_told_and_ends_the_wave() {
+    fn the_first_failure_is_reported_and_ends_the_batch() {
         let alone = NoProgress(AtomicBool::new(false));
         let batch = Batch::new(&alone);
         // Threads may finish the later chunk first.
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn after_an_interruption_the_unbroken_row_counts() {
+    fn an_interruption_keeps_the_results_before_the_first_gap() {
         let alone = NoProgress(AtomicBool::new(false));
         let batch = Batch::new(&alone);
         let later = batch.simulate(4..8, Ok);

@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_left_is_known_by_the_change_or_by_itself() {
+    fn remaining_downtime_is_the_more_precise_of_two_estimates() {
         let small = remaining(&about(10.0, 0.3), &about(1.0, 0.4), &about(8.0, 5.0));
         assert!((small.estimate - 9.0).abs() < 1e-12 && (small.half_width() - 0.5).abs() < 1e-12);
         let nearly_all = remaining(&about(10.0, 0.3), &about(9.9, 0.4), &about(0.1, 0.01));
@@ -277,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_all_replications_could_not_tell_is_given_up() {
+    fn only_an_effect_too_small_for_the_full_run_is_futile() {
         // An unobserved outage of 600 in 500 replications leaves an uncertainty of about 6.
         let futile = |played: usize, saved: &dyn Fn(usize) -> f64| {
             let changed: Vec<f64> = (0..played).map(|i| 100.0 - saved(i)).collect();
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_change_is_clear_when_its_size_is() {
+    fn a_saving_with_a_narrow_interval_is_conclusive() {
         assert!(is_clear(&about(2.0, 0.5), 10.0), "it saves a part");
         assert!(is_clear(&about(-3.0, 1.0), 10.0), "it makes worse");
         assert!(is_clear(&about(0.1, 0.5), 10.0), "next to nothing");

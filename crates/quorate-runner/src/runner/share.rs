@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_first_look_is_a_part_of_its_run() {
+    fn an_interim_analysis_counts_as_part_of_its_run() {
         let seen = Seen(Mutex::default(), AtomicBool::new(false));
         let all = Shares::new(&seen, 0, 2).of_at_least(500);
         let first = all.begin("a change");

@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quantiles_of_seen_years_are_years_that_were_seen() {
+    fn quantiles_of_simulated_years_are_not_interpolated() {
         let config = RunConfig {
             replications: 10,
             relative_error: None,

@@ -378,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_down_whenever_the_service_is_has_all_of_it() {
+    fn a_component_down_in_every_outage_has_full_importance() {
         let all = [times(1000, 10, 20, 10), times(1000, 30, 50, 30)];
         let fv = ratio(&all, 0.95, |times| (times.both_ns[0], times.down_ns));
         assert_eq!((fv.estimate, fv.low, fv.high), (1.0, 1.0, 1.0));
