@@ -32,8 +32,7 @@ variables! {
     pub struct Totem(slots: usize) {
         /// Members that run and answer, whose process has come up.
         pub answering: SetId,
-        /// For each member: the peers that it shares a ring with; then those it could form one
-        /// with.
+        /// For each member: the peers in its ring; then those it could form a ring with.
         unit: Sets,
         group: Sets,
         /// Rings that miss the token, each in some slot, with their members.

@@ -16,8 +16,8 @@
 //!
 //! **Loss of a peer** is noticed when `ping_int` and `ping_timeout` have passed since its last
 //! acknowledgement or ping; `timeout` counts only while the send buffer is full (DS
-//! drbd_receiver.c). Meanwhile writes freeze (B, C). A peer that leaves gracefully (`stopped`, or the
-//! resource taken down on a node that runs) freezes nothing.
+//! drbd_receiver.c). Meanwhile writes freeze (B, C). A peer that leaves gracefully (`stopped`, or
+//! the resource taken down on a node that runs) freezes nothing.
 //!
 //! **Return**: the side that has changes which the other lacks is the source; the target is
 //! Inconsistent until everything has been copied, and reads through its peer. A crashed

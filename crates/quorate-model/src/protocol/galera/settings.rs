@@ -1,5 +1,4 @@
-//! The validated settings of a Galera cluster, from `models/galera/parameters.toml` and the
-//! scenario.
+//! The validated settings of a cluster, from `models/galera/parameters.toml` and the scenario.
 
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
 use crate::protocol::{Site, by_node};

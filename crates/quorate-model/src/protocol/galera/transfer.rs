@@ -175,8 +175,7 @@ impl<const W: usize> Galera<W> {
         step.cancel(self.timers.coverage.at(node));
     }
 
-    /// Pauses or resumes the coverage timers: without a primary component, no writes fill the
-    /// cache.
+    /// Pauses or resumes the coverage timers: only a primary component fills the cache.
     pub(super) fn pause_coverage(&self, pause: bool, step: &mut Step<'_, W>) {
         let id = self.vars.coverage_paused;
         let (absent, paused) = (step.get(self.transfers.absent), step.get(id));

@@ -1,5 +1,4 @@
-//! The health checks of one load balancer: their schedule, their results, and the resulting UP or
-//! DOWN state.
+//! The health checks of one load balancer: their schedule, results, and the UP or DOWN state.
 
 use super::Haproxy;
 use super::servers::ServerStates;

@@ -225,7 +225,7 @@ variables! {
         /// Servers with connections that clients keep.
         held: SetId,
         /// Not empty where requests have waited for too long in the queue.
-        queue_expired: SetId = "tired",
+        expired: SetId = "tired",
     }
 }
 
@@ -364,19 +364,15 @@ impl<const W: usize> Haproxy<W> {
         let Some((queue_timeout, timers)) = self.queue else {
             return false;
         };
-        let View {
-            node,
-            queue_expired,
-            ..
-        } = self.views[view];
+        let View { node, expired, .. } = self.views[view];
         let timer = timers.at(node);
         if !all_hang {
             step.cancel(timer);
-            step.put(queue_expired, NodeSet::EMPTY);
-        } else if step.get(queue_expired).is_empty() && !step.is_armed(timer) {
+            step.put(expired, NodeSet::EMPTY);
+        } else if step.get(expired).is_empty() && !step.is_armed(timer) {
             step.arm(timer, Delay::Fixed(queue_timeout));
         }
-        all_hang && step.get(queue_expired).is_empty()
+        all_hang && step.get(expired).is_empty()
     }
 
     fn works(&self, view: usize, step: &Step<'_, W>) -> bool {
@@ -473,7 +469,7 @@ impl<const W: usize> Haproxy<W> {
             balancer.kept,
             balancer.stalled,
             balancer.held,
-            balancer.queue_expired,
+            balancer.expired,
         ] {
             step.put(id, NodeSet::EMPTY);
         }
@@ -529,7 +525,6 @@ impl<const W: usize> Haproxy<W> {
         ]
     }
 
-    /// Writes the signals.
     fn publish(&self, step: &mut Step<'_, W>) {
         let (mut pool, mut failing, mut slow) = (NodeSet::EMPTY, NodeSet::EMPTY, NodeSet::EMPTY);
         let (mut balancers, mut serving) = (NodeSet::EMPTY, NodeSet::EMPTY);
@@ -662,7 +657,7 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         if let Some(node) = self.queue.and_then(|(_, timers)| timers.node(timer)) {
             for view in self.views.iter().filter(|view| view.node == node) {
-                step.insert(view.queue_expired, node);
+                step.insert(view.expired, node);
             }
             return self.publish(step);
         }

@@ -153,8 +153,7 @@ variables! {
         /// Brokers that believe that they lead, and those among them whose successor has taken over.
         believing: SetId,
         superseded: SetId,
-        /// For each such broker: the ISR that it knows and, if its epoch is over, who is still in
-        /// it.
+        /// By such broker: its view of the ISR and, if its epoch is over, the brokers still in it.
         known_isr: Sets,
         same_epoch: Sets,
         /// Brokers that really have the leader's whole log.
