@@ -426,6 +426,13 @@ mod tests {
     }
 
     #[test]
+    fn a_part_of_a_year_does_not_count_as_a_year() {
+        let mut months = Months::default();
+        months.add(&record(&[1; 18], &[]));
+        assert_eq!(months.yearly_downtime_s(), [12.0 * 3600.0]);
+    }
+
+    #[test]
     fn months_add_up_to_years() {
         let mut months = Months::default();
         let mut two_years = vec![0; 24];

@@ -66,11 +66,11 @@ impl Months {
         self.down_s.chunks(self.in_replication.max(1))
     }
 
-    /// Seconds not up in each year; the last of each replication may be shorter.
+    /// Seconds not up in each whole year.
     #[doc(hidden)]
     pub fn yearly_downtime_s(&self) -> Vec<f64> {
         self.replications()
-            .flat_map(|months| months.chunks(MONTHS))
+            .flat_map(|months| months.chunks_exact(MONTHS))
             .map(|year| year.iter().sum())
             .collect()
     }

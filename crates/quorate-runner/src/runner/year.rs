@@ -52,7 +52,7 @@ pub fn solved(
     }))
 }
 
-/// The years that were simulated; the last of each replication may be shorter.
+/// The distribution over the whole years that were simulated.
 pub fn simulated(down_s: &[f64], config: &RunConfig) -> Option<YearOutcome> {
     years(config)?;
     let mut sorted = down_s.to_vec();
