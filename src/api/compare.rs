@@ -1,6 +1,7 @@
 //! [`compare`]: several designs on common random numbers.
 
 mod fairness;
+mod json;
 mod names;
 mod sizes;
 #[cfg(feature = "studies")]
@@ -14,8 +15,6 @@ pub(super) use names::named_scenarios;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::analysis::decision::{self, Decision, Entrant, Question, remedy};
 use quorate_analysis::report::document::Document;
-use quorate_analysis::report::files::json;
-use quorate_analysis::report::text::decision::DecisionText;
 use quorate_analysis::report::text::summary::{Summary, compare as summary};
 use quorate_core::diagnostic::{Diagnosed, Wording};
 use quorate_core::scenario::Scenario;
@@ -27,8 +26,7 @@ use quorate_runner::runner::evaluator::{Evaluator, Purpose};
 use quorate_runner::runner::inventory::Inventory;
 use quorate_runner::runner::main_service;
 use quorate_runner::runner::share::Shares;
-use serde::{Deserialize, Serialize, Serializer, ser};
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::path::PathBuf;
 
@@ -127,48 +125,6 @@ impl Compared {
     pub fn diagnostics(&self) -> impl Iterator<Item = &Diagnostic> {
         let designs = self.comparison.designs.iter();
         designs.flat_map(|design| &design.diagnostics)
-    }
-}
-
-impl Serialize for Compared {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut result = serde_json::to_value(&self.comparison).map_err(ser::Error::custom)?;
-        let designs = result["designs"].as_array_mut().into_iter().flatten();
-        for (design, description) in designs.zip(&self.descriptions) {
-            design["design"] = serde_json::to_value(description).map_err(ser::Error::custom)?;
-        }
-        let designs = result["designs"].as_array_mut().into_iter().flatten();
-        for (design, varied) in designs.zip(&self.varied) {
-            for (path, value) in varied {
-                design[json::VARIED][path] = value.as_str().into();
-            }
-        }
-        let add = |result: &mut serde_json::Value, assumed: &Assumed| {
-            let lists = serde_json::json!(assumed).as_object().cloned();
-            (lists.into_iter().flatten()).for_each(|(key, list)| result[key] = list);
-        };
-        let designs = result["designs"].as_array_mut().into_iter().flatten();
-        for (design, (_, assumed)) in designs.zip(&self.assumed_by_design) {
-            add(design, assumed);
-        }
-        add(&mut result, &self.assumed);
-        let differences = result["differences"].as_array_mut().into_iter().flatten();
-        for (entry, difference) in differences.zip(&self.comparison.differences) {
-            let [by_time, by_requests] = self.comparison.odds(difference);
-            if let (Some(entry), Value::Object(odds)) = (entry.as_object_mut(), json!(by_time)) {
-                entry.extend(odds);
-                entry.extend(by_requests.map(|odds| ("requests".to_owned(), json!(odds))));
-            }
-        }
-        result["decision"] = json!(self.decision);
-        if let Some(decision) = &self.decision {
-            let verdict = DecisionText::of(decision, Wording::NEUTRAL).verdict;
-            result["decision"]["verdict"] = json!(verdict);
-            result["decision"]["cautions"] =
-                json!(Vec::from_iter(self.summary(Wording::NEUTRAL).cautions()));
-        }
-        json::sign(&mut result, &self.settings);
-        result.serialize(serializer)
     }
 }
 

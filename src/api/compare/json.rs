@@ -1,0 +1,91 @@
+//! The JSON form of a comparison. Programs fill in the released result types, so those cannot gain
+//! fields; the types here add keys beside theirs.
+
+use super::Compared;
+use quorate_analysis::analysis::assumptions::Assumed;
+use quorate_analysis::analysis::decision::Decision;
+use quorate_analysis::report::files::json::sign;
+use quorate_analysis::report::text::comparison::{Difference, Odds};
+use quorate_analysis::report::text::decision::DecisionText;
+use quorate_core::diagnostic::{Diagnostic, Wording};
+use quorate_runner::runner::RunOutcome;
+use quorate_runner::runner::description::Description;
+use quorate_runner::runner::outcome::in_order;
+use serde::{Serialize, Serializer, ser};
+
+#[derive(Serialize)]
+struct ComparisonJson<'a> {
+    schema: u32,
+    designs: Vec<DesignJson<'a>>,
+    differences: Vec<DifferenceJson<'a>>,
+    #[serde(flatten)]
+    assumed: &'a Assumed,
+    decision: Option<DecisionJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct DesignJson<'a> {
+    #[serde(flatten)]
+    outcome: &'a RunOutcome,
+    design: Option<&'a Description>,
+    #[serde(serialize_with = "in_order", skip_serializing_if = "Vec::is_empty")]
+    varied: Vec<(String, String)>,
+    #[serde(flatten)]
+    assumed: Option<&'a Assumed>,
+}
+
+#[derive(Serialize)]
+struct DifferenceJson<'a> {
+    #[serde(flatten)]
+    difference: &'a Difference,
+    #[serde(flatten)]
+    by_time: Option<Odds>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    requests: Option<Odds>,
+}
+
+#[derive(Serialize)]
+struct DecisionJson<'a> {
+    #[serde(flatten)]
+    decision: &'a Decision,
+    verdict: Vec<Diagnostic>,
+    cautions: Vec<Diagnostic>,
+}
+
+impl Serialize for Compared {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let comparison = &self.comparison;
+        let design = |(index, outcome): (usize, _)| DesignJson {
+            outcome,
+            design: self.descriptions.get(index),
+            varied: self.varied.get(index).cloned().unwrap_or_default(),
+            assumed: self
+                .assumed_by_design
+                .get(index)
+                .map(|(_, assumed)| assumed),
+        };
+        let difference = |difference| {
+            let [by_time, requests] = comparison.odds(difference);
+            DifferenceJson {
+                difference,
+                by_time,
+                requests,
+            }
+        };
+        let decision = |decision| DecisionJson {
+            decision,
+            verdict: DecisionText::of(decision, Wording::NEUTRAL).verdict,
+            cautions: self.summary(Wording::NEUTRAL).cautions().cloned().collect(),
+        };
+        let json = ComparisonJson {
+            schema: comparison.schema,
+            designs: comparison.designs.iter().enumerate().map(design).collect(),
+            differences: comparison.differences.iter().map(difference).collect(),
+            assumed: &self.assumed,
+            decision: self.decision.as_ref().map(decision),
+        };
+        let mut json = serde_json::to_value(json).map_err(ser::Error::custom)?;
+        sign(&mut json, &self.settings);
+        json.serialize(serializer)
+    }
+}
