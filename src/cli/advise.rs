@@ -19,7 +19,7 @@ pub use super::compat::advise::*;
 
 /// Arguments of `quorate advise`.
 #[derive(Clone, Debug, Args)]
-#[command(args = presentation::options(), arg = downtime_cost::option())]
+#[command(args = presentation::options())]
 pub struct AdviseArguments {
     /// Scenario file (TOML)
     scenario: PathBuf,
@@ -33,6 +33,8 @@ pub struct AdviseArguments {
     #[arg(long, value_name = "FILE")]
     cost: Option<PathBuf>,
     #[command(flatten)]
+    downtime_cost: downtime_cost::DowntimeCost,
+    #[command(flatten)]
     change: ScenarioOptions,
     #[command(flatten)]
     effort: EffortOptions,
@@ -44,7 +46,7 @@ pub struct AdviseArguments {
 
 /// Tries every change that suits the scenario, and ranks them.
 pub fn advise(arguments: &AdviseArguments) -> Outcome {
-    let (downtime_cost, currency) = downtime_cost::typed();
+    let (downtime_cost, currency) = arguments.downtime_cost.price();
     let options = AdviseOptions {
         service: arguments.services.only.first().cloned(),
         change: arguments.changes.clone(),

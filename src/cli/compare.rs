@@ -7,7 +7,7 @@ use super::progress::Progress;
 use super::run::ending_of;
 use super::{Outcome, designs, downtime_cost, invocation, presentation, report, say};
 use crate::api::{self, CompareOptions, Comparison, Design};
-use clap::{Arg, Args};
+use clap::Args;
 use quorate_analysis::report::files::{csv, json};
 use quorate_analysis::report::pictures;
 
@@ -17,12 +17,17 @@ use std::path::PathBuf;
 
 /// Arguments of `quorate compare`.
 #[derive(Clone, Debug, Args)]
-#[command(args = presentation::options(), args = price_options())]
+#[command(args = presentation::options())]
 pub struct CompareArguments {
     /// Scenario files, templates or stacks; the [run] settings of the first apply to all. One template,
     /// such as galera, is compared at its usual sizes; full-copy is the reference design
     #[arg(required = true, num_args = 1..=32)]
     scenarios: Vec<PathBuf>,
+    #[command(flatten)]
+    downtime_cost: downtime_cost::DowntimeCost,
+    /// Your price list (TOML) [default: the assumed prices of models/common/cost.toml]
+    #[arg(long, value_name = "FILE")]
+    cost: Option<PathBuf>,
     #[command(flatten)]
     change: ScenarioOptions,
     #[command(flatten)]
@@ -59,16 +64,6 @@ impl CompareArguments {
     }
 }
 
-/// `--downtime-cost` and `--cost`. They are not fields, like those of [`presentation::options`].
-fn price_options() -> [Arg; 2] {
-    [
-        downtime_cost::option(),
-        Arg::new("cost").long("cost").value_name("FILE").help(
-            "Your price list (TOML) [default: the assumed prices of models/common/cost.toml]",
-        ),
-    ]
-}
-
 /// Runs all designs and prints them side by side, with paired differences.
 pub fn compare(arguments: &CompareArguments) -> Outcome {
     arguments.effort.start_threads()?;
@@ -84,12 +79,12 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     let progress = Progress::new("compare", arguments.output.no_progress);
-    let (downtime_cost, currency) = downtime_cost::typed();
+    let (downtime_cost, currency) = arguments.downtime_cost.price();
     let options = CompareOptions {
         service: arguments.services.only.clone(),
         downtime_cost,
         currency,
-        cost: invocation::value("cost").map(PathBuf::from),
+        cost: arguments.cost.clone(),
         simulation: arguments.effort.simulation(),
     };
     let compared = api::compare(&designs, &options, &progress);

@@ -16,7 +16,7 @@ use std::path::PathBuf;
 
 /// Arguments of `quorate plan`.
 #[derive(Clone, Debug, Args)]
-#[command(args = presentation::options(), arg = downtime_cost::option())]
+#[command(args = presentation::options())]
 pub struct PlanArguments {
     /// Scenario file (TOML)
     scenario: PathBuf,
@@ -60,6 +60,8 @@ pub struct PlanArguments {
     #[arg(long, value_name = "FILE")]
     cost: Option<PathBuf>,
     #[command(flatten)]
+    downtime_cost: downtime_cost::DowntimeCost,
+    #[command(flatten)]
     change: ScenarioOptions,
     #[command(flatten)]
     effort: EffortOptions,
@@ -77,7 +79,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     };
     let lost =
         (arguments.utilisation.filter(|_| lost_area.is_none())).map(|_| count.unwrap_or(usual));
-    let (downtime_cost, currency) = downtime_cost::typed();
+    let (downtime_cost, currency) = arguments.downtime_cost.price();
     let options = PlanOptions {
         target,
         latency,
