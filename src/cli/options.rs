@@ -23,10 +23,9 @@ pub enum Format {
     Human,
     /// All results, with stable keys
     Json,
-    /// One row for each simulation run (sweep: each point and service; replay: each change;
-    /// explore: each loss and service)
+    /// The main table, for a spreadsheet
     Csv,
-    /// A Markdown table (replay: the same as human)
+    /// The details as Markdown
     Md,
 }
 

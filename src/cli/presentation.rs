@@ -23,7 +23,7 @@ pub(super) fn options() -> [Arg; 2] {
             .long("lang")
             .value_name("LANG")
             .value_parser(["en", "ko"])
-            .help("Language of summaries, timelines and warnings [default: en]"),
+            .help("Language of text, figures and warnings [default: en]"),
     ]
 }
 

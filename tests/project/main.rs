@@ -4,6 +4,7 @@
 mod support;
 
 mod architecture;
+mod generated_tables;
 mod protocol_docs;
 mod published;
 mod readme;

@@ -43,7 +43,7 @@ fn complaints(origin: &str, text: &str) -> Vec<String> {
 }
 
 /// The files below a folder of the repository that have this extension.
-fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
+pub(super) fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).expect("a folder");
     let paths = entries.map(|entry| entry.expect("an entry").path());
     paths
