@@ -52,7 +52,10 @@ impl<const W: usize> Alike<W> {
         for (index, class) in self.class_of.iter().enumerate() {
             classes.entry(*class).or_default().push(Node(index as u16));
         }
-        classes.into_values().filter(|c| c.len() > 1).collect()
+        classes
+            .into_values()
+            .filter(|class| class.len() > 1)
+            .collect()
     }
 }
 
@@ -66,7 +69,7 @@ mod tests {
         alike.tell_apart([0, 1, 2].map(Node).into_iter().collect());
         alike.tell_apart([2, 3].map(Node).into_iter().collect());
         alike.tell_apart(NodeSet::EMPTY);
-        let found = alike.classes();
-        assert_eq!(found, [vec![Node(0), Node(1)], vec![Node(4), Node(5)]]);
+        let classes = alike.classes();
+        assert_eq!(classes, [vec![Node(0), Node(1)], vec![Node(4), Node(5)]]);
     }
 }

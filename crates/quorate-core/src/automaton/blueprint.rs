@@ -107,7 +107,7 @@ pub struct SetInfo<const W: usize> {
     pub name: String,
     /// The nodes that can ever be members: the universe of `all` and `majority`.
     pub domain: NodeSet<W>,
-    /// May scenario expressions name it, and do timelines show it?
+    /// Whether scenario expressions may name it and timelines show it.
     pub public: bool,
     /// The automaton that registered it, and writes it unless another one says that
     /// it does ([`Automaton::writes`](super::Automaton::writes)).
@@ -259,7 +259,10 @@ impl<const W: usize> Blueprint<W> {
 
     /// The node of this name.
     pub fn node_named(&self, name: &str) -> Option<Node> {
-        let index = self.node_names.iter().position(|n| n == name)?;
+        let index = self
+            .node_names
+            .iter()
+            .position(|node_name| node_name == name)?;
         Some(Node(index as u16))
     }
 
@@ -311,16 +314,16 @@ impl<const W: usize> Blueprint<W> {
     /// signal read this set instead.
     pub fn for_clients(&mut self, signal: SetId) -> SetId {
         let SetInfo { name, domain, .. } = self.set_info(signal).clone();
-        let found = self.add_set(&name, domain, false);
-        self.for_clients.push((signal, found));
-        found
+        let view = self.add_set(&name, domain, false);
+        self.for_clients.push((signal, view));
+        view
     }
 
     /// The set that services read where they name this signal, if it is another one.
     pub fn seen_by_clients(&self, signal: SetId) -> Option<SetId> {
         let mut all = self.for_clients.iter();
         all.find(|(named, _)| *named == signal)
-            .map(|(_, found)| *found)
+            .map(|(_, view)| *view)
     }
 
     /// One private node set for each node.
@@ -388,17 +391,17 @@ impl<const W: usize> Blueprint<W> {
 
     /// The largest value that a level can have.
     pub fn level_limit(&self, level: Level) -> u64 {
-        let found = self.levels.values().find(|(known, _)| *known == level);
-        found.map_or(0, |(_, limit)| *limit)
+        let entry = self.levels.values().find(|(other, _)| *other == level);
+        entry.map_or(0, |(_, limit)| *limit)
     }
 
     /// The counter of the level whose changes this set announces, if any.
     pub fn level_behind(&self, changed: SetId) -> Option<Counter> {
-        let found = self
+        let entry = self
             .levels
             .values()
             .find(|(level, _)| level.changed == changed);
-        found.map(|(level, _)| level.counter)
+        entry.map(|(level, _)| level.counter)
     }
 
     /// The names of all levels.
@@ -485,18 +488,19 @@ impl<const W: usize> Blueprint<W> {
         }
     }
 
-    /// The index of an equal delay in `known`; a new delay is appended.
-    pub fn number_of_equal(&self, delay: Delay, known: &mut Vec<Delay>) -> usize {
-        let law = |delay: Delay| match delay {
+    /// The index of an equal delay in `delays`; a new delay is appended.
+    pub fn number_of_equal(&self, delay: Delay, delays: &mut Vec<Delay>) -> usize {
+        let distribution = |delay: Delay| match delay {
             Delay::Drawn(id) => Some(&self.distributions[id.0 as usize]),
             _ => None,
         };
         let same = |other: &Delay| {
-            *other == delay || law(delay).is_some_and(|one| law(*other) == Some(one))
+            *other == delay
+                || distribution(delay).is_some_and(|drawn| distribution(*other) == Some(drawn))
         };
-        known.iter().position(same).unwrap_or_else(|| {
-            known.push(delay);
-            known.len() - 1
+        delays.iter().position(same).unwrap_or_else(|| {
+            delays.push(delay);
+            delays.len() - 1
         })
     }
 
@@ -526,7 +530,7 @@ impl<const W: usize> Blueprint<W> {
     /// lifetime distribution.
     pub fn life(&mut self, distribution: &Distribution, ages: Option<Ages>) -> Life {
         let next = self.delay(distribution);
-        // Its mean tells an event from others, so it is rounded as the delay is.
+        // Engines identify an event by its mean, so round the distribution like the delay.
         let life = match next {
             Delay::Fixed(time) => Distribution::Deterministic {
                 value: time.seconds(),
@@ -549,15 +553,15 @@ impl<const W: usize> Blueprint<W> {
 
     /// Equal residual distributions are registered once: an empirical one can be large.
     fn rest_of(&mut self, life: &Distribution) -> Option<DistributionId> {
-        let known = (self.rests.iter()).find(|id| match &self.distributions[id.0 as usize] {
-            Distribution::Residual(rest) => rest.life() == life,
+        let existing = (self.rests.iter()).find(|id| match &self.distributions[id.0 as usize] {
+            Distribution::Residual(residual) => residual.life() == life,
             _ => false,
         });
-        if let Some(id) = known {
+        if let Some(id) = existing {
             return Some(*id);
         }
-        let rest = Residual::of(life)?;
-        let id = self.distribution(Distribution::Residual(Arc::new(rest)));
+        let residual = Residual::of(life)?;
+        let id = self.distribution(Distribution::Residual(Arc::new(residual)));
         self.rests.push(id);
         Some(id)
     }

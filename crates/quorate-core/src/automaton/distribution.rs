@@ -76,7 +76,7 @@ pub enum Distribution {
     Residual(Arc<Residual>),
 }
 
-/// The logarithm of a cumulative hazard, which may be nothing.
+/// The logarithm of a cumulative hazard, which may be zero.
 #[inline(always)]
 fn log_of(hazard: f64) -> f64 {
     if hazard > 0.0 {
@@ -116,14 +116,14 @@ impl Distribution {
         }
     }
 
-    /// Turns shares into their quantiles, to the same bits as one by one. Stage by stage, so that the
-    /// processor works on several at once.
+    /// Replaces probabilities by their quantiles, bit-identical to single calls. Works in stages,
+    /// so that the CPU can overlap several values.
     #[inline]
     pub fn quantiles(&self, values: &mut [f64]) {
         #[inline(always)]
-        fn stage(values: &mut [f64], turn: impl Fn(f64) -> f64) {
+        fn stage(values: &mut [f64], transform: impl Fn(f64) -> f64) {
             for value in values {
-                *value = turn(*value);
+                *value = transform(*value);
             }
         }
         match *self {
@@ -155,12 +155,12 @@ impl Distribution {
             }
             Distribution::Gamma { shape, mean } => gamma_quantile(*shape, u) * mean / shape,
             Distribution::Empirical { sorted } => {
-                let place = (u * sorted.len() as f64) as usize;
-                sorted[place.min(sorted.len() - 1)]
+                let index = (u * sorted.len() as f64) as usize;
+                sorted[index.min(sorted.len() - 1)]
             }
             Distribution::Mixture { parts } => mixture_quantile(parts, u),
             Distribution::Scaled { factor, base } => factor * base.quantile(u),
-            Distribution::Residual(rest) => rest.quantile(u),
+            Distribution::Residual(residual) => residual.quantile(u),
             Distribution::Exponential { .. } | Distribution::Weibull { .. } => self.quantile(u),
         }
     }
@@ -209,11 +209,13 @@ impl Distribution {
                 )
             }
             Distribution::Scaled { factor, base } => format!("{factor} times {}", base.describe()),
-            Distribution::Residual(rest) => format!("the rest of {}", rest.life().describe()),
+            Distribution::Residual(residual) => {
+                format!("the rest of {}", residual.life().describe())
+            }
         }
     }
 
-    /// Does what is left have the same distribution at any age?
+    /// Whether the remaining time has the same distribution at any age.
     pub fn is_memoryless(&self) -> bool {
         match self {
             Distribution::Never | Distribution::Exponential { .. } => true,
@@ -225,7 +227,7 @@ impl Distribution {
         }
     }
 
-    /// The value in seconds, where it always is the same.
+    /// The value in seconds, if it is constant.
     pub fn constant(&self) -> Option<f64> {
         match self {
             Distribution::Deterministic { value } => Some(*value),
@@ -243,7 +245,7 @@ impl Distribution {
         }
     }
 
-    /// Does it never happen, whatever chance says?
+    /// Whether every draw is infinite.
     pub fn is_never(&self) -> bool {
         match self {
             Distribution::Never => true,
@@ -253,8 +255,8 @@ impl Distribution {
         }
     }
 
-    /// The mean in seconds. Of the rest of a life it is that of the whole: by the mean of
-    /// its delay an event is known, and the first failure is the same event as the next.
+    /// The mean in seconds. A residual lifetime reports the mean of the full distribution: engines
+    /// identify an event by its mean, and the first failure is the same event as later ones.
     pub fn mean(&self) -> f64 {
         match self {
             Distribution::Never => f64::INFINITY,
@@ -269,7 +271,7 @@ impl Distribution {
                 .map(|(weight, part)| weight * part.mean())
                 .sum(),
             Distribution::Scaled { factor, base } => factor * base.mean(),
-            Distribution::Residual(rest) => rest.life().mean(),
+            Distribution::Residual(residual) => residual.life().mean(),
         }
     }
 
@@ -301,8 +303,8 @@ impl Distribution {
                 .map(|(weight, part)| weight * part.raw_moment(order))
                 .sum(),
             Distribution::Scaled { factor, base } => factor.powi(power) * base.raw_moment(order),
-            Distribution::Residual(rest) => {
-                rest.life().raw_moment(order + 1) / ((k + 1.0) * rest.life().mean())
+            Distribution::Residual(residual) => {
+                residual.life().raw_moment(order + 1) / ((k + 1.0) * residual.life().mean())
             }
         }
     }

@@ -1,6 +1,5 @@
-//! The exponential function for draws, by our own hand for the reasons of the
-//! [`logarithm`](super::logarithm): a table and a short polynomial take a third of the time of the
-//! portable one in [`special`](super::special).
+//! A table-based `exp` for sampling, for the same reasons as [`logarithm`](super::logarithm). It
+//! takes a third of the time of the portable one in [`special`](super::special).
 
 use std::f64::consts::LN_2;
 
@@ -9,7 +8,7 @@ const SIZE: usize = 1 << BITS;
 /// `ln 2` in two parts, the first with so few bits that its multiples are exact.
 const LN_2_HIGH: f64 = f64::from_bits(0x3fe6_2e42_fee0_0000);
 const LN_2_LOW: f64 = f64::from_bits(0x3dea_39ef_3579_3c76);
-/// A sum with this is rounded to a whole number, which stands in its last bits.
+/// Adding this rounds to an integer, which lands in the low bits of the mantissa.
 const ROUND: f64 = (3u64 << 51) as f64;
 
 /// `2^(i / SIZE)`, by the series with its smallest terms first.

@@ -1,8 +1,7 @@
-//! How a distribution goes on from an age: its cumulative hazard, and back.
+//! The cumulative hazard of a distribution and its inverse, for sampling from a given age.
 //!
-//! The cumulative hazard `H(t) = -ln P(life > t)` keeps its digits in both tails, and
-//! what is left of a life that has reached the age `a` is found from it: the age at
-//! which it ends is where `H` reaches `H(a)` plus an exponential variate with mean 1.
+//! The cumulative hazard `H(t) = -ln P(life > t)` is precise in both tails. A lifetime that has
+//! reached age `a` ends where `H` reaches `H(a)` plus an exponential variate with mean 1.
 
 use super::Distribution;
 use super::special::{
@@ -10,21 +9,21 @@ use super::special::{
     pow,
 };
 
-/// Steps of halving in which an age is found where there is no formula.
+/// Iteration limit for inverting a hazard that has no closed-form inverse.
 const HALVINGS: usize = 200;
 
 impl Distribution {
-    /// Can it be continued from any age? Not where it has atoms or parts. The rest of a life
-    /// can if the lives after it can: who forces the first failures and leaves the later ones
-    /// to come by themselves is too sure of what he has seen.
+    /// Whether it can be sampled from any age, which excludes atoms and mixtures. A residual
+    /// lifetime qualifies only if the full one does: forcing the first failures but not the later
+    /// ones would make an estimate overconfident.
     pub fn has_hazard(&self) -> bool {
         match self {
             Distribution::Exponential { .. }
             | Distribution::Weibull { .. }
             | Distribution::Lognormal { .. }
             | Distribution::Gamma { .. } => true,
-            // As a delay a uniform life is no distribution (see `Blueprint::delay`).
-            Distribution::Residual(rest) => match rest.life() {
+            // A uniform lifetime becomes `Delay::Uniform`, not a registered distribution.
+            Distribution::Residual(residual) => match residual.life() {
                 Distribution::Uniform { .. } => false,
                 life => life.has_hazard(),
             },
@@ -70,7 +69,7 @@ impl Distribution {
                 }
             }
             Distribution::Scaled { factor, base } => base.cumulative_hazard(age_s / factor),
-            Distribution::Residual(rest) => rest.cumulative_hazard(age_s),
+            Distribution::Residual(residual) => residual.cumulative_hazard(age_s),
             Distribution::Exponential { mean } => age_s / mean,
             Distribution::Never
             | Distribution::Deterministic { .. }
@@ -102,7 +101,7 @@ impl Distribution {
             }
             Distribution::Gamma { mean, .. } => self.halve(hazard, *mean),
             Distribution::Scaled { factor, base } => factor * base.age_at_hazard(hazard),
-            Distribution::Residual(rest) => rest.age_at_hazard(hazard),
+            Distribution::Residual(residual) => residual.age_at_hazard(hazard),
             Distribution::Exponential { mean } => mean * hazard,
             Distribution::Never
             | Distribution::Deterministic { .. }
@@ -111,7 +110,7 @@ impl Distribution {
         }
     }
 
-    /// Finds an age by halving, from an age of the right order of magnitude.
+    /// Inverts the hazard by bisection, from an age of the right order of magnitude.
     fn halve(&self, hazard: f64, about_s: f64) -> f64 {
         let (mut low, mut high) = (0.0, about_s);
         while self.cumulative_hazard(high) < hazard && high < 1e300 {

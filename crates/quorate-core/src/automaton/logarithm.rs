@@ -1,11 +1,9 @@
-//! The natural logarithm of a uniform number, by our own hand.
+//! A table-based natural logarithm for sampling.
 //!
-//! Two reasons. The same seed must give the same bytes on every machine and in
-//! a browser, and the logarithm of the platform's C library differs between
-//! platforms in the last digit; this one uses only operations that IEEE 754
-//! defines exactly. And it is the costliest part of drawing an exponential: a
-//! table and a short polynomial without a division keep the processor waiting
-//! half as long (docs/contributing/tuning.md).
+//! A seed must give the same bytes on every platform, but the C library's logarithm varies in the
+//! last digit. This one uses only operations that IEEE 754 defines exactly. The logarithm is also
+//! the costliest part of an exponential draw, and a table with a short, division-free polynomial
+//! halves its latency (docs/contributing/tuning.md).
 
 /// The table has one entry for each value of the first seven bits of the mantissa.
 const BITS: u32 = 7;
@@ -50,17 +48,17 @@ pub fn ln(x: f64) -> f64 {
     near + series(r)
 }
 
-/// The same of many, to the same bits. The series of two are summed at once.
+/// Applies [`ln`] to each value, with identical bits. Two series are summed at once.
 #[inline(always)]
 pub fn ln_each(values: &mut [f64]) {
     let (blocks, rest) = values.as_chunks_mut::<8>();
     for block in blocks {
         let mut near = [0.0; 8];
-        for (place, value) in block.iter_mut().enumerate() {
-            (near[place], *value) = reduced(*value);
+        for (lane, value) in block.iter_mut().enumerate() {
+            (near[lane], *value) = reduced(*value);
         }
-        for (place, value) in block.iter_mut().enumerate() {
-            *value = near[place] + series(*value);
+        for (lane, value) in block.iter_mut().enumerate() {
+            *value = near[lane] + series(*value);
         }
     }
     for value in rest {
@@ -68,7 +66,7 @@ pub fn ln_each(values: &mut [f64]) {
     }
 }
 
-/// The logarithm of a number near `x`, and by which part `x` is larger than that.
+/// Range reduction: `ln c` for a tabulated `c` near `x`, and `x / c - 1`.
 #[inline(always)]
 fn reduced(x: f64) -> (f64, f64) {
     const MANTISSA: u64 = (1 << 52) - 1;

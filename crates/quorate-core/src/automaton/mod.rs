@@ -106,8 +106,8 @@ pub trait Automaton<const W: usize>: Send + Sync {
     /// to](Automaton::hears).
     fn obey(&self, _command: &Command<W>, _step: &mut Step<'_, W>) {}
 
-    /// Those of these nodes whose graceful shutdown ([`NodeCommand::Stop`]) it holds up. The other
-    /// automata get the command without them, and this one repeats it when they may go down.
+    /// The nodes whose graceful shutdown ([`NodeCommand::Stop`]) this automaton delays. The others
+    /// get the command without those nodes, and this one repeats it when they may go down.
     #[doc(hidden)]
     fn delays_shutdown(&self, _nodes: NodeSet<W>, _state: &State<W>) -> NodeSet<W> {
         NodeSet::EMPTY

@@ -22,8 +22,8 @@ impl Nanos {
     /// what is beyond [`Nanos::NEVER`] becomes never.
     #[inline]
     pub fn from_seconds(seconds: f64) -> Nanos {
-        // The cast itself turns no number into zero and stops at `i64::MAX`, which
-        // is `NEVER`. Baseline x86-64 converts to a signed number in one instruction.
+        // The cast maps NaN to zero and saturates at `i64::MAX`, which is `NEVER`. Baseline x86-64
+        // converts to a signed number in one instruction.
         Nanos(((seconds * 1e9 + 0.5) as i64).max(0) as u64)
     }
 

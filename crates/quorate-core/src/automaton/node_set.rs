@@ -23,7 +23,7 @@ impl Node {
 #[derive(Clone, Copy, Eq, PartialOrd, Ord)]
 pub struct NodeSet<const W: usize>([u64; W]);
 
-// All words at once: an array is compared by a call, which takes longer than this.
+// Faster than the derived comparison of arrays, which is a function call.
 impl<const W: usize> PartialEq for NodeSet<W> {
     #[inline]
     fn eq(&self, other: &Self) -> bool {
@@ -35,7 +35,7 @@ impl<const W: usize> PartialEq for NodeSet<W> {
     }
 }
 
-// An array would tell its length as well.
+// Hashing the array would also hash its length.
 impl<const W: usize> Hash for NodeSet<W> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.0.into_iter().for_each(|word| hasher.write_u64(word));
@@ -79,8 +79,7 @@ impl<const W: usize> NodeSet<W> {
         indices.into_iter().map(|i| Node(*i as u16)).collect()
     }
 
-    /// The word that holds a node. With one word there is nothing to look up,
-    /// and saying so spares the bounds check in the hottest code there is.
+    /// The index of a node's word. The case `W == 1` avoids a bounds check in the hottest code.
     #[inline]
     fn word(node: Node) -> usize {
         if W == 1 { 0 } else { node.index() / 64 }
@@ -112,13 +111,13 @@ impl<const W: usize> NodeSet<W> {
         self
     }
 
-    /// Is the node a member?
+    /// Whether the node is a member.
     #[inline]
     pub fn contains(&self, node: Node) -> bool {
         self.0[Self::word(node)] >> (node.0 % 64) & 1 == 1
     }
 
-    /// Has it no member?
+    /// Whether the set has no members.
     #[inline]
     pub fn is_empty(&self) -> bool {
         *self == Self::EMPTY
@@ -127,8 +126,8 @@ impl<const W: usize> NodeSet<W> {
     /// The number of members.
     #[inline]
     pub fn len(&self) -> usize {
-        // Baseline x86-64 counts bits in fifteen steps; few clusters are so large that
-        // a table does not know the answer.
+        // A population count takes fifteen steps on baseline x86-64; the table covers most
+        // clusters.
         if W == 1 && self.0[0] < SMALL as u64 {
             return usize::from(SIZES[self.0[0] as usize % SMALL]);
         }
@@ -138,13 +137,13 @@ impl<const W: usize> NodeSet<W> {
         }
     }
 
-    /// Is every member also in `other`?
+    /// Whether every member is also in `other`.
     #[inline]
     pub fn is_subset(&self, other: Self) -> bool {
         (*self - other).is_empty()
     }
 
-    /// Do the two sets share a member?
+    /// Whether the two sets share a member.
     #[inline]
     pub fn intersects(&self, other: Self) -> bool {
         !(*self & other).is_empty()
@@ -165,11 +164,11 @@ impl<const W: usize> NodeSet<W> {
     /// The members for which the predicate holds.
     #[inline]
     pub fn filter(self, test: impl Fn(Node) -> bool) -> Self {
-        let mut found = Self::EMPTY;
+        let mut matching = Self::EMPTY;
         for node in self {
-            found.0[Self::word(node)] |= u64::from(test(node)) << (node.0 % 64);
+            matching.0[Self::word(node)] |= u64::from(test(node)) << (node.0 % 64);
         }
-        found
+        matching
     }
 
     /// This set if `holds`, else the empty set.
@@ -204,7 +203,7 @@ impl<const W: usize> NodeSet<W> {
     }
 }
 
-// These two are calls: unrolled for 16 words at each of their uses they would fill the program.
+// These two are not inlined: unrolling 16 words at each use would bloat the binary.
 #[inline(never)]
 fn count_ones<const W: usize>(words: &[u64; W]) -> usize {
     let count = |words: &[u64]| words.iter().map(|word| word.count_ones() as usize).sum();
@@ -223,7 +222,7 @@ fn first_occupied<const W: usize>(words: &[u64; W]) -> usize {
     }
 }
 
-/// Most clusters that need wide sets fill two words of them.
+/// Whether only the first two words are used, as in most clusters that need wide sets.
 #[inline(always)]
 fn is_short<const W: usize>(words: &[u64; W]) -> bool {
     let mut rest = 0;
@@ -283,7 +282,9 @@ impl<const W: usize> Default for NodeSet<W> {
 
 impl<const W: usize> fmt::Debug for NodeSet<W> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_set().entries(self.iter().map(|n| n.0)).finish()
+        f.debug_set()
+            .entries(self.iter().map(|node| node.0))
+            .finish()
     }
 }
 
@@ -321,7 +322,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     fn wide(nodes: &BTreeSet<u16>) -> NodeSet<16> {
-        nodes.iter().map(|&n| Node(n)).collect()
+        nodes.iter().map(|&node| Node(node)).collect()
     }
 
     #[test]
@@ -343,9 +344,9 @@ mod tests {
             prop_assert_eq!(x - y, wide(&a.difference(&b).copied().collect()));
             prop_assert_eq!(x ^ y, wide(&a.symmetric_difference(&b).copied().collect()));
             prop_assert_eq!(x.len(), a.len());
-            prop_assert_eq!(x.first().map(|n| n.0), a.first().copied());
+            prop_assert_eq!(x.first().map(|node| node.0), a.first().copied());
             prop_assert_eq!(x.is_subset(y), a.is_subset(&b));
-            prop_assert_eq!(x.iter().map(|n| n.0).collect::<Vec<_>>(), a.iter().copied().collect::<Vec<_>>());
+            prop_assert_eq!(x.iter().map(|node| node.0).collect::<Vec<_>>(), a.iter().copied().collect::<Vec<_>>());
         }
     }
 }

@@ -1,14 +1,13 @@
 //! Reasons: why a system keeps a service down, as a sentence with numbers.
 //!
-//! What a rule forbids is part of an automaton's steps. Beside it stands a [`Reason`]: the
-//! sentence that tells of the rule, with its numbers. Only engines that tell a story ask for it
-//! ([`Automaton::reasons`](super::Automaton::reasons)); no step ever does.
+//! An automaton enforces its rules in its steps; a [`Reason`] only describes such a rule. Engines
+//! query reasons for timelines ([`Automaton::reasons`](super::Automaton::reasons)); steps never do.
 
 use super::{NodeSet, SetId};
 use crate::data::words;
 use std::fmt;
 
-/// Numbers at most in one sentence.
+/// The maximum number of values in one sentence.
 const NUMBERS: usize = 4;
 
 /// Where the sentence of a reason comes from.
@@ -26,17 +25,17 @@ pub struct Reason<'a, const W: usize> {
     says: Sentence,
     numbers: [u64; NUMBERS],
     about: &'a str,
-    /// Does it only pass on what somebody else lacks, such as quorum or a check that passes?
+    /// Whether it only follows from another automaton's problem, such as lost quorum.
     pub is_consequence: bool,
-    /// Does nobody but a person get round it?
+    /// Whether only an operator can clear it.
     pub needs_somebody: bool,
     /// The nodes that the rule is about, such as those that it keeps waiting.
     pub nodes: NodeSet<W>,
-    /// The signals that it holds down; none: whichever its system has.
+    /// The signals that it blocks; if empty, all signals of its system.
     pub signals: &'a [SetId],
 }
 
-/// What a reason says, without the nodes: two that say the same are one line of a story.
+/// A reason's message without its nodes. Equal messages share one line of a timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Saying {
     says: Sentence,
@@ -45,7 +44,7 @@ pub struct Saying {
 }
 
 impl<'a, const W: usize> Reason<'a, W> {
-    /// What it says, to be compared.
+    /// The message, for comparison.
     pub fn saying(&self) -> Saying {
         Saying {
             says: self.says,
@@ -75,14 +74,14 @@ impl<'a, const W: usize> Reason<'a, W> {
     /// Another sentence, such as one in another language, with the same numbers: `{}` for the next
     /// one, or `{0}`, `{1}` where their order is another.
     pub fn told_as(&self, sentence: &str) -> String {
-        let mut says = sentence.replace("{about}", self.about);
-        for (place, number) in self.numbers.iter().enumerate() {
-            says = says.replace(&format!("{{{place}}}"), &number.to_string());
+        let mut template = sentence.replace("{about}", self.about);
+        for (index, number) in self.numbers.iter().enumerate() {
+            template = template.replace(&format!("{{{index}}}"), &number.to_string());
         }
         let mut numbers = self.numbers.iter();
-        let mut text = String::with_capacity(says.len());
-        for (place, part) in says.split("{}").enumerate() {
-            if place > 0
+        let mut text = String::with_capacity(template.len());
+        for (index, part) in template.split("{}").enumerate() {
+            if index > 0
                 && let Some(number) = numbers.next()
             {
                 text += &number.to_string();
@@ -103,9 +102,9 @@ impl<'a, const W: usize> Reason<'a, W> {
 
     /// A rule with a sentence that is not translated, for automata outside of this crate. `{}`
     /// stands for the numbers of [`Reason::with`].
-    pub fn new(says: &'static str, nodes: NodeSet<W>) -> Self {
+    pub fn new(sentence: &'static str, nodes: NodeSet<W>) -> Self {
         Reason {
-            says: Sentence::Literal(says),
+            says: Sentence::Literal(sentence),
             numbers: [0; NUMBERS],
             about: "",
             is_consequence: false,
@@ -128,13 +127,13 @@ impl<'a, const W: usize> Reason<'a, W> {
         self
     }
 
-    /// The rule only passes on what somebody else lacks: a reason of theirs explains more.
+    /// Marks it as a consequence of another automaton's problem, whose reason explains more.
     pub fn follows(mut self) -> Self {
         self.is_consequence = true;
         self
     }
 
-    /// Nothing in the model ever gets round the rule, no repair either: a person has to act.
+    /// Marks it as needing an operator: nothing in the model clears it, not even a repair.
     pub fn until_somebody_acts(mut self) -> Self {
         self.needs_somebody = true;
         self
@@ -154,8 +153,8 @@ impl<'a, const W: usize> Reason<'a, W> {
 }
 
 impl<const W: usize> fmt::Display for Reason<'_, W> {
-    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        to.write_str(&self.told_as(self.sentence()))
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.told_as(self.sentence()))
     }
 }
 

@@ -17,7 +17,7 @@ pub struct Flow<const W: usize> {
     pub synchronous: NodeSet<W>,
     /// The nodes that acknowledge writes; none where only old data flow.
     pub writers: NodeSet<W>,
-    /// Has another primary taken its place? Then what it acknowledges is lost at once.
+    /// Whether another primary has replaced the source, whose acknowledged writes are then lost.
     pub is_stale: bool,
 }
 
@@ -36,10 +36,10 @@ impl<const W: usize> Flow<W> {
 
     /// A primary that waits for none of its replicas. It acknowledges if it is among `writable`.
     pub fn of(primary: Node, replicas: NodeSet<W>, writable: NodeSet<W>) -> Self {
-        let own = NodeSet::single(primary);
+        let source = NodeSet::single(primary);
         Flow {
-            to: replicas | own,
-            ..Flow::among(own, own & writable)
+            to: replicas | source,
+            ..Flow::among(source, source & writable)
         }
     }
 }
@@ -52,7 +52,7 @@ pub trait Replication<const W: usize>: Sync {
     /// Adds the flows of a state. The engine sees only the state at the end of an event, in which a
     /// copy may catch up and maintenance may stop its source in reaction. So a flow that has ended
     /// must remain, without writers, for the copies that are known to have all of its data.
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>);
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>);
 
     /// The number of shards, all of equal size.
     fn shards(&self) -> usize {

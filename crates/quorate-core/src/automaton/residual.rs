@@ -1,10 +1,9 @@
-//! What is left of a life that began long before the clock.
+//! The equilibrium residual lifetime of renewal theory.
 //!
-//! Where something has failed and been repaired for a long time, and works at a moment that
-//! nobody has chosen, the rest of its life has the distribution function
-//! `F(t) = E[min(X, t)] / E[X]` (`X`: a whole life): the equilibrium of renewal theory. With
-//! such a first life failures come at one rate from the first day on. Its mean is
-//! `E[X^2] / (2 E[X])`: half a life where all are alike, and a whole one without a memory.
+//! For a part that has failed and been repaired for a long time and works at a random moment, the
+//! remaining lifetime has the distribution function `F(t) = E[min(X, t)] / E[X]`, where `X` is a
+//! full lifetime. Using it for the first failure makes the failure rate constant from time zero.
+//! Its mean is `E[X^2] / (2 E[X])`: half of a constant lifetime, and all of an exponential one.
 
 use super::Distribution;
 use super::special::{
@@ -12,15 +11,15 @@ use super::special::{
 };
 use std::sync::Arc;
 
-/// Steps in which an age is found at most; a handful is the rule.
+/// Iteration limit of Newton's method, which usually needs a handful.
 const MAX_STEPS: usize = 2_000;
-/// A step that is shorter than this part of the age ends the search.
+/// The relative step size at which the iteration ends.
 const PRECISION: f64 = 4.0 * f64::EPSILON;
 
-/// Why the functions of plain laws never meet the others.
+/// Why the functions for parametric distributions never see the other kinds.
 const OWN_CURVE: &str = "it has a curve of its own";
 
-/// The rest of a life, at a moment long after the first one began.
+/// The remaining lifetime at a random moment in steady state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Residual {
     life: Distribution,
@@ -29,7 +28,7 @@ pub struct Residual {
     curve: Curve,
 }
 
-/// What is known of whole lives. Recorded ones are summed up beforehand.
+/// The full lifetime distribution, with precomputed prefix sums for empirical values.
 #[derive(Clone, Debug, PartialEq)]
 enum Curve {
     Law(Distribution),
@@ -40,9 +39,8 @@ enum Curve {
 }
 
 impl Residual {
-    /// The rest of such a life. None where it is distributed as a whole one, because the
-    /// life has no memory, and where there is no equilibrium, because its mean is infinite or
-    /// it is no whole life.
+    /// The residual of `life`. `None` if `life` is memoryless, so that the two are equal, or has no
+    /// equilibrium, because its mean is not finite and positive or it is a residual itself.
     pub fn of(life: &Distribution) -> Option<Residual> {
         let mean_s = life.mean();
         let endless = !mean_s.is_finite() || mean_s <= 0.0;
@@ -56,7 +54,7 @@ impl Residual {
         })
     }
 
-    /// The whole life of which this is the rest.
+    /// The full lifetime distribution.
     pub fn life(&self) -> &Distribution {
         &self.life
     }
@@ -83,8 +81,8 @@ impl Residual {
         self.age(-expm1(-hazard), exp(-hazard))
     }
 
-    /// The age that the share `ended` does not reach and the share `left` passes. Both are
-    /// given, because the smaller one has the digits.
+    /// The age with cumulative probability `ended` and survival probability `left`. Both are passed
+    /// because the smaller one is more precise.
     fn age(&self, ended: f64, left: f64) -> f64 {
         match &self.life {
             Distribution::Deterministic { value } => return value * ended,
@@ -97,8 +95,7 @@ impl Residual {
             }
             _ => {}
         }
-        // E[min(X, t)] is concave and never above t. So steps along its tangent come from below,
-        // get nearer each time, and do not pass by.
+        // E[min(X, t)] is concave and at most t, so Newton's method converges from below.
         let mut age_s = ended * self.mean_s;
         for _ in 0..MAX_STEPS {
             let missing_s = match ended < 0.5 {
@@ -141,7 +138,7 @@ impl Curve {
     /// The probability that a life is longer than `t`.
     fn survival(&self, t: f64) -> f64 {
         match self {
-            Curve::Law(law) => survival(law, t),
+            Curve::Law(life) => survival(life, t),
             Curve::Recorded(sorted, _) => {
                 let longer = sorted.len() - sorted.partition_point(|value| *value <= t);
                 longer as f64 / sorted.len() as f64
@@ -154,7 +151,7 @@ impl Curve {
     /// `E[min(X, t)]`: the mean time that is lived up to the age `t`.
     fn lived(&self, t: f64) -> f64 {
         match self {
-            Curve::Law(law) => lived(law, t),
+            Curve::Law(life) => lived(life, t),
             Curve::Recorded(sorted, before) => {
                 let ended = sorted.partition_point(|value| *value <= t);
                 let (Some(last), Some(sum)) = (sorted.get(ended), before.get(ended)) else {
@@ -172,7 +169,7 @@ impl Curve {
     /// `E[max(X - t, 0)]`: the mean time that is lived from the age `t` on.
     fn left(&self, t: f64) -> f64 {
         match self {
-            Curve::Law(law) => left(law, t),
+            Curve::Law(life) => left(life, t),
             Curve::Recorded(sorted, before) => {
                 let ended = sorted.partition_point(|value| *value <= t);
                 let Some(sum) = before.get(ended) else {
@@ -192,8 +189,8 @@ fn sum(parts: &[(f64, Curve)], of: impl Fn(&Curve) -> f64) -> f64 {
     parts.iter().map(|(weight, part)| weight * of(part)).sum()
 }
 
-fn survival(law: &Distribution, t: f64) -> f64 {
-    match law {
+fn survival(life: &Distribution, t: f64) -> f64 {
+    match life {
         Distribution::Deterministic { value } => f64::from(u8::from(t < *value)),
         Distribution::Uniform { low, high } if t < *low || low == high => {
             f64::from(u8::from(t < *low))
@@ -202,7 +199,7 @@ fn survival(law: &Distribution, t: f64) -> f64 {
         Distribution::Lognormal { median, sigma } => normal_above(log(t / median) / sigma),
         Distribution::Gamma { shape, mean } => gamma_above(*shape, t * shape / mean),
         Distribution::Exponential { .. } | Distribution::Weibull { .. } => {
-            exp(-law.cumulative_hazard(t))
+            exp(-life.cumulative_hazard(t))
         }
         Distribution::Never => 1.0,
         Distribution::Empirical { .. }
@@ -212,8 +209,8 @@ fn survival(law: &Distribution, t: f64) -> f64 {
     }
 }
 
-fn lived(law: &Distribution, t: f64) -> f64 {
-    match law {
+fn lived(life: &Distribution, t: f64) -> f64 {
+    match life {
         Distribution::Deterministic { value } => t.min(*value),
         Distribution::Uniform { low, high } => {
             let beyond = (t.min(*high) - low).max(0.0);
@@ -225,11 +222,11 @@ fn lived(law: &Distribution, t: f64) -> f64 {
         }
         Distribution::Exponential { mean } => -mean * expm1(-t / mean),
         Distribution::Weibull { shape, scale } => {
-            law.mean() * gamma_below(1.0 / shape, pow(t / scale, *shape))
+            life.mean() * gamma_below(1.0 / shape, pow(t / scale, *shape))
         }
         Distribution::Lognormal { median, sigma } => {
             let z = log(t / median) / sigma;
-            law.mean() * normal_below(z - sigma) + t * normal_above(z)
+            life.mean() * normal_below(z - sigma) + t * normal_above(z)
         }
         Distribution::Gamma { shape, mean } => {
             let x = t * shape / mean;
@@ -243,8 +240,8 @@ fn lived(law: &Distribution, t: f64) -> f64 {
     }
 }
 
-fn left(law: &Distribution, t: f64) -> f64 {
-    match law {
+fn left(life: &Distribution, t: f64) -> f64 {
+    match life {
         Distribution::Deterministic { value } => (value - t).max(0.0),
         Distribution::Uniform { low, high } if t > *low && high > low => {
             let rest = (high - t).max(0.0);
@@ -252,18 +249,18 @@ fn left(law: &Distribution, t: f64) -> f64 {
         }
         Distribution::Exponential { mean } => mean * exp(-t / mean),
         Distribution::Weibull { shape, scale } => {
-            law.mean() * gamma_above(1.0 / shape, pow(t / scale, *shape))
+            life.mean() * gamma_above(1.0 / shape, pow(t / scale, *shape))
         }
         Distribution::Lognormal { median, sigma } => {
             let z = log(t / median) / sigma;
-            let longer = law.mean() * normal_above(z - sigma);
+            let longer = life.mean() * normal_above(z - sigma);
             (longer - t * normal_above(z)).max(0.0)
         }
         Distribution::Gamma { shape, mean } => {
             let x = t * shape / mean;
             (mean * gamma_above(shape + 1.0, x) - t * gamma_above(*shape, x)).max(0.0)
         }
-        Distribution::Uniform { .. } => (law.mean() - t).max(0.0),
+        Distribution::Uniform { .. } => (life.mean() - t).max(0.0),
         Distribution::Never => f64::INFINITY,
         Distribution::Empirical { .. }
         | Distribution::Mixture { .. }

@@ -1,15 +1,14 @@
-//! The functions behind random times, the same to the last bit on every platform.
+//! Special functions for sampling, bit-identical on every platform.
 //!
-//! Those of the C library, which the standard library calls, differ between platforms in the last
-//! digit; one nanosecond is enough for another order of events. Whatever decides when something
-//! happens therefore comes from here, from [`logarithm`](super::logarithm), or from operations that
-//! IEEE 754 defines exactly.
+//! The standard library calls the C library, whose last digit varies by platform, and one
+//! nanosecond can reorder events. So event times use only this module,
+//! [`logarithm`](super::logarithm) and operations that IEEE 754 defines exactly.
 
 pub use libm::{exp, expm1, log, log1p, pow, tgamma as gamma};
 
-/// Terms of a series or a fraction at most; some dozens are the rule.
+/// Term limit of a series or continued fraction; a few dozen usually suffice.
 const MAX_TERMS: usize = 100_000;
-/// Steps in which a quantile is found at most; some six are the rule.
+/// Iteration limit for a quantile; about six usually suffice.
 const MAX_STEPS: usize = 200;
 
 /// The probability that a standard normal variate lies below `z`.
@@ -131,7 +130,7 @@ pub fn gamma_below(shape: f64, x: f64) -> f64 {
     }
 }
 
-/// What [`gamma_below`] leaves of 1, with its own digits.
+/// The complement of [`gamma_below`], precise in the upper tail.
 pub fn gamma_above(shape: f64, x: f64) -> f64 {
     match x {
         _ if x <= 0.0 => 1.0,
@@ -185,12 +184,12 @@ pub fn gamma_quantile(shape: f64, p: f64) -> f64 {
     if p <= 0.0 {
         return 0.0;
     }
-    // The smaller of the two tails has the digits.
+    // The smaller tail is more precise.
     let above = |x: f64| match p < 0.5 {
         true => gamma_below(shape, x) - p,
         false => 1.0 - p - gamma_above(shape, x),
     };
-    // The first term of the series alone is too much: nearly right for small shapes.
+    // The first term of the series gives a lower bound, which is tight for small shapes.
     let mut low = exp((log(p) + libm::lgamma(shape + 1.0)) / shape);
     let mut high = low.max(shape).max(1.0);
     while above(high) < 0.0 && high < 1e300 {
@@ -205,7 +204,7 @@ pub fn gamma_quantile(shape: f64, p: f64) -> f64 {
         } else {
             high = x;
         }
-        // Newton's step, or half of what is left where that would lead out of it.
+        // Newton's step, or bisection if that would leave the bracket.
         let mut next = x - value * x / power(shape, x);
         if !(next > low && next < high) {
             next = 0.5 * (low + high);
@@ -232,9 +231,9 @@ mod tests {
     use super::*;
     use statrs::distribution::{ContinuousCDF, Gamma, Normal};
 
-    fn near(found: f64, right: f64, what: &str) {
-        let error = (found - right).abs() / right.abs().max(1e-300);
-        assert!(error < 1e-10, "{what}: {found} is not {right}");
+    fn near(actual: f64, expected: f64, what: &str) {
+        let error = (actual - expected).abs() / expected.abs().max(1e-300);
+        assert!(error < 1e-10, "{what}: {actual} is not {expected}");
     }
 
     #[test]

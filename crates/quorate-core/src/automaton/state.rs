@@ -116,9 +116,9 @@ impl<const W: usize> State<W> {
         &self.sets
     }
 
-    /// Calls `tell` with the index of each set that differs in `other`.
+    /// Calls `visit` with the index of each set that differs in `other`.
     #[doc(hidden)]
-    pub fn each_difference(&self, other: &State<W>, mut tell: impl FnMut(usize)) {
+    pub fn each_difference(&self, other: &State<W>, mut visit: impl FnMut(usize)) {
         const ROW: usize = 16;
         let (ours, theirs) = (&self.sets[..], &other.sets[..]);
         for first in (0..ours.len()).step_by(ROW) {
@@ -126,17 +126,17 @@ impl<const W: usize> State<W> {
                 ours[first..].first_chunk::<ROW>(),
                 theirs[first..].first_chunk::<ROW>(),
             ) {
-                let mut apart = NodeSet::EMPTY;
-                for place in 0..ROW {
-                    apart |= ours[place] ^ theirs[place];
+                let mut differences = NodeSet::EMPTY;
+                for index in 0..ROW {
+                    differences |= ours[index] ^ theirs[index];
                 }
-                if apart.is_empty() {
+                if differences.is_empty() {
                     continue;
                 }
             }
-            for place in first..ours.len().min(first + ROW) {
-                if ours[place] != theirs[place] {
-                    tell(place);
+            for index in first..ours.len().min(first + ROW) {
+                if ours[index] != theirs[index] {
+                    visit(index);
                 }
             }
         }
@@ -160,7 +160,7 @@ impl<const W: usize> State<W> {
         self.sets[id.0 as usize]
     }
 
-    /// Is the node in the set? Spares a copy of a set of many words.
+    /// Whether the node is in the set. Avoids copying a wide set.
     #[inline]
     pub fn has(&self, id: SetId, node: Node) -> bool {
         self.sets[id.0 as usize].contains(node)

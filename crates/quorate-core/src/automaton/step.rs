@@ -53,7 +53,7 @@ pub trait Driver {
     /// Sets the rate multiplier of an armed timer: its remaining time is divided by `factor`. At 0
     /// the timer is suspended but stays armed. Arming resets the multiplier to 1.
     fn pace(&mut self, timer: Timer, factor: f64);
-    /// Is the timer running? One that has just fired is not.
+    /// Whether the timer is running. One that has just fired is not.
     fn is_armed(&self, timer: Timer) -> bool;
     /// The index of one of `weights` (not all zero, none negative).
     fn choose(&mut self, stream: StreamId, weights: &[f64]) -> usize;
@@ -103,13 +103,13 @@ impl Disturbance {
         self.marks >= FAULT
     }
 
-    /// Has something broken or been taken away?
+    /// Whether the step contains a fault, see [`Mark::Fault`].
     #[inline]
     pub fn fault(&self) -> bool {
         self.marks & FAULT != 0
     }
 
-    /// Is the step planned work? What it takes away then counts as no fault.
+    /// Whether the step is planned work, whose stops do not count as faults.
     #[inline]
     pub fn planned(&self) -> bool {
         self.marks & PLANNED != 0
@@ -163,7 +163,7 @@ impl Disturbance {
     #[inline]
     fn mark(&mut self, mark: Mark) {
         match mark {
-            // No fault where the flag beside it says that the step is planned.
+            // `PLANNED` is the next bit, so the shift masks `FAULT` in a planned step.
             Mark::Fault => self.marks |= FAULT & !(self.marks >> 1),
             Mark::Return => self.marks += u64::from(self.marks & BY_ITSELF == 0),
         }
@@ -208,15 +208,15 @@ impl Rights {
     }
 
     #[cold]
-    fn undeclared(&self, automaton: usize, set: SetId, does: &str) -> ! {
+    fn undeclared(&self, automaton: usize, set: SetId, access: &str) -> ! {
         let (automaton, set) = (&self.automata[automaton], &self.sets[set.0 as usize]);
-        panic!("`{automaton}` {does} `{set}`, which its {does}() does not name")
+        panic!("`{automaton}` {access} `{set}`, which its {access}() does not name")
     }
 
     /// Panics if the counter or timer belongs to another automaton.
     #[inline]
-    pub fn check_owner(&self, automaton: usize, owners: &[u32], place: u32) {
-        let owner = owners[place as usize] as usize;
+    pub fn check_owner(&self, automaton: usize, owners: &[u32], index: u32) {
+        let owner = owners[index as usize] as usize;
         assert!(
             owner == automaton,
             "`{}` uses a counter or a timer of `{}`",
@@ -311,9 +311,9 @@ impl<'a, const W: usize> Step<'a, W> {
     fn reads_all(&self, _signals: impl Fn(&mut Vec<SetId>)) {
         #[cfg(debug_assertions)]
         if self.running.is_some() {
-            let mut found = Vec::new();
-            _signals(&mut found);
-            found.into_iter().for_each(|id| self.reads(id));
+            let mut signals = Vec::new();
+            _signals(&mut signals);
+            signals.into_iter().for_each(|id| self.reads(id));
         }
     }
 
@@ -329,7 +329,7 @@ impl<'a, const W: usize> Step<'a, W> {
         set.value(self.state)
     }
 
-    /// Does a condition of the scenario hold?
+    /// Whether a condition of the scenario holds.
     #[inline]
     pub fn holds(&self, test: &Test<W>) -> bool {
         self.reads_all(|signals| test.signals(signals));
@@ -343,7 +343,7 @@ impl<'a, const W: usize> Step<'a, W> {
         self.state.set(id)
     }
 
-    /// Is the node in the set?
+    /// Whether the node is in the set.
     #[inline]
     pub fn has(&self, id: SetId, node: Node) -> bool {
         self.reads(id);
@@ -370,7 +370,7 @@ impl<'a, const W: usize> Step<'a, W> {
         }
     }
 
-    // A call: written out for 16 words at each use it would fill the program.
+    // Not inlined: unrolling 16 words at each use would bloat the binary.
     #[inline(never)]
     fn replace_wide(&mut self, id: SetId, value: &NodeSet<W>) {
         self.replace(id, value);
@@ -488,7 +488,7 @@ impl<'a, const W: usize> Step<'a, W> {
         }
     }
 
-    /// Is the timer running?
+    /// Whether the timer is running.
     #[inline]
     pub fn is_armed(&self, timer: Timer) -> bool {
         self.times(timer);
@@ -503,7 +503,7 @@ impl<'a, const W: usize> Step<'a, W> {
 
     /// Starts a timer (again), with a delay drawn from the given stream.
     #[inline]
-    // The delay is only looked at: to copy it would cost as much as the call.
+    // By reference, because copying the delay would cost as much as the call.
     pub fn arm_from(&mut self, timer: Timer, delay: &Delay, stream: StreamId) {
         self.times(timer);
         match delay {
@@ -613,17 +613,17 @@ mod tests {
     #[test]
     fn calls_that_are_joined_mark_as_one_step_does() {
         let acts: [fn(&mut Disturbance); 4] = [
-            |one| one.mark(Mark::Fault),
-            |one| one.mark(Mark::Return),
+            |effects| effects.mark(Mark::Fault),
+            |effects| effects.mark(Mark::Return),
             Disturbance::plan,
             Disturbance::act_by_itself,
         ];
         for code in 0..256 {
             let (mut whole, mut halves) = (Disturbance::default(), [Disturbance::default(); 2]);
-            for place in 0..4 {
-                let act = acts[code >> (2 * place) & 3];
+            for index in 0..4 {
+                let act = acts[code >> (2 * index) & 3];
                 act(&mut whole);
-                act(&mut halves[place / 2]);
+                act(&mut halves[index / 2]);
             }
             let [mut joined, later] = halves;
             joined.join(later);

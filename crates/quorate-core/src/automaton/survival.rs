@@ -188,8 +188,8 @@ impl Survival {
                 let until = end.min(time - others[next - 1].at);
                 if let Some(&right) = others.get(next) {
                     let log = |at: f64| {
-                        let own = from.log - hazard * (at - from.at);
-                        own + log_between(others[next - 1], right, time - at)
+                        let log_self = from.log - hazard * (at - from.at);
+                        log_self + log_between(others[next - 1], right, time - at)
                     };
                     sum += hazard * (until - at) * mean_of_exp(log(at), log(until));
                 }
@@ -243,8 +243,8 @@ pub fn zero_of(f: impl Fn(f64) -> f64, mut low: f64, mut high: f64, tolerance: f
     let (mut at_low, mut at_high) = (f(low), f(high));
     let (mut moved_low, mut width) = (None, high - low);
     for step in 1..=300 {
-        let least = 0.4 * tolerance * low.abs().max(high.abs());
-        if high - low <= 2.5 * least {
+        let min_step = 0.4 * tolerance * low.abs().max(high.abs());
+        if high - low <= 2.5 * min_step {
             break;
         }
         let mut at = low + (high - low) * at_low / (at_low - at_high);
@@ -253,7 +253,7 @@ pub fn zero_of(f: impl Fn(f64) -> f64, mut low: f64, mut high: f64, tolerance: f
         if is_slow || !(low..=high).contains(&at) {
             at = 0.5 * (low + high);
         }
-        at = at.max(low + least).min(high - least);
+        at = at.max(low + min_step).min(high - min_step);
         let value = f(at);
         let damping = match moved_low.replace(value > 0.0) == Some(value > 0.0) {
             true => 0.5,
@@ -275,14 +275,14 @@ mod tests {
 
     #[test]
     fn sums_of_exponential_times_are_erlang() {
-        let one = Survival::exponential(2.0);
+        let stage = Survival::exponential(2.0);
         for time in [0.1, 3.0, 30.0] {
             let exact = gamma_above(2.0, time / 2.0);
-            assert!((one.sum_above(&one, time) / exact - 1.0).abs() < 1e-9);
+            assert!((stage.sum_above(&stage, time) / exact - 1.0).abs() < 1e-9);
             let exact = gamma_above(7.0, time / 2.0);
-            assert!((one.repeated(7).above(time) / exact - 1.0).abs() < 0.03);
+            assert!((stage.repeated(7).above(time) / exact - 1.0).abs() < 0.03);
         }
-        assert!((one.scv() - 1.0).abs() < 1e-9);
+        assert!((stage.scv() - 1.0).abs() < 1e-9);
     }
 
     #[test]

@@ -119,8 +119,8 @@ macro_rules! variables {
     (@name $field:ident $what:literal) => { $what };
 }
 
-/// Declares the signals of an automaton: node sets that scenarios may name, each with what it
-/// says to those who write them.
+/// Declares the signals of an automaton: node sets that scenarios may name. The doc comment of each
+/// field is its description for users.
 ///
 /// ```
 /// # use quorate_core as quorate;
@@ -157,7 +157,7 @@ macro_rules! signals {
         }
 
         impl $name {
-            /// Each signal with what it says.
+            /// The name and description of each signal.
             pub const MEANINGS: &[(&str, &str)] = &[
                 $(($crate::variables!(@name $field $($what)?), concat!($($says),+)),)*
             ];

@@ -34,7 +34,7 @@ impl Ballot {
         Ballot::weighted(voters, here, &|_| 1)
     }
 
-    /// The same with weights.
+    /// A weighted majority of `voters`, of which those in `here` count.
     #[inline(never)]
     #[doc(hidden)]
     pub fn weighted<const W: usize>(
@@ -97,14 +97,14 @@ impl Ballot {
     pub fn votes(&self) -> u64 {
         self.voters
             .iter()
-            .filter(|one| one.counts)
-            .map(|one| one.votes)
+            .filter(|voter| voter.counts)
+            .map(|voter| voter.votes)
             .sum()
     }
 
     #[doc(hidden)]
     pub fn total(&self) -> u64 {
-        self.voters.iter().map(|one| one.votes).sum()
+        self.voters.iter().map(|voter| voter.votes).sum()
     }
 
     #[doc(hidden)]
@@ -126,7 +126,7 @@ pub trait Voting<const W: usize> {
         observer
     }
 
-    /// In that case: the nodes on which an instance of this process has this role.
+    /// The nodes on which an instance of this process has this role, if a node can have several.
     fn hosts_with(&self, _role: &str, _process: SetId, _step: &Step<'_, W>) -> NodeSet<W> {
         NodeSet::EMPTY
     }

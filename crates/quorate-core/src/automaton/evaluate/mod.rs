@@ -10,7 +10,7 @@ use super::{Alike, Blueprint, Node, NodeSet, SetId, State};
 use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::expression::{Comparison, Condition, CountExpression, Name, SetExpression};
 
-/// A name in an expression that means nothing, or a count that cannot be reached.
+/// An unknown name in an expression, or a count that cannot be reached.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LookupError {
     /// One sentence.
@@ -28,7 +28,7 @@ pub struct Groups<const W: usize> {
     pub groups: Vec<(String, NodeSet<W>)>,
     /// The votes of each node; one vote each where there are none.
     pub votes: Vec<u32>,
-    /// Do signals mean what clients find, see [`Blueprint::for_clients`]?
+    /// Whether signals resolve to the clients' view, see [`Blueprint::for_clients`].
     pub for_clients: bool,
 }
 
@@ -52,11 +52,11 @@ pub enum Set<const W: usize> {
 pub enum Test<const W: usize> {
     /// Always or never.
     Constant(bool),
-    /// Has the set a member?
+    /// The set is not empty.
     Any(Set<W>),
-    /// Has the set at least so many members?
+    /// The set has at least this many members.
     AtLeast(Set<W>, usize),
-    /// Does the set hold all of these nodes?
+    /// The set contains all of these nodes.
     Holds(Set<W>, NodeSet<W>),
     /// Any other comparison.
     Compare(Count<W>, Comparison, Count<W>),
@@ -108,7 +108,7 @@ impl<const W: usize> Set<W> {
         })
     }
 
-    /// The same for a set whose members are counted or given work, which a dependency has not.
+    /// Compiles a set whose members are counted or given work. Rejects dependencies.
     #[doc(hidden)]
     pub fn compile_servers(
         expression: &SetExpression,
@@ -194,7 +194,7 @@ impl<const W: usize> Set<W> {
         }
     }
 
-    /// Tells apart the nodes that it names.
+    /// Splits the symmetry classes by the nodes that the expression names.
     pub fn tell_apart(&self, alike: &mut Alike<W>) {
         match self {
             Set::Signal(_) => {}
@@ -210,16 +210,16 @@ impl<const W: usize> Set<W> {
     }
 
     /// Adds the signals that the value depends on.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
+    pub fn signals(&self, signals: &mut Vec<SetId>) {
         match self {
-            Set::Signal(id) => found.push(*id),
+            Set::Signal(id) => signals.push(*id),
             Set::Fixed(_) => {}
             Set::Meet(parts) | Set::Join(parts) => {
-                parts.iter().for_each(|part| part.signals(found));
+                parts.iter().for_each(|part| part.signals(signals));
             }
             Set::Without(a, b) => {
-                a.signals(found);
-                b.signals(found);
+                a.signals(signals);
+                b.signals(signals);
             }
         }
     }
@@ -286,7 +286,7 @@ impl<const W: usize> Test<W> {
         })
     }
 
-    /// Does it hold in this state?
+    /// Whether it holds in this state.
     #[inline]
     pub fn holds(&self, state: &State<W>) -> bool {
         match self {
@@ -311,7 +311,7 @@ impl<const W: usize> Test<W> {
         }
     }
 
-    /// Tells apart the nodes that it names.
+    /// Splits the symmetry classes by the nodes that the expression names.
     pub fn tell_apart(&self, alike: &mut Alike<W>) {
         match self {
             Test::Constant(_) => {}
@@ -332,26 +332,25 @@ impl<const W: usize> Test<W> {
     }
 
     /// Adds the signals that the answer depends on.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
+    pub fn signals(&self, signals: &mut Vec<SetId>) {
         match self {
             Test::Constant(_) => {}
-            Test::Any(set) | Test::AtLeast(set, _) | Test::Holds(set, _) => set.signals(found),
+            Test::Any(set) | Test::AtLeast(set, _) | Test::Holds(set, _) => set.signals(signals),
             Test::Compare(left, _, right) => {
-                left.signals(found);
-                right.signals(found);
+                left.signals(signals);
+                right.signals(signals);
             }
             Test::And(parts) | Test::Or(parts) => {
                 for part in parts {
-                    part.signals(found);
+                    part.signals(signals);
                 }
             }
-            Test::Not(part) => part.signals(found),
+            Test::Not(part) => part.signals(signals),
         }
     }
 }
 
-/// The nodes that a set can ever have; a set without any would make `all` hold
-/// for ever and `any` never, which nobody means.
+/// The domain of a set. An empty one is an error: `all` would always hold, and `any` never.
 fn possible_members<const W: usize>(
     expression: &SetExpression,
     set: &Set<W>,
@@ -430,8 +429,8 @@ fn look_up<const W: usize>(
     groups: &Groups<W>,
 ) -> Result<Set<W>, LookupError> {
     if let Some(id) = blueprint.signal_named(&name.text) {
-        let found = blueprint.seen_by_clients(id).filter(|_| groups.for_clients);
-        return Ok(Set::Signal(found.unwrap_or(id)));
+        let client_view = blueprint.seen_by_clients(id).filter(|_| groups.for_clients);
+        return Ok(Set::Signal(client_view.unwrap_or(id)));
     }
     if let Some((_, nodes)) = groups.groups.iter().find(|(group, _)| *group == name.text) {
         return Ok(Set::Fixed(*nodes));
@@ -439,7 +438,7 @@ fn look_up<const W: usize>(
     if let Some(node) = blueprint.node_named(&name.text) {
         return Ok(Set::Fixed(NodeSet::single(node)));
     }
-    let known = blueprint
+    let candidates = blueprint
         .signals()
         .map(|(signal, _)| signal.to_owned())
         .chain(groups.groups.iter().map(|(group, _)| group.clone()))
@@ -462,6 +461,6 @@ fn look_up<const W: usize>(
     Err(LookupError {
         message: format!("there is no signal, node or group named `{}`", name.text),
         span: name.span.clone(),
-        help: crate::scenario::nearest::suggestion(&name.text, known),
+        help: crate::scenario::nearest::suggestion(&name.text, candidates),
     })
 }

@@ -32,7 +32,7 @@ pub enum Count<const W: usize> {
 pub enum Share<const W: usize> {
     /// Part of a whole; 0 of an empty one.
     Of(Set<W>, Set<W>),
-    /// The first count as a part of the second, at most 1; 0 of nothing.
+    /// The first count divided by the second, at most 1; 0 if the second is 0.
     Ratio(Count<W>, Count<W>),
     /// A constant.
     Constant(f64),
@@ -117,7 +117,7 @@ impl<const W: usize> Count<W> {
         }
     }
 
-    /// Tells apart the nodes that it names.
+    /// Splits the symmetry classes by the nodes that the expression names.
     pub fn tell_apart(&self, alike: &mut Alike<W>) {
         match self {
             Count::Of(set) => set.tell_apart(alike),
@@ -135,18 +135,18 @@ impl<const W: usize> Count<W> {
     }
 
     /// Adds the signals that the value depends on.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
+    pub fn signals(&self, signals: &mut Vec<SetId>) {
         match self {
-            Count::Of(set) => set.signals(found),
-            Count::Level(level, _) => found.push(level.changed),
-            Count::If(test) => test.signals(found),
-            Count::Sum(parts) => parts.iter().for_each(|part| part.signals(found)),
+            Count::Of(set) => set.signals(signals),
+            Count::Level(level, _) => signals.push(level.changed),
+            Count::If(test) => test.signals(signals),
+            Count::Sum(parts) => parts.iter().for_each(|part| part.signals(signals)),
             Count::Product(a, b)
             | Count::Difference(a, b)
             | Count::Greatest(a, b)
             | Count::Least(a, b) => {
-                a.signals(found);
-                b.signals(found);
+                a.signals(signals);
+                b.signals(signals);
             }
             Count::Number(_) => {}
         }
@@ -220,7 +220,7 @@ impl<const W: usize> Share<W> {
         }
     }
 
-    /// Tells apart the nodes that it names.
+    /// Splits the symmetry classes by the nodes that the expression names.
     pub fn tell_apart(&self, alike: &mut Alike<W>) {
         match self {
             Share::Of(a, b) => {
@@ -242,23 +242,23 @@ impl<const W: usize> Share<W> {
     }
 
     /// Adds the signals that the value depends on.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
+    pub fn signals(&self, signals: &mut Vec<SetId>) {
         match self {
             Share::Of(a, b) => {
-                a.signals(found);
-                b.signals(found);
+                a.signals(signals);
+                b.signals(signals);
             }
             Share::Ratio(a, b) => {
-                a.signals(found);
-                b.signals(found);
+                a.signals(signals);
+                b.signals(signals);
             }
             Share::Constant(_) => {}
-            Share::Sum(parts) => parts.iter().for_each(|part| part.signals(found)),
+            Share::Sum(parts) => parts.iter().for_each(|part| part.signals(signals)),
             Share::Product(a, b) | Share::Least(a, b) => {
-                a.signals(found);
-                b.signals(found);
+                a.signals(signals);
+                b.signals(signals);
             }
-            Share::If(test) => test.signals(found),
+            Share::If(test) => test.signals(signals),
         }
     }
 }
@@ -283,10 +283,10 @@ fn look_up<const W: usize>(name: &Name, blueprint: &Blueprint<W>) -> Result<Leve
             )),
         )
     } else {
-        let known = blueprint.levels().map(str::to_owned);
+        let candidates = blueprint.levels().map(str::to_owned);
         (
             format!("there is no level named `{}`", name.text),
-            crate::scenario::nearest::suggestion(&name.text, known),
+            crate::scenario::nearest::suggestion(&name.text, candidates),
         )
     };
     Err(LookupError {

@@ -16,7 +16,7 @@ pub(super) enum Token<const W: usize> {
 
 /// An expression that can be compared with others of its type.
 pub(super) trait Operand<const W: usize> {
-    fn tokens(&self, found: &mut Vec<Token<W>>);
+    fn tokens(&self, tokens: &mut Vec<Token<W>>);
 }
 
 /// The operands of a commutative operator in canonical order.
@@ -31,7 +31,7 @@ pub(super) fn sorted<const W: usize, T: Operand<W>>(parts: Vec<T>) -> Vec<T> {
     keyed.into_iter().map(|(_, part)| part).collect()
 }
 
-/// The same for an associative operator too: `split` gives the operands of a nested use of it.
+/// Sorts the operands of an associative operator; `split` unpacks nested uses of it.
 pub(super) fn flattened<const W: usize, T: Operand<W>>(
     parts: Vec<T>,
     split: impl Fn(T) -> Vec<T>,
@@ -42,58 +42,58 @@ pub(super) fn flattened<const W: usize, T: Operand<W>>(
 fn operator<'a, const W: usize, T: Operand<W> + 'a>(
     name: &'static str,
     parts: impl IntoIterator<Item = &'a T, IntoIter: ExactSizeIterator>,
-    found: &mut Vec<Token<W>>,
+    tokens: &mut Vec<Token<W>>,
 ) {
     let parts = parts.into_iter();
-    found.push(Token::Operator(name, parts.len() as u64));
-    parts.for_each(|part| part.tokens(found));
+    tokens.push(Token::Operator(name, parts.len() as u64));
+    parts.for_each(|part| part.tokens(tokens));
 }
 
 impl<const W: usize> Operand<W> for Set<W> {
-    fn tokens(&self, found: &mut Vec<Token<W>>) {
+    fn tokens(&self, tokens: &mut Vec<Token<W>>) {
         match self {
-            Set::Signal(id) => found.push(Token::Signal(*id)),
-            Set::Fixed(nodes) => found.push(Token::Nodes(*nodes)),
-            Set::Meet(parts) => operator("&", parts, found),
-            Set::Join(parts) => operator("|", parts, found),
-            Set::Without(a, b) => operator("-", [&**a, &**b], found),
+            Set::Signal(id) => tokens.push(Token::Signal(*id)),
+            Set::Fixed(nodes) => tokens.push(Token::Nodes(*nodes)),
+            Set::Meet(parts) => operator("&", parts, tokens),
+            Set::Join(parts) => operator("|", parts, tokens),
+            Set::Without(a, b) => operator("-", [&**a, &**b], tokens),
         }
     }
 }
 
 impl<const W: usize> Operand<W> for Test<W> {
-    fn tokens(&self, found: &mut Vec<Token<W>>) {
+    fn tokens(&self, tokens: &mut Vec<Token<W>>) {
         match self {
-            Test::Constant(value) => found.push(Token::Operator("constant", u64::from(*value))),
-            Test::Any(set) => operator("any", [set], found),
+            Test::Constant(value) => tokens.push(Token::Operator("constant", u64::from(*value))),
+            Test::Any(set) => operator("any", [set], tokens),
             Test::AtLeast(set, needed) => {
-                found.push(Token::Operator("at least", *needed as u64));
-                set.tokens(found);
+                tokens.push(Token::Operator("at least", *needed as u64));
+                set.tokens(tokens);
             }
             Test::Holds(set, nodes) => {
-                operator("all", [set], found);
-                found.push(Token::Nodes(*nodes));
+                operator("all", [set], tokens);
+                tokens.push(Token::Nodes(*nodes));
             }
-            Test::Compare(a, comparison, b) => operator(comparison.sign(), [a, b], found),
-            Test::And(parts) => operator("and", parts, found),
-            Test::Or(parts) => operator("or", parts, found),
-            Test::Not(part) => operator("not", [&**part], found),
+            Test::Compare(a, comparison, b) => operator(comparison.sign(), [a, b], tokens),
+            Test::And(parts) => operator("and", parts, tokens),
+            Test::Or(parts) => operator("or", parts, tokens),
+            Test::Not(part) => operator("not", [&**part], tokens),
         }
     }
 }
 
 impl<const W: usize> Operand<W> for Count<W> {
-    fn tokens(&self, found: &mut Vec<Token<W>>) {
+    fn tokens(&self, tokens: &mut Vec<Token<W>>) {
         match self {
-            Count::Of(set) => operator("count", [set], found),
-            Count::Level(level, _) => found.push(Token::Signal(level.changed)),
-            Count::If(test) => operator("if", [&**test], found),
-            Count::Sum(parts) => operator("+", parts, found),
-            Count::Product(a, b) => operator("*", [&**a, &**b], found),
-            Count::Difference(a, b) => operator("-", [&**a, &**b], found),
-            Count::Greatest(a, b) => operator("max", [&**a, &**b], found),
-            Count::Least(a, b) => operator("min", [&**a, &**b], found),
-            Count::Number(value) => found.push(Token::Operator("number", *value)),
+            Count::Of(set) => operator("count", [set], tokens),
+            Count::Level(level, _) => tokens.push(Token::Signal(level.changed)),
+            Count::If(test) => operator("if", [&**test], tokens),
+            Count::Sum(parts) => operator("+", parts, tokens),
+            Count::Product(a, b) => operator("*", [&**a, &**b], tokens),
+            Count::Difference(a, b) => operator("-", [&**a, &**b], tokens),
+            Count::Greatest(a, b) => operator("max", [&**a, &**b], tokens),
+            Count::Least(a, b) => operator("min", [&**a, &**b], tokens),
+            Count::Number(value) => tokens.push(Token::Operator("number", *value)),
         }
     }
 }

@@ -1,5 +1,4 @@
-//! Quorum rules with names, made of the plain tests: what a rule says is decided here,
-//! once, and readers meet nothing new.
+//! Compiles named quorum rules to primitive tests, so that engines need no cases for them.
 //!
 //! Sources: votes: Gifford 1979; grid: Cheung, Ammar and Ahamad 1990; hierarchical:
 //! Kumar 1991; tree: Agrawal and El Abbadi 1991.
@@ -51,7 +50,7 @@ pub(super) fn votes<const W: usize>(
     let mut by_weight: Vec<(u32, NodeSet<W>)> = Vec::new();
     for node in set.domain(blueprint) {
         let weight = groups.votes.get(node.index()).copied().unwrap_or(1);
-        match by_weight.iter_mut().find(|(known, _)| *known == weight) {
+        match by_weight.iter_mut().find(|(other, _)| *other == weight) {
             Some((_, nodes)) => nodes.insert(node),
             None => by_weight.push((weight, NodeSet::single(node))),
         }
@@ -121,16 +120,16 @@ pub(super) fn tree<const W: usize>(set: &Set<W>, nodes: NodeSet<W>) -> Test<W> {
     below(set, &nodes, 0)
 }
 
-fn below<const W: usize>(set: &Set<W>, nodes: &[Node], place: usize) -> Test<W> {
-    let own = Test::Any(among(set, NodeSet::single(nodes[place])));
-    let (left, right) = (2 * place + 1, 2 * place + 2);
+fn below<const W: usize>(set: &Set<W>, nodes: &[Node], index: usize) -> Test<W> {
+    let root = Test::Any(among(set, NodeSet::single(nodes[index])));
+    let (left, right) = (2 * index + 1, 2 * index + 2);
     if left >= nodes.len() {
-        return own;
+        return root;
     }
     if right >= nodes.len() {
-        // A single side is both sides.
+        // A single subtree counts as both, so it decides alone.
         return below(set, nodes, left);
     }
     let sides = [left, right].map(|side| below(set, nodes, side));
-    at_least(2, std::iter::once(own).chain(sides).collect())
+    at_least(2, std::iter::once(root).chain(sides).collect())
 }

@@ -103,10 +103,10 @@ pub fn union<const W: usize>(sets: &[SetId], step: &Step<'_, W>) -> NodeSet<W> {
 impl<const W: usize> Gray<W> {
     /// The sets behind [`Gray::path`].
     pub fn network_reads(&self) -> Vec<SetId> {
-        self.impairments.iter().map(|one| one.nodes).collect()
+        self.impairments.iter().map(|fault| fault.nodes).collect()
     }
 
-    /// The sets behind the questions about disks; empty if no disk can have a fault.
+    /// The sets that the disk queries read; empty if no disk can have a fault.
     pub fn disk_reads(&self) -> Vec<SetId> {
         let slow = self.slow_disks.iter().map(|(nodes, _)| nodes);
         let all = slow.chain(&self.stalled_disks).chain(&self.full_disks);
@@ -128,22 +128,22 @@ impl<const W: usize> Gray<W> {
 
     fn quality(&self, from: Option<Node>, to: Option<Node>, step: &Step<'_, W>) -> Quality {
         let mut quality = Quality::default();
-        for one in self.impairments.iter().filter(|_| from != to) {
+        for fault in self.impairments.iter().filter(|_| from != to) {
             let applies = |node: Option<Node>, peer: Option<Node>| {
-                node.is_some_and(|node| step.has(one.nodes, node))
-                    && peer.map_or(one.includes_clients, |peer| one.peers.contains(peer))
+                node.is_some_and(|node| step.has(fault.nodes, node))
+                    && peer.map_or(fault.includes_clients, |peer| fault.peers.contains(peer))
             };
-            if one.outgoing && applies(from, to) {
-                quality = quality.then(one.quality);
+            if fault.outgoing && applies(from, to) {
+                quality = quality.then(fault.quality);
             }
-            if one.incoming && applies(to, from) {
-                quality = quality.then(one.quality);
+            if fault.incoming && applies(to, from) {
+                quality = quality.then(fault.quality);
             }
         }
         quality
     }
 
-    /// Those of `peers` to which a round trip from `node` takes longer than a client waits.
+    /// The `peers` whose round trip from `node` exceeds the client timeout.
     pub fn too_far(&self, node: Node, peers: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let delay_s = |peer| self.path(Some(node), Some(peer), step).round_trip().delay_s;
         peers.filter(|peer| delay_s(peer) > self.client_timeout.seconds())
@@ -175,8 +175,8 @@ impl<const W: usize> Gray<W> {
     /// The set of nodes on which the process with the signal `works` refuses new connections; none
     /// if it never does.
     pub fn refusing(&self, works: SetId) -> Option<SetId> {
-        let found = self.refusals.iter().find(|(process, _)| *process == works);
-        found.map(|(_, refusing)| *refusing)
+        let entry = self.refusals.iter().find(|(process, _)| *process == works);
+        entry.map(|(_, refusing)| *refusing)
     }
 }
 

@@ -14,7 +14,7 @@ const RTO_MAX: f64 = 120.0;
 const SYN_RTO: f64 = 1.0;
 /// Linux's `tcp_retries2`: the retransmissions after which a connection is given up.
 const RETRIES: u32 = 15;
-/// Lengths of a silence that are told apart; longer ones are merged into their mean.
+/// The number of distinct silence lengths; longer silences are merged into their mean.
 const LENGTHS: u32 = 24;
 /// A lower bound on the probability of a reconnection, which keeps a silence finite.
 const MIN_SUCCESS: f64 = 1e-6;
@@ -71,12 +71,12 @@ impl Path {
         attempts(self.forward.loss, self.rto(), left, &reply)
     }
 
-    /// The same for a request that opens its connection first.
+    /// The probability that a request on a new connection is answered within this time.
     pub fn connects_within(&self, seconds: f64) -> f64 {
         self.connects_in_stages(seconds, seconds)
     }
 
-    /// The same where the handshake has a shorter timeout of its own.
+    /// Like [`Self::connects_within`], with a shorter timeout for the handshake.
     pub fn connects_in_stages(&self, handshake_s: f64, total_s: f64) -> f64 {
         let Quality { loss, delay_s } = self.round_trip();
         attempts(loss, SYN_RTO, handshake_s - delay_s, &|left| {
@@ -128,11 +128,11 @@ pub enum Transport {
     Ping,
     /// A message on an open TCP connection, without an answer.
     Stream,
-    /// The same, on a connection that is closed and opened again after a silence of this length.
+    /// A `Stream` that reconnects after a silence of this length.
     Reconnecting(Nanos),
     /// A request and its answer on an open TCP connection.
     Request,
-    /// The same, repeated on a new connection if it has waited for `after`, and then once in `every`.
+    /// A `Request` that is retried on a new connection after `after`, then once per `every`.
     Retried { after: Nanos, every: Nanos },
     /// A request on a new TCP connection, which fails after this time.
     Connect(Nanos),
@@ -361,8 +361,8 @@ mod tests {
     fn a_run_of_misses_follows_a_heartbeat_that_arrived() {
         for loss in [0.01, 0.3, 0.9, 0.999] {
             let expected = (1.0 - loss) * loss * loss * loss / 2.0;
-            let found = frequency(Transport::Datagram, 2.0, 7.0, loss);
-            assert!((found / expected - 1.0).abs() < 1e-6, "{loss}: {found}");
+            let actual = frequency(Transport::Datagram, 2.0, 7.0, loss);
+            assert!((actual / expected - 1.0).abs() < 1e-6, "{loss}: {actual}");
         }
     }
 
