@@ -1,4 +1,4 @@
-//! `ages`: how old things are at the beginning.
+//! `ages`: the initial ages of parts.
 
 use crate::scenario::ages::Ages;
 use crate::scenario::document::Item;
@@ -8,8 +8,8 @@ use crate::scenario::reader::{self, Reader};
 const AGES: [(&str, Ages); 2] = [("mixed", Ages::Mixed), ("new", Ages::New)];
 
 /// Reads `ages` of a table, if it has it.
-pub fn ages(t: &Reader<'_>) -> Result<Option<Ages>> {
-    t.item("ages").map(word).transpose()
+pub fn ages(table: &Reader<'_>) -> Result<Option<Ages>> {
+    table.item("ages").map(word).transpose()
 }
 
 /// Reads the value of `ages`.

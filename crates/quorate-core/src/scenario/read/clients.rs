@@ -33,7 +33,7 @@ pub(in crate::scenario) fn settings(scenario: &Item, service: &Item) -> Option<I
     table
         .entries
         .extend(time.map(|time| entry("request_time", time)));
-    for layer in [scenario, service].map(|one| one.child(CLIENTS)) {
+    for layer in [scenario, service].map(|owner| owner.child(CLIENTS)) {
         if let Some(Value::Table(layer)) = layer.map(|item| &item.value) {
             table.overlay(layer);
         }
@@ -47,31 +47,31 @@ pub(in crate::scenario) fn settings(scenario: &Item, service: &Item) -> Option<I
 
 /// One instance for each service that has a path.
 pub(super) fn protocols(
-    (r, scenario): (&Reader<'_>, &Item),
-    places: &NodeNames<'_>,
+    (reader, scenario): (&Reader<'_>, &Item),
+    resolver: &NodeNames<'_>,
     names: &mut Names,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Vec<ProtocolSpec>> {
-    let services = super::names::named_tables(r, "service")?;
-    let own = services.iter().map(|(_, _, item)| item.child(CLIENTS));
-    for table in own.chain([r.item(CLIENTS)]).flatten() {
-        let t = Reader::new(table, "the clients")?;
+    let services = super::names::named_tables(reader, "service")?;
+    let per_service = services.iter().map(|(_, _, item)| item.child(CLIENTS));
+    for table in per_service.chain([reader.item(CLIENTS)]).flatten() {
+        let clients = Reader::new(table, "the clients")?;
         let is_structure = |key: &str| ["kind", "on", path::KEY].contains(&key);
-        if let Some((key, origin, _)) = t.entries().find(|(key, ..)| is_structure(key)) {
+        if let Some((key, origin, _)) = clients.entries().find(|(key, ..)| is_structure(key)) {
             let message = format!("`{CLIENTS}` has no parameter `{key}`");
             return Err(ScenarioError::at(origin, message, "unknown parameter"));
         }
     }
-    let mut found = Vec::new();
+    let mut protocols = Vec::new();
     for (service, origin, item) in services {
-        let Some(own) = settings(scenario, item) else {
+        let Some(merged) = settings(scenario, item) else {
             continue;
         };
-        let mut catalogue = around.catalogue.iter();
+        let mut catalogue = context.catalogue.iter();
         let Some((_, defaults)) = catalogue.find(|(kind, _)| *kind == path::KIND) else {
             let message = format!("a path needs the protocol `{}`", path::KIND);
             return Err(ScenarioError::at(
-                &own.origin,
+                &merged.origin,
                 message,
                 "not in the catalogue",
             ));
@@ -81,14 +81,14 @@ pub(super) fn protocols(
         let file = format!("models/{}/parameters.toml", path::KIND);
         let description = Some(crate::data::parameters::of(path::KIND));
         let defaults = document::parse(&file, defaults)?;
-        found.push(ProtocolSpec {
-            parameters: Parameters::described(&name, &defaults, path::KIND, &own, description)?,
+        protocols.push(ProtocolSpec {
+            parameters: Parameters::described(&name, &defaults, path::KIND, &merged, description)?,
             kind: path::KIND.to_owned(),
-            nodes: places.resolve(None)?,
+            nodes: resolver.resolve(None)?,
             name,
         });
     }
-    Ok(found)
+    Ok(protocols)
 }
 
 /// The conditions of a service that has a path.
@@ -174,14 +174,14 @@ impl<'a> Conditions<'a> {
 pub(super) fn read_only(
     item: &Item,
     path: Option<&Conditions<'_>>,
-    places: &NodeNames<'_>,
+    resolver: &NodeNames<'_>,
 ) -> Result<Option<Vec<Condition>>> {
     let Ok(servers) = parse_set(reader::text(item)?) else {
         return Ok(None);
     };
     let mut names = Vec::new();
     servers.names(&mut names);
-    if names.iter().all(|name| places.knows(&name.text)) {
+    if names.iter().all(|name| resolver.knows(&name.text)) {
         return Ok(None);
     }
     Ok(Some(match path {

@@ -14,33 +14,34 @@ use crate::scenario::reader::{self, Reader};
 /// Reads all `[coverage.NAME]` tables. Where one does not say how often a take-over
 /// works, the failure profile does.
 pub fn coverages(
-    r: &Reader<'_>,
+    reader: &Reader<'_>,
     profile: &Profile,
     names: &mut Names,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Vec<CoverageSpec>> {
-    let mut found = Vec::new();
-    let environment = r.item(environment::KEY);
-    let usual = (profile.top("coverage")).or(environment.and_then(|one| one.at("failover.works")));
-    for (name, origin, item) in named_tables(r, "coverage")? {
+    let mut specs = Vec::new();
+    let environment = reader.item(environment::KEY);
+    let default =
+        (profile.top("coverage")).or(environment.and_then(|env| env.at("failover.works")));
+    for (name, origin, item) in named_tables(reader, "coverage")? {
         names.claim(name, origin, "a coverage")?;
-        let t = Reader::new(item, "a coverage")?;
-        found.push(CoverageSpec {
+        let table = Reader::new(item, "a coverage")?;
+        specs.push(CoverageSpec {
             name: name.to_owned(),
-            of: located_set(t.required("of")?)?,
-            healthy: t.item("healthy").map(located_set).transpose()?,
-            works: works(&t, usual)?,
-            switching: match t.item("switching") {
-                Some(item) => delay::distribution(item, around.files)?,
+            of: located_set(table.required("of")?)?,
+            healthy: table.item("healthy").map(located_set).transpose()?,
+            works: works(&table, default)?,
+            switching: match table.item("switching") {
+                Some(item) => delay::distribution(item, context.files)?,
                 None => Distribution::Deterministic { value: 0.0 },
             },
-            intervenes: delay::distribution(t.required("intervenes")?, around.files)?,
-            ends: t.word_if_any("ends", &ENDS)?.unwrap_or(Ends::Return),
+            intervenes: delay::distribution(table.required("intervenes")?, context.files)?,
+            ends: table.word_if_any("ends", &ENDS)?.unwrap_or(Ends::Return),
             origin: origin.clone(),
         });
-        t.finish()?;
+        table.finish()?;
     }
-    Ok(found)
+    Ok(specs)
 }
 
 const ENDS: [(&str, Ends); 2] = [
@@ -48,12 +49,12 @@ const ENDS: [(&str, Ends); 2] = [
     ("intervention", Ends::Intervention),
 ];
 
-fn works(t: &Reader<'_>, usual: Option<&Item>) -> Result<f64> {
-    if let Some(item) = t.item("works").or(usual) {
+fn works(table: &Reader<'_>, default: Option<&Item>) -> Result<f64> {
+    if let Some(item) = table.item("works").or(default) {
         return reader::share(item);
     }
     Err(ScenarioError::at(
-        t.origin(),
+        table.origin(),
         "a coverage needs the probability that a failover succeeds",
         "`works` is missing here, and no failure profile has a `coverage`",
     )

@@ -15,63 +15,66 @@ const OFFSITE: &str = "offsite";
 const MAX_BACKUPS: usize = 16;
 
 /// Adds the data sets to a scenario that has everything else.
-pub(super) fn read(r: &Reader<'_>, scenario: &mut Scenario, names: &mut Names) -> Result<()> {
-    for (name, origin, item) in named_tables(r, "data")? {
+pub(super) fn read(reader: &Reader<'_>, scenario: &mut Scenario, names: &mut Names) -> Result<()> {
+    for (name, origin, item) in named_tables(reader, "data")? {
         names.claim(name, origin, "a data set")?;
-        let t = Reader::new(item, "a data set")?;
-        let data = data_set(name, &t, scenario)?;
-        t.finish()?;
+        let table = Reader::new(item, "a data set")?;
+        let data = data_set(name, &table, scenario)?;
+        table.finish()?;
         scenario.dependencies.extend(data.restores());
         scenario.data_sets.push(data);
     }
     Ok(())
 }
 
-fn data_set(name: &str, t: &Reader<'_>, scenario: &Scenario) -> Result<DataSet> {
+fn data_set(name: &str, table: &Reader<'_>, scenario: &Scenario) -> Result<DataSet> {
     let node_sets = Vec::from_iter(scenario.node_sets().cloned().chain(scenario.zones()));
-    let places = NodeNames {
+    let resolver = NodeNames {
         nodes: &scenario.nodes,
         groups: &node_sets,
     };
     let help = "name the nodes or the storage component that hold it, e.g. on = \"db\"";
-    let on = t.required("on").map_err(|error| error.or_help(help))?;
-    let mut components = scenario.dependencies.iter().filter(|one| one.is_component);
-    let storage = components.find(|one| reader::text(on).is_ok_and(|text| text == one.name));
+    let on = table.required("on").map_err(|error| error.or_help(help))?;
+    let mut components = scenario
+        .dependencies
+        .iter()
+        .filter(|spec| spec.is_component);
+    let storage = components.find(|spec| reader::text(on).is_ok_and(|text| text == spec.name));
     let nodes = match storage {
         Some(_) => Vec::new(),
-        None => holders(on, &places, scenario)?,
+        None => holders(on, &resolver, scenario)?,
     };
     let mut defaults = Vec::new();
     // The defaults are assumptions, and results name those that they use.
     let mut number = |key, read: fn(&Item) -> Result<f64>, default: &'static str| {
-        defaults.extend(t.item(key).is_none().then_some((key, default)));
+        defaults.extend(table.item(key).is_none().then_some((key, default)));
         let assumed = Item {
             value: Value::Text(default.to_owned()),
-            origin: t.origin().clone(),
+            origin: table.origin().clone(),
         };
-        read(t.item(key).unwrap_or(&assumed))
+        read(table.item(key).unwrap_or(&assumed))
     };
     let destroyed = number("destroyed", reader::share, "5%")?;
     let mistakes_s = number("mistakes", mean_or_never, "30y")?;
     let site_loss_s = number("site_loss", mean_or_never, "200y")?;
-    let pool = pools::of(scenario).find(|one| one.system.nodes == nodes);
-    let rebuild_s = match pool.as_ref().filter(|_| t.item("rebuild").is_none()) {
+    let pool = pools::of(scenario).find(|pool| pool.system.nodes == nodes);
+    let rebuild_s = match pool.as_ref().filter(|_| table.item("rebuild").is_none()) {
         Some(pool) => pool.rebuild_s,
         None => number("rebuild", reader::duration_s, "4h")?,
     };
     let replace_site_s = number("replace_site", reader::duration_s, "3d")?;
     let start_over_s = number("start_over", reader::duration_s, "7d")?;
-    let target = |key| t.item(key).map(reader::duration_s).transpose();
-    let copies = copies(t, nodes.len().max(1), pool.as_ref())?;
+    let target = |key| table.item(key).map(reader::duration_s).transpose();
+    let copies = copies(table, nodes.len().max(1), pool.as_ref())?;
     let has_spare = copies < nodes.len() && pool.is_none_or(|pool| pool.rebuilds());
     let mut data = DataSet {
         name: name.to_owned(),
         copies,
         has_spare,
         nodes,
-        services: services(t.item("services"), scenario)?,
+        services: services(table.item("services"), scenario)?,
         destroyed,
-        backups: backups(t, &places, scenario)?,
+        backups: backups(table, &resolver, scenario)?,
         hazards: Vec::new(),
         replace_site_s,
         start_over_s,
@@ -80,14 +83,14 @@ fn data_set(name: &str, t: &Reader<'_>, scenario: &Scenario) -> Result<DataSet> 
         defaults,
     };
     let (of_failures, repair_s) = match storage {
-        Some(one) => (destroyed / one.failure.mean(), one.repair.mean()),
+        Some(spec) => (destroyed / spec.failure.mean(), spec.repair.mean()),
         None => {
             let repairs = (data.nodes.iter()).map(|node| scenario.nodes[*node].repair.mean());
             let rate = data.rate_of_node_failures(scenario, rebuild_s);
             (rate, repairs.fold(f64::INFINITY, f64::min))
         }
     };
-    let with_history = data.backups.iter().filter(|one| one.keeps_history);
+    let with_history = data.backups.iter().filter(|backup| backup.keeps_history);
     let mut hazards = vec![
         Hazard {
             kind: HazardKind::Mistake,
@@ -101,18 +104,18 @@ fn data_set(name: &str, t: &Reader<'_>, scenario: &Scenario) -> Result<DataSet> 
         },
     ];
     hazards.extend(site_losses(&data, 1.0 / site_loss_s, scenario));
-    hazards.retain(|one| one.rate_per_s > 0.0);
+    hazards.retain(|hazard| hazard.rate_per_s > 0.0);
     data.hazards = hazards;
     Ok(data)
 }
 
 /// A storage system on the same nodes says how many copies there are.
-fn copies(t: &Reader<'_>, nodes: usize, pool: Option<&Pool<'_>>) -> Result<usize> {
-    let stated = (t.integer_if_any("copies", 1, nodes as i64)?).map(|count| count as usize);
+fn copies(table: &Reader<'_>, nodes: usize, pool: Option<&Pool<'_>>) -> Result<usize> {
+    let stated = (table.integer_if_any("copies", 1, nodes as i64)?).map(|count| count as usize);
     let Some(pool) = pool else {
         return Ok(stated.unwrap_or(nodes));
     };
-    match t.item("copies").filter(|_| stated != Some(pool.copies)) {
+    match table.item("copies").filter(|_| stated != Some(pool.copies)) {
         None => Ok(pool.copies),
         Some(item) => {
             let (name, copies) = (&pool.system.name, pool.copies);
@@ -138,8 +141,8 @@ fn positive_s(item: &Item) -> Result<f64> {
 }
 
 /// The physical nodes whose disks hold the replicas. VMs on one host share its disks.
-fn holders(on: &Item, places: &NodeNames<'_>, scenario: &Scenario) -> Result<Vec<usize>> {
-    let nodes = places.resolve(Some(on))?;
+fn holders(on: &Item, resolver: &NodeNames<'_>, scenario: &Scenario) -> Result<Vec<usize>> {
+    let nodes = resolver.resolve(Some(on))?;
     let mut groups = nodes.iter().filter_map(|node| scenario.vms.group_of(*node));
     if let Some(group) = groups.find(|group| group.storage.is_some() || !group.is_pinned()) {
         let message = format!("the disks of `{}` are on shared storage", group.name);
@@ -153,43 +156,47 @@ fn holders(on: &Item, places: &NodeNames<'_>, scenario: &Scenario) -> Result<Vec
 }
 
 fn services(item: Option<&Item>, scenario: &Scenario) -> Result<Vec<String>> {
-    let all = || scenario.services.iter().map(|one| one.name.clone());
+    let all = || scenario.services.iter().map(|spec| spec.name.clone());
     let Some(item) = item else {
         return Ok(all().collect());
     };
-    let known = |(name, origin): (&str, _)| {
-        all().find(|one| one == name).ok_or_else(|| {
+    let look_up = |(name, origin): (&str, _)| {
+        all().find(|service| service == name).ok_or_else(|| {
             ScenarioError::at(origin, format!("there is no service `{name}`"), "unknown")
                 .maybe_help(suggestion(name, all()))
         })
     };
-    reader::texts(item)?.into_iter().map(known).collect()
+    reader::texts(item)?.into_iter().map(look_up).collect()
 }
 
-fn backups(t: &Reader<'_>, places: &NodeNames<'_>, scenario: &Scenario) -> Result<Vec<Backup>> {
+fn backups(
+    table: &Reader<'_>,
+    resolver: &NodeNames<'_>,
+    scenario: &Scenario,
+) -> Result<Vec<Backup>> {
     let help = "write e.g. backup.nightly = { every = \"24h\", at = \"offsite\", restore = \"4h\", \
                 works = \"95%\" }";
-    let tables = named_tables(t, "backup").map_err(|error| error.or_help(help))?;
+    let tables = named_tables(table, "backup").map_err(|error| error.or_help(help))?;
     if let Some((_, origin, _)) = tables.get(MAX_BACKUPS) {
         let label = format!("the limit is {MAX_BACKUPS}");
         return Err(ScenarioError::at(origin, "too many backups", label));
     }
     let mut backups = Vec::new();
     for (name, _, item) in tables {
-        let b = Reader::new(item, "a backup").map_err(|error| error.or_help(help))?;
-        let required = |key| b.required(key).map_err(|error| error.or_help(help));
+        let backup = Reader::new(item, "a backup").map_err(|error| error.or_help(help))?;
+        let required = |key| backup.required(key).map_err(|error| error.or_help(help));
         let at = required("at")?;
         let near = match reader::text(at)? {
             OFFSITE => Vec::new(),
             // A zone may be empty after a resize.
-            zone if places
+            zone if resolver
                 .groups
                 .iter()
-                .any(|g| g.name == zone && g.members.is_empty()) =>
+                .any(|group| group.name == zone && group.members.is_empty()) =>
             {
                 Vec::new()
             }
-            _ => places.resolve(Some(at)).map_err(|error| {
+            _ => resolver.resolve(Some(at)).map_err(|error| {
                 error.help(format!(
                     "name a zone, region, group or node, or write \"{OFFSITE}\""
                 ))
@@ -201,9 +208,9 @@ fn backups(t: &Reader<'_>, places: &NodeNames<'_>, scenario: &Scenario) -> Resul
             restore_s: reader::duration_s(required("restore")?)?,
             works: reader::share(required("works")?)?,
             near: near.iter().map(|node| scenario.machine_of(*node)).collect(),
-            keeps_history: b.flag_if_any("history")?.unwrap_or(true),
+            keeps_history: backup.flag_if_any("history")?.unwrap_or(true),
         });
-        b.finish()?;
+        backup.finish()?;
     }
     backups.order_by(|a, b| {
         (a.every_s.total_cmp(&b.every_s)).then(a.restore_s.total_cmp(&b.restore_s))
@@ -229,9 +236,13 @@ fn site_losses(data: &DataSet, rate_per_s: f64, scenario: &Scenario) -> Vec<Haza
     let hazard = |site: Group| {
         let is_inside = |nodes: &[usize]| nodes.iter().all(|node| site.members.contains(node));
         let restore = is_inside(holders).then(|| {
-            let left = (data.backups.iter()).filter(|b| b.near.is_empty() || !is_inside(&b.near));
+            let left = (data.backups.iter())
+                .filter(|backup| backup.near.is_empty() || !is_inside(&backup.near));
             // Servers that stand beside the first backup can take over at once.
-            let has_servers = left.clone().next().is_some_and(|one| !one.near.is_empty());
+            let has_servers = left
+                .clone()
+                .next()
+                .is_some_and(|first| !first.near.is_empty());
             let start_s = data.replace_site_s * f64::from(!has_servers);
             Restore::new(left, 0.0, start_s)
         });

@@ -31,30 +31,30 @@ pub(super) fn demand(
     load: &LoadSettings,
     states_cores: bool,
 ) -> Result<(Demand, Behaviour)> {
-    let t = Reader::new(item, "a demand")?;
-    let rate_per_s = mean_rate(&t, load)?;
-    let timeout = t.duration_if_any("timeout")?;
-    let named = named_tables(&t, "tiers")?;
+    let table = Reader::new(item, "a demand")?;
+    let rate_per_s = mean_rate(&table, load)?;
+    let timeout = table.duration_if_any("timeout")?;
+    let named = named_tables(&table, "tiers")?;
     if let Some((_, origin, _)) = named.get(MAX_TIERS) {
         let label = format!("the limit is {MAX_TIERS}");
         return Err(ScenarioError::at(origin, "too many tiers", label));
     }
     let mut tiers = Vec::new();
-    if named.is_empty() || KEYS_OF_WORK.iter().any(|key| t.item(key).is_some()) {
-        tiers.push(tier(&t, "", rate_per_s, load)?);
+    if named.is_empty() || KEYS_OF_WORK.iter().any(|key| table.item(key).is_some()) {
+        tiers.push(tier(&table, "", rate_per_s, load)?);
     }
-    let usual_places = places(&t)?;
+    let default_limit = places(&table)?;
     for (name, _, item) in named {
-        let own = Reader::new(item, "a tier")?;
-        own.required("on")?;
-        let mut tier = tier(&own, name, rate_per_s, load)?;
-        own.finish()?;
-        tier.places = tier.places.or(usual_places);
+        let tier_table = Reader::new(item, "a tier")?;
+        tier_table.required("on")?;
+        let mut tier = tier(&tier_table, name, rate_per_s, load)?;
+        tier_table.finish()?;
+        tier.places = tier.places.or(default_limit);
         tiers.push(tier);
     }
     let has_timeout = timeout.is_some_and(|timeout| timeout.0 > 0);
-    let clients = overload::clients(&t, load, has_timeout)?;
-    t.finish()?;
+    let clients = overload::clients(&table, load, has_timeout)?;
+    table.finish()?;
     for Written { work, serving, .. } in &mut tiers {
         if work.cpu == 0.0 {
             serving.time.basis = Basis::NoWork;
@@ -73,7 +73,7 @@ pub(super) fn demand(
     };
     let further = tiers
         .into_iter()
-        .filter_map(|one| one.per_request(rate_per_s));
+        .filter_map(|tier| tier.per_request(rate_per_s));
     let behaviour = Behaviour {
         first: first.serving,
         further: further.collect(),
@@ -100,8 +100,8 @@ impl Written {
 }
 
 /// `rate`, or what follows from `peak`: the rate of the busiest hour.
-fn mean_rate(t: &Reader<'_>, load: &LoadSettings) -> Result<f64> {
-    match (t.item("rate"), t.item("peak")) {
+fn mean_rate(table: &Reader<'_>, load: &LoadSettings) -> Result<f64> {
+    match (table.item("rate"), table.item("peak")) {
         (Some(_), Some(peak)) => Err(ScenarioError::at(
             &peak.origin,
             "a demand takes `rate` (the mean) or `peak`, not both",
@@ -109,60 +109,60 @@ fn mean_rate(t: &Reader<'_>, load: &LoadSettings) -> Result<f64> {
         )
         .help("their ratio belongs in [load], e.g. day = { shape = \"wave\", peak = 1.6, at = \"14h\" }")),
         (None, Some(peak)) => Ok(reader::rate(peak)? / load.peak_factor()),
-        _ => reader::rate(t.required("rate")?),
+        _ => reader::rate(table.required("rate")?),
     }
 }
 
-fn places(t: &Reader<'_>) -> Result<Option<u32>> {
-    let places = t.integer_if_any("queue", 0, i64::from(MAX_QUEUE))?;
-    Ok(places.map(|places| places as u32))
+fn places(table: &Reader<'_>) -> Result<Option<u32>> {
+    let limit = table.integer_if_any("queue", 0, i64::from(MAX_QUEUE))?;
+    Ok(limit.map(|limit| limit as u32))
 }
 
-fn tier(t: &Reader<'_>, name: &str, rate_per_s: f64, load: &LoadSettings) -> Result<Written> {
+fn tier(table: &Reader<'_>, name: &str, rate_per_s: f64, load: &LoadSettings) -> Result<Written> {
     let weights = [("size", true), ("equal", false)];
     let mut serving = Serving {
         name: name.to_owned(),
-        calls: (t.item("calls")).map_or(Ok(1.0), |item| factor(item, 1e-6..=1000.0))?,
-        workers: (t.integer_if_any("workers", 1, MAX_CORES)?).map(|count| count as f64),
-        time: ServiceTime::read(t)?,
-        writes: t.share_if_any("writes")?.unwrap_or(0.0),
-        is_weighted: t.word_if_any("weights", &weights)?.unwrap_or(true),
-        cold: t.item("cold").map(overload::cold).transpose()?,
-        autoscale: (t.item("autoscale"))
+        calls: (table.item("calls")).map_or(Ok(1.0), |item| factor(item, 1e-6..=1000.0))?,
+        workers: (table.integer_if_any("workers", 1, MAX_CORES)?).map(|count| count as f64),
+        time: ServiceTime::read(table)?,
+        writes: table.share_if_any("writes")?.unwrap_or(0.0),
+        is_weighted: table.word_if_any("weights", &weights)?.unwrap_or(true),
+        cold: table.item("cold").map(overload::cold).transpose()?,
+        autoscale: (table.item("autoscale"))
             .map(|item| overload::autoscale(item, load))
             .transpose()?,
     };
     let calls_per_s = rate_per_s * serving.calls;
-    let mut work = work(t)?;
-    if let Some(item) = t.item("per_server") {
-        work.cpu = work_of_throughput(t, item, calls_per_s)?;
+    let mut work = work(table)?;
+    if let Some(item) = table.item("per_server") {
+        work.cpu = work_of_throughput(table, item, calls_per_s)?;
         serving.workers = workers_of_throughput(item, &serving)?;
-    } else if let Some((item, time_s)) = t.item("time").zip(serving.time.mean_s) {
-        refuse_busy(t, "time", "busy = rate x time / cores")?;
+    } else if let Some((item, time_s)) = table.item("time").zip(serving.time.mean_s) {
+        refuse_busy(table, "time", "busy = rate x time / cores")?;
         let workers = serving.workers.unwrap_or(f64::from(load.cores));
         work.cpu = within_limit(item, calls_per_s * time_s / workers)?;
     }
     Ok(Written {
-        on: t.item("on").map(located_set).transpose()?,
+        on: table.item("on").map(located_set).transpose()?,
         work,
-        each: (t.item("each").map(|item| each(item, calls_per_s))).transpose()?,
-        places: places(t)?,
+        each: (table.item("each").map(|item| each(item, calls_per_s))).transpose()?,
+        places: places(table)?,
         serving,
     })
 }
 
 fn each(item: &Item, calls_per_s: f64) -> Result<(LocatedSet, Work)> {
-    let t = Reader::new(item, "the work per request")?;
-    let (on, mut work) = (located_set(t.required("on")?)?, work(&t)?);
-    if let Some(item) = t.item("per_server") {
-        work.cpu = work_of_throughput(&t, item, calls_per_s)?;
+    let table = Reader::new(item, "the work per request")?;
+    let (on, mut work) = (located_set(table.required("on")?)?, work(&table)?);
+    if let Some(item) = table.item("per_server") {
+        work.cpu = work_of_throughput(&table, item, calls_per_s)?;
     }
-    t.finish()?;
+    table.finish()?;
     Ok((on, work))
 }
 
-fn work_of_throughput(t: &Reader<'_>, per_server: &Item, calls_per_s: f64) -> Result<f64> {
-    refuse_busy(t, "per_server", "busy = rate / per_server")?;
+fn work_of_throughput(table: &Reader<'_>, per_server: &Item, calls_per_s: f64) -> Result<f64> {
+    refuse_busy(table, "per_server", "busy = rate / per_server")?;
     match reader::rate(per_server)? {
         0.0 => Err(ScenarioError::at(
             &per_server.origin,
@@ -197,8 +197,8 @@ fn workers_of_throughput(per_server: &Item, serving: &Serving) -> Result<Option<
     }
 }
 
-fn refuse_busy(t: &Reader<'_>, other: &str, help: &str) -> Result<()> {
-    t.item("busy").map_or(Ok(()), |busy| {
+fn refuse_busy(table: &Reader<'_>, other: &str, help: &str) -> Result<()> {
+    table.item("busy").map_or(Ok(()), |busy| {
         let message = format!("a demand takes `busy` or `{other}`, not both");
         Err(ScenarioError::at(&busy.origin, message, "remove one of the two").help(help))
     })

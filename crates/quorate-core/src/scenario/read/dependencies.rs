@@ -11,30 +11,32 @@ use crate::scenario::reader::Reader;
 use std::collections::BTreeMap;
 
 pub(super) fn dependencies(
-    r: &Reader<'_>,
+    reader: &Reader<'_>,
     names: &mut Names,
     prices: &mut BTreeMap<String, f64>,
     files: &dyn Files,
 ) -> Result<Vec<Dependency>> {
     let help = "write a table such as [dependency.payments] with availability = \"99.9%\" and mttr = \"30min\"";
     let mut all = Vec::new();
-    for (name, origin, item) in named_tables(r, DEPENDENCY).map_err(|e| e.or_help(help))? {
+    for (name, origin, item) in
+        named_tables(reader, DEPENDENCY).map_err(|error| error.or_help(help))?
+    {
         if all.is_empty() {
             names.claim(DEPENDENCY, origin, "the prefix of dependency signals")?;
         }
         names.claim(name, origin, "a dependency")?;
-        let t = Reader::new(item, "a dependency").map_err(|e| e.or_help(help))?;
-        prices.extend(trouble::price(&t, name)?);
-        let (failure, repair) = trouble::outage_times(&t, files)?;
+        let table = Reader::new(item, "a dependency").map_err(|error| error.or_help(help))?;
+        prices.extend(trouble::price(&table, name)?);
+        let (failure, repair) = trouble::outage_times(&table, files)?;
         let Some(failure) = failure else {
-            t.finish()?;
+            table.finish()?;
             let message = format!("the dependency `{name}` needs `availability` or `mtbf`");
             return Err(ScenarioError::at(origin, message, "no failure rate").help(help));
         };
         if !failure.is_never() {
-            MTTR.required(&t)?;
+            MTTR.required(&table)?;
         }
-        t.finish()?;
+        table.finish()?;
         all.push(Dependency {
             name: name.to_owned(),
             failure,

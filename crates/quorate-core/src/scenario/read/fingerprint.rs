@@ -20,12 +20,15 @@ pub(super) fn fingerprint(
     scenario: &Scenario,
     merged: &Item,
     profile: &Profile,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<u64> {
-    let mut meaning = Meaning::with_files(around.files);
+    let mut meaning = Meaning::with_files(context.files);
     meaning.document(entries(merged), &["protocol"]);
-    scenario.protocols.iter().for_each(|p| meaning.protocol(p));
-    for (path, value) in around.overrides {
+    scenario
+        .protocols
+        .iter()
+        .for_each(|spec| meaning.protocol(spec));
+    for (path, value) in context.overrides {
         meaning.argument(path, value);
     }
     for range in scenario.ranges() {
@@ -96,7 +99,7 @@ impl<'a> Witness<'a> {
     pub fn inputs(
         &self,
         text: &str,
-        around: &Surroundings<'_>,
+        context: &Surroundings<'_>,
         profile: &Profile,
         protocols: &[ProtocolSpec],
         applied: &Applied,
@@ -104,14 +107,14 @@ impl<'a> Witness<'a> {
         let mut parts = vec![text.as_bytes(), SEPARATOR];
         parts.extend(profile.texts.iter().map(String::as_bytes));
         parts.push(SEPARATOR);
-        for (path, value) in around.overrides {
+        for (path, value) in context.overrides {
             parts.extend([path.as_bytes(), SEPARATOR, value.as_bytes(), SEPARATOR]);
         }
         // Stored rows from builds that did not rewrite these values describe another design.
         for path in applied.resizes.iter().flat_map(|resize| &resize.rewritten) {
             parts.extend([path.as_bytes(), SEPARATOR]);
         }
-        for (kind, parameters) in around.catalogue {
+        for (kind, parameters) in context.catalogue {
             if protocols.iter().any(|protocol| protocol.kind == *kind) {
                 parts.extend([kind.as_bytes(), SEPARATOR, parameters.as_bytes(), SEPARATOR]);
             }
@@ -130,9 +133,11 @@ impl<'a> Witness<'a> {
         read: impl Fn() -> std::result::Result<Vec<u8>, String>,
     ) -> std::result::Result<Vec<u8>, String> {
         let mut seen = self.seen.borrow_mut();
-        let known = seen.iter().find(|s| s.path == path && s.typed == typed);
-        if let Some(known) = known {
-            return Ok(known.bytes.clone());
+        let cached = seen
+            .iter()
+            .find(|file| file.path == path && file.typed == typed);
+        if let Some(cached) = cached {
+            return Ok(cached.bytes.clone());
         }
         let bytes = read()?;
         seen.push(FileRead {

@@ -13,16 +13,16 @@ const VICTIMS: [(&str, Victim); 2] = [("other", Victim::Other), ("same", Victim:
 
 /// Reads all `[human_error.NAME]` tables.
 pub fn human_errors(
-    r: &Reader<'_>,
-    places: &NodeNames<'_>,
-    around: &Surroundings<'_>,
+    reader: &Reader<'_>,
+    resolver: &NodeNames<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Vec<HumanErrorSpec>> {
-    let mut found = Vec::new();
-    for (name, _, item) in named_tables(r, "human_error")? {
-        let t = Reader::new(item, "a human error")?;
-        let hits = reader::word(t.required("hits")?, &VICTIMS)?;
+    let mut specs = Vec::new();
+    for (name, _, item) in named_tables(reader, "human_error")? {
+        let table = Reader::new(item, "a human error")?;
+        let hits = reader::word(table.required("hits")?, &VICTIMS)?;
         for key in ["after", "lasts"] {
-            if let (Victim::Same, Some(item)) = (hits, t.item(key)) {
+            if let (Victim::Same, Some(item)) = (hits, table.item(key)) {
                 return Err(ScenarioError::at(
                     &item.origin,
                     "`after` and `lasts` do not apply to an error on the same node, which just needs a second repair",
@@ -31,22 +31,22 @@ pub fn human_errors(
                 .help("remove it, or write hits = \"other\""));
             }
         }
-        found.push(HumanErrorSpec {
+        specs.push(HumanErrorSpec {
             name: name.to_owned(),
-            nodes: places.resolve(t.item("nodes"))?,
-            probability: reader::share(t.required("probability")?)?,
+            nodes: resolver.resolve(table.item("nodes"))?,
+            probability: reader::share(table.required("probability")?)?,
             hits,
-            after: match t.item("after") {
-                Some(item) => delay::distribution(item, around.files)?,
+            after: match table.item("after") {
+                Some(item) => delay::distribution(item, context.files)?,
                 None => Distribution::Deterministic { value: 0.0 },
             },
-            lasts: match t.item("lasts") {
-                Some(item) => Some(delay::distribution(item, around.files)?),
+            lasts: match table.item("lasts") {
+                Some(item) => Some(delay::distribution(item, context.files)?),
                 None => None,
             },
         });
-        t.flag_if_any(REPLACES)?;
-        t.finish()?;
+        table.flag_if_any(REPLACES)?;
+        table.finish()?;
     }
-    Ok(found)
+    Ok(specs)
 }

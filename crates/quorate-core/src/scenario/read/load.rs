@@ -14,7 +14,7 @@ use crate::scenario::traffic::Traffic;
 const DEFAULTS: &str = crate::data::text("common", "load.toml");
 /// The most nodes' worth of work that one entry can name.
 pub(super) const MAX_NODES_OF_WORK: f64 = 1024.0;
-/// The most times that all demands can be what is written.
+/// The maximum of `load.scale`.
 const MAX_SCALE: f64 = 1e6;
 /// Entries of `base`, and figures of a document.
 const MAX_LIST: usize = 1024;
@@ -22,18 +22,18 @@ const MAX_LIST: usize = 1024;
 pub(super) const MAX_CORES: i64 = 4096;
 
 /// Reads `[load]`.
-pub fn settings(r: &Reader<'_>) -> Result<(LoadSettings, Traffic)> {
+pub fn settings(reader: &Reader<'_>) -> Result<(LoadSettings, Traffic)> {
     let defaults = document::parse("models/common/load.toml", DEFAULTS)?;
-    let nothing = document::parse("[load]", "")?;
-    let defaults = Parameters::new("load", &defaults, &nothing)?;
-    let own = r.item("load").unwrap_or(&nothing);
-    let t = Reader::new(own, "[load]")?;
-    let pick = |key| t.item(key).unwrap_or_else(|| defaults.item(key));
-    let traffic = traffic::traffic(&t)?;
-    let day = t.item("day").map_or(Ok(vec![1.0]), day)?;
+    let empty = document::parse("[load]", "")?;
+    let defaults = Parameters::new("load", &defaults, &empty)?;
+    let section = reader.item("load").unwrap_or(&empty);
+    let table = Reader::new(section, "[load]")?;
+    let pick = |key| table.item(key).unwrap_or_else(|| defaults.item(key));
+    let traffic = traffic::traffic(&table)?;
+    let day = table.item("day").map_or(Ok(vec![1.0]), day)?;
     let load = LoadSettings {
         limit: limit(pick("limit"))?,
-        scale: scale(pick("scale"))? * traffic::grown(&t, &traffic)?,
+        scale: scale(pick("scale"))? * traffic::grown(&table, &traffic)?,
         slow: reader::duration(pick("slow"))?,
         cores: reader::integer(pick("cores"), 1, MAX_CORES)? as u32,
         discipline: reader::word(
@@ -43,20 +43,20 @@ pub fn settings(r: &Reader<'_>) -> Result<(LoadSettings, Traffic)> {
                 ("processor_sharing", Discipline::ProcessorSharing),
             ],
         )?,
-        day: match t.item("week") {
+        day: match table.item("week") {
             Some(week) => traffic::week(week, &day)?,
             None => day,
         },
-        base: t.item("base").map_or(Ok(Vec::new()), base)?,
-        levels: named_tables(&t, "levels")?
+        base: table.item("base").map_or(Ok(Vec::new()), base)?,
+        levels: named_tables(&table, "levels")?
             .into_iter()
             .map(level)
             .collect::<Result<_>>()?,
-        documented: t
+        documented: table
             .item("documented")
             .map_or(Ok(Documented::default()), documented)?,
     };
-    t.finish()?;
+    table.finish()?;
     Ok((load, traffic))
 }
 
@@ -101,14 +101,17 @@ fn day(item: &Item) -> Result<Vec<f64>> {
 fn factors(item: &Item) -> Result<Vec<f64>> {
     let items = reader::list(item)?;
     let factors: Vec<f64> = items.iter().map(reader::number).collect::<Result<_>>()?;
-    if let Some(odd) = factors.iter().position(|f| !(0.0..=1e6).contains(f)) {
+    if let Some(odd) = factors
+        .iter()
+        .position(|factor| !(0.0..=1e6).contains(factor))
+    {
         return Err(ScenarioError::at(
             &items[odd].origin,
             format!("{} is not a valid hourly demand factor", factors[odd]),
             "must be between 0 and 1e6",
         ));
     }
-    if factors.len() != HOURS || factors.iter().all(|f| *f == 0.0) {
+    if factors.len() != HOURS || factors.iter().all(|factor| *factor == 0.0) {
         return Err(ScenarioError::at(
             &item.origin,
             format!("a daily profile needs {HOURS} hourly values, at least one of them above zero"),
@@ -121,44 +124,47 @@ fn factors(item: &Item) -> Result<Vec<f64>> {
 
 /// `{ shape = "wave", peak, at }` or `{ shape = "hours", peak, from, to }`.
 fn shape(item: &Item) -> Result<Vec<f64>> {
-    let t = Reader::new(item, "a daily profile")?;
-    let is_wave = reader::word(t.required("shape")?, &[("wave", true), ("hours", false)])?;
-    let peak_item = t.required("peak")?;
+    let table = Reader::new(item, "a daily profile")?;
+    let is_wave = reader::word(
+        table.required("shape")?,
+        &[("wave", true), ("hours", false)],
+    )?;
+    let peak_item = table.required("peak")?;
     let peak = reader::number(peak_item)?;
-    let too_high = |most: f64| {
+    let too_high = |max: f64| {
         ScenarioError::at(
             &peak_item.origin,
             format!("this shape cannot have a peak of {peak} times the daily mean"),
-            format!("must be between 1 and {most}"),
+            format!("must be between 1 and {max}"),
         )
     };
     let factors = if is_wave {
-        let at = hour(t.required("at")?)?;
+        let at = hour(table.required("at")?)?;
         if !(1.0..=2.0).contains(&peak) {
             return Err(too_high(2.0)
                 .help("a peak above twice the mean would need negative demand at night"));
         }
-        (0..HOURS).map(|h| wave(h, at, peak)).collect()
+        (0..HOURS).map(|hour| wave(hour, at, peak)).collect()
     } else {
-        let (from, to) = (t.required("from")?, t.required("to")?);
+        let (from, to) = (table.required("from")?, table.required("to")?);
         let busy = busy_hours(hour(from)?, hour(to)?, to)?;
         let count = busy.iter().filter(|is_busy| **is_busy).count() as f64;
-        let most = HOURS as f64 / count;
-        if !(1.0..=most).contains(&peak) {
-            return Err(too_high(most).help("the busy hours alone would exceed the daily total"));
+        let max = HOURS as f64 / count;
+        if !(1.0..=max).contains(&peak) {
+            return Err(too_high(max).help("the busy hours alone would exceed the daily total"));
         }
         let rest = (HOURS as f64 - peak * count) / (HOURS as f64 - count).max(1.0);
         let factor = |is_busy: &bool| if *is_busy { peak } else { rest };
         busy.iter().map(factor).collect()
     };
-    t.finish()?;
+    table.finish()?;
     Ok(factors)
 }
 
 /// The mean over one hour of `1 + (peak - 1) cos(2 pi (t - at) / 24 h)`.
 fn wave(hour: usize, at: f64, peak: f64) -> f64 {
-    let angle = |t: f64| std::f64::consts::TAU * (t - at) / HOURS as f64;
-    let integral = |t: f64| angle(t).sin() * HOURS as f64 / std::f64::consts::TAU;
+    let angle = |time: f64| std::f64::consts::TAU * (time - at) / HOURS as f64;
+    let integral = |time: f64| angle(time).sin() * HOURS as f64 / std::f64::consts::TAU;
     1.0 + (peak - 1.0) * (integral(hour as f64 + 1.0) - integral(hour as f64))
 }
 
@@ -171,9 +177,9 @@ fn busy_hours(from: f64, to: f64, origin: &Item) -> Result<Vec<bool>> {
         ));
     }
     let (from, to) = (from as usize, to as usize);
-    let inside = |h: usize| match from < to {
-        true => (from..to).contains(&h),
-        false => h >= from || h < to,
+    let inside = |hour: usize| match from < to {
+        true => (from..to).contains(&hour),
+        false => hour >= from || hour < to,
     };
     Ok((0..HOURS).map(inside).collect())
 }
@@ -200,16 +206,16 @@ fn base(item: &Item) -> Result<Vec<(LocatedSet, Work)>> {
 }
 
 fn base_load(item: &Item) -> Result<(LocatedSet, Work)> {
-    let t = Reader::new(item, "a base load")?;
-    let found = (located_set(t.required("on")?)?, work(&t)?);
-    t.finish()?;
-    Ok(found)
+    let table = Reader::new(item, "a base load")?;
+    let load = (located_set(table.required("on")?)?, work(&table)?);
+    table.finish()?;
+    Ok(load)
 }
 
-pub(super) fn work(t: &Reader<'_>) -> Result<Work> {
+pub(super) fn work(table: &Reader<'_>) -> Result<Work> {
     Ok(Work {
-        cpu: t.item("busy").map_or(Ok(0.0), nodes_of_work)?,
-        memory: t.item("memory").map_or(Ok(0.0), nodes_of_work)?,
+        cpu: table.item("busy").map_or(Ok(0.0), nodes_of_work)?,
+        memory: table.item("memory").map_or(Ok(0.0), nodes_of_work)?,
     })
 }
 
@@ -233,7 +239,7 @@ fn nodes_of_work(item: &Item) -> Result<f64> {
     }
 }
 
-/// Levels of load need a load.
+/// Refuses utilisation levels if no service has a demand.
 pub fn check_levels(load: &LoadSettings, services: &[ServiceSpec]) -> Result<()> {
     match load.levels.first() {
         Some(level) if services.iter().all(|service| service.demand.is_none()) => {
@@ -263,8 +269,8 @@ fn level((name, origin, item): (&str, &Origin, &Item)) -> Result<Level> {
 
 /// `documented = { cpu = ["25%", ...], memory = [...] }`
 fn documented(item: &Item) -> Result<Documented> {
-    let t = Reader::new(item, "the documented load")?;
-    let figures = |key| match t.item(key) {
+    let table = Reader::new(item, "the documented load")?;
+    let figures = |key| match table.item(key) {
         None => Ok(Vec::new()),
         Some(list) => reader::list_up_to(list, MAX_LIST)?
             .iter()
@@ -275,6 +281,6 @@ fn documented(item: &Item) -> Result<Documented> {
         cpu: figures("cpu")?,
         memory: figures("memory")?,
     };
-    t.finish()?;
+    table.finish()?;
     Ok(documented)
 }

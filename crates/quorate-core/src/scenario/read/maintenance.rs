@@ -13,19 +13,19 @@ use crate::scenario::reader::{self, Reader};
 use crate::scenario::{ProcessSpec, delay};
 
 const WORKS: [(&str, Work); 2] = [("restart", Work::Restart), ("reboot", Work::Reboot)];
-/// Is everything done at once?
+/// The values of `mode`, and whether all nodes are taken at once.
 const MODES: [(&str, bool); 2] = [("rolling", false), ("parallel", true)];
 const SHOWS: [(&str, Shows); 2] = [("useless", Shows::Useless), ("crash", Shows::Crash)];
 
 /// Whether the key `procedure` asks for the runbook.
-pub(super) fn follows_runbook(t: &Reader<'_>) -> Result<Option<bool>> {
-    t.word_if_any("procedure", &[("runbook", true), ("in-order", false)])
+pub(super) fn follows_runbook(table: &Reader<'_>) -> Result<Option<bool>> {
+    table.word_if_any("procedure", &[("runbook", true), ("in-order", false)])
 }
 
-/// The names of the tasks that do.
-pub(super) fn runbooks(r: &Reader<'_>) -> Result<Vec<String>> {
+/// The names of the tasks that follow a runbook.
+pub(super) fn runbooks(reader: &Reader<'_>) -> Result<Vec<String>> {
     let mut names = Vec::new();
-    for (name, _, item) in named_tables(r, "maintenance")? {
+    for (name, _, item) in named_tables(reader, "maintenance")? {
         if follows_runbook(&Reader::new(item, "a maintenance")?)? == Some(true) {
             names.push(name.to_owned());
         }
@@ -35,47 +35,47 @@ pub(super) fn runbooks(r: &Reader<'_>) -> Result<Vec<String>> {
 
 /// Reads all `[maintenance.NAME]` tables.
 pub fn maintenances(
-    r: &Reader<'_>,
-    places: &NodeNames<'_>,
+    reader: &Reader<'_>,
+    resolver: &NodeNames<'_>,
     processes: &[ProcessSpec],
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Vec<MaintenanceSpec>> {
-    named_tables(r, "maintenance")?
+    named_tables(reader, "maintenance")?
         .into_iter()
-        .map(|(name, _, item)| maintenance(name, item, places, processes, around))
+        .map(|(name, _, item)| maintenance(name, item, resolver, processes, context))
         .collect()
 }
 
 fn maintenance(
     name: &str,
     item: &Item,
-    places: &NodeNames<'_>,
+    resolver: &NodeNames<'_>,
     processes: &[ProcessSpec],
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<MaintenanceSpec> {
-    let t = Reader::new(item, "a maintenance")?;
-    let time = |key: &str, default: Distribution| match t.item(key) {
-        Some(item) => delay::distribution(item, around.files),
+    let table = Reader::new(item, "a maintenance")?;
+    let time = |key: &str, default: Distribution| match table.item(key) {
+        Some(item) => delay::distribution(item, context.files),
         None => Ok(default),
     };
     let now = Distribution::Deterministic { value: 0.0 };
-    let every = delay::interval(t.required("every")?, around.files)?;
-    let nodes = places.resolve(t.item("nodes"))?;
-    let work = reader::word(t.required("do")?, &WORKS)?;
-    let names = match t.item("processes") {
+    let every = delay::interval(table.required("every")?, context.files)?;
+    let nodes = resolver.resolve(table.item("nodes"))?;
+    let work = reader::word(table.required("do")?, &WORKS)?;
+    let names = match table.item("processes") {
         Some(item) => named_processes(item, work, processes)?,
         None => enabled(processes),
     };
     if work == Work::Restart && names.is_empty() {
         return Err(ScenarioError::at(
-            t.origin(),
+            table.origin(),
             "there is no process to restart",
             "this maintenance has nothing to do",
         )
         .help("add processes to the scenario, or write do = \"reboot\""));
     }
-    let check = condition(&t, "check", places)?;
-    let drain = match t.item("drain") {
+    let check = condition(&table, "check", resolver)?;
+    let drain = match table.item("drain") {
         Some(item) => Some((reader::text(item)?.to_owned(), item.origin.clone())),
         None => None,
     };
@@ -83,35 +83,35 @@ fn maintenance(
         name: name.to_owned(),
         first: time("first", every.clone())?,
         every,
-        batch: batch(&t, nodes.len())?,
+        batch: batch(&table, nodes.len())?,
         nodes,
         work,
         takes: time("takes", now.clone())?,
         pause: time("pause", now)?,
-        gives_up: gives_up(&t, check.is_some() || drain.is_some(), around)?,
+        gives_up: gives_up(&table, check.is_some() || drain.is_some(), context)?,
         drain,
-        begins_if: condition(&t, "begins_if", places)?.or_else(|| check.clone()),
+        begins_if: condition(&table, "begins_if", resolver)?.or_else(|| check.clone()),
         check,
-        postponed_for: match t.item("postponed_for") {
-            Some(item) => delay::interval(item, around.files)?,
+        postponed_for: match table.item("postponed_for") {
+            Some(item) => delay::interval(item, context.files)?,
             None => Distribution::Deterministic { value: 86_400.0 },
         },
-        bad: t
+        bad: table
             .item("bad")
-            .map(|item| bad_version(item, &names, processes, around))
+            .map(|item| bad_version(item, &names, processes, context))
             .transpose()?,
-        wrong_node: t.share_if_any("wrong_node")?.unwrap_or(0.0),
+        wrong_node: table.share_if_any("wrong_node")?.unwrap_or(0.0),
         processes: names,
     };
-    follows_runbook(&t)?;
-    t.flag_if_any(REPLACES)?;
-    t.finish()?;
+    follows_runbook(&table)?;
+    table.flag_if_any(REPLACES)?;
+    table.finish()?;
     Ok(spec)
 }
 
-fn batch(t: &Reader<'_>, nodes: usize) -> Result<usize> {
-    let parallel = t.word_if_any("mode", &MODES)?.unwrap_or(false);
-    match t.item("batch") {
+fn batch(table: &Reader<'_>, nodes: usize) -> Result<usize> {
+    let parallel = table.word_if_any("mode", &MODES)?.unwrap_or(false);
+    match table.item("batch") {
         Some(item) if parallel => Err(ScenarioError::at(
             &item.origin,
             "`batch` does not apply to parallel maintenance, which takes all nodes at once",
@@ -122,36 +122,36 @@ fn batch(t: &Reader<'_>, nodes: usize) -> Result<usize> {
     }
 }
 
-fn gives_up(t: &Reader<'_>, checked: bool, around: &Surroundings<'_>) -> Result<Distribution> {
-    match t.item("gives_up") {
+fn gives_up(table: &Reader<'_>, checked: bool, context: &Surroundings<'_>) -> Result<Distribution> {
+    match table.item("gives_up") {
         Some(item) if !checked => Err(ScenarioError::at(
             &item.origin,
             "`gives_up` is a timeout, but there is no `check` to wait for",
             "does not apply",
         )
         .help("add the health check to pass before the next node: check = \"all(proc.nginx)\"")),
-        Some(item) => delay::distribution(item, around.files),
+        Some(item) => delay::distribution(item, context.files),
         None => Ok(Distribution::Never),
     }
 }
 
 fn condition(
-    t: &Reader<'_>,
+    table: &Reader<'_>,
     key: &str,
-    places: &NodeNames<'_>,
+    resolver: &NodeNames<'_>,
 ) -> Result<Option<LocatedCondition>> {
-    let Some(item) = t.item(key) else {
+    let Some(item) = table.item(key) else {
         return Ok(None);
     };
     Ok(Some(LocatedCondition {
-        expression: changing_condition(item, places)?,
+        expression: changing_condition(item, resolver)?,
         origin: item.origin.clone(),
     }))
 }
 
 fn enabled(processes: &[ProcessSpec]) -> Vec<String> {
-    let started = processes.iter().filter(|p| p.enabled);
-    started.map(|p| p.name.clone()).collect()
+    let started = processes.iter().filter(|process| process.enabled);
+    started.map(|process| process.name.clone()).collect()
 }
 
 fn named_processes(item: &Item, work: Work, processes: &[ProcessSpec]) -> Result<Vec<String>> {
@@ -167,38 +167,40 @@ fn named_processes(item: &Item, work: Work, processes: &[ProcessSpec]) -> Result
 }
 
 pub(super) fn known_processes(item: &Item, processes: &[ProcessSpec]) -> Result<Vec<String>> {
-    let mut found = Vec::new();
+    let mut names = Vec::new();
     for (name, origin) in reader::texts(item)? {
-        if !processes.iter().any(|p| p.name == name) {
-            let known = processes.iter().map(|p| p.name.as_str());
+        if !processes.iter().any(|process| process.name == name) {
+            let candidates = processes.iter().map(|process| process.name.as_str());
             return Err(ScenarioError::at(
                 origin,
                 format!("there is no process `{name}`"),
                 "unknown process",
             )
-            .maybe_help(suggestion(name, known)));
+            .maybe_help(suggestion(name, candidates)));
         }
-        found.push(name.to_owned());
+        names.push(name.to_owned());
     }
-    Ok(found)
+    Ok(names)
 }
 
 fn bad_version(
     item: &Item,
     installed: &[String],
     processes: &[ProcessSpec],
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<BadVersion> {
-    let t = Reader::new(item, "a bad release")?;
+    let table = Reader::new(item, "a bad release")?;
     let bad = BadVersion {
-        probability: reader::share(t.required("probability")?)?,
-        shows: t.word_if_any("shows", &SHOWS)?.unwrap_or(Shows::Useless),
-        rollback: delay::distribution(t.required("rollback")?, around.files)?,
-        processes: match t.item("processes") {
+        probability: reader::share(table.required("probability")?)?,
+        shows: table
+            .word_if_any("shows", &SHOWS)?
+            .unwrap_or(Shows::Useless),
+        rollback: delay::distribution(table.required("rollback")?, context.files)?,
+        processes: match table.item("processes") {
             Some(item) => known_processes(item, processes)?,
             None => installed.to_vec(),
         },
     };
-    t.finish()?;
+    table.finish()?;
     Ok(bad)
 }

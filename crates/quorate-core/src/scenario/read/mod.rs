@@ -89,15 +89,15 @@ pub(crate) struct Merged {
 
 /// Merges the layers of a scenario. An ambiguous resize fails here; a size that is not valid
 /// fails when the document is read. Ranges stay in the document.
-pub(crate) fn merged(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Merged> {
-    merged_at(name, text, around, None)
+pub(crate) fn merged(name: &str, text: &str, context: &Surroundings<'_>) -> Result<Merged> {
+    merged_at(name, text, context, None)
 }
 
 /// [`merged`], with each range replaced by its value if there are `scores`.
 fn merged_at(
     name: &str,
     text: &str,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
     scores: Option<Scores<'_>>,
 ) -> Result<Merged> {
     let item = document::parse(name, text)?;
@@ -108,35 +108,35 @@ fn merged_at(
             )),
         );
     }
-    let mut item = extend::whole(item, around.files)?;
+    let mut item = extend::whole(item, context.files)?;
     vm_tables::put_last(&mut item);
-    let applied = overrides::apply_all(&mut item, around.overrides)?;
+    let applied = overrides::apply_all(&mut item, context.overrides)?;
     // An override may add a group.
     vm_tables::put_last(&mut item);
     check_kind(&item, name)?;
-    let r = Reader::new(&item, "a scenario")?;
-    check_schema(&r)?;
-    let mut profile = Profile::find(&r, around)?;
-    let mut warnings = profile.unused(&item, around.profile.is_some());
+    let reader = Reader::new(&item, "a scenario")?;
+    check_schema(&reader)?;
+    let mut profile = Profile::find(&reader, context)?;
+    let mut warnings = profile.unused(&item, context.profile.is_some());
     let replaced = applied.mean_times.iter();
-    warnings.extend(replaced.filter_map(|(path, own)| profile.lost_shape(path, own.as_ref())));
+    warnings.extend(replaced.filter_map(|(path, old)| profile.lost_shape(path, old.as_ref())));
     let rate_sources = profile.rate_sources(&item);
     let mut ranges = Vec::new();
-    profile.pass_gray_failures(&mut item, around.files);
+    profile.pass_gray_failures(&mut item, context.files);
     let inherited = profile.take_environment();
-    let mut pending = environment::Pending::merge(&mut item, inherited, around.files);
+    let mut pending = environment::Pending::merge(&mut item, inherited, context.files);
     let mut series_end = None;
     if let Some(scores) = scores {
-        let (remarks, end) = series::expand(&mut item, around.files)?;
+        let (remarks, end) = series::expand(&mut item, context.files)?;
         warnings.extend(remarks);
         series_end = end;
         pending.draw(&mut item, scores)?;
         range::draw(&mut item, "", scores, &mut ranges)?;
-        shorthand::derive_means(&mut item, around.files)?;
-        profile.draw(&item, scores, &mut ranges, around.files)?;
+        shorthand::derive_means(&mut item, context.files)?;
+        profile.draw(&item, scores, &mut ranges, context.files)?;
     }
-    profile.complete_nodes(&mut item, around.files)?;
-    shorthand::scenario(&mut item, around.files)?;
+    profile.complete_nodes(&mut item, context.files)?;
+    shorthand::scenario(&mut item, context.files)?;
     Ok(Merged {
         item,
         profile,
@@ -150,8 +150,8 @@ fn merged_at(
 }
 
 /// Reads and checks a scenario.
-pub fn scenario(name: &str, text: &str, around: &Surroundings<'_>) -> Result<Scenario> {
-    read_at(name, text, around, &|_| 0.0, None)
+pub fn scenario(name: &str, text: &str, context: &Surroundings<'_>) -> Result<Scenario> {
+    read_at(name, text, context, &|_| 0.0, None)
 }
 
 /// A scenario read again with its ranges at `scores`. Changes that were made to it after it was
@@ -163,13 +163,13 @@ pub fn drawn(scenario: &Scenario, files: &dyn Files, scores: Scores<'_>) -> Resu
     if let Some(derive) = &source.derive {
         return derive(files, scores);
     }
-    let around = Surroundings {
+    let context = Surroundings {
         files,
         catalogue: &source.catalogue,
         profile: source.profile.as_deref(),
         overrides: &source.overrides,
     };
-    read_at(&source.name, &source.text, &around, scores, None)
+    read_at(&source.name, &source.text, &context, scores, None)
 }
 
 /// Reads a scenario, and returns the bytes of all its inputs with their separators. Earlier releases
@@ -177,24 +177,24 @@ pub fn drawn(scenario: &Scenario, files: &dyn Files, scores: Scores<'_>) -> Resu
 pub fn scenario_and_inputs(
     name: &str,
     text: &str,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<(Scenario, Vec<Vec<u8>>)> {
     let mut inputs = Vec::new();
-    let scenario = read_at(name, text, around, &|_| 0.0, Some(&mut inputs))?;
+    let scenario = read_at(name, text, context, &|_| 0.0, Some(&mut inputs))?;
     Ok((scenario, inputs))
 }
 
 fn read_at(
     name: &str,
     text: &str,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
     scores: Scores<'_>,
     mut inputs: Option<&mut Vec<Vec<u8>>>,
 ) -> Result<Scenario> {
-    let witness = Witness::new(around.files);
-    let around = &Surroundings {
-        files: &witness,
-        ..*around
+    let recorder = Witness::new(context.files);
+    let context = &Surroundings {
+        files: &recorder,
+        ..*context
     };
     let Merged {
         item,
@@ -205,66 +205,76 @@ fn read_at(
         rate_sources,
         pending,
         series_end,
-    } = merged_at(name, text, around, Some(scores))?;
-    let r = Reader::new(&item, "a scenario")?;
+    } = merged_at(name, text, context, Some(scores))?;
+    let reader = Reader::new(&item, "a scenario")?;
     // `schema` and `profile` were read while merging.
-    let _ = r.item("schema");
-    let title = title(&r)?;
-    let description = r.text_if_any("description")?.unwrap_or_default().to_owned();
-    let _ = r.item("profile");
+    let _ = reader.item("schema");
+    let title = title(&reader)?;
+    let description = reader
+        .text_if_any("description")?
+        .unwrap_or_default()
+        .to_owned();
+    let _ = reader.item("profile");
     let mut names = Names::default();
-    let crews = nodes::crews(&r)?;
-    let (nodes, groups, common_causes) = nodes::nodes(&r, &profile, &crews, &mut names, around)?;
-    let places = NodeNames {
+    let crews = nodes::crews(&reader)?;
+    let (nodes, groups, common_causes) =
+        nodes::nodes(&reader, &profile, &crews, &mut names, context)?;
+    let resolver = NodeNames {
         nodes: &nodes,
         groups: &groups,
     };
-    let (of_profile, files) = (profile.document(), around.files);
-    let mut layout = zones::Layout::read((&r, &item), of_profile, &places, &mut names, files)?;
+    let (of_profile, files) = (profile.document(), context.files);
+    let mut layout =
+        zones::Layout::read((&reader, &item), of_profile, &resolver, &mut names, files)?;
     let node_sets = Vec::from_iter(groups.iter().cloned().chain(layout.node_sets()));
-    let places = NodeNames {
+    let resolver = NodeNames {
         nodes: &nodes,
         groups: &node_sets,
     };
     let mut trouble = trouble::SharedFaults::default();
-    if let Some(p) = profile.reader()? {
-        trouble.read(&p, &places, &mut names, around)?;
+    if let Some(base) = profile.reader()? {
+        trouble.read(&base, &resolver, &mut names, context)?;
     }
     let profile_shocks = trouble.shocks.len();
-    let local = layout.localise(trouble.components, nodes.len(), &mut names, r.origin())?;
+    let local = layout.localise(trouble.components, nodes.len(), &mut names, reader.origin())?;
     trouble.components = [common_causes, local].concat();
-    trouble.read(&r, &places, &mut names, around)?;
-    let processes = processes::processes(&r, &places, around)?;
-    let mut protocols = processes::protocols(&r, &places, &mut names, around)?;
+    trouble.read(&reader, &resolver, &mut names, context)?;
+    let processes = processes::processes(&reader, &resolver, context)?;
+    let mut protocols = processes::protocols(&reader, &resolver, &mut names, context)?;
     protocols.extend(clients::protocols(
-        (&r, &item),
-        &places,
+        (&reader, &item),
+        &resolver,
         &mut names,
-        around,
+        context,
     )?);
-    let human_errors = human_error::human_errors(&r, &places, around)?;
-    let mut maintenances = maintenance::maintenances(&r, &places, &processes, around)?;
-    let mut runbooks = maintenance::runbooks(&r)?;
-    if let Some(p) = profile.reader()? {
-        let mut inherited = maintenance::maintenances(&p, &places, &processes, around)?;
-        inherited.retain(|task| maintenances.iter().all(|own| own.name != task.name));
+    let human_errors = human_error::human_errors(&reader, &resolver, context)?;
+    let mut maintenances = maintenance::maintenances(&reader, &resolver, &processes, context)?;
+    let mut runbooks = maintenance::runbooks(&reader)?;
+    if let Some(base) = profile.reader()? {
+        let mut inherited = maintenance::maintenances(&base, &resolver, &processes, context)?;
+        inherited.retain(|task| maintenances.iter().all(|other| other.name != task.name));
         runbooks.extend(
-            maintenance::runbooks(&p)?
+            maintenance::runbooks(&base)?
                 .into_iter()
                 .filter(|name| inherited.iter().any(|task| task.name == *name)),
         );
         maintenances.extend(inherited);
     }
-    let coverages = coverage::coverages(&r, &profile, &mut names, around)?;
-    let counters = transition::counters(&r, &mut names)?;
-    let transitions = transition::transitions(&r, &counters, &mut names, around)?;
-    let signals = services::signals(&r, &mut names)?;
-    let operators = people::operators(&r, &places, (&protocols, &coverages, &processes), around)?;
-    let (load, mut traffic) = load::settings(&r)?;
+    let coverages = coverage::coverages(&reader, &profile, &mut names, context)?;
+    let counters = transition::counters(&reader, &mut names)?;
+    let transitions = transition::transitions(&reader, &counters, &mut names, context)?;
+    let signals = services::signals(&reader, &mut names)?;
+    let operators = people::operators(
+        &reader,
+        &resolver,
+        (&protocols, &coverages, &processes),
+        context,
+    )?;
+    let (load, mut traffic) = load::settings(&reader)?;
     traffic.series_end = series_end;
-    traffic.sizes = nodes::sizes(&r, &nodes)?;
+    traffic.sizes = nodes::sizes(&reader, &nodes)?;
     let (services, tallies) =
-        services::services_and_tallies(&r, (&places, &protocols), &load, &mut traffic)?;
+        services::services_and_tallies(&reader, (&resolver, &protocols), &load, &mut traffic)?;
     load::check_levels(&load, &services)?;
     let mut scenario = Scenario {
         name: title,
@@ -272,15 +282,15 @@ fn read_at(
         profile: profile.name.clone(),
         counts_data_loss: true,
         traces_causes: true,
-        arithmetic: r.flag_if_any("arithmetic")?,
-        run: run::settings(&r, vms::count(&r, &groups)?)?,
-        ages: ages::ages(&r)?,
+        arithmetic: reader.flag_if_any("arithmetic")?,
+        run: run::settings(&reader, vms::count(&reader, &groups)?)?,
+        ages: ages::ages(&reader)?,
         has_nodes: item.child("node").is_some(),
         vms: Default::default(),
         data_sets: Vec::new(),
         placement: Default::default(),
         dependencies: [
-            dependencies::dependencies(&r, &mut names, &mut trouble.prices, files)?,
+            dependencies::dependencies(&reader, &mut names, &mut trouble.prices, files)?,
             trouble.storage,
         ]
         .concat(),
@@ -288,7 +298,7 @@ fn read_at(
         components: trouble.components,
         shocks: trouble.shocks,
         partitions: trouble.partitions,
-        gray: gray::read::settings(&r, &item)?,
+        gray: gray::read::settings(&reader, &item)?,
         processes,
         human_errors,
         maintenances,
@@ -298,13 +308,16 @@ fn read_at(
         signals,
         operators,
         services,
-        labels: services::labels(&r)?,
-        targets: services::targets(&r)?,
-        rpo_targets_s: services::rpo_targets_s(&r)?,
-        downtime_cost_per_hour: r.item("downtime_cost").map(reader::per_hour).transpose()?,
+        labels: services::labels(&reader)?,
+        targets: services::targets(&reader)?,
+        rpo_targets_s: services::rpo_targets_s(&reader)?,
+        downtime_cost_per_hour: reader
+            .item("downtime_cost")
+            .map(reader::per_hour)
+            .transpose()?,
         prices: trouble.prices,
-        recovery_deadline: run::recovery_deadline(&r)?,
-        marked_service: services::marked(&r)?,
+        recovery_deadline: run::recovery_deadline(&reader)?,
+        marked_service: services::marked(&reader)?,
         uncertainty: None,
         environment: Environment {
             runbooks,
@@ -315,7 +328,7 @@ fn read_at(
         tallies,
         load,
         traffic,
-        claims: services::claims(&r)?,
+        claims: services::claims(&reader)?,
         fingerprint: 0,
         diagnostics: Vec::new(),
         protocols,
@@ -323,28 +336,29 @@ fn read_at(
         nodes,
     };
     if let Some(inputs) = inputs.as_deref_mut() {
-        *inputs = witness.inputs(text, around, &profile, &scenario.protocols, &applied);
+        *inputs = recorder.inputs(text, context, &profile, &scenario.protocols, &applied);
     }
-    let of_vms = vms::read(&r, &mut scenario, &node_sets, files)?;
+    let of_vms = vms::read(&reader, &mut scenario, &node_sets, files)?;
     vms::remove_from_hardware(&mut scenario, &item);
     let mut overlaps = Overlaps::new(&item, of_profile);
     let own_shocks = profile_shocks..scenario.shocks.len();
     let parts = (&mut layout, &mut names, &mut overlaps);
-    let of_software = environment::expand((&r, &item), &mut scenario, parts, files)?;
+    let of_software = environment::expand((&reader, &item), &mut scenario, parts, files)?;
     let mut of_zones = Vec::from_iter(pending.unused_zone_count(&layout));
     of_zones.extend(layout.finish(&mut scenario)?);
-    scenario.placement.cluster = Cluster::find(&item).map(|found| found.group(&scenario.nodes));
+    scenario.placement.cluster = Cluster::find(&item).map(|cluster| cluster.group(&scenario.nodes));
     of_zones.extend(zones::one_zone_warning(&scenario, &item, of_profile));
     let is_of_profile = |index| !own_shocks.contains(&index);
-    zones::bursts::localise(&mut scenario, is_of_profile, &mut names, r.origin())?;
-    let of_gray_failures = gray_failures(&r, &mut scenario, (&mut names, &mut overlaps), files)?;
-    data_sets::read(&r, &mut scenario, &mut names)?;
-    people::check_number_of_parts(&r, number_of_parts(&scenario))?;
+    zones::bursts::localise(&mut scenario, is_of_profile, &mut names, reader.origin())?;
+    let of_gray_failures =
+        gray_failures(&reader, &mut scenario, (&mut names, &mut overlaps), files)?;
+    data_sets::read(&reader, &mut scenario, &mut names)?;
+    people::check_number_of_parts(&reader, number_of_parts(&scenario))?;
     let unused_sections = pending.settle(&mut scenario, &mut ranges);
-    scenario.uncertainty = uncertainty(ranges, name, text, around);
+    scenario.uncertainty = uncertainty(ranges, name, text, context);
     scenario.settle_ages();
-    let mut warnings = [super::guess::warnings(&r)?, warnings].concat();
-    r.finish()?;
+    let mut warnings = [super::guess::warnings(&reader)?, warnings].concat();
+    reader.finish()?;
     warnings.extend(overlaps.warnings());
     warnings.extend(unused_sections);
     warnings.extend(of_software);
@@ -358,35 +372,41 @@ fn read_at(
     warnings.extend(super::unplaced::warnings(&scenario));
     warnings.extend(super::few_samples::warnings(&scenario));
     let resizes = applied.resizes.iter();
-    warnings.extend(resizes.clone().flat_map(|one| one.warnings(&scenario)));
-    let resized: Vec<Diagnostic> = resizes.filter_map(|one| one.summary(&scenario)).collect();
+    warnings.extend(
+        resizes
+            .clone()
+            .flat_map(|resize| resize.warnings(&scenario)),
+    );
+    let resized: Vec<Diagnostic> = resizes
+        .filter_map(|resize| resize.summary(&scenario))
+        .collect();
     scenario.diagnostics = [super::refused::diagnostics(&scenario), warnings, resized].concat();
     if let Some(inputs) = inputs {
         inputs.extend(fingerprint::recorded_revision(&scenario).map(String::into_bytes));
     }
-    scenario.fingerprint = fingerprint(&scenario, &item, &profile, around)?;
+    scenario.fingerprint = fingerprint(&scenario, &item, &profile, context)?;
     Ok(scenario)
 }
 
 /// Adds the tables `[gray_failure.NAME]`, and returns the warnings about them.
 fn gray_failures(
-    r: &Reader<'_>,
+    reader: &Reader<'_>,
     scenario: &mut Scenario,
     (names, overlaps): (&mut Names, &mut Overlaps),
     files: &dyn Files,
 ) -> Result<Vec<Diagnostic>> {
-    let mut own = Vec::new();
-    for (name, origin, item) in names::named_tables(r, "gray_failure")? {
+    let mut faults = Vec::new();
+    for (name, origin, item) in names::named_tables(reader, "gray_failure")? {
         names.claim(name, origin, "a gray failure")?;
         let mut fault = gray::read::random(name, item, scenario, files)?;
         if fault.effect.reaches_guests() {
             scenario.vms.remove_guests(&mut fault.nodes);
         }
-        own.push(fault);
+        faults.push(fault);
     }
-    let warnings = gray::warnings::all(&Vec::from_iter(&own), scenario);
-    environment::gray::settle(&own, scenario, (names, overlaps), r.origin())?;
-    scenario.gray.faults.extend(own);
+    let warnings = gray::warnings::all(&Vec::from_iter(&faults), scenario);
+    environment::gray::settle(&faults, scenario, (names, overlaps), reader.origin())?;
+    scenario.gray.faults.extend(faults);
     Ok(warnings)
 }
 
@@ -408,25 +428,25 @@ fn uncertainty(
     ranges: Vec<Range>,
     name: &str,
     text: &str,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Option<Arc<Uncertainty>> {
     (!ranges.is_empty()).then(|| {
         Arc::new(Uncertainty {
             ranges,
             name: name.to_owned(),
             text: text.to_owned(),
-            profile: around.profile.map(str::to_owned),
-            overrides: around.overrides.to_vec(),
-            catalogue: around.catalogue.to_vec(),
+            profile: context.profile.map(str::to_owned),
+            overrides: context.overrides.to_vec(),
+            catalogue: context.catalogue.to_vec(),
             derive: None,
         })
     })
 }
 
-fn check_schema(r: &Reader<'_>) -> Result<()> {
-    let schema = r
+fn check_schema(reader: &Reader<'_>) -> Result<()> {
+    let schema = reader
         .required("schema")
-        .map_err(|e| e.or_help(format!("write schema = {SCHEMA} in the first line")))?;
+        .map_err(|error| error.or_help(format!("write schema = {SCHEMA} in the first line")))?;
     if reader::integer(schema, 0, i64::MAX)? == SCHEMA {
         return Ok(());
     }
@@ -438,7 +458,7 @@ fn check_schema(r: &Reader<'_>) -> Result<()> {
     .help(format!("this program reads schema = {SCHEMA}")))
 }
 
-/// A folder of scenarios has a file of claims in it, and a shell names both.
+/// Refuses a claims file, which a shell glob over a folder of scenarios also matches.
 fn check_kind(item: &Item, name: &str) -> Result<()> {
     let Value::Table(table) = &item.value else {
         return Ok(());
@@ -454,8 +474,8 @@ fn check_kind(item: &Item, name: &str) -> Result<()> {
     }
 }
 
-fn title(r: &Reader<'_>) -> Result<String> {
-    let item = r.required("name")?;
+fn title(reader: &Reader<'_>) -> Result<String> {
+    let item = reader.required("name")?;
     let title = reader::text(item)?.trim();
     if title.is_empty() || title.chars().count() > MAX_TITLE || title.chars().any(char::is_control)
     {

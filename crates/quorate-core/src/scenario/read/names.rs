@@ -1,4 +1,4 @@
-//! Names: what may be one, whose it is, and which nodes it stands for.
+//! Validates names, keeps them unique, and resolves them to nodes.
 
 use super::MAX_ENTRIES;
 use crate::scenario::document::Item;
@@ -11,8 +11,7 @@ use std::collections::BTreeMap;
 
 /// The longest name.
 const MAX_LENGTH: usize = 64;
-/// The world's own words: its signals begin with the first three, its parts go
-/// by the others.
+/// Reserved names: the first three prefix built-in signals, and the others name built-in parts.
 pub const WORLD: [&str; 9] = [
     "node",
     "net",
@@ -49,11 +48,11 @@ impl Names {
                 self.taken.insert(name.to_owned(), (what, origin.clone()));
                 Ok(())
             }
-            Some((other, place)) => Err(ScenarioError::at(
+            Some((other, first)) => Err(ScenarioError::at(
                 origin,
                 format!(
                     "the name `{name}` is already used by {other} in {}",
-                    place.line()
+                    first.line()
                 ),
                 format!("{what} of the same name"),
             )
@@ -84,8 +83,8 @@ impl Names {
     }
 
     /// Takes the name in the `name` field of a table.
-    pub fn claim_field(&mut self, t: &Reader<'_>, what: &'static str) -> Result<String> {
-        let item = t.required("name")?;
+    pub fn claim_field(&mut self, table: &Reader<'_>, what: &'static str) -> Result<String> {
+        let item = table.required("name")?;
         let name = reader::text(item)?;
         self.claim(name, &item.origin, what)?;
         Ok(name.to_owned())
@@ -94,13 +93,13 @@ impl Names {
 
 /// Names must be usable in expressions and as parts of a `--set` path.
 pub fn check_name(name: &str, origin: &Origin) -> Result<()> {
-    let wrong =
+    let invalid =
         |why: String| ScenarioError::at(origin, format!("`{name}` cannot be used as a name"), why);
     if RESERVED.contains(&name) {
-        return Err(wrong("a keyword of the expression language".to_owned()));
+        return Err(invalid("a keyword of the expression language".to_owned()));
     }
     if name.len() > MAX_LENGTH {
-        return Err(wrong(format!("longer than {MAX_LENGTH} characters")));
+        return Err(invalid(format!("longer than {MAX_LENGTH} characters")));
     }
     let first_ok = name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
     let odd = name
@@ -109,16 +108,19 @@ pub fn check_name(name: &str, origin: &Origin) -> Result<()> {
     let help = "a name starts with a letter and contains only letters, digits and _";
     match odd {
         Some(c) => {
-            Err(wrong(format!("`{}` is not allowed in a name", c.escape_debug())).help(help))
+            Err(invalid(format!("`{}` is not allowed in a name", c.escape_debug())).help(help))
         }
-        None if !first_ok => Err(wrong("does not begin with a letter".to_owned()).help(help)),
+        None if !first_ok => Err(invalid("does not begin with a letter".to_owned()).help(help)),
         None => Ok(()),
     }
 }
 
 /// The tables under `[key.NAME]`, their names checked.
-pub fn named_tables<'a>(r: &Reader<'a>, key: &str) -> Result<Vec<(&'a str, &'a Origin, &'a Item)>> {
-    let Some(item) = r.item(key) else {
+pub fn named_tables<'a>(
+    reader: &Reader<'a>,
+    key: &str,
+) -> Result<Vec<(&'a str, &'a Origin, &'a Item)>> {
+    let Some(item) = reader.item(key) else {
         return Ok(Vec::new());
     };
     let outer = Reader::new(item, &format!("[{key}]"))?;
@@ -145,9 +147,10 @@ pub struct NodeNames<'a> {
 }
 
 impl NodeNames<'_> {
-    /// Is it the name of a node or a group?
+    /// Whether it names a node or a group.
     pub fn knows(&self, name: &str) -> bool {
-        self.groups.iter().any(|g| g.name == name) || self.nodes.iter().any(|n| n.name == name)
+        self.groups.iter().any(|group| group.name == name)
+            || self.nodes.iter().any(|node| node.name == name)
     }
 
     /// The nodes that a text or a list of texts names; all where there is none.
@@ -155,7 +158,7 @@ impl NodeNames<'_> {
         let Some(item) = item else {
             return Ok((0..self.nodes.len()).collect());
         };
-        let mut found = Vec::new();
+        let mut members = Vec::new();
         let mut seen = vec![false; self.nodes.len()];
         for (name, origin) in reader::texts(item)? {
             for member in self.one(name, origin)? {
@@ -167,10 +170,10 @@ impl NodeNames<'_> {
                     ));
                 }
                 seen[member] = true;
-                found.push(member);
+                members.push(member);
             }
         }
-        if found.is_empty() {
+        if members.is_empty() {
             return Err(ScenarioError::at(
                 &item.origin,
                 "at least one node is needed here",
@@ -178,24 +181,24 @@ impl NodeNames<'_> {
             )
             .help("omit the field to select all nodes"));
         }
-        Ok(found)
+        Ok(members)
     }
 
     fn one(&self, name: &str, origin: &Origin) -> Result<Vec<usize>> {
-        if let Some(group) = self.groups.iter().find(|g| g.name == name) {
+        if let Some(group) = self.groups.iter().find(|group| group.name == name) {
             return Ok(group.members.clone());
         }
-        if let Some(index) = self.nodes.iter().position(|n| n.name == name) {
+        if let Some(index) = self.nodes.iter().position(|node| node.name == name) {
             return Ok(vec![index]);
         }
-        let groups = self.groups.iter().map(|g| g.name.as_str());
-        let known = groups.chain(self.nodes.iter().map(|n| n.name.as_str()));
+        let groups = self.groups.iter().map(|group| group.name.as_str());
+        let candidates = groups.chain(self.nodes.iter().map(|node| node.name.as_str()));
         Err(ScenarioError::at(
             origin,
             format!("there is no node or group `{name}`"),
             "unknown",
         )
-        .maybe_help(suggestion(name, known)))
+        .maybe_help(suggestion(name, candidates)))
     }
 }
 

@@ -31,26 +31,26 @@ pub(in crate::scenario) const COMMON_CAUSE: &str = "common_cause";
 const CLIENT: &str = "name = \"client\"";
 
 /// Reads all `[[crew]]` tables.
-pub fn crews(r: &Reader<'_>) -> Result<Vec<Crew>> {
+pub fn crews(reader: &Reader<'_>) -> Result<Vec<Crew>> {
     let mut crews: Vec<Crew> = Vec::new();
-    let Some(item) = r.item("crew") else {
+    let Some(item) = reader.item("crew") else {
         return Ok(crews);
     };
     for item in reader::list_up_to(item, MAX_ENTRIES)? {
-        let t = Reader::new(item, "a crew")?;
-        let name_item = t.required("name")?;
+        let table = Reader::new(item, "a crew")?;
+        let name_item = table.required("name")?;
         let name = reader::text(name_item)?;
         check_name(name, &name_item.origin)?;
-        if crews.iter().any(|c| c.name == name) {
+        if crews.iter().any(|crew| crew.name == name) {
             return Err(ScenarioError::at(
                 &name_item.origin,
                 format!("two crews are named `{name}`"),
                 "duplicate",
             ));
         }
-        let size = t.integer_if_any("size", 1, 1000)?.unwrap_or(1) as usize;
-        let order = t.word_if_any("order", &ORDERS)?;
-        t.finish()?;
+        let size = table.integer_if_any("size", 1, 1000)?.unwrap_or(1) as usize;
+        let order = table.word_if_any("order", &ORDERS)?;
+        table.finish()?;
         crews.push(Crew {
             name: name.to_owned(),
             size,
@@ -65,7 +65,7 @@ struct NodeTable {
     name: String,
     node_names: Vec<String>,
     beta: f64,
-    /// Do its failures, and the share of common causes among them, come from the profile?
+    /// Whether its failures and their common-cause share come from the profile.
     as_profile: bool,
     failure: Distribution,
     ages: Option<Ages>,
@@ -81,25 +81,25 @@ struct NodeTable {
 type NodesAndGroups = (Vec<NodeSpec>, Vec<Group>, Vec<Component>);
 
 /// The `[[node]]` tables. Only a scenario with dependencies may have none.
-pub(super) fn tables<'a>(r: &Reader<'a>) -> Result<&'a [Item]> {
-    match (r.item("node"), r.item(DEPENDENCY)) {
+pub(super) fn tables<'a>(reader: &Reader<'a>) -> Result<&'a [Item]> {
+    match (reader.item("node"), reader.item(DEPENDENCY)) {
         (None, Some(_)) => Ok(&[]),
-        _ => reader::list(r.required("node")?),
+        _ => reader::list(reader.required("node")?),
     }
 }
 
 /// Reads all `[[node]]` tables: nodes, groups and common causes of failure.
 pub fn nodes(
-    r: &Reader<'_>,
+    reader: &Reader<'_>,
     profile: &Profile,
     crews: &[Crew],
     names: &mut Names,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<NodesAndGroups> {
-    let items = tables(r)?;
-    let Some(list) = r.item("node") else {
+    let items = tables(reader)?;
+    let Some(list) = reader.item("node") else {
         let item = document::parse("clients", CLIENT)?;
-        let table = node_table(&item, &Profile::NONE, crews, names, around, 0)?;
+        let table = node_table(&item, &Profile::NONE, crews, names, context, 0)?;
         return Ok(assemble(vec![table]));
     };
     let mut tables = Vec::new();
@@ -111,7 +111,7 @@ pub fn nodes(
         } else {
             profile
         };
-        let table = node_table(item, profile, crews, names, around, total)?;
+        let table = node_table(item, profile, crews, names, context, total)?;
         total += table.node_names.len();
         tables.push(table);
     }
@@ -128,23 +128,23 @@ pub fn nodes(
 }
 
 fn assemble(tables: Vec<NodeTable>) -> NodesAndGroups {
-    let alike: usize = tables
+    let from_profile: usize = tables
         .iter()
-        .filter(|t| t.as_profile)
-        .map(|t| t.node_names.len())
+        .filter(|table| table.as_profile)
+        .map(|table| table.node_names.len())
         .sum();
     let mut nodes = Vec::new();
     let mut groups = Vec::new();
     let mut causes: Vec<Component> = Vec::new();
     for table in tables {
         let first = nodes.len();
-        // A common cause takes two.
-        let company = if table.as_profile {
-            alike
+        // A common cause needs at least two nodes.
+        let peers = if table.as_profile {
+            from_profile
         } else {
             table.node_names.len()
         };
-        let beta = if company > 1 { table.beta } else { 0.0 };
+        let beta = if peers > 1 { table.beta } else { 0.0 };
         let failure = without_common_part(&table.failure, beta);
         nodes.extend(table.node_names.iter().map(|name| NodeSpec {
             name: name.clone(),
@@ -182,13 +182,13 @@ fn node_table(
     profile: &Profile,
     crews: &[Crew],
     names: &mut Names,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
     before: usize,
 ) -> Result<NodeTable> {
-    let t = Reader::new(item, "a node")?;
-    let name_item = t.required("name")?;
+    let fields = Reader::new(item, "a node")?;
+    let name_item = fields.required("name")?;
     let name = reader::text(name_item)?;
-    let node_names = match t.item("count") {
+    let node_names = match fields.item("count") {
         None if before < MAX_NODES => {
             names.claim_node(name, &name_item.origin, "a node")?;
             vec![name.to_owned()]
@@ -204,48 +204,48 @@ fn node_table(
             numbered
         }
     };
-    let own_failure = MTBF.of(&t).or(t.item("availability")).is_some();
-    let own_beta = t.item("beta");
+    let own_failure = MTBF.of(&fields).or(fields.item("availability")).is_some();
+    let own_beta = fields.item("beta");
     let beta = match own_beta.or(profile.node_default("beta")) {
         Some(item) => reader::share(item)?,
         None => 0.0,
     };
-    let repair = repair(&t, profile, around)?;
+    let repair = repair(&fields, profile, context)?;
     let table = NodeTable {
         name: name.to_owned(),
         node_names,
         beta,
         as_profile: !own_failure && own_beta.is_none() && !vm_tables::is_vm(item),
-        failure: failure(&t, profile, &repair, around)?,
-        ages: match t.item("ages").or(profile.node_default("ages")) {
+        failure: failure(&fields, profile, &repair, context)?,
+        ages: match fields.item("ages").or(profile.node_default("ages")) {
             Some(item) => Some(ages::word(item)?),
             None => None,
         },
         repair,
-        boot: match t.item("boot").or(profile.node_default("boot")) {
-            Some(item) => delay::distribution(item, around.files)?,
+        boot: match fields.item("boot").or(profile.node_default("boot")) {
+            Some(item) => delay::distribution(item, context.files)?,
             None if vm_tables::is_vm(item) => vm_tables::BOOT,
             None => Distribution::Deterministic { value: 0.0 },
         },
-        repair_hours: repair_hours(&t, profile)?,
-        crew: crew_of(&t, crews)?,
-        failure_pace: pace::rules(&t, "failure_pace")?,
-        repair_pace: pace::rules(&t, "repair_pace")?,
-        votes: t.integer_if_any("votes", 0, MAX_VOTES)?.unwrap_or(1) as u32,
+        repair_hours: repair_hours(&fields, profile)?,
+        crew: crew_of(&fields, crews)?,
+        failure_pace: pace::rules(&fields, "failure_pace")?,
+        repair_pace: pace::rules(&fields, "repair_pace")?,
+        votes: fields.integer_if_any("votes", 0, MAX_VOTES)?.unwrap_or(1) as u32,
     };
     // These are read once all groups are known.
-    let _ = (t.item(zones::ZONES), t.item(zones::REGIONS));
+    let _ = (fields.item(zones::ZONES), fields.item(zones::REGIONS));
     // `sizes` reads it.
-    let _ = t.item("size");
-    vm_tables::check_keys(&t)?;
-    t.finish()?;
+    let _ = fields.item("size");
+    vm_tables::check_keys(&fields)?;
+    fields.finish()?;
     Ok(table)
 }
 
 /// The capacity of each node, in standard servers.
-pub(super) fn sizes(r: &Reader<'_>, nodes: &[NodeSpec]) -> Result<Vec<f64>> {
+pub(super) fn sizes(reader: &Reader<'_>, nodes: &[NodeSpec]) -> Result<Vec<f64>> {
     let size = |item| super::traffic::size(&Reader::new(item, "a node")?);
-    let sizes: Vec<f64> = tables(r)?.iter().map(size).collect::<Result<_>>()?;
+    let sizes: Vec<f64> = tables(reader)?.iter().map(size).collect::<Result<_>>()?;
     let size = |node: &NodeSpec| sizes.get(node.group).copied().unwrap_or(1.0);
     Ok(nodes.iter().map(size).collect())
 }
@@ -277,65 +277,72 @@ fn too_many(item: &Item, count: usize, before: usize) -> Box<ScenarioError> {
 }
 
 fn failure(
-    t: &Reader<'_>,
+    table: &Reader<'_>,
     profile: &Profile,
     repair: &Distribution,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Distribution> {
-    let of = |key: &str| t.item(key);
+    let of = |key: &str| table.item(key);
     let of_profile = |key: &str| profile.node_default(key);
-    // An availability is still here where the repair time stands in another place.
-    let own = of("failure").map(|item| (item, false));
-    let own = own.or(of("availability").map(|item| (item, true)));
-    let usual = of_profile("failure").map(|item| (item, false));
-    let usual = usual.or(of_profile("availability").map(|item| (item, true)));
-    match own.or(usual) {
+    // `availability` is still unconverted if the repair time comes from another layer.
+    let stated = of("failure").map(|item| (item, false));
+    let stated = stated.or(of("availability").map(|item| (item, true)));
+    let default = of_profile("failure").map(|item| (item, false));
+    let default = default.or(of_profile("availability").map(|item| (item, true)));
+    match stated.or(default) {
         Some((item, true)) => shorthand::between_failures(item, repair.mean()),
-        Some((item, false)) => delay::interval(item, around.files),
+        Some((item, false)) => delay::interval(item, context.files),
         None => Ok(Distribution::Never),
     }
 }
 
-fn repair(t: &Reader<'_>, profile: &Profile, around: &Surroundings<'_>) -> Result<Distribution> {
-    if let Some(item) = MTTR.of(t).or(profile.node_default("repair")) {
-        return delay::distribution(item, around.files);
+fn repair(
+    table: &Reader<'_>,
+    profile: &Profile,
+    context: &Surroundings<'_>,
+) -> Result<Distribution> {
+    if let Some(item) = MTTR.of(table).or(profile.node_default("repair")) {
+        return delay::distribution(item, context.files);
     }
-    let says = |key: &str| t.item(key).or(profile.node_default(key)).is_some();
-    if !says("failure") && !says("availability") {
+    let has = |key: &str| table.item(key).or(profile.node_default(key)).is_some();
+    if !has("failure") && !has("availability") {
         // A node that never fails needs no repair; a fault script starts it again.
         return Ok(Distribution::Never);
     }
-    delay::distribution(MTTR.required(t)?, around.files)
+    delay::distribution(MTTR.required(table)?, context.files)
 }
 
-fn repair_hours(t: &Reader<'_>, profile: &Profile) -> Result<Option<Hours>> {
-    let own = t.item("repair_hours");
-    let Some(item) = own.or(profile.node_default("repair_hours")) else {
+fn repair_hours(table: &Reader<'_>, profile: &Profile) -> Result<Option<Hours>> {
+    let stated = table.item("repair_hours");
+    let Some(item) = stated.or(profile.node_default("repair_hours")) else {
         return Ok(None);
     };
     let hours = Hours::parse(reader::text(item)?).map_err(|why| {
         ScenarioError::at(&item.origin, why, "invalid working hours")
             .help("write repair_hours = \"Mon-Fri 09-18\"; separate several ranges with semicolons")
     })?;
-    // Where somebody always is there, nothing ever waits.
+    // Round-the-clock hours never delay a repair.
     Ok(Some(hours).filter(|hours| !hours.changes().is_empty()))
 }
 
-fn crew_of(t: &Reader<'_>, crews: &[Crew]) -> Result<Option<usize>> {
-    let Some(item) = t.item("crew") else {
+fn crew_of(table: &Reader<'_>, crews: &[Crew]) -> Result<Option<usize>> {
+    let Some(item) = table.item("crew") else {
         return Ok(None);
     };
     let name = reader::text(item)?;
-    let index = crews.iter().position(|c| c.name == name).ok_or_else(|| {
-        let help = suggestion(name, crews.iter().map(|c| c.name.as_str()))
-            .unwrap_or_else(|| format!("add a crew: [[crew]] name = \"{name}\""));
-        ScenarioError::at(
-            &item.origin,
-            format!("there is no crew `{name}`"),
-            "unknown crew",
-        )
-        .help(help)
-    })?;
+    let index = crews
+        .iter()
+        .position(|crew| crew.name == name)
+        .ok_or_else(|| {
+            let help = suggestion(name, crews.iter().map(|crew| crew.name.as_str()))
+                .unwrap_or_else(|| format!("add a crew: [[crew]] name = \"{name}\""));
+            ScenarioError::at(
+                &item.origin,
+                format!("there is no crew `{name}`"),
+                "unknown crew",
+            )
+            .help(help)
+        })?;
     Ok(Some(index))
 }
 

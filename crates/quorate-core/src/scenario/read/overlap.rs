@@ -41,7 +41,7 @@ impl Overlaps {
         let documents = [(Some(scenario), false), (profile, true)];
         for (document, is_of_profile) in documents {
             for kind in TABLES {
-                let members = members(document.and_then(|one| one.child(kind))).into_iter();
+                let members = members(document.and_then(|root| root.child(kind))).into_iter();
                 tables.extend(members.map(|(name, item)| Table {
                     path: format!("{kind}.{name}"),
                     stated: stated(item),
@@ -65,7 +65,7 @@ impl Overlaps {
         by_default: bool,
     ) -> bool {
         let path = format!("{kind}.{name}");
-        let Some(table) = self.tables.iter_mut().find(|one| one.path == path) else {
+        let Some(table) = self.tables.iter_mut().find(|table| table.path == path) else {
             return by_default;
         };
         let replaces = table.stated.unwrap_or(by_default);
@@ -88,20 +88,21 @@ impl Overlaps {
 
     /// Warns of tables that replace something without saying so, and of those that say so in vain.
     pub fn warnings(&self) -> Vec<Diagnostic> {
-        let own = || self.tables.iter().filter(|one| !one.is_of_profile);
+        let local = || self.tables.iter().filter(|table| !table.is_of_profile);
         let mut silent: BTreeMap<&[&str], Vec<&str>> = BTreeMap::new();
-        for table in own().filter(|one| one.stated.is_none() && !one.replaced.is_empty()) {
+        for table in local().filter(|table| table.stated.is_none() && !table.replaced.is_empty()) {
             silent.entry(&table.replaced).or_default().push(&table.path);
         }
         let mut warnings = Vec::from_iter(silent.into_iter().map(|(sections, tables)| {
-            let sections = sections.iter().map(|one| format!("{ENVIRONMENT}.{one}"));
+            let sections = sections.iter().map(|key| format!("{ENVIRONMENT}.{key}"));
             let warning = Diagnostic::warning("design-replaces-environment");
             (warning.value("tables", tables)).value("sections", Vec::from_iter(sections))
         }));
-        let in_vain = own().filter(|one| one.stated == Some(true) && one.replaced.is_empty());
-        let in_vain = Vec::from_iter(in_vain.map(|one| &one.path));
-        if !in_vain.is_empty() && self.has_environment {
-            warnings.push(Diagnostic::warning("design-replaces-nothing").value("tables", in_vain));
+        let unused =
+            local().filter(|table| table.stated == Some(true) && table.replaced.is_empty());
+        let unused = Vec::from_iter(unused.map(|table| &table.path));
+        if !unused.is_empty() && self.has_environment {
+            warnings.push(Diagnostic::warning("design-replaces-nothing").value("tables", unused));
         }
         warnings
     }
@@ -121,7 +122,9 @@ fn members(tables: Option<&Item>) -> Vec<(&str, &Item)> {
         }
         Some(Value::Table(tables)) => {
             let entries = tables.entries.iter();
-            entries.map(|one| (one.key.as_str(), &one.item)).collect()
+            entries
+                .map(|entry| (entry.key.as_str(), &entry.item))
+                .collect()
         }
         _ => Vec::new(),
     }

@@ -15,9 +15,16 @@ const MAX_ATTEMPTS: i64 = 20;
 const MAX_BACKOFF_S: f64 = 30.0 * 86_400.0;
 
 /// `has_timeout`: whether the demand has a timeout above zero.
-pub(super) fn clients(t: &Reader<'_>, load: &LoadSettings, has_timeout: bool) -> Result<Clients> {
-    let wastes_work = t.flag_if_any("cancels")? == Some(false);
-    if let Some(item) = t.item("cancels").filter(|_| wastes_work && !has_timeout) {
+pub(super) fn clients(
+    table: &Reader<'_>,
+    load: &LoadSettings,
+    has_timeout: bool,
+) -> Result<Clients> {
+    let wastes_work = table.flag_if_any("cancels")? == Some(false);
+    if let Some(item) = table
+        .item("cancels")
+        .filter(|_| wastes_work && !has_timeout)
+    {
         return Err(ScenarioError::at(
             &item.origin,
             "`cancels = false` needs a `timeout`: without one no client gives up",
@@ -26,16 +33,16 @@ pub(super) fn clients(t: &Reader<'_>, load: &LoadSettings, has_timeout: bool) ->
         .help("add the clients' timeout to the demand, e.g. timeout = \"1s\""));
     }
     Ok(Clients {
-        latency: t.item("latency").map(latency).transpose()?,
-        retry: t.item("retry").map_or(Ok(Retry::default()), retry)?,
+        latency: table.item("latency").map(latency).transpose()?,
+        retry: table.item("retry").map_or(Ok(Retry::default()), retry)?,
         wastes_work,
-        shed: match t.item("shed") {
+        shed: match table.item("shed") {
             Some(item) if matches!(item.value, Value::Boolean(_)) => {
                 reader::flag(item)?.then_some(load.limit)
             }
             other => other.map(utilisation).transpose()?,
         },
-        operator: (t.item("operator").map(|item| operator(item, load))).transpose()?,
+        operator: (table.item("operator").map(|item| operator(item, load))).transpose()?,
     })
 }
 
@@ -45,19 +52,19 @@ fn utilisation(item: &Item) -> Result<f64> {
 
 /// `"99% under 300ms"` or `{ share = "99%", under = "300ms" }`.
 fn latency(item: &Item) -> Result<LatencyObjective> {
-    let found = match &item.value {
+    let parsed = match &item.value {
         Value::Text(text) => text.split_once("under").and_then(|(share, time)| {
             Some((percent(share)?, units::duration_s(time.trim()).ok()?))
         }),
         _ => {
-            let t = Reader::new(item, "a latency objective")?;
-            let share = reader::share(t.required("share")?)?;
-            let under_s = positive_s(t.required("under")?)?;
-            t.finish()?;
+            let table = Reader::new(item, "a latency objective")?;
+            let share = reader::share(table.required("share")?)?;
+            let under_s = positive_s(table.required("under")?)?;
+            table.finish()?;
             Some((share, under_s))
         }
     };
-    match found {
+    match parsed {
         Some((share, under_s)) if share > 0.0 && share < 1.0 && under_s > 0.0 => {
             Ok(LatencyObjective { under_s, share })
         }
@@ -71,17 +78,18 @@ fn latency(item: &Item) -> Result<LatencyObjective> {
 }
 
 fn retry(item: &Item) -> Result<Retry> {
-    let t = Reader::new(item, "a retry policy")?;
-    let usual = Retry::default();
+    let table = Reader::new(item, "a retry policy")?;
+    let default = Retry::default();
     let retry = Retry {
-        attempts: reader::integer(t.required("attempts")?, 1, MAX_ATTEMPTS)? as u32,
-        backoff_s: (t.item("backoff")).map_or(Ok(usual.backoff_s), reader::duration_s)?,
-        multiplier: (t.item("multiplier"))
-            .map_or(Ok(usual.multiplier), |item| factor(item, 1.0..=100.0))?,
-        jitter: t.item("jitter").map_or(Ok(usual.jitter), jitter)?,
-        budget: (t.item("budget")).map_or(Ok(usual.budget), |item| factor(item, 0.0..=100.0))?,
+        attempts: reader::integer(table.required("attempts")?, 1, MAX_ATTEMPTS)? as u32,
+        backoff_s: (table.item("backoff")).map_or(Ok(default.backoff_s), reader::duration_s)?,
+        multiplier: (table.item("multiplier"))
+            .map_or(Ok(default.multiplier), |item| factor(item, 1.0..=100.0))?,
+        jitter: table.item("jitter").map_or(Ok(default.jitter), jitter)?,
+        budget: (table.item("budget"))
+            .map_or(Ok(default.budget), |item| factor(item, 0.0..=100.0))?,
     };
-    t.finish()?;
+    table.finish()?;
     if retry.intervals(0.0).any(|[_, wait]| wait > MAX_BACKOFF_S) {
         return Err(ScenarioError::at(
             &item.origin,
@@ -97,41 +105,42 @@ fn jitter(item: &Item) -> Result<f64> {
     match &item.value {
         Value::Boolean(is_full) => Ok(f64::from(*is_full)),
         Value::Text(text) if !text.contains('%') => {
-            reader::word(item, &[("none", 0.0), ("equal", 0.5), ("full", 1.0)])
-                .map_err(|e| e.help("write a share of the backoff (\"50%\"), \"full\" or \"none\""))
+            reader::word(item, &[("none", 0.0), ("equal", 0.5), ("full", 1.0)]).map_err(|error| {
+                error.help("write a share of the backoff (\"50%\"), \"full\" or \"none\"")
+            })
         }
         _ => reader::share(item),
     }
 }
 
 fn operator(item: &Item, load: &LoadSettings) -> Result<Intervention> {
-    let t = Reader::new(item, "the operator of a demand")?;
+    let table = Reader::new(item, "the operator of a demand")?;
     let operator = Intervention {
-        after: Nanos::from_seconds(positive_s(t.required("after")?)?),
-        sheds_to: t.item("sheds_to").map_or(Ok(load.limit), utilisation)?,
+        after: Nanos::from_seconds(positive_s(table.required("after")?)?),
+        sheds_to: table.item("sheds_to").map_or(Ok(load.limit), utilisation)?,
     };
-    t.finish()?;
+    table.finish()?;
     Ok(operator)
 }
 
 pub(super) fn cold(item: &Item) -> Result<Cold> {
-    let t = Reader::new(item, "a cold cache")?;
+    let table = Reader::new(item, "a cold cache")?;
     let cold = Cold {
-        factor: factor(t.required("factor")?, 1.0..=10_000.0)?,
-        warm_up_s: positive_s(t.required("for")?)?,
-        cache: t.item("cache").map(located_set).transpose()?,
+        factor: factor(table.required("factor")?, 1.0..=10_000.0)?,
+        warm_up_s: positive_s(table.required("for")?)?,
+        cache: table.item("cache").map(located_set).transpose()?,
     };
-    t.finish()?;
+    table.finish()?;
     Ok(cold)
 }
 
 pub(super) fn autoscale(item: &Item, load: &LoadSettings) -> Result<Autoscale> {
-    let t = Reader::new(item, "autoscaling")?;
+    let table = Reader::new(item, "autoscaling")?;
     let autoscale = Autoscale {
-        max: reader::integer(t.required("max")?, 1, MAX_NODES as i64)? as u32,
-        target: t.item("target").map_or(Ok(load.limit), utilisation)?,
-        delay: Nanos::from_seconds(positive_s(t.required("delay")?)?),
+        max: reader::integer(table.required("max")?, 1, MAX_NODES as i64)? as u32,
+        target: table.item("target").map_or(Ok(load.limit), utilisation)?,
+        delay: Nanos::from_seconds(positive_s(table.required("delay")?)?),
     };
-    t.finish()?;
+    table.finish()?;
     Ok(autoscale)
 }

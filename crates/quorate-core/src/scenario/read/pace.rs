@@ -8,14 +8,14 @@ use crate::scenario::pace::{Applies, FactorSpec, PaceRule};
 use crate::scenario::parameters::{in_expression, located_set};
 use crate::scenario::reader::{self, Reader};
 
-/// Nothing goes faster than this many times its normal pace.
+/// The largest constant rate multiplier.
 const MAX_TIMES: f64 = 1e6;
-/// Rules of one node.
+/// The maximum number of rules in one list.
 const MAX_RULES: usize = 100;
 
 /// Reads a list of rules: `[{ in = "pair.spare", times = 0.1 }, ...]`.
-pub fn rules(t: &Reader<'_>, key: &str) -> Result<Vec<PaceRule>> {
-    let Some(item) = t.item(key) else {
+pub fn rules(table: &Reader<'_>, key: &str) -> Result<Vec<PaceRule>> {
+    let Some(item) = table.item(key) else {
         return Ok(Vec::new());
     };
     if !matches!(item.value, Value::Array(_)) {
@@ -29,8 +29,8 @@ pub fn rules(t: &Reader<'_>, key: &str) -> Result<Vec<PaceRule>> {
 }
 
 fn rule(item: &Item) -> Result<PaceRule> {
-    let t = Reader::new(item, "a rate multiplier")?;
-    let applies = match (t.item("in"), t.item("if")) {
+    let table = Reader::new(item, "a rate multiplier")?;
+    let applies = match (table.item("in"), table.item("if")) {
         (Some(set), None) => Applies::In(located_set(set)?),
         (None, Some(test)) => Applies::If(condition(test)?),
         (None, None) => Applies::Always,
@@ -45,23 +45,23 @@ fn rule(item: &Item) -> Result<PaceRule> {
     };
     let rule = PaceRule {
         applies,
-        times: times(t.required("times")?)?,
+        times: times(table.required("times")?)?,
     };
-    t.finish()?;
+    table.finish()?;
     Ok(rule)
 }
 
 /// Reads a condition with its place.
 pub fn condition(item: &Item) -> Result<LocatedCondition> {
     let expression = expression::parse_condition(reader::text(item)?)
-        .map_err(|e| in_expression(&item.origin, &e.span, e.message, e.help))?;
+        .map_err(|error| in_expression(&item.origin, &error.span, error.message, error.help))?;
     Ok(LocatedCondition {
         expression,
         origin: item.origin.clone(),
     })
 }
 
-/// Reads how many times as fast: a number, a count, or a quotient of counts.
+/// Reads a rate multiplier: a number, a count, or a quotient of counts.
 pub fn times(item: &Item) -> Result<FactorSpec> {
     let Value::Text(text) = &item.value else {
         let number = reader::number(item)?;
@@ -75,9 +75,9 @@ pub fn times(item: &Item) -> Result<FactorSpec> {
         ));
     };
     let count = |part: &str, offset: usize| {
-        expression::parse_count(part).map_err(|e| {
-            let span = e.span.start + offset..e.span.end + offset;
-            in_expression(&item.origin, &span, e.message, e.help)
+        expression::parse_count(part).map_err(|error| {
+            let span = error.span.start + offset..error.span.end + offset;
+            in_expression(&item.origin, &span, error.message, error.help)
         })
     };
     let (top, bottom) = match text.split_once('/') {

@@ -18,42 +18,42 @@ type Targets<'a> = (&'a [ProtocolSpec], &'a [CoverageSpec], &'a [ProcessSpec]);
 
 /// Reads all `[operator.NAME]` tables.
 pub fn operators(
-    r: &Reader<'_>,
-    places: &NodeNames<'_>,
+    reader: &Reader<'_>,
+    resolver: &NodeNames<'_>,
     targets: Targets<'_>,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Vec<OperatorSpec>> {
     let mut operators: Vec<OperatorSpec> = Vec::new();
-    for (name, _, item) in named_tables(r, "operator")? {
-        let t = Reader::new(item, "an operator")?;
-        let when = t.required("when")?;
-        let target = target(&t, targets)?;
-        let action = t.required("action")?;
+    for (name, _, item) in named_tables(reader, "operator")? {
+        let table = Reader::new(item, "an operator")?;
+        let when = table.required("when")?;
+        let target = target(&table, targets)?;
+        let action = table.required("action")?;
         if matches!(target, Target::Process(_)) {
             reader::word(action, &[("start", ()), ("restart", ())])?;
         }
         operators.push(OperatorSpec {
             name: name.to_owned(),
-            when: changing_condition(when, places)?,
+            when: changing_condition(when, resolver)?,
             when_origin: when.origin.clone(),
-            notices: notice(&t, around)?,
-            acts: delay::distribution(t.required("acts")?, around.files)?,
+            notices: notice(&table, context)?,
+            acts: delay::distribution(table.required("acts")?, context.files)?,
             target,
             action: reader::text(action)?.to_owned(),
             action_origin: action.origin.clone(),
         });
-        t.finish()?;
+        table.finish()?;
     }
     Ok(operators)
 }
 
-fn notice(t: &Reader<'_>, around: &Surroundings<'_>) -> Result<Notice> {
-    match (t.item("notices"), t.item("looks")) {
+fn notice(table: &Reader<'_>, context: &Surroundings<'_>) -> Result<Notice> {
+    match (table.item("notices"), table.item("looks")) {
         (_, None) => {
-            let notices = t.required("notices")?;
-            delay::distribution(notices, around.files).map(Notice::After)
+            let notices = table.required("notices")?;
+            delay::distribution(notices, context.files).map(Notice::After)
         }
-        (None, Some(item)) => delay::interval(item, around.files).map(Notice::Looking),
+        (None, Some(item)) => delay::interval(item, context.files).map(Notice::Looking),
         (Some(_), Some(item)) => Err(ScenarioError::at(
             &item.origin,
             "an operator takes `notices` (detection time) or `looks` (inspection interval), not both",
@@ -62,42 +62,42 @@ fn notice(t: &Reader<'_>, around: &Surroundings<'_>) -> Result<Notice> {
     }
 }
 
-fn target(t: &Reader<'_>, (protocols, coverages, processes): Targets<'_>) -> Result<Target> {
-    let Some(item) = t.item("process") else {
-        return protocol(t, protocols, coverages).map(Target::Protocol);
+fn target(table: &Reader<'_>, (protocols, coverages, processes): Targets<'_>) -> Result<Target> {
+    let Some(item) = table.item("process") else {
+        return protocol(table, protocols, coverages).map(Target::Protocol);
     };
     let name = reader::text(item)?;
-    if let Some(other) = t.item("protocol") {
+    if let Some(other) = table.item("protocol") {
         return Err(ScenarioError::at(
             &other.origin,
             "an operator acts on a `process` or on a `protocol`, not both",
             "remove one of the two",
         ));
     }
-    if processes.iter().any(|p| p.name == name) {
+    if processes.iter().any(|spec| spec.name == name) {
         return Ok(Target::Process(name.to_owned()));
     }
-    let known = processes.iter().map(|p| p.name.as_str());
+    let names = processes.iter().map(|spec| spec.name.as_str());
     let message = format!("there is no process `{name}`");
     Err(ScenarioError::at(&item.origin, message, "unknown process")
-        .maybe_help(suggestion(name, known)))
+        .maybe_help(suggestion(name, names)))
 }
 
 fn protocol(
-    t: &Reader<'_>,
+    table: &Reader<'_>,
     protocols: &[ProtocolSpec],
     coverages: &[CoverageSpec],
 ) -> Result<String> {
-    let item = t.required("protocol")?;
+    let item = table.required("protocol")?;
     let name = reader::text(item)?;
-    let protocols = protocols.iter().map(|p| p.name.as_str());
-    let known: Vec<&str> = protocols
-        .chain(coverages.iter().map(|c| c.name.as_str()))
+    let protocols = protocols.iter().map(|spec| spec.name.as_str());
+    let names: Vec<&str> = protocols
+        .chain(coverages.iter().map(|spec| spec.name.as_str()))
         .collect();
-    if known.contains(&name) {
+    if names.contains(&name) {
         return Ok(name.to_owned());
     }
-    let help = suggestion(name, known)
+    let help = suggestion(name, names)
         .unwrap_or_else(|| format!("an operator acts on a protocol: add [protocol.{name}]"));
     Err(ScenarioError::at(
         &item.origin,
@@ -108,11 +108,11 @@ fn protocol(
 }
 
 /// Refuses a scenario with more moving parts than a model can have.
-pub fn check_number_of_parts(r: &Reader<'_>, total: usize) -> Result<()> {
+pub fn check_number_of_parts(reader: &Reader<'_>, total: usize) -> Result<()> {
     if total <= MAX_PARTS {
         return Ok(());
     }
-    let place = [
+    let origin = [
         "operator",
         "human_error",
         "signals",
@@ -122,15 +122,15 @@ pub fn check_number_of_parts(r: &Reader<'_>, total: usize) -> Result<()> {
         "dependency",
     ]
     .iter()
-    .find_map(|key| last_place(r, key));
+    .find_map(|key| last_place(reader, key));
     Err(ScenarioError::at(
-        place.unwrap_or(r.origin()),
+        origin.unwrap_or(reader.origin()),
         format!(
             "too many protocols, coverages, signals, maintenance plans, operators and human errors: {total}"
         ),
         format!("the limit is {MAX_PARTS} in total"),
     )
-    .maybe_help(r.item("environment").map(|_| {
+    .maybe_help(reader.item("environment").map(|_| {
         "the on-call operator counts once for each process: set environment.on_call = false"
             .to_owned()
     })))

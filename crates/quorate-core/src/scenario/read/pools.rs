@@ -21,14 +21,14 @@ pub(super) struct Pool<'a> {
 /// The pools of a scenario. One with invalid parameters is left to its model, which refuses it.
 pub(super) fn of(scenario: &Scenario) -> impl Iterator<Item = Pool<'_>> {
     scenario.systems().filter_map(|system| {
-        let (names, p) = (
+        let (names, params) = (
             operations::of(&system.kind).pool.as_ref()?,
             &system.parameters,
         );
-        let wanted = p.integer(&names.copies, 1, i64::MAX).ok()? as usize;
+        let wanted = params.integer(&names.copies, 1, i64::MAX).ok()? as usize;
         let (hosts, copies) = (system.nodes.len() as f64, wanted.min(system.nodes.len()));
-        let bytes = copies as f64 * p.bytes(&names.data).ok()?;
-        let rate = units::bytes(p.text(&names.rate).ok()?.strip_suffix("/s")?).ok();
+        let bytes = copies as f64 * params.bytes(&names.data).ok()?;
+        let rate = units::bytes(params.text(&names.rate).ok()?.strip_suffix("/s")?).ok();
         let (parameter, never) = &names.never_rebuilds;
         let sizes = scenario.zones().into_iter().map(|zone| {
             zone.members
@@ -39,7 +39,7 @@ pub(super) fn of(scenario: &Scenario) -> impl Iterator<Item = Pool<'_>> {
         let sizes = Vec::from_iter(sizes.filter(|size| *size > 0));
         // Without a spare zone, the others of a host's zone must take its data.
         let is_confined =
-            p.text(&names.by_zone.0).ok()? == names.by_zone.1 && sizes.len() == wanted;
+            params.text(&names.by_zone.0).ok()? == names.by_zone.1 && sizes.len() == wanted;
         let smallest = sizes.iter().filter(|size| is_confined && **size > 1).min();
         let sharing = smallest.map_or(hosts - 1.0, |size| ((size - 1) * wanted) as f64);
         Some(Pool {
@@ -48,9 +48,9 @@ pub(super) fn of(scenario: &Scenario) -> impl Iterator<Item = Pool<'_>> {
             wanted,
             copies,
             rebuild_s: bytes / hosts / rate.filter(|rate| *rate > 0.0)?,
-            filled: bytes / (sharing * p.bytes(&names.capacity).ok()?),
-            limit: p.share(&names.rebuilds_below).ok()?,
-            is_paused: p.text(parameter).ok()? == never,
+            filled: bytes / (sharing * params.bytes(&names.capacity).ok()?),
+            limit: params.share(&names.rebuilds_below).ok()?,
+            is_paused: params.text(parameter).ok()? == never,
         })
     })
 }

@@ -18,39 +18,39 @@ const MAX_PLACES: usize = 100_000;
 
 /// Reads all `[process.NAME]` tables.
 pub fn processes(
-    r: &Reader<'_>,
-    places: &NodeNames<'_>,
-    around: &Surroundings<'_>,
+    reader: &Reader<'_>,
+    resolver: &NodeNames<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Vec<ProcessSpec>> {
-    let tables = named_tables(r, "process")?;
-    if let Some((_, origin, _)) = tables.get(MAX_PLACES / places.nodes.len()) {
+    let tables = named_tables(reader, "process")?;
+    if let Some((_, origin, _)) = tables.get(MAX_PLACES / resolver.nodes.len()) {
         return Err(ScenarioError::at(
             origin,
             format!(
                 "{} processes on {} nodes are too many",
                 tables.len(),
-                places.nodes.len()
+                resolver.nodes.len()
             ),
             format!("nodes times processes may be at most {MAX_PLACES}"),
         ));
     }
     let mut processes = Vec::new();
     for (name, _, item) in &tables {
-        let t = Reader::new(item, "a process")?;
-        processes.push(process(&t, name, places, around)?);
+        let table = Reader::new(item, "a process")?;
+        processes.push(process(&table, name, resolver, context)?);
         // The environment reads it.
-        let _ = t.item("role");
-        t.finish()?;
+        let _ = table.item("role");
+        table.finish()?;
     }
     check_dependencies(&processes, &tables)?;
     Ok(processes)
 }
 
 fn process(
-    t: &Reader<'_>,
+    table: &Reader<'_>,
     name: &str,
-    places: &NodeNames<'_>,
-    around: &Surroundings<'_>,
+    resolver: &NodeNames<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<ProcessSpec> {
     const RULES: [(&str, RestartRule); 4] = [
         ("no", RestartRule::No),
@@ -58,12 +58,12 @@ fn process(
         ("on-abnormal", RestartRule::OnAbnormal),
         ("always", RestartRule::Always),
     ];
-    let time = |key: &str| match t.item(key) {
-        Some(item) => delay::distribution(item, around.files),
+    let time = |key: &str| match table.item(key) {
+        Some(item) => delay::distribution(item, context.files),
         None => Ok(Distribution::Deterministic { value: 0.0 }),
     };
     let words = |key: &str| -> Result<Vec<String>> {
-        t.item(key).map_or(Ok(Vec::new()), |item| {
+        table.item(key).map_or(Ok(Vec::new()), |item| {
             Ok(reader::texts(item)?
                 .into_iter()
                 .map(|(name, _)| name.to_owned())
@@ -76,59 +76,62 @@ fn process(
     requires.extend(binds_to.iter().cloned());
     Ok(ProcessSpec {
         name: name.to_owned(),
-        nodes: places.resolve(t.item("on"))?,
+        nodes: resolver.resolve(table.item("on"))?,
         requires,
         binds_to,
         after: words("after")?,
-        stop_timeout: match t.item("stop_timeout") {
+        stop_timeout: match table.item("stop_timeout") {
             Some(item) => time_limit(item)?,
             None => by_default(&stop, false),
         },
-        watchdog: t.item("watchdog").map_or(Ok(None), time_limit)?,
-        restart: t.word_if_any("restart", &RULES)?.unwrap_or(RestartRule::No),
+        watchdog: table.item("watchdog").map_or(Ok(None), time_limit)?,
+        restart: table
+            .word_if_any("restart", &RULES)?
+            .unwrap_or(RestartRule::No),
         // systemd.service(5): RestartSec=100ms; systemd.unit(5): 5 starts in 10 s.
-        restart_delay: t
+        restart_delay: table
             .duration_if_any("restart_delay")?
             .unwrap_or(Nanos(100_000_000)),
-        start_limit_burst: t
+        start_limit_burst: table
             .integer_if_any("start_limit_burst", 0, 10_000)?
             .unwrap_or(5) as u32,
-        start_limit_interval: t
+        start_limit_interval: table
             .duration_if_any("start_limit_interval")?
             .unwrap_or(Nanos(10_000_000_000)),
-        enabled: t.flag_if_any("enabled")?.unwrap_or(true),
-        failure: match MTBF.of(t) {
-            Some(item) => delay::interval(item, around.files)?,
+        enabled: table.flag_if_any("enabled")?.unwrap_or(true),
+        failure: match MTBF.of(table) {
+            Some(item) => delay::interval(item, context.files)?,
             None => Distribution::Never,
         },
-        ages: ages::ages(t)?,
-        failure_pace: pace::rules(t, "failure_pace")?,
-        start_timeout: match t.item("start_timeout") {
+        ages: ages::ages(table)?,
+        failure_pace: pace::rules(table, "failure_pace")?,
+        start_timeout: match table.item("start_timeout") {
             Some(item) => time_limit(item)?,
-            None => by_default(&start, t.item("ready").is_some()),
+            None => by_default(&start, table.item("ready").is_some()),
         },
-        origin: (t.item("start")).map_or_else(|| t.origin().clone(), |item| item.origin.clone()),
+        origin: (table.item("start"))
+            .map_or_else(|| table.origin().clone(), |item| item.origin.clone()),
         start,
         stop,
-        ready: t.item("ready").map(located_set).transpose()?,
-        heeds_stop: t.item("heeds_stop").map(located_set).transpose()?,
+        ready: table.item("ready").map(located_set).transpose()?,
+        heeds_stop: table.item("heeds_stop").map(located_set).transpose()?,
     })
 }
 
 /// DefaultTimeoutStartSec and DefaultTimeoutStopSec of systemd-system.conf(5).
 const DEFAULT_TIMEOUT: Nanos = Nanos(90 * Nanos::SECOND.0);
 
-/// What usually takes so long, in seconds, is the repair of a model without people.
+/// A start or stop with at least this median, in seconds, is taken to model a repair.
 const REPAIR: f64 = 600.0;
 
-/// The time that systemd gives a unit whose own says nothing, where that matters. Units that tell
-/// when they are ready come with a limit of their own, e.g. 15 minutes for MariaDB. Textbooks write
-/// repairs as starts, without a memory or of hours: no systemd ends these.
-fn by_default(takes: &Distribution, tells: bool) -> Option<Nanos> {
+/// systemd's default timeout, if the unit could exceed it. Units that notify readiness ship their
+/// own limit, e.g. 15 minutes for MariaDB. Textbook models write repairs as exponential or very
+/// long starts, which must not time out.
+fn by_default(time: &Distribution, notifies: bool) -> Option<Nanos> {
     let is_repair =
-        matches!(takes, Distribution::Exponential { .. }) || takes.quantile(0.5) >= REPAIR;
-    let longest = takes.constant().unwrap_or_else(|| takes.quantile(0.999));
-    (!tells && !is_repair && longest > DEFAULT_TIMEOUT.seconds()).then_some(DEFAULT_TIMEOUT)
+        matches!(time, Distribution::Exponential { .. }) || time.quantile(0.5) >= REPAIR;
+    let longest = time.constant().unwrap_or_else(|| time.quantile(0.999));
+    (!notifies && !is_repair && longest > DEFAULT_TIMEOUT.seconds()).then_some(DEFAULT_TIMEOUT)
 }
 
 /// A time, or `"infinity"` for none.
@@ -152,16 +155,16 @@ type Tables<'a> = [(&'a str, &'a Origin, &'a Item)];
 
 /// Every name in `requires` and `after` exists, and nothing waits for itself.
 fn check_dependencies(processes: &[ProcessSpec], tables: &Tables<'_>) -> Result<()> {
-    let places: BTreeMap<&str, usize> = processes
+    let indices: BTreeMap<&str, usize> = processes
         .iter()
         .enumerate()
-        .map(|(i, p)| (p.name.as_str(), i))
+        .map(|(i, spec)| (spec.name.as_str(), i))
         .collect();
     let mut needs: Vec<Vec<usize>> = Vec::new();
     for (process, (_, origin, item)) in processes.iter().zip(tables) {
-        let mut own = Vec::new();
+        let mut required = Vec::new();
         for name in process.requires.iter().chain(&process.after) {
-            own.push(*places.get(name.as_str()).ok_or_else(|| {
+            required.push(*indices.get(name.as_str()).ok_or_else(|| {
                 ScenarioError::at(
                     dependency_origin(item, name).unwrap_or(origin),
                     format!(
@@ -170,10 +173,13 @@ fn check_dependencies(processes: &[ProcessSpec], tables: &Tables<'_>) -> Result<
                     ),
                     "unknown process",
                 )
-                .maybe_help(suggestion(name, processes.iter().map(|p| p.name.as_str())))
+                .maybe_help(suggestion(
+                    name,
+                    processes.iter().map(|spec| spec.name.as_str()),
+                ))
             })?);
         }
-        needs.push(own);
+        needs.push(required);
     }
     let Some(cycle) = cycle(&needs) else {
         return Ok(());
@@ -243,13 +249,13 @@ fn dependency_origin<'a>(item: &'a Item, name: &str) -> Option<&'a Origin> {
 
 /// Reads all `[protocol.NAME]` tables.
 pub fn protocols(
-    r: &Reader<'_>,
-    places: &NodeNames<'_>,
+    reader: &Reader<'_>,
+    resolver: &NodeNames<'_>,
     names: &mut Names,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Vec<ProtocolSpec>> {
     let mut protocols = Vec::new();
-    for (name, origin, item) in named_tables(r, "protocol")? {
+    for (name, origin, item) in named_tables(reader, "protocol")? {
         names.claim(name, origin, "a protocol")?;
         let Value::Table(table) = &item.value else {
             return Err(ScenarioError::at(
@@ -262,7 +268,7 @@ pub fn protocols(
             )));
         };
         let kinds = || {
-            around
+            context
                 .catalogue
                 .iter()
                 .flat_map(|(kind, model)| [*kind].into_iter().chain(presets(model)))
@@ -277,15 +283,15 @@ pub fn protocols(
             .help(help)
         })?;
         let kind = reader::text(kind_item)?;
-        let (rules, defaults) = around
+        let (rules, defaults) = context
             .catalogue
             .iter()
-            .find(|(known, _)| *known == kind)
+            .find(|(other, _)| *other == kind)
             .or_else(|| {
-                around
+                context
                     .catalogue
                     .iter()
-                    .find(|(_, model)| presets(model).any(|known| known == kind))
+                    .find(|(_, model)| presets(model).any(|preset| preset == kind))
             })
             .ok_or_else(|| {
                 ScenarioError::at(
@@ -297,7 +303,7 @@ pub fn protocols(
             })?;
         let defaults = document::parse(&format!("models/{rules}/parameters.toml"), defaults)?;
         let description = crate::data::parameters::of(rules);
-        let mut nodes = places.resolve(table.get("on"))?;
+        let mut nodes = resolver.resolve(table.get("on"))?;
         if let Some(limit) = description.members.as_ref().and_then(|key| table.get(key))
             && let count @ 1.. = reader::integer(limit, 0, nodes.len() as i64)?
         {

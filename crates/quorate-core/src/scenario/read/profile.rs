@@ -1,4 +1,4 @@
-//! Failure profiles: defaults for nodes, and trouble that nodes share.
+//! Failure profiles: defaults for nodes, and faults that nodes share.
 
 use super::{Surroundings, environment, vm_tables};
 use crate::diagnostic::Diagnostic;
@@ -34,22 +34,22 @@ impl Profile {
     };
 
     /// The profile that the command line or the scenario names.
-    pub fn find(r: &Reader<'_>, around: &Surroundings<'_>) -> Result<Profile> {
-        let own = r.item("profile");
-        let (name, origin) = match (around.profile, own) {
+    pub fn find(reader: &Reader<'_>, context: &Surroundings<'_>) -> Result<Profile> {
+        let stated = reader.item("profile");
+        let (name, origin) = match (context.profile, stated) {
             // The rates of a scenario that names a profile would be gone with it.
             (Some(library::NO_PROFILE), None) => return Ok(Profile::NONE),
             (Some(name), _) => (name.to_owned(), argument(name)),
             (None, Some(item)) => (reader::text(item)?.to_owned(), item.origin.clone()),
             (None, None) => return Ok(Profile::NONE),
         };
-        let (item, texts) = load(&name, &origin, origin.is_typed(), around, 0)?;
+        let (item, texts) = load(&name, &origin, origin.is_typed(), context, 0)?;
         check(&item)?;
         Ok(Profile {
             name: Some(name),
             texts,
             // Without nodes it has nothing to describe.
-            item: r.item("node").and(Some(item)),
+            item: reader.item("node").and(Some(item)),
         })
     }
 
@@ -73,27 +73,26 @@ impl Profile {
             return;
         }
         let take = |from: &mut Table| {
-            let place = from.entries.iter().position(|entry| entry.key == GRAY);
+            let index = from.entries.iter().position(|entry| entry.key == GRAY);
             Table {
-                entries: Vec::from_iter(place.map(|place| from.entries.remove(place))),
+                entries: Vec::from_iter(index.map(|index| from.entries.remove(index))),
             }
         };
-        let (mut merged, own) = (take(profile), take(top));
+        let (mut merged, stated) = (take(profile), take(top));
         if let Some(Value::Table(faults)) = merged.get_mut(GRAY).map(|item| &mut item.value) {
-            let kind = |name: &str| own.get(GRAY)?.child(name)?.child("do");
-            faults.entries.retain(|one| kind(&one.key).is_none());
+            let kind = |name: &str| stated.get(GRAY)?.child(name)?.child("do");
+            faults.entries.retain(|entry| kind(&entry.key).is_none());
         }
-        extend::lay(&mut merged, &own, files);
+        extend::lay(&mut merged, &stated, files);
         top.entries.extend(merged.entries);
     }
 
-    /// Replaces its ranges by their values at `scores`. Those that reach `scenario` are added to
-    /// `found`.
+    /// Replaces its ranges by their values at `scores`, and adds those in effect to `ranges`.
     pub(super) fn draw(
         &mut self,
         scenario: &Item,
         scores: Scores<'_>,
-        found: &mut Vec<Range>,
+        ranges: &mut Vec<Range>,
         files: &dyn Files,
     ) -> Result<()> {
         let Some(item) = self.item.as_mut().filter(|item| range::occurs_in(item)) else {
@@ -108,7 +107,7 @@ impl Profile {
                 range::draw(&mut entry.item, &entry.key, scores, &mut Vec::new())?;
             }
         }
-        range::draw(item, "", scores, found)?;
+        range::draw(item, "", scores, ranges)?;
         shorthand::derive_means(item, files)
     }
 
@@ -135,11 +134,11 @@ impl Profile {
         };
         for node in nodes.iter_mut().filter(|node| !vm_tables::is_vm(node)) {
             for key in ["failure", "repair", "boot"] {
-                if let (Some(own), Some(default)) = (node.at_mut(key), self.node_default(key))
-                    && let Some(part) = range::mergeable(own)
+                if let (Some(stated), Some(default)) = (node.at_mut(key), self.node_default(key))
+                    && let Some(part) = range::mergeable(stated)
                     && part.get("dist").is_none()
                 {
-                    own.value = completed(part, default, files)?;
+                    stated.value = completed(part, default, files)?;
                 }
             }
         }
@@ -147,9 +146,9 @@ impl Profile {
     }
 
     /// Warnings about the parts of the profile that do not reach the result. A scenario that names
-    /// a built-in profile may override some of it on purpose; `is_asked` says that the profile
+    /// a built-in profile may override some of it on purpose; `is_option` says that the profile
     /// comes from the command line.
-    pub(super) fn unused(&self, scenario: &Item, is_asked: bool) -> Vec<Diagnostic> {
+    pub(super) fn unused(&self, scenario: &Item, is_option: bool) -> Vec<Diagnostic> {
         let Some(name) = &self.name else {
             return Vec::new();
         };
@@ -170,9 +169,9 @@ impl Profile {
                 continue;
             }
             // Part of a distribution, and what `--set` gives, is meant to go with the profile.
-            let is_whole = |own: &Item| {
-                let is_part = range::mergeable(own).is_some() && own.child("dist").is_none();
-                !is_part && !own.origin.is_typed()
+            let is_whole = |stated: &Item| {
+                let is_part = range::mergeable(stated).is_some() && stated.child("dist").is_none();
+                !is_part && !stated.origin.is_typed()
             };
             let wins = |node: &&Item| keys.iter().any(|key| node.child(key).is_some_and(is_whole));
             let groups = Vec::from_iter(nodes.iter().copied().filter(wins).filter_map(Item::name));
@@ -183,7 +182,7 @@ impl Profile {
             }
         }
         let mut warnings = Vec::new();
-        if !overridden.is_empty() && (is_asked || !is_used) {
+        if !overridden.is_empty() && (is_option || !is_used) {
             let warning = Diagnostic::warning("design-profile-overridden").value("profile", name);
             warnings.push(warning.value("fields", overridden));
         }
@@ -192,7 +191,7 @@ impl Profile {
             Some(Value::Table(coverages)) => coverages.entries.iter().any(takes_default),
             _ => false,
         };
-        let is_chosen = is_asked || library::profile(name).is_none();
+        let is_chosen = is_option || library::profile(name).is_none();
         if self.top("coverage").is_some() && !uses_coverage && is_chosen {
             warnings
                 .push(Diagnostic::warning("design-profile-coverage-unused").value("profile", name));
@@ -205,20 +204,23 @@ impl Profile {
         const MEANS: [&str; 6] = ["mean", "median", "rate", "scale", "factor", "value"];
         // A node that never fails has no rates.
         let fails = |node: &&Item| {
-            let failure = node.child("failure").map(|own| &own.value);
+            let failure = node.child("failure").map(|stated| &stated.value);
             !matches!(failure, Some(Value::Text(text)) if text == "never")
         };
         let nodes = Vec::from_iter(servers(scenario).into_iter().filter(fails));
         // A shape alone leaves the mean to the profile.
-        let sets_mean = |own: &Item| {
+        let sets_mean = |stated: &Item| {
             let mut keys = MEANS.iter().chain(&["dist"]);
-            range::mergeable(own).is_none() || keys.any(|key| own.child(key).is_some())
+            range::mergeable(stated).is_none() || keys.any(|key| stated.child(key).is_some())
         };
         let source = |keys: &[&str]| {
             let has_default = keys.iter().any(|key| self.node_default(key).is_some());
-            let has_own = |node: &Item| keys.iter().any(|k| node.child(k).is_some_and(sets_mean));
+            let has_own = |node: &Item| {
+                keys.iter()
+                    .any(|key| node.child(key).is_some_and(sets_mean))
+            };
             match nodes.iter().filter(|node| has_own(node)).count() {
-                own if own == nodes.len() || !has_default => RateSource::Scenario,
+                count if count == nodes.len() || !has_default => RateSource::Scenario,
                 0 => RateSource::Profile,
                 _ => RateSource::Both,
             }
@@ -228,7 +230,8 @@ impl Profile {
         let default = mtbf.iter().find_map(|key| self.node_default(key));
         RateSources {
             mtbf: source(&mtbf),
-            profile_mtbf: default.map_or(RateBasis::User, |one| RateBasis::of("node", &one.origin)),
+            profile_mtbf: default
+                .map_or(RateBasis::User, |item| RateBasis::of("node", &item.origin)),
             mttr: source(&["repair", "mttr"]),
             has_other_faults: others.any(|key| self.top(key).is_some())
                 || self.node_default("beta").is_some(),
@@ -236,11 +239,11 @@ impl Profile {
     }
 
     /// A note that the override of a mean time at `path` replaced a distribution that was not
-    /// exponential, so that more than the mean has changed. `own` is the scenario's value.
-    pub(super) fn lost_shape(&self, path: &str, own: Option<&Item>) -> Option<Diagnostic> {
+    /// exponential, so that more than the mean has changed. `stated` is the scenario's value.
+    pub(super) fn lost_shape(&self, path: &str, stated: Option<&Item>) -> Option<Diagnostic> {
         let time = mean_times::at_path(path)?;
         let default = self.node_default(time.expands_to);
-        let layers = own
+        let layers = stated
             .into_iter()
             .chain(default.filter(|_| path.starts_with("node.")));
         let mut shapes = layers.filter_map(|item| match &item.value {
@@ -283,7 +286,8 @@ fn is_overridden(scenario: &Item, key: &str) -> bool {
         "failure" | "availability" => &["failure", "availability"],
         _ => &[key],
     };
-    let is_whole = |own: &Item| range::mergeable(own).is_none() || own.child("dist").is_some();
+    let is_whole =
+        |stated: &Item| range::mergeable(stated).is_none() || stated.child("dist").is_some();
     let has_own = |node: &Item| keys.iter().any(|key| node.child(key).is_some_and(is_whole));
     servers(scenario).into_iter().all(has_own)
 }
@@ -345,19 +349,23 @@ fn load(
     name: &str,
     origin: &Origin,
     is_typed: bool,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
     depth: usize,
 ) -> Result<(Item, Vec<String>)> {
-    let (file, text) = find_text(name, origin, is_typed, around)?;
+    let (file, text) = find_text(name, origin, is_typed, context)?;
     let mut item = document::parse(&file, &text)?;
-    shorthand::profile(&mut item, around.files)?;
-    let Value::Table(own) = &mut item.value else {
+    shorthand::profile(&mut item, context.files)?;
+    let Value::Table(table) = &mut item.value else {
         return Ok((item, vec![text]));
     };
-    let Some(place) = own.entries.iter().position(|entry| entry.key == "extends") else {
+    let Some(index) = table
+        .entries
+        .iter()
+        .position(|entry| entry.key == "extends")
+    else {
         return Ok((item, vec![text]));
     };
-    let base = own.entries.remove(place).item;
+    let base = table.entries.remove(index).item;
     if depth == MAX_CHAIN {
         let message = format!("more than {MAX_CHAIN} profiles extend each other");
         return Err(
@@ -371,11 +379,11 @@ fn load(
         Some(_) => written.into(),
         None => beside.to_string_lossy(),
     };
-    let (below, base_texts) = load(&path, &base.origin, is_typed, around, depth + 1)?;
+    let (below, base_texts) = load(&path, &base.origin, is_typed, context, depth + 1)?;
     if let Value::Table(mut merged) = below.value {
-        environment::keep_inherited(own, &merged);
-        extend::lay(&mut merged, own, around.files);
-        *own = merged;
+        environment::keep_inherited(table, &merged);
+        extend::lay(&mut merged, table, context.files);
+        *table = merged;
     }
     Ok((item, [vec![text], base_texts].concat()))
 }
@@ -384,12 +392,12 @@ fn find_text(
     name: &str,
     origin: &Origin,
     is_typed: bool,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<(String, String)> {
     if let Some(text) = library::profile(name) {
         return Ok((format!("models/profiles/{name}.toml"), text.to_owned()));
     }
-    let bytes = around.files.bytes(name, is_typed);
+    let bytes = context.files.bytes(name, is_typed);
     match bytes.and_then(|bytes| encoding::text_of(name, bytes)) {
         Ok(text) => Ok((name.to_owned(), text)),
         Err(why) => Err(ScenarioError::at(
@@ -404,11 +412,11 @@ fn find_text(
 /// Checks the fields that only a profile has; what it shares with a scenario
 /// is checked where that is read. `[reference]` holds facts for readers and is free.
 fn check(item: &Item) -> Result<()> {
-    let p = Reader::new(item, "a failure profile")?;
-    p.text("name")?;
-    p.text_if_any("description")?;
-    if let Some(node) = p.item("node") {
-        let n = Reader::new(node, "the [node] table of a profile")?;
+    let profile = Reader::new(item, "a failure profile")?;
+    profile.text("name")?;
+    profile.text_if_any("description")?;
+    if let Some(node) = profile.item("node") {
+        let defaults = Reader::new(node, "the [node] table of a profile")?;
         for key in [
             "mtbf",
             "mttr",
@@ -420,9 +428,9 @@ fn check(item: &Item) -> Result<()> {
             "beta",
             "repair_hours",
         ] {
-            let _ = n.item(key);
+            let _ = defaults.item(key);
         }
-        n.finish()?;
+        defaults.finish()?;
     }
     for key in [
         "coverage",
@@ -435,7 +443,7 @@ fn check(item: &Item) -> Result<()> {
         "extends",
         environment::KEY,
     ] {
-        let _ = p.item(key);
+        let _ = profile.item(key);
     }
-    p.finish()
+    profile.finish()
 }

@@ -20,7 +20,7 @@ const USUAL_VMS: u64 = 50;
 const MIN_REPLICATIONS: u64 = 100;
 
 /// Reads `[run]` of a scenario with this number of VMs.
-pub fn settings(r: &Reader<'_>, vms: usize) -> Result<RunSettings> {
+pub fn settings(reader: &Reader<'_>, vms: usize) -> Result<RunSettings> {
     let replications = REPLICATIONS * USUAL_VMS / USUAL_VMS.max(vms as u64);
     let mut run = RunSettings {
         horizon: Nanos::from_seconds(10.0 * Nanos::SECONDS_PER_YEAR),
@@ -30,18 +30,18 @@ pub fn settings(r: &Reader<'_>, vms: usize) -> Result<RunSettings> {
         confidence: 0.95,
         max_events: 1_000_000_000,
     };
-    let Some(item) = r.item("run") else {
+    let Some(item) = reader.item("run") else {
         return Ok(run);
     };
-    let t = Reader::new(item, "[run]")?;
-    times(&t, &mut run)?;
-    if let Some(n) = t.integer_if_any("replications", 1, 1_000_000_000)? {
+    let table = Reader::new(item, "[run]")?;
+    times(&table, &mut run)?;
+    if let Some(n) = table.integer_if_any("replications", 1, 1_000_000_000)? {
         run.replications = n as u64;
     }
-    if let Some(seed) = t.integer_if_any("seed", 0, i64::MAX)? {
+    if let Some(seed) = table.integer_if_any("seed", 0, i64::MAX)? {
         run.seed = seed as u64;
     }
-    if let Some(item) = t.item("confidence") {
+    if let Some(item) = table.item("confidence") {
         run.confidence = reader::share(item)?;
         if !(0.5..=0.9999).contains(&run.confidence) {
             return Err(ScenarioError::at(
@@ -51,16 +51,16 @@ pub fn settings(r: &Reader<'_>, vms: usize) -> Result<RunSettings> {
             ));
         }
     }
-    if let Some(n) = t.integer_if_any("max_events", 1, 1_000_000_000_000)? {
+    if let Some(n) = table.integer_if_any("max_events", 1, 1_000_000_000_000)? {
         run.max_events = n as u64;
     }
-    t.finish()?;
+    table.finish()?;
     Ok(run)
 }
 
 /// The top-level key `recovery_deadline`.
-pub fn recovery_deadline(r: &Reader<'_>) -> Result<Nanos> {
-    let Some(item) = r.item("recovery_deadline") else {
+pub fn recovery_deadline(reader: &Reader<'_>) -> Result<Nanos> {
+    let Some(item) = reader.item("recovery_deadline") else {
         return Ok(DEFAULT_DEADLINE);
     };
     let deadline = reader::duration(item)?;
@@ -77,8 +77,8 @@ pub fn recovery_deadline(r: &Reader<'_>) -> Result<Nanos> {
     Ok(deadline)
 }
 
-fn times(t: &Reader<'_>, run: &mut RunSettings) -> Result<()> {
-    if let Some(item) = t.item("horizon") {
+fn times(table: &Reader<'_>, run: &mut RunSettings) -> Result<()> {
+    if let Some(item) = table.item("horizon") {
         run.horizon = reader::duration(item)?;
         if run.horizon == Nanos::ZERO || run.horizon.years() > MAX_HORIZON_YEARS {
             return Err(ScenarioError::at(
@@ -89,7 +89,7 @@ fn times(t: &Reader<'_>, run: &mut RunSettings) -> Result<()> {
             .help("for more simulated time, increase `replications` (the number of runs)"));
         }
     }
-    if let Some(item) = t.item("warm_up") {
+    if let Some(item) = table.item("warm_up") {
         run.warm_up = reader::duration(item)?;
         if run.warm_up.years() + run.horizon.years() > MAX_TOTAL_YEARS {
             return Err(ScenarioError::at(

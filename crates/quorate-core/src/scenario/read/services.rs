@@ -21,8 +21,8 @@ const MAX_MEASURES: usize = 64;
 const MAX_ID: usize = 64;
 
 /// Reads `[signals]`.
-pub fn signals(r: &Reader<'_>, names: &mut Names) -> Result<Vec<SignalSpec>> {
-    let tables = named_tables(r, "signals")?;
+pub fn signals(reader: &Reader<'_>, names: &mut Names) -> Result<Vec<SignalSpec>> {
+    let tables = named_tables(reader, "signals")?;
     let mut signals = Vec::new();
     for (index, (name, origin, item)) in tables.iter().enumerate() {
         names.claim(name, origin, "a signal")?;
@@ -53,18 +53,18 @@ pub fn signals(r: &Reader<'_>, names: &mut Names) -> Result<Vec<SignalSpec>> {
 
 /// Reads all `[service.NAME]` and `[tally.NAME]` tables.
 pub fn services_and_tallies(
-    r: &Reader<'_>,
-    known: (&NodeNames<'_>, &[ProtocolSpec]),
+    reader: &Reader<'_>,
+    scope: (&NodeNames<'_>, &[ProtocolSpec]),
     load: &LoadSettings,
     traffic: &mut Traffic,
 ) -> Result<(Vec<ServiceSpec>, Vec<TallySpec>)> {
     let mut services: Vec<ServiceSpec> = Vec::new();
-    for (name, _, item) in named_tables(r, "service")? {
-        services.push(service(name, item, known, load, traffic)?);
+    for (name, _, item) in named_tables(reader, "service")? {
+        services.push(service(name, item, scope, load, traffic)?);
     }
     let mut tallies = Vec::new();
-    for (name, origin, item) in named_tables(r, "tally")? {
-        if services.iter().any(|s| s.name == name) {
+    for (name, origin, item) in named_tables(reader, "tally")? {
+        if services.iter().any(|service| service.name == name) {
             return Err(ScenarioError::at(
                 origin,
                 format!("`{name}` names both a service and a tally"),
@@ -76,11 +76,11 @@ pub fn services_and_tallies(
     }
     let total = services.len() + tallies.len();
     if total > MAX_MEASURES {
-        let place = ["tally", "service"]
+        let origin = ["tally", "service"]
             .iter()
-            .find_map(|key| last_place(r, key));
+            .find_map(|key| last_place(reader, key));
         return Err(ScenarioError::at(
-            place.unwrap_or(r.origin()),
+            origin.unwrap_or(reader.origin()),
             format!("too many services and tallies: {total}"),
             format!("the limit is {MAX_MEASURES} in total"),
         ));
@@ -89,9 +89,9 @@ pub fn services_and_tallies(
 }
 
 /// Reads the display names of services.
-pub(super) fn labels(r: &Reader<'_>) -> Result<BTreeMap<String, Text>> {
+pub(super) fn labels(reader: &Reader<'_>) -> Result<BTreeMap<String, Text>> {
     let mut labels: BTreeMap<String, Text> = BTreeMap::new();
-    let services = named_tables(r, "service")?;
+    let services = named_tables(reader, "service")?;
     for (name, _, item) in &services {
         if let Some(item) = Reader::new(item, "a service")?.item(label::KEY) {
             let label = label::read(item)?;
@@ -105,9 +105,9 @@ pub(super) fn labels(r: &Reader<'_>) -> Result<BTreeMap<String, Text>> {
 }
 
 /// Reads which service is the main one.
-pub(super) fn marked(r: &Reader<'_>) -> Result<Option<String>> {
+pub(super) fn marked(reader: &Reader<'_>) -> Result<Option<String>> {
     let mut main: Option<String> = None;
-    for (name, _, item) in named_tables(r, "service")? {
+    for (name, _, item) in named_tables(reader, "service")? {
         let Some(item) = item.child("main") else {
             continue;
         };
@@ -122,9 +122,9 @@ pub(super) fn marked(r: &Reader<'_>) -> Result<Option<String>> {
     Ok(main)
 }
 
-pub(super) fn rpo_targets_s(r: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
+pub(super) fn rpo_targets_s(reader: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
     let mut targets = BTreeMap::new();
-    for (name, _, item) in named_tables(r, "service")? {
+    for (name, _, item) in named_tables(reader, "service")? {
         if let Some(item) = Reader::new(item, "a service")?.item("rpo") {
             targets.insert(name.to_owned(), reader::duration_s(item)?);
         }
@@ -133,9 +133,9 @@ pub(super) fn rpo_targets_s(r: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
 }
 
 /// Reads the availability targets of services.
-pub(super) fn targets(r: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
+pub(super) fn targets(reader: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
     let mut targets = BTreeMap::new();
-    for (name, _, item) in named_tables(r, "service")? {
+    for (name, _, item) in named_tables(reader, "service")? {
         let Some(item) = Reader::new(item, "a service")?.item("target") else {
             continue;
         };
@@ -151,8 +151,8 @@ pub(super) fn targets(r: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
 }
 
 /// Where the last entry of a table is written, if there is one.
-pub fn last_place<'a>(r: &Reader<'a>, key: &str) -> Option<&'a Origin> {
-    match &r.item(key)?.value {
+pub fn last_place<'a>(reader: &Reader<'a>, key: &str) -> Option<&'a Origin> {
+    match &reader.item(key)?.value {
         Value::Table(table) => table.entries.last().map(|entry| &entry.key_origin),
         _ => None,
     }
@@ -164,13 +164,13 @@ fn syntax(item: &Item, error: SyntaxError) -> Box<ScenarioError> {
 
 /// A condition that can change: one that names nodes alone, and no signal,
 /// holds always or never, which is a mistake.
-pub fn changing_condition(item: &Item, places: &NodeNames<'_>) -> Result<Condition> {
+pub fn changing_condition(item: &Item, resolver: &NodeNames<'_>) -> Result<Condition> {
     let condition =
-        expression::parse_condition(reader::text(item)?).map_err(|e| syntax(item, e))?;
+        expression::parse_condition(reader::text(item)?).map_err(|error| syntax(item, error))?;
     let mut names = Vec::new();
     condition.names(&mut names);
     match names.first() {
-        Some(first) if names.iter().all(|name| places.knows(&name.text)) => Err(in_expression(
+        Some(first) if names.iter().all(|name| resolver.knows(&name.text)) => Err(in_expression(
             &item.origin,
             &first.span,
             format!(
@@ -189,14 +189,17 @@ pub fn changing_condition(item: &Item, places: &NodeNames<'_>) -> Result<Conditi
 fn service(
     name: &str,
     item: &Item,
-    (places, protocols): (&NodeNames<'_>, &[ProtocolSpec]),
+    (resolver, protocols): (&NodeNames<'_>, &[ProtocolSpec]),
     load: &LoadSettings,
     traffic: &mut Traffic,
 ) -> Result<ServiceSpec> {
-    let t = Reader::new(item, "a service")?;
-    let path = t.item(path::KEY);
+    let table = Reader::new(item, "a service")?;
+    let path = table.item(path::KEY);
     let path = (path.map(|steps| Conditions::read(name, steps, protocols))).transpose()?;
-    let needs = (t.item("needs").map(|item| changing_condition(item, places))).transpose()?;
+    let needs = (table
+        .item("needs")
+        .map(|item| changing_condition(item, resolver)))
+    .transpose()?;
     let with_needs = |mut parts: Vec<Condition>| {
         parts.extend(needs.clone());
         match parts.len() {
@@ -204,7 +207,7 @@ fn service(
             _ => Condition::And(parts),
         }
     };
-    let (up, up_origin) = match (&path, t.item("up")) {
+    let (up, up_origin) = match (&path, table.item("up")) {
         (Some(path), None) => (path.up(), path.origin.clone()),
         (Some(_), Some(up)) => {
             let message = "`path` and `up` both say when the service is available";
@@ -212,38 +215,38 @@ fn service(
                 .help("keep one of them; further conditions of a path belong in `needs`"));
         }
         (None, _) => {
-            let up = t.required("up")?;
-            (vec![changing_condition(up, places)?], up.origin.clone())
+            let up = table.required("up")?;
+            (vec![changing_condition(up, resolver)?], up.origin.clone())
         }
     };
     // `labels`, `targets`, `marked` and `clients` read these.
-    let _ = [label::KEY, "target", "rpo", "main", CLIENTS].map(|key| t.item(key));
-    let read_only = match t.item("read_only") {
+    let _ = [label::KEY, "target", "rpo", "main", CLIENTS].map(|key| table.item(key));
+    let read_only = match table.item("read_only") {
         Some(item) => {
-            let parts = match clients::read_only(item, path.as_ref(), places)? {
+            let parts = match clients::read_only(item, path.as_ref(), resolver)? {
                 Some(parts) => parts,
-                None => vec![changing_condition(item, places)?],
+                None => vec![changing_condition(item, resolver)?],
             };
             Some((with_needs(parts), item.origin.clone()))
         }
         None => None,
     };
-    let success = match t.item("success") {
+    let success = match table.item("success") {
         Some(item) => {
-            let share =
-                expression::parse_share(reader::text(item)?).map_err(|e| syntax(item, e))?;
+            let share = expression::parse_share(reader::text(item)?)
+                .map_err(|error| syntax(item, error))?;
             Some((share, item.origin.clone()))
         }
         None => None,
     };
-    let demand = t
+    let demand = table
         .item("demand")
         .map(|item| super::demand::demand(item, load, traffic.states_cores));
     let (mut demand, behaviour) = demand.transpose()?.unzip();
     if let Some((demand, path)) = demand.as_mut().zip(path) {
         demand.on.get_or_insert_with(|| path.servers());
     }
-    (traffic.demands).extend(behaviour.map(|one| (name.to_owned(), one)));
+    (traffic.demands).extend(behaviour.map(|demand| (name.to_owned(), demand)));
     let service = ServiceSpec {
         name: name.to_owned(),
         up: with_needs(up),
@@ -251,22 +254,22 @@ fn service(
         read_only,
         success,
         demand,
-        claimed: t.share_if_any("claimed")?,
+        claimed: table.share_if_any("claimed")?,
     };
-    t.finish()?;
+    table.finish()?;
     Ok(service)
 }
 
 fn tally(name: &str, item: &Item) -> Result<TallySpec> {
-    let t = Reader::new(item, "a tally")?;
-    let of = t.required("of")?;
+    let table = Reader::new(item, "a tally")?;
+    let of = table.required("of")?;
     let tally = TallySpec {
         name: name.to_owned(),
-        of: expression::parse_count(reader::text(of)?).map_err(|e| syntax(of, e))?,
+        of: expression::parse_count(reader::text(of)?).map_err(|error| syntax(of, error))?,
         origin: of.origin.clone(),
-        flow_per_s: t.item("flow").map(flow).transpose()?,
+        flow_per_s: table.item("flow").map(flow).transpose()?,
     };
-    t.finish()?;
+    table.finish()?;
     Ok(tally)
 }
 
@@ -283,14 +286,14 @@ fn flow(item: &Item) -> Result<f64> {
 }
 
 /// Reads all `[[claim]]` tables.
-pub fn claims(r: &Reader<'_>) -> Result<Vec<Claim>> {
+pub fn claims(reader: &Reader<'_>) -> Result<Vec<Claim>> {
     let mut claims: Vec<Claim> = Vec::new();
-    let Some(list) = r.item("claim") else {
+    let Some(list) = reader.item("claim") else {
         return Ok(claims);
     };
     for item in reader::list_up_to(list, MAX_ENTRIES)? {
-        let t = Reader::new(item, "a claim")?;
-        let id_item = t.required("id")?;
+        let table = Reader::new(item, "a claim")?;
+        let id_item = table.required("id")?;
         let id = reader::text(id_item)?.to_owned();
         if id.is_empty() || id.len() > MAX_ID || id.chars().any(char::is_control) {
             return Err(ScenarioError::at(
@@ -299,16 +302,16 @@ pub fn claims(r: &Reader<'_>) -> Result<Vec<Claim>> {
                 format!("1 to {MAX_ID} bytes"),
             ));
         }
-        if claims.iter().any(|c| c.id == id) {
+        if claims.iter().any(|claim| claim.id == id) {
             return Err(ScenarioError::at(
                 &id_item.origin,
                 format!("two claims have the id `{id}`"),
                 "duplicate",
             ));
         }
-        let text = t.text("text")?.to_owned();
+        let text = table.text("text")?.to_owned();
         claims.push(Claim { id, text });
-        t.finish()?;
+        table.finish()?;
     }
     Ok(claims)
 }

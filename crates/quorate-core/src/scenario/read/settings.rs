@@ -1,6 +1,5 @@
-//! What of a scenario can be turned: every time (a delay, a mean, a time-out), every other
-//! quantity (a probability, a rate, an amount), every count and every option, with the path
-//! by which `--set` reaches it.
+//! The tunable settings of a scenario, each with its `--set` path: times, other quantities
+//! (probabilities, rates, amounts), counts and options.
 
 pub mod ranges;
 
@@ -15,8 +14,8 @@ use crate::scenario::{Files, delay, document, range, units};
 
 /// The path of the factor on all demands.
 pub const LOAD_SCALE: &str = "load.scale";
-/// Parts of a scenario that say how it is run and judged, not what it is. A dependency is run by
-/// another party, so no question may improve it.
+/// Top-level keys that are not searched for settings. Most say how a scenario is run and judged. A
+/// dependency is run by another party, so no analysis may improve it.
 const NO_PART: [&str; 10] = [
     CLIENTS,
     "dependency",
@@ -29,9 +28,9 @@ const NO_PART: [&str; 10] = [
     "protocol",
     "schema",
 ];
-/// What a profile says of all nodes, and a node may say of itself.
+/// The node keys whose defaults come from the profile.
 const OF_NODES: [&str; 3] = ["failure", "repair", "boot"];
-/// Troubles of a profile that `--set` does not reach.
+/// The tables of a profile that `--set` does not reach.
 const OF_PROFILE: [&str; 5] = ["component", "shock", "partition", "coverage", "maintenance"];
 
 /// The numbers of a demand that are whole. Others may only be written without a fraction.
@@ -41,7 +40,7 @@ const WHOLE: [&str; 5] = ["workers", "cores", "queue", "attempts", "max"];
 const SHAPES: [&str; 3] = ["dist", "shape", "sigma"];
 const TIMES: [&str; 6] = ["mean", "value", "median", "scale", "low", "high"];
 
-/// Something that can be turned.
+/// A value that `--set` can change.
 #[derive(Clone, Debug)]
 pub struct Setting {
     /// Its path, as `--set` takes it.
@@ -72,15 +71,14 @@ enum Kind {
 }
 
 impl Setting {
-    /// Can it be a little larger and a little smaller?
+    /// Whether it can be scaled by any factor.
     pub fn is_continuous(&self) -> bool {
         matches!(self.kind, Kind::Time | Kind::Distribution | Kind::Quantity)
     }
 
-    /// The value that makes it so many times larger.
+    /// The value multiplied by `factor`.
     pub fn scaled(&self, factor: f64) -> Option<String> {
         match self.kind {
-            // What was written can be read.
             Kind::Time => {
                 let seconds = units::duration_s(&self.value).ok()?;
                 Some(format!("{}s", seconds * factor))
@@ -97,8 +95,7 @@ impl Setting {
         }
     }
 
-    /// The value that makes it about so many times larger, as somebody would write it: with three
-    /// digits.
+    /// The value multiplied by `factor`, rounded to three significant digits.
     pub fn written(&self, factor: f64) -> Option<String> {
         match self.kind {
             Kind::Time => Some(short_time(units::duration_s(&self.value).ok()? * factor)),
@@ -156,11 +153,11 @@ impl Setting {
     /// Whether it contains the range with this label.
     #[doc(hidden)]
     pub fn has_range(&self, label: &str) -> bool {
-        let mut found = Vec::new();
+        let mut ranges = Vec::new();
         self.uncertain
             .clone()
-            .is_some_and(|mut item| range::draw(&mut item, "", &|_| 0.0, &mut found).is_ok())
-            && found.iter().any(|range| range.label() == label)
+            .is_some_and(|mut item| range::draw(&mut item, "", &|_| 0.0, &mut ranges).is_ok())
+            && ranges.iter().any(|range| range.label() == label)
     }
 
     /// Its mean in seconds, if it is a distribution of times.
@@ -205,7 +202,7 @@ fn three_digits(number: f64) -> f64 {
     format!("{number:.2e}").parse().unwrap_or(number)
 }
 
-/// A length of time in the largest unit of which there is one.
+/// A duration in the largest unit in which it is at least 1.
 fn short_time(seconds: f64) -> String {
     const USUAL: [&str; 7] = ["y", "d", "h", "min", "s", "ms", "us"];
     let in_unit = |unit: &'static str| Some((seconds / units::unit_s(unit).ok()?, unit));
@@ -215,14 +212,13 @@ fn short_time(seconds: f64) -> String {
     format!("{}{unit}", three_digits(number))
 }
 
-/// A distribution with all its times so many times longer, where it says nothing but times and
-/// shapes.
+/// A distribution with its times multiplied by `factor`, if it has only times and shapes.
 fn distribution(value: &str, factor: f64) -> Option<String> {
     let mut table: ::toml::Table = ::toml::from_str(&format!("value = {value}")).ok()?;
-    let ::toml::Value::Table(mut law) = table.remove("value")? else {
+    let ::toml::Value::Table(mut fields) = table.remove("value")? else {
         return None;
     };
-    for (key, value) in &mut law {
+    for (key, value) in &mut fields {
         if TIMES.contains(&key.as_str()) {
             let seconds = units::mean_s(value.as_str()?).ok()?;
             *value = ::toml::Value::String(short_time(seconds * factor));
@@ -230,7 +226,7 @@ fn distribution(value: &str, factor: f64) -> Option<String> {
             return None;
         }
     }
-    Some(::toml::Value::Table(law).to_string())
+    Some(::toml::Value::Table(fields).to_string())
 }
 
 /// The number with which a text begins, and the unit that follows it.
@@ -252,34 +248,34 @@ fn share(text: &str) -> Option<f64> {
     }
 }
 
-/// All that can be turned in a scenario, nodes first, and what cannot be reached.
+/// All settings of a scenario, nodes first, and the parts that `--set` cannot reach.
 #[derive(Clone, Debug, Default)]
 pub struct Settings {
-    /// What can be turned.
+    /// The tunable settings.
     pub list: Vec<Setting>,
     /// Parts whose times are left out.
     pub left_out: Vec<String>,
 }
 
-/// Finds what can be turned; `scenario` is what the text was read as.
+/// Collects the tunable settings. `scenario` is the result of reading `text`.
 pub fn settings(
     name: &str,
     text: &str,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
     scenario: &Scenario,
 ) -> Result<Settings> {
     let Merged {
         mut item, profile, ..
-    } = merged(name, text, around)?;
-    if let Some(Value::Table(sections)) = item.at_mut(environment::KEY).map(|one| &mut one.value) {
+    } = merged(name, text, context)?;
+    if let Some(Value::Table(sections)) = item.at_mut(environment::KEY).map(|env| &mut env.value) {
         let applied = &scenario.environment.applied;
-        (sections.entries).retain(|one| applied.contains(&one.key.as_str()));
+        (sections.entries).retain(|entry| applied.contains(&entry.key.as_str()));
     }
-    let r = Reader::new(&item, "a scenario")?;
-    let (mut found, files) = (Settings::default(), around.files);
+    let reader = Reader::new(&item, "a scenario")?;
+    let (mut collected, files) = (Settings::default(), context.files);
     if let Value::Table(table) = &item.value {
         if let Some(nodes) = table.get("node") {
-            found.of_nodes(nodes, &profile, files);
+            collected.of_nodes(nodes, &profile, files);
         }
         let parts = table.entries.iter();
         let is_part = |part: &&Entry| {
@@ -287,17 +283,18 @@ pub fn settings(
             is_group && !NO_PART.contains(&part.key.as_str())
         };
         for part in parts.filter(is_part) {
-            found.walk(&part.key, &part.item, None, files);
+            collected.walk(&part.key, &part.item, None, files);
         }
     }
     // Another kind of fault or of component is no variation of this one.
-    (found.list)
-        .retain(|one| !(one.path.starts_with("gray_failure.") && one.path.ends_with(".do")));
-    (found.list).retain(|one| {
-        !(one.path.starts_with("component.")
+    (collected.list).retain(|setting| {
+        !(setting.path.starts_with("gray_failure.") && setting.path.ends_with(".do"))
+    });
+    (collected.list).retain(|setting| {
+        !(setting.path.starts_with("component.")
             && [".kind", ".price"]
                 .iter()
-                .any(|key| one.path.ends_with(key)))
+                .any(|key| setting.path.ends_with(key)))
     });
     for protocol in &scenario.protocols {
         // The instance that follows a service's path has no table under `protocol`.
@@ -313,7 +310,7 @@ pub fn settings(
             let under = |table: &str| format!("{table}.{key}");
             let path = match &of_clients {
                 Some(_) if key == crate::scenario::path::KEY => continue,
-                Some(own) => under(own),
+                Some(clients) => under(clients),
                 None => under(&table),
             };
             // A protocol holds central values; the document still has the ranges.
@@ -324,39 +321,39 @@ pub fn settings(
                 .filter(|written| range::occurs_in(written));
             let value = value.unwrap_or(&parameter.item);
             // The short form, where it means nothing else.
-            let is_short = of_clients.is_none() && r.item(&protocol.name).is_none();
+            let is_short = of_clients.is_none() && reader.item(&protocol.name).is_none();
             let path = if is_short {
                 under(&protocol.name)
             } else {
                 path
             };
-            found.walk(&path, value, Some(&protocol.name), files);
+            collected.walk(&path, value, Some(&protocol.name), files);
         }
     }
     for part in OF_PROFILE {
         if profile.top(part).is_some() {
             let name = profile.name.as_deref().unwrap_or_default();
-            found
+            collected
                 .left_out
                 .push(format!("[{part}] of the profile {name}"));
         }
     }
-    Ok(found)
+    Ok(collected)
 }
 
 /// The numbers of `[load]` and of all demands. `load.scale` is among them even if it is not written.
 pub fn of_load(document: &Item, scenario: &Scenario, files: &dyn Files) -> Vec<Setting> {
-    let mut found = Settings::default();
+    let mut collected = Settings::default();
     let demands = scenario
         .behaviours()
         .map(|(name, _)| format!("service.{name}.demand"));
     for path in demands.chain(["load".to_owned()]) {
         if let Some(item) = document.at(&path) {
-            found.walk(&path, item, None, files);
+            collected.walk(&path, item, None, files);
         }
     }
     if document.at(LOAD_SCALE).is_none() {
-        found.list.push(Setting {
+        collected.list.push(Setting {
             path: LOAD_SCALE.to_owned(),
             value: "1.0".to_owned(),
             protocol: None,
@@ -364,26 +361,26 @@ pub fn of_load(document: &Item, scenario: &Scenario, files: &dyn Files) -> Vec<S
             uncertain: None,
         });
     }
-    for one in &mut found.list {
+    for setting in &mut collected.list {
         let is_whole = WHOLE
             .iter()
-            .any(|key| one.path.ends_with(&format!(".{key}")));
-        if one.count().is_some_and(|count| count > 0) && !is_whole {
-            (one.value, one.kind) = (format!("{}.0", one.value), Kind::Quantity);
+            .any(|key| setting.path.ends_with(&format!(".{key}")));
+        if setting.count().is_some_and(|count| count > 0) && !is_whole {
+            (setting.value, setting.kind) = (format!("{}.0", setting.value), Kind::Quantity);
         }
     }
-    found.list
+    collected.list
 }
 
 /// The merged document, with the profile's repair time in each node that uses it, if it has a range.
 pub(crate) fn with_uncertain_repairs(
     name: &str,
     text: &str,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Item> {
     let Merged {
         mut item, profile, ..
-    } = merged(name, text, around)?;
+    } = merged(name, text, context)?;
     let repair = profile.node_default("repair");
     if let Some(repair) = repair.filter(|repair| range::occurs_in(repair))
         && let Some(Value::Array(groups)) = item.at_mut("node").map(|list| &mut list.value)
@@ -404,7 +401,7 @@ pub(crate) fn with_uncertain_repairs(
 }
 
 impl Settings {
-    /// What nodes have from the profile.
+    /// Adds the settings that nodes inherit from the profile.
     fn of_nodes(&mut self, nodes: &Item, profile: &Profile, files: &dyn Files) {
         let Value::Array(groups) = &nodes.value else {
             return;
@@ -437,7 +434,7 @@ impl Settings {
             });
         };
         match &item.value {
-            Value::Text(text) if units::duration_s(text).is_ok_and(|s| s > 0.0) => {
+            Value::Text(text) if units::duration_s(text).is_ok_and(|seconds| seconds > 0.0) => {
                 add(text.clone(), Kind::Time);
             }
             Value::Text(text) if quantity(text).is_some() => add(text.clone(), Kind::Quantity),
@@ -451,7 +448,7 @@ impl Settings {
                 add(item.toml(), Kind::Distribution);
             }
             Value::Table(table) => {
-                let is_setting = |e: &&Entry| e.key != "name" && !e.key.contains('.');
+                let is_setting = |entry: &&Entry| entry.key != "name" && !entry.key.contains('.');
                 for entry in table.entries.iter().filter(is_setting) {
                     self.walk(
                         &format!("{path}.{}", entry.key),
@@ -522,8 +519,8 @@ mod tests {
         assert_eq!(written("4h", Kind::Time, 0.3333), "1.33h");
         assert_eq!(written("1s", Kind::Time, 0.01), "10ms");
         assert_eq!(written("5%", Kind::Quantity, 0.5), "2.5%");
-        let law = "{ dist = \"lognormal\", mean = \"2h\", sigma = 1.5 }";
-        let shorter = written(law, Kind::Distribution, 0.25);
+        let fields = "{ dist = \"lognormal\", mean = \"2h\", sigma = 1.5 }";
+        let shorter = written(fields, Kind::Distribution, 0.25);
         assert!(shorter.contains("mean = \"30min\"") && shorter.contains("sigma = 1.5"));
         let recorded = "{ dist = \"empirical\", file = \"repairs.csv\" }";
         assert!(written(recorded, Kind::Distribution, 0.5).contains("factor = 0.5"));
@@ -532,18 +529,22 @@ mod tests {
     #[test]
     fn every_time_and_option_can_be_turned_and_read_again() {
         let read = |set: &[(String, String)]| {
-            let around = Surroundings {
+            let context = Surroundings {
                 files: &NoFiles,
                 catalogue: &[],
                 profile: None,
                 overrides: set,
             };
-            let scenario = read::scenario("small.toml", TEXT, &around)?;
-            let found = settings("small.toml", TEXT, &around, &scenario)?;
-            Result::Ok((scenario, found))
+            let scenario = read::scenario("small.toml", TEXT, &context)?;
+            let collected = settings("small.toml", TEXT, &context, &scenario)?;
+            Result::Ok((scenario, collected))
         };
-        let (plain, found) = read(&[]).expect("read");
-        let paths: Vec<&str> = found.list.iter().map(|one| one.path.as_str()).collect();
+        let (plain, collected) = read(&[]).expect("read");
+        let paths: Vec<&str> = collected
+            .list
+            .iter()
+            .map(|setting| setting.path.as_str())
+            .collect();
         assert_eq!(
             paths,
             [
@@ -556,7 +557,7 @@ mod tests {
                 "process.web.enabled",
             ]
         );
-        for setting in &found.list {
+        for setting in &collected.list {
             let to = match setting.is_continuous() {
                 true => setting.scaled(1.25).expect("a time"),
                 false => setting.others(Vec::new).remove(0),
@@ -575,7 +576,7 @@ mod tests {
                     &web.start,
                     &web.failure,
                 ];
-                (times.map(|one| one.mean()), web.enabled)
+                (times.map(|time| time.mean()), web.enabled)
             };
             let (before, after) = (means(&plain), means(&turned));
             let ratios: Vec<f64> = before.0.iter().zip(after.0).map(|(a, b)| b / a).collect();

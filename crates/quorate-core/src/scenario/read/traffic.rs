@@ -19,24 +19,24 @@ const MAX_FACTOR: f64 = 1e6;
 const SHORTEST_PERIOD_S: f64 = 60.0;
 
 /// Reads the keys of `[load]` that belong to the traffic.
-pub(super) fn traffic(t: &Reader<'_>) -> Result<Traffic> {
-    let peaks = match t.item("peaks") {
+pub(super) fn traffic(table: &Reader<'_>) -> Result<Traffic> {
+    let peaks = match table.item("peaks") {
         Some(list) => reader::list_up_to(list, MAX_PEAKS)?,
         None => &[],
     };
     let peaks: Vec<Peak> = peaks.iter().map(peak).collect::<Result<_>>()?;
-    let after = t.duration_if_any("after")?;
+    let after = table.duration_if_any("after")?;
     let ahead = |peak: &Peak| peak.seen_from(after.unwrap_or(Nanos::ZERO));
     let past = peaks.iter().filter(|peak| ahead(peak).is_none());
     Ok(Traffic {
-        growth: t.item("growth").map(reader::growth).transpose()?,
+        growth: table.item("growth").map(reader::growth).transpose()?,
         after: after.unwrap_or(Nanos::ZERO),
         states_after: after.is_some(),
         peaks: peaks.iter().filter_map(ahead).collect(),
         past_peaks: past.map(|peak| peak.at).collect(),
-        unresponsive_s: t.item("unresponsive").map(positive_s).transpose()?,
-        states_cores: t.item("cores").is_some(),
-        states_limit: t.item("limit").is_some(),
+        unresponsive_s: table.item("unresponsive").map(positive_s).transpose()?,
+        states_cores: table.item("cores").is_some(),
+        states_limit: table.item("limit").is_some(),
         ..Traffic::default()
     })
 }
@@ -65,16 +65,18 @@ pub(super) fn factor(item: &Item, allowed: RangeInclusive<f64>) -> Result<f64> {
         Value::Text(text) => percent(text),
         _ => Some(reader::number(item)?),
     };
-    value.filter(|v| allowed.contains(v)).ok_or_else(|| {
-        let (low, high) = allowed.into_inner();
-        let label = format!("must be a number or percentage from {low} to {high}");
-        ScenarioError::at(&item.origin, "this value is out of range", label)
-    })
+    value
+        .filter(|value| allowed.contains(value))
+        .ok_or_else(|| {
+            let (low, high) = allowed.into_inner();
+            let label = format!("must be a number or percentage from {low} to {high}");
+            ScenarioError::at(&item.origin, "this value is out of range", label)
+        })
 }
 
 /// The factor by which demand has grown at the time `after`.
-pub(super) fn grown(t: &Reader<'_>, traffic: &Traffic) -> Result<f64> {
-    let Some(item) = t.item("after") else {
+pub(super) fn grown(table: &Reader<'_>, traffic: &Traffic) -> Result<f64> {
+    let Some(item) = table.item("after") else {
         return Ok(1.0);
     };
     let years = reader::duration(item)?.years();
@@ -86,7 +88,7 @@ pub(super) fn grown(t: &Reader<'_>, traffic: &Traffic) -> Result<f64> {
             format!("by then the demand would be {factor:.1e} times today's"),
             "too far ahead",
         )),
-        None if t.item("peaks").is_some() => Ok(1.0),
+        None if table.item("peaks").is_some() => Ok(1.0),
         None => Err(
             ScenarioError::at(&item.origin, "`after` needs a growth rate", "no growth")
                 .help("add e.g. growth = \"40%/y\" to [load]"),
@@ -95,15 +97,15 @@ pub(super) fn grown(t: &Reader<'_>, traffic: &Traffic) -> Result<f64> {
 }
 
 fn peak(item: &Item) -> Result<Peak> {
-    let t = Reader::new(item, "a peak")?;
-    let every = t.duration_if_any("every")?;
+    let table = Reader::new(item, "a peak")?;
+    let every = table.duration_if_any("every")?;
     let peak = Peak {
-        factor: factor(t.required("factor")?, 0.0..=MAX_FACTOR)?,
-        at: reader::duration(t.required("at")?)?,
-        lasts: Nanos::from_seconds(positive_s(t.required("for")?)?),
+        factor: factor(table.required("factor")?, 0.0..=MAX_FACTOR)?,
+        at: reader::duration(table.required("at")?)?,
+        lasts: Nanos::from_seconds(positive_s(table.required("for")?)?),
         returns: every.map_or(Returns::Never, Returns::Every),
     };
-    if let Some((every, item)) = every.zip(t.item("every"))
+    if let Some((every, item)) = every.zip(table.item("every"))
         && (every <= peak.lasts || every.seconds() < SHORTEST_PERIOD_S)
     {
         return Err(ScenarioError::at(
@@ -112,7 +114,7 @@ fn peak(item: &Item) -> Result<Peak> {
             "must be longer than `for`, and at least a minute",
         ));
     }
-    t.finish()?;
+    table.finish()?;
     Ok(peak)
 }
 
@@ -122,9 +124,9 @@ pub(super) fn week(item: &Item, day: &[f64]) -> Result<Vec<f64>> {
     let weights: Vec<f64> = match &item.value {
         Value::Array(items) => items.iter().map(weight).collect::<Result<_>>()?,
         _ => {
-            let t = Reader::new(item, "a weekly profile")?;
-            let weekend = weight(t.required("weekend")?)?;
-            t.finish()?;
+            let table = Reader::new(item, "a weekly profile")?;
+            let weekend = weight(table.required("weekend")?)?;
+            table.finish()?;
             vec![1.0, 1.0, 1.0, 1.0, 1.0, weekend, weekend]
         }
     };
@@ -146,11 +148,13 @@ pub(super) fn week(item: &Item, day: &[f64]) -> Result<Vec<f64>> {
         return Ok(weights.iter().map(|weight| weight / mean).collect());
     }
     let hours = || day.iter().cycle().take(HOURS);
-    let days = weights.iter().map(|w| hours().map(move |h| h * w / mean));
+    let days = weights
+        .iter()
+        .map(|daily| hours().map(move |hourly| hourly * daily / mean));
     Ok(days.flatten().collect())
 }
 
 /// The `size` of the nodes of a `[[node]]` table.
-pub(super) fn size(t: &Reader<'_>) -> Result<f64> {
-    (t.item("size")).map_or(Ok(1.0), |item| factor(item, 0.001..=1000.0))
+pub(super) fn size(table: &Reader<'_>) -> Result<f64> {
+    (table.item("size")).map_or(Ok(1.0), |item| factor(item, 0.001..=1000.0))
 }

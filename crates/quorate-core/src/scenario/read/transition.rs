@@ -15,50 +15,50 @@ const MAX_LEVEL: i64 = 100_000;
 const MAX_OUTCOMES: usize = 100;
 
 /// Reads all `[counter.NAME]` tables.
-pub fn counters(r: &Reader<'_>, names: &mut Names) -> Result<Vec<CounterSpec>> {
-    let mut found = Vec::new();
-    for (name, origin, item) in named_tables(r, "counter")? {
+pub fn counters(reader: &Reader<'_>, names: &mut Names) -> Result<Vec<CounterSpec>> {
+    let mut specs = Vec::new();
+    for (name, origin, item) in named_tables(reader, "counter")? {
         names.claim(name, origin, "a counter")?;
-        let t = Reader::new(item, "a counter")?;
-        let limit = reader::integer(t.required("limit")?, 1, MAX_LEVEL)?;
-        let start = t.integer_if_any("start", 0, limit)?.unwrap_or(0);
-        t.finish()?;
-        found.push(CounterSpec {
+        let table = Reader::new(item, "a counter")?;
+        let limit = reader::integer(table.required("limit")?, 1, MAX_LEVEL)?;
+        let start = table.integer_if_any("start", 0, limit)?.unwrap_or(0);
+        table.finish()?;
+        specs.push(CounterSpec {
             name: name.to_owned(),
             start: start as u64,
             limit: limit as u64,
         });
     }
-    Ok(found)
+    Ok(specs)
 }
 
 /// Reads all `[transition.NAME]` tables.
 pub fn transitions(
-    r: &Reader<'_>,
+    reader: &Reader<'_>,
     counters: &[CounterSpec],
     names: &mut Names,
-    around: &Surroundings<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Vec<TransitionSpec>> {
-    let mut found = Vec::new();
-    for (name, origin, item) in named_tables(r, "transition")? {
+    let mut specs = Vec::new();
+    for (name, origin, item) in named_tables(reader, "transition")? {
         names.claim(name, origin, "a transition")?;
-        let t = Reader::new(item, "a transition")?;
-        found.push(TransitionSpec {
+        let table = Reader::new(item, "a transition")?;
+        specs.push(TransitionSpec {
             name: name.to_owned(),
-            after: delay::distribution(t.required("after")?, around.files)?,
-            when: t.item("if").map(pace::condition).transpose()?,
-            pace: t.item("pace").map(pace::times).transpose()?,
-            keeps_age: t.flag_if_any("keeps_age")?.unwrap_or(false),
-            outcomes: outcomes(&t, counters)?,
+            after: delay::distribution(table.required("after")?, context.files)?,
+            when: table.item("if").map(pace::condition).transpose()?,
+            pace: table.item("pace").map(pace::times).transpose()?,
+            keeps_age: table.flag_if_any("keeps_age")?.unwrap_or(false),
+            outcomes: outcomes(&table, counters)?,
             origin: origin.clone(),
         });
-        t.finish()?;
+        table.finish()?;
     }
-    Ok(found)
+    Ok(specs)
 }
 
-fn outcomes(t: &Reader<'_>, counters: &[CounterSpec]) -> Result<Vec<OutcomeSpec>> {
-    match (t.item("changes"), t.item("outcomes")) {
+fn outcomes(table: &Reader<'_>, counters: &[CounterSpec]) -> Result<Vec<OutcomeSpec>> {
+    match (table.item("changes"), table.item("outcomes")) {
         (Some(item), None) => Ok(vec![OutcomeSpec {
             weight: 1.0,
             changes: changes(item, counters)?,
@@ -70,7 +70,7 @@ fn outcomes(t: &Reader<'_>, counters: &[CounterSpec]) -> Result<Vec<OutcomeSpec>
             "remove one of the two",
         )),
         (None, None) => Err(ScenarioError::at(
-            t.origin(),
+            table.origin(),
             "a transition needs `changes` or `outcomes`",
             "`changes` is missing here",
         )
@@ -79,25 +79,25 @@ fn outcomes(t: &Reader<'_>, counters: &[CounterSpec]) -> Result<Vec<OutcomeSpec>
 }
 
 fn several(item: &Item, counters: &[CounterSpec]) -> Result<Vec<OutcomeSpec>> {
-    let mut found = Vec::new();
+    let mut specs = Vec::new();
     for part in reader::list_up_to(item, MAX_OUTCOMES)? {
-        let t = Reader::new(part, "an outcome")?;
-        let weight = reader::positive(t.required("weight")?)?;
-        let changes = match t.item("changes") {
+        let table = Reader::new(part, "an outcome")?;
+        let weight = reader::positive(table.required("weight")?)?;
+        let changes = match table.item("changes") {
             Some(item) => changes(item, counters)?,
             None => Vec::new(),
         };
-        t.finish()?;
-        found.push(OutcomeSpec { weight, changes });
+        table.finish()?;
+        specs.push(OutcomeSpec { weight, changes });
     }
-    if found.is_empty() {
+    if specs.is_empty() {
         return Err(ScenarioError::at(
             &item.origin,
             "a transition needs at least one outcome",
             "empty",
         ));
     }
-    Ok(found)
+    Ok(specs)
 }
 
 fn changes(item: &Item, counters: &[CounterSpec]) -> Result<Vec<(usize, i64)>> {
@@ -120,9 +120,9 @@ fn changes(item: &Item, counters: &[CounterSpec]) -> Result<Vec<(usize, i64)>> {
 }
 
 fn counter_named(name: &str, origin: &Origin, counters: &[CounterSpec]) -> Result<usize> {
-    let known = || counters.iter().map(|counter| counter.name.as_str());
-    known().position(|known| known == name).ok_or_else(|| {
-        let help = suggestion(name, known())
+    let names = || counters.iter().map(|counter| counter.name.as_str());
+    names().position(|other| other == name).ok_or_else(|| {
+        let help = suggestion(name, names())
             .unwrap_or_else(|| format!("add a counter: [counter.{name}] limit = 10"));
         ScenarioError::at(
             origin,

@@ -1,5 +1,5 @@
-//! `[[component]]`, `[[shock]]` and `[[partition]]`: trouble that nodes share.
-//! Scenarios and failure profiles write it in the same words.
+//! `[[component]]`, `[[shock]]` and `[[partition]]`: faults that affect several nodes. Scenarios
+//! and failure profiles use the same syntax.
 
 use super::names::{Names, NodeNames};
 use super::overlap::REPLACES;
@@ -23,7 +23,7 @@ const KINDS: [(&str, Option<ComponentKind>); 4] = [
     ("storage", None),
 ];
 
-/// What several nodes suffer together.
+/// The faults that affect several nodes at once.
 #[derive(Default)]
 pub struct SharedFaults {
     /// Shared components.
@@ -42,50 +42,50 @@ impl SharedFaults {
     /// Adds what a scenario or a profile says.
     pub fn read(
         &mut self,
-        r: &Reader<'_>,
-        places: &NodeNames<'_>,
+        reader: &Reader<'_>,
+        resolver: &NodeNames<'_>,
         names: &mut Names,
-        around: &Surroundings<'_>,
+        context: &Surroundings<'_>,
     ) -> Result<()> {
-        for item in tables(r, "component")? {
-            let t = Reader::new(item, "a component")?;
-            let name = names.claim_field(&t, "a component")?;
-            self.prices.extend(price(&t, &name)?);
-            match reader::word(t.required("kind")?, &KINDS)? {
+        for item in tables(reader, "component")? {
+            let table = Reader::new(item, "a component")?;
+            let name = names.claim_field(&table, "a component")?;
+            self.prices.extend(price(&table, &name)?);
+            match reader::word(table.required("kind")?, &KINDS)? {
                 Some(kind) => {
-                    (self.components).push(component(&t, name, kind, places, around)?);
-                    t.flag_if_any(REPLACES)?;
+                    (self.components).push(component(&table, name, kind, resolver, context)?);
+                    table.flag_if_any(REPLACES)?;
                 }
-                None => (self.storage).push(storage(&t, name, around)?),
+                None => (self.storage).push(storage(&table, name, context)?),
             }
-            t.finish()?;
+            table.finish()?;
         }
-        for item in tables(r, "shock")? {
-            let t = Reader::new(item, "a correlated failure")?;
-            let name = names.claim_field(&t, "a correlated failure")?;
-            self.shocks.push(shock(&t, name, places, around)?);
-            t.flag_if_any(REPLACES)?;
-            t.finish()?;
+        for item in tables(reader, "shock")? {
+            let table = Reader::new(item, "a correlated failure")?;
+            let name = names.claim_field(&table, "a correlated failure")?;
+            self.shocks.push(shock(&table, name, resolver, context)?);
+            table.flag_if_any(REPLACES)?;
+            table.finish()?;
         }
-        for item in tables(r, "partition")? {
-            let t = Reader::new(item, "a partition")?;
-            let name = names.claim_field(&t, "a partition")?;
+        for item in tables(reader, "partition")? {
+            let table = Reader::new(item, "a partition")?;
+            let name = names.claim_field(&table, "a partition")?;
             self.partitions.push(PartitionSpec {
                 name,
-                every: delay::interval(t.required("every")?, around.files)?,
-                lasts: delay::distribution(t.required("lasts")?, around.files)?,
-                split: split(&t, places)?,
+                every: delay::interval(table.required("every")?, context.files)?,
+                lasts: delay::distribution(table.required("lasts")?, context.files)?,
+                split: split(&table, resolver)?,
             });
-            t.flag_if_any(REPLACES)?;
-            t.finish()?;
+            table.flag_if_any(REPLACES)?;
+            table.finish()?;
         }
         Ok(())
     }
 }
 
 /// The yearly `price` of a part, with its name.
-pub(super) fn price(t: &Reader<'_>, name: &str) -> Result<Option<(String, f64)>> {
-    let per_hour = t.item("price").map(reader::per_hour).transpose();
+pub(super) fn price(table: &Reader<'_>, name: &str) -> Result<Option<(String, f64)>> {
+    let per_hour = table.item("price").map(reader::per_hour).transpose();
     let per_hour = per_hour.map_err(|error| {
         error.help("write an amount, a slash and a unit of time, e.g. \"2400/y\"")
     })?;
@@ -93,14 +93,15 @@ pub(super) fn price(t: &Reader<'_>, name: &str) -> Result<Option<(String, f64)>>
     Ok(cents.map(|cents| (name.to_owned(), cents / 100.0)))
 }
 
-fn tables<'a>(r: &Reader<'a>, key: &str) -> Result<&'a [Item]> {
-    r.item(key)
+fn tables<'a>(reader: &Reader<'a>, key: &str) -> Result<&'a [Item]> {
+    reader
+        .item(key)
         .map_or(Ok(&[][..]), |item| reader::list_up_to(item, MAX_ENTRIES))
 }
 
 /// A component of kind `storage`. Those that use it name it, so it has no nodes.
-fn storage(t: &Reader<'_>, name: String, around: &Surroundings<'_>) -> Result<Dependency> {
-    if let Some(item) = t.item("nodes") {
+fn storage(table: &Reader<'_>, name: String, context: &Surroundings<'_>) -> Result<Dependency> {
+    if let Some(item) = table.item("nodes") {
         let message = "a storage component has no `nodes`";
         return Err(ScenarioError::at(&item.origin, message, "does not apply").help(format!(
             "write storage = \"{name}\" in a group of VMs, or any(component.{name}) in a service"
@@ -108,22 +109,22 @@ fn storage(t: &Reader<'_>, name: String, around: &Surroundings<'_>) -> Result<De
     }
     Ok(Dependency {
         name,
-        failure: delay::interval(MTBF.required(t)?, around.files)?,
-        repair: delay::distribution(MTTR.required(t)?, around.files)?,
-        ages: ages::ages(t)?,
+        failure: delay::interval(MTBF.required(table)?, context.files)?,
+        repair: delay::distribution(MTTR.required(table)?, context.files)?,
+        ages: ages::ages(table)?,
         is_component: true,
         is_data: false,
     })
 }
 
 fn component(
-    t: &Reader<'_>,
+    table: &Reader<'_>,
     name: String,
     kind: ComponentKind,
-    places: &NodeNames<'_>,
-    around: &Surroundings<'_>,
+    resolver: &NodeNames<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Component> {
-    let battery_item = t.item("battery");
+    let battery_item = table.item("battery");
     if let (ComponentKind::Switch, Some(item)) = (kind, battery_item) {
         return Err(ScenarioError::at(
             &item.origin,
@@ -135,24 +136,24 @@ fn component(
     Ok(Component {
         name,
         kind,
-        nodes: places.resolve(t.item("nodes"))?,
-        failure: delay::interval(MTBF.required(t)?, around.files)?,
-        ages: ages::ages(t)?,
-        repair: delay::distribution(MTTR.required(t)?, around.files)?,
+        nodes: resolver.resolve(table.item("nodes"))?,
+        failure: delay::interval(MTBF.required(table)?, context.files)?,
+        ages: ages::ages(table)?,
+        repair: delay::distribution(MTTR.required(table)?, context.files)?,
         battery: battery_item.map(battery).transpose()?,
-        redundancy: t.text_if_any("redundancy")?.map(str::to_owned),
+        redundancy: table.text_if_any("redundancy")?.map(str::to_owned),
     })
 }
 
 /// The time between outages and their duration, as far as a table gives them. An `availability`
 /// is converted only here, so it stays what it is when a later layer changes the duration.
 pub(super) fn outage_times(
-    t: &Reader<'_>,
+    table: &Reader<'_>,
     files: &dyn Files,
 ) -> Result<(Option<Distribution>, Option<Distribution>)> {
-    let repair = MTTR.of(t).map(|item| delay::distribution(item, files));
+    let repair = MTTR.of(table).map(|item| delay::distribution(item, files));
     let repair = repair.transpose()?;
-    let failure = match (MTBF.of(t), t.item("availability")) {
+    let failure = match (MTBF.of(table), table.item("availability")) {
         (Some(_), Some(availability)) => return Err(shorthand::set_twice(availability)),
         (Some(item), None) => Some(delay::interval(item, files)?),
         (None, Some(availability)) => {
@@ -165,24 +166,24 @@ pub(super) fn outage_times(
 }
 
 pub(super) fn battery(item: &Item) -> Result<Battery> {
-    let t = Reader::new(item, "a battery")?;
+    let table = Reader::new(item, "a battery")?;
     let battery = Battery {
-        autonomy: reader::duration(t.required("autonomy")?)?,
-        fail_on_demand: t.share_if_any("fail_on_demand")?.unwrap_or(0.0),
+        autonomy: reader::duration(table.required("autonomy")?)?,
+        fail_on_demand: table.share_if_any("fail_on_demand")?.unwrap_or(0.0),
     };
-    t.finish()?;
+    table.finish()?;
     Ok(battery)
 }
 
 fn shock(
-    t: &Reader<'_>,
+    table: &Reader<'_>,
     name: String,
-    places: &NodeNames<'_>,
-    around: &Surroundings<'_>,
+    resolver: &NodeNames<'_>,
+    context: &Surroundings<'_>,
 ) -> Result<Shock> {
-    let nodes = places.resolve(t.item("nodes"))?;
-    let every = match (t.item("every"), t.item("rate_per_node")) {
-        (Some(item), None) => delay::interval(item, around.files)?,
+    let nodes = resolver.resolve(table.item("nodes"))?;
+    let every = match (table.item("every"), table.item("rate_per_node")) {
+        (Some(item), None) => delay::interval(item, context.files)?,
         (None, Some(item)) => match reader::rate(item)? {
             0.0 => Distribution::Never,
             // Shocks that spread from any of the nodes come as one Poisson process.
@@ -192,18 +193,18 @@ fn shock(
         },
         _ => {
             return Err(ScenarioError::at(
-                t.origin(),
+                table.origin(),
                 "a correlated failure needs either `every` (the time between events) or `rate_per_node`, and not both",
                 "this [[shock]]",
             ));
         }
     };
-    let hits = match (t.item("hits"), t.item("sizes")) {
+    let hits = match (table.item("hits"), table.item("sizes")) {
         (Some(item), None) => Hits::Each(reader::share(item)?),
         (None, Some(item)) => Hits::Sizes(sizes(item, nodes.len())?),
         _ => {
             return Err(ScenarioError::at(
-                t.origin(),
+                table.origin(),
                 "a correlated failure needs either `hits` (a probability for each node) or `sizes`, and not both",
                 "this [[shock]]",
             )
@@ -223,10 +224,10 @@ fn shock(
 pub(super) fn sizes(item: &Item, reach: usize) -> Result<Vec<(usize, f64)>> {
     let mut weights: BTreeMap<usize, f64> = BTreeMap::new();
     for entry in reader::list_up_to(item, MAX_ENTRIES)? {
-        let s = Reader::new(entry, "a size")?;
-        let (low, high) = size_range(s.required("nodes")?)?;
-        let weight = reader::positive(s.required("weight")?)?;
-        s.finish()?;
+        let fields = Reader::new(entry, "a size")?;
+        let (low, high) = size_range(fields.required("nodes")?)?;
+        let weight = reader::positive(fields.required("weight")?)?;
+        fields.finish()?;
         let each = weight / (high - low + 1) as f64;
         for size in low..=high {
             *weights.entry(size.min(reach)).or_default() += each;
@@ -259,8 +260,8 @@ fn size_range(item: &Item) -> Result<(usize, usize)> {
     }
 }
 
-fn split(t: &Reader<'_>, places: &NodeNames<'_>) -> Result<Split> {
-    let (item, groups) = match (t.item("split"), t.item("groups")) {
+fn split(table: &Reader<'_>, resolver: &NodeNames<'_>) -> Result<Split> {
+    let (item, groups) = match (table.item("split"), table.item("groups")) {
         (Some(item), None) => {
             const WORDS: [(&str, bool); 2] = [("one_node", true), ("halves", false)];
             return Ok(if reader::word(item, &WORDS)? {
@@ -272,29 +273,29 @@ fn split(t: &Reader<'_>, places: &NodeNames<'_>) -> Result<Split> {
         (None, Some(item)) => (item, reader::list_up_to(item, MAX_NODES)?),
         _ => {
             return Err(ScenarioError::at(
-                t.origin(),
+                table.origin(),
                 "a partition needs either `split` (\"one_node\" or \"halves\") or `groups`, and not both",
                 "this partition",
             ));
         }
     };
-    let mut found: Vec<Vec<usize>> = Vec::new();
+    let mut sides: Vec<Vec<usize>> = Vec::new();
     for group in groups {
-        let members = places.resolve(Some(group))?;
+        let members = resolver.resolve(Some(group))?;
         if let Some(twice) = members
             .iter()
-            .find(|m| found.iter().any(|other| other.contains(m)))
+            .find(|member| sides.iter().any(|other| other.contains(member)))
         {
-            let name = &places.nodes[*twice].name;
+            let name = &resolver.nodes[*twice].name;
             return Err(ScenarioError::at(
                 &group.origin,
                 format!("`{name}` is in two groups"),
                 "duplicate",
             ));
         }
-        found.push(members);
+        sides.push(members);
     }
-    if found.is_empty() {
+    if sides.is_empty() {
         return Err(ScenarioError::at(
             &item.origin,
             "a partition needs at least one group",
@@ -302,5 +303,5 @@ fn split(t: &Reader<'_>, places: &NodeNames<'_>) -> Result<Split> {
         )
         .help("nodes that are not listed form one more group; clients reach the first group"));
     }
-    Ok(Split::Groups(found))
+    Ok(Split::Groups(sides))
 }

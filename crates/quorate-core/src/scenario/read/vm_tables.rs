@@ -39,12 +39,12 @@ pub(super) fn put_last(scenario: &mut Item) {
 }
 
 /// Accepts these keys in a `[[node]]` table, and refuses those of the other kind of node.
-pub(super) fn check_keys(t: &Reader<'_>) -> Result<()> {
+pub(super) fn check_keys(table: &Reader<'_>) -> Result<()> {
     let present = |keys: &[&'static str]| {
-        Vec::from_iter(keys.iter().filter_map(|key| Some((*key, t.item(key)?))))
+        Vec::from_iter(keys.iter().filter_map(|key| Some((*key, table.item(key)?))))
     };
     let (of_vms, of_servers, _) = (present(&OF_VMS), present(&OF_SERVERS), present(&SIZES));
-    let (misplaced, kind, help) = match t.item(HOSTS) {
+    let (misplaced, kind, help) = match table.item(HOSTS) {
         Some(_) => (of_servers, "hosts", "move it to the table of its hosts"),
         None => (
             of_vms,

@@ -36,38 +36,38 @@ const ANTI_AFFINITIES: [(&str, AntiAffinity); 3] = [
 ];
 
 /// The number of VMs in these groups, which are those of the `[[node]]` tables.
-pub(super) fn count(r: &Reader<'_>, groups: &[Group]) -> Result<usize> {
-    let all = nodes::tables(r)?.iter().zip(groups);
+pub(super) fn count(reader: &Reader<'_>, groups: &[Group]) -> Result<usize> {
+    let all = nodes::tables(reader)?.iter().zip(groups);
     let of_vms = all.filter(|(table, _)| table.child(HOSTS).is_some());
     Ok(of_vms.map(|(_, group)| group.members.len()).sum())
 }
 
 /// Adds the VMs to a scenario that has its nodes, protocols and storage. Returns the warnings.
 pub(super) fn read(
-    r: &Reader<'_>,
+    reader: &Reader<'_>,
     scenario: &mut Scenario,
     node_sets: &[Group],
     files: &dyn Files,
 ) -> Result<Vec<Diagnostic>> {
-    let tables = nodes::tables(r)?;
-    let places = NodeNames {
+    let tables = nodes::tables(reader)?;
+    let resolver = NodeNames {
         nodes: &scenario.nodes,
         groups: node_sets,
     };
     let (mut capacity, mut groups) = (Vec::new(), Vec::new());
     for (table, group) in tables.iter().zip(&scenario.groups) {
-        let t = Reader::new(table, "a node")?;
-        let Some(hosts) = t.item(HOSTS) else {
-            capacity.extend(vec![offered(&t)?; group.members.len()]);
+        let fields = Reader::new(table, "a node")?;
+        let Some(hosts) = fields.item(HOSTS) else {
+            capacity.extend(vec![offered(&fields)?; group.members.len()]);
             continue;
         };
         if groups.len() == MAX_GROUPS {
             let label = format!("the limit is {MAX_GROUPS}");
-            let error = ScenarioError::at(t.origin(), "too many groups of VMs", label);
+            let error = ScenarioError::at(fields.origin(), "too many groups of VMs", label);
             return Err(error.help("put VMs of the same size into one table with `count`"));
         }
-        let hosts = physical_nodes(hosts, &places, capacity.len())?;
-        groups.push((vm_group(&t, group, hosts, scenario, files)?, table));
+        let hosts = physical_nodes(hosts, &resolver, capacity.len())?;
+        groups.push((vm_group(&fields, group, hosts, scenario, files)?, table));
     }
     groups.order_by_key(|(group, _)| std::cmp::Reverse((group.priority, group.size)));
     let (groups, of_groups): (Vec<_>, Vec<_>) = groups.into_iter().unzip();
@@ -78,7 +78,7 @@ pub(super) fn read(
     };
     let mut warnings = unused_keys(tables, &scenario.groups, &vms);
     if !vms.is_empty() {
-        check_software(r)?;
+        check_software(reader)?;
         vms.homes = homes::assign(&vms, &of_groups, scenario)?;
         warnings.extend(homes::without_one_host(&vms, scenario));
         warnings.extend(homes::majorities(&vms, scenario));
@@ -97,18 +97,18 @@ pub(super) fn remove_from_hardware(scenario: &mut Scenario, document: &Item) {
         scenario.vms.remove_guests(&mut task.nodes);
         task.batch = task.batch.min(task.nodes.len());
     }
-    let components = scenario.components.iter_mut().map(|one| &mut one.nodes);
-    let shocks = scenario.shocks.iter_mut().map(|one| &mut one.nodes);
-    let errors = scenario.human_errors.iter_mut().map(|one| &mut one.nodes);
+    let components = scenario.components.iter_mut().map(|spec| &mut spec.nodes);
+    let shocks = scenario.shocks.iter_mut().map(|spec| &mut spec.nodes);
+    let errors = scenario.human_errors.iter_mut().map(|spec| &mut spec.nodes);
     for nodes in components.chain(shocks).chain(errors) {
         scenario.vms.remove_guests(nodes);
     }
 }
 
-/// "All nodes" is never what software beside VMs means.
-fn check_software(r: &Reader<'_>) -> Result<()> {
+/// Requires `on` for all software: with VMs, the default of all nodes is never intended.
+fn check_software(reader: &Reader<'_>) -> Result<()> {
     for key in ["process", "protocol"] {
-        let mut tables = named_tables(r, key)?.into_iter();
+        let mut tables = named_tables(reader, key)?.into_iter();
         if let Some((name, origin, _)) = tables.find(|(.., item)| item.child("on").is_none()) {
             let message = format!("the {key} `{name}` would run on both the hosts and the VMs");
             return Err(ScenarioError::at(origin, message, "`on` is missing")
@@ -118,13 +118,13 @@ fn check_software(r: &Reader<'_>) -> Result<()> {
     Ok(())
 }
 
-fn physical_nodes(item: &Item, places: &NodeNames<'_>, machines: usize) -> Result<Vec<usize>> {
-    let mut hosts = places.resolve(Some(item))?;
+fn physical_nodes(item: &Item, resolver: &NodeNames<'_>, machines: usize) -> Result<Vec<usize>> {
+    let mut hosts = resolver.resolve(Some(item))?;
     hosts.order();
     match hosts.iter().find(|host| **host >= machines) {
         None => Ok(hosts),
         Some(vm) => {
-            let message = format!("`{}` is a virtual machine", places.nodes[*vm].name);
+            let message = format!("`{}` is a virtual machine", resolver.nodes[*vm].name);
             Err(ScenarioError::at(&item.origin, message, "cannot be a host")
                 .help("name a group without `hosts`; nested virtualisation is not modelled"))
         }
@@ -132,7 +132,7 @@ fn physical_nodes(item: &Item, places: &NodeNames<'_>, machines: usize) -> Resul
 }
 
 /// `memory` and `cores`, each multiplied by its factor.
-fn resources(t: &Reader<'_>, factors: [f64; 2], unstated: u64) -> Result<Resources> {
+fn resources(table: &Reader<'_>, factors: [f64; 2], unstated: u64) -> Result<Resources> {
     let amount = |item: Option<&Item>, read: fn(&Item) -> Result<f64>, factor: f64| {
         let Some(item) = item else {
             return Ok(unstated);
@@ -146,38 +146,40 @@ fn resources(t: &Reader<'_>, factors: [f64; 2], unstated: u64) -> Result<Resourc
         Ok(amount as u64)
     };
     Ok(Resources {
-        memory: amount(t.item("memory"), reader::bytes, factors[0])?,
-        millicores: amount(t.item("cores"), reader::positive, 1000.0 * factors[1])?,
+        memory: amount(table.item("memory"), reader::bytes, factors[0])?,
+        millicores: amount(table.item("cores"), reader::positive, 1000.0 * factors[1])?,
     })
 }
 
-fn offered(t: &Reader<'_>) -> Result<Resources> {
+fn offered(table: &Reader<'_>) -> Result<Resources> {
     let mut factors = [1.0; 2];
-    if let Some(item) = t.item("overcommit") {
+    if let Some(item) = table.item("overcommit") {
         let help = "write e.g. overcommit = { memory = 1.2, cores = 4 }";
-        let o = Reader::new(item, "an overcommit").map_err(|error| error.or_help(help))?;
+        let overcommit = Reader::new(item, "an overcommit").map_err(|error| error.or_help(help))?;
         for (key, factor) in SIZES.into_iter().zip(&mut factors) {
-            let Some(item) = o.item(key) else { continue };
-            if t.item(key).is_none() {
+            let Some(item) = overcommit.item(key) else {
+                continue;
+            };
+            if table.item(key).is_none() {
                 let message = format!("these nodes have no `{key}` to overcommit");
                 let error = ScenarioError::at(&item.origin, message, "no effect");
                 return Err(error.help(format!("add `{key}` to this table")));
             }
             *factor = reader::positive(item)?;
         }
-        o.finish()?;
+        overcommit.finish()?;
     }
-    resources(t, factors, Resources::UNLIMITED)
+    resources(table, factors, Resources::UNLIMITED)
 }
 
 fn vm_group(
-    t: &Reader<'_>,
+    table: &Reader<'_>,
     group: &Group,
     hosts: Vec<usize>,
     scenario: &Scenario,
     files: &dyn Files,
 ) -> Result<VmGroup> {
-    let (restart, migrates) = match (t.item("restart_after"), t.item("manager")) {
+    let (restart, migrates) = match (table.item("restart_after"), table.item("manager")) {
         (None, None) => (Restart::Pinned, false),
         (Some(item), None) => (Restart::After(delay::distribution(item, files)?), true),
         (None, Some(item)) => manager(item, &hosts, scenario)?,
@@ -189,11 +191,11 @@ fn vm_group(
             );
         }
     };
-    let anti_affinity = t.word_if_any("anti_affinity", &ANTI_AFFINITIES)?;
-    let failback = t.item("failback");
-    let storage = t.item("storage");
+    let anti_affinity = table.word_if_any("anti_affinity", &ANTI_AFFINITIES)?;
+    let failback = table.item("failback");
+    let storage = table.item("storage");
     let system = |key| {
-        let name = reader::text(t.item(key)?).ok()?.split('.').next()?;
+        let name = reader::text(table.item(key)?).ok()?.split('.').next()?;
         Some(operations::of(
             &scenario.systems().find(|system| system.name == name)?.kind,
         ))
@@ -201,30 +203,30 @@ fn vm_group(
     let rules = system("manager").and_then(|manager| manager.vms.as_ref());
     // The client of a storage system waits without limit.
     let waits = rules.is_some_and(|rules| rules.pauses)
-        || system("storage").is_some_and(|known| known.storage.is_some());
+        || system("storage").is_some_and(|ops| ops.storage.is_some());
     Ok(VmGroup {
         preempts: rules.is_some_and(|rules| rules.preempts),
-        replicate_every: replication_interval(t)?,
+        replicate_every: replication_interval(table)?,
         name: group.name.clone(),
         nodes: group.members.clone(),
         hosts,
-        size: resources(t, [1.0; 2], 0)?,
-        priority: t.integer_if_any("priority", -1000, 1000)?.unwrap_or(0),
+        size: resources(table, [1.0; 2], 0)?,
+        priority: table.integer_if_any("priority", -1000, 1000)?.unwrap_or(0),
         anti_affinity: anti_affinity.unwrap_or(AntiAffinity::None),
         restart,
-        migrates: t.flag_if_any("migrate")?.unwrap_or(migrates),
+        migrates: table.flag_if_any("migrate")?.unwrap_or(migrates),
         failback: failback.map_or(Ok(FAILBACK), |item| delay::distribution(item, files))?,
         storage: storage.map(|item| storage_of(item, scenario)).transpose()?,
-        storage_timeout: t
+        storage_timeout: table
             .duration_if_any("storage_timeout")?
             .or((!waits).then_some(STORAGE_TIMEOUT)),
     })
 }
 
-fn replication_interval(t: &Reader<'_>) -> Result<Option<Nanos>> {
-    let interval = t.duration_if_any("replicate_every")?;
-    match t.item("replicate_every") {
-        Some(item) if interval == Some(Nanos::ZERO) || t.item("storage").is_some() => {
+fn replication_interval(table: &Reader<'_>) -> Result<Option<Nanos>> {
+    let interval = table.duration_if_any("replicate_every")?;
+    match table.item("replicate_every") {
+        Some(item) if interval == Some(Nanos::ZERO) || table.item("storage").is_some() => {
             let message = "`replicate_every` needs local disks and an interval above zero";
             Err(ScenarioError::at(&item.origin, message, "here")
                 .help("write e.g. replicate_every = \"15min\", without `storage`"))
@@ -237,10 +239,11 @@ fn replication_interval(t: &Reader<'_>) -> Result<Option<Nanos>> {
 fn manager(item: &Item, hosts: &[usize], scenario: &Scenario) -> Result<(Restart, bool)> {
     let name = reader::text(item)?;
     let protocols = scenario.protocols.iter();
-    let managers = protocols.filter_map(|one| Some((one, operations::of(&one.kind).vms.as_ref()?)));
-    let Some((protocol, rules)) = managers.clone().find(|(one, _)| one.name == name) else {
+    let managers =
+        protocols.filter_map(|spec| Some((spec, operations::of(&spec.kind).vms.as_ref()?)));
+    let Some((protocol, rules)) = managers.clone().find(|(spec, _)| spec.name == name) else {
         let message = format!("there is no cluster manager `{name}`");
-        let help = suggestion(name, managers.map(|(one, _)| &one.name)).unwrap_or_else(|| {
+        let help = suggestion(name, managers.map(|(spec, _)| &spec.name)).unwrap_or_else(|| {
             "name the [protocol.NAME] of a cluster manager, or write e.g. restart_after = \"2min\""
                 .to_owned()
         });
@@ -262,10 +265,10 @@ fn manager(item: &Item, hosts: &[usize], scenario: &Scenario) -> Result<(Restart
 fn storage_of(item: &Item, scenario: &Scenario) -> Result<LocatedSet> {
     let name = reader::text(item)?;
     let mut located = located_set(item)?;
-    let dependency = scenario.dependencies.iter().find(|one| one.name == name);
-    let system = scenario.protocols.iter().find(|one| one.name == name);
-    let of_system = system.and_then(|one| operations::of(&one.kind).storage.as_ref());
-    let signal = (dependency.map(|one| one.signal()))
+    let dependency = scenario.dependencies.iter().find(|spec| spec.name == name);
+    let system = scenario.protocols.iter().find(|spec| spec.name == name);
+    let of_system = system.and_then(|spec| operations::of(&spec.kind).storage.as_ref());
+    let signal = (dependency.map(|spec| spec.signal()))
         .or_else(|| of_system.map(|signal| format!("{name}.{signal}")));
     if let Some(text) = signal {
         let span = 0..name.len();
@@ -289,9 +292,12 @@ fn unused_keys(tables: &[Item], groups: &[Group], vms: &Vms) -> Vec<Diagnostic> 
     };
     let mut warnings = Vec::new();
     for (table, group) in tables.iter().zip(groups) {
-        let own = vms.groups.iter().find(|one| one.name == group.name);
-        let is_used = |resource: usize| match own {
-            Some(own) => own.hosts.iter().any(|host| limits(own, *host, resource)),
+        let guests = vms.groups.iter().find(|vm| vm.name == group.name);
+        let is_used = |resource: usize| match guests {
+            Some(guests) => guests
+                .hosts
+                .iter()
+                .any(|host| limits(guests, *host, resource)),
             None => (vms.groups.iter()).any(|vm| {
                 let mut hosts = vm.hosts.iter().filter(|host| group.members.contains(host));
                 hosts.any(|host| limits(vm, *host, resource))
@@ -309,14 +315,14 @@ fn unused_keys(tables: &[Item], groups: &[Group], vms: &Vms) -> Vec<Diagnostic> 
             "design-vm-limit-unused",
             unused.map(|at| SIZES[at]).collect(),
         );
-        let Some(own) = own else { continue };
-        if own.is_pinned() && !own.migrates {
+        let Some(guests) = guests else { continue };
+        if guests.is_pinned() && !guests.migrates {
             warn(
                 "design-vm-never-moves",
                 vec!["priority", "failback", "replicate_every"],
             );
         }
-        if own.storage.is_none() {
+        if guests.storage.is_none() {
             warn("design-vm-without-storage", vec!["storage_timeout"]);
         }
     }

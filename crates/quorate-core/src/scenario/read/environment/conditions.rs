@@ -31,7 +31,7 @@ pub(super) fn without(a: SetExpression, b: SetExpression) -> SetExpression {
     SetExpression::Without(Box::new(a), Box::new(b))
 }
 
-/// Those of `nodes` that are running.
+/// The running subset of `nodes`.
 pub(super) fn running(scenario: &Scenario, nodes: &[usize]) -> SetExpression {
     let names = nodes.iter().map(|node| name(&scenario.nodes[*node].name));
     both(
@@ -40,7 +40,7 @@ pub(super) fn running(scenario: &Scenario, nodes: &[usize]) -> SetExpression {
     )
 }
 
-/// Those of `nodes` that are running, and that clients can reach.
+/// The running subset of `nodes` that clients can reach.
 pub(super) fn reachable(scenario: &Scenario, nodes: &[usize]) -> SetExpression {
     both(running(scenario, nodes), signal("net.clients"))
 }
@@ -72,15 +72,16 @@ pub(super) fn healthy(
         Condition::Compare(CountExpression::Count(set), Comparison::AtLeast, needed)
     };
     // Many VMs must not make up for a missing host.
-    let (machines, vms) = nodes.split_at(nodes.partition_point(|n| *n < scenario.machines()));
-    let kinds = [machines, vms].into_iter().filter(|one| !one.is_empty());
+    let (machines, vms) = nodes.split_at(nodes.partition_point(|node| *node < scenario.machines()));
+    let kinds = [machines, vms].into_iter().filter(|kind| !kind.is_empty());
     let mut parts =
-        Vec::from_iter(kinds.map(|one| nearly_all(reachable(scenario, one), one.len())));
+        Vec::from_iter(kinds.map(|kind| nearly_all(reachable(scenario, kind), kind.len())));
     if nodes.len() >= TOLERATED {
         let away = Condition::Any(signal(&format!("maintenance.{round}")));
         parts.push(Condition::Not(Box::new(away)));
     }
-    let is_touched = |members: &[usize]| members.iter().any(|one| nodes.binary_search(one).is_ok());
+    let is_touched =
+        |members: &[usize]| members.iter().any(|node| nodes.binary_search(node).is_ok());
     for process in &scenario.processes {
         let is_used = usage.software.contains_key(&process.name);
         if process.enabled && is_used && is_touched(&process.nodes) {
@@ -89,8 +90,8 @@ pub(super) fn healthy(
             parts.push(nearly_all(set, process.nodes.len()));
         }
     }
-    let used = (scenario.protocols.iter()).filter(|one| usage.protocols.contains(&one.name));
-    for protocol in used.filter(|one| is_touched(&one.nodes)) {
+    let used = (scenario.protocols.iter()).filter(|spec| usage.protocols.contains(&spec.name));
+    for protocol in used.filter(|spec| is_touched(&spec.nodes)) {
         if let Some(text) = &operations::of(&protocol.kind).healthy {
             parts.push(of_instance(text, protocol, "")?);
         }

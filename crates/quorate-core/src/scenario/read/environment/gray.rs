@@ -13,57 +13,60 @@ const WHOLE_NODES: Place = Place {
     is_link: false,
 };
 
-pub(super) fn pauses(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
+pub(super) fn pauses(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
     let effect = Effect::Pause {
         process: None,
         cycle: None,
     };
-    x.propose(effect, "length", t)
+    env.propose(effect, "length", table)
 }
 
-pub(super) fn packet_loss(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    x.propose(Kind::Degrade.effect(t, &WHOLE_NODES)?, "mttr", t)
+pub(super) fn packet_loss(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    env.propose(Kind::Degrade.effect(table, &WHOLE_NODES)?, "mttr", table)
 }
 
-pub(super) fn one_way_cuts(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
+pub(super) fn one_way_cuts(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
     let words = [
         ("incoming", Direction::Incoming),
         ("outgoing", Direction::Outgoing),
     ];
-    let direction = t.word_if_any("direction", &words)?;
-    x.propose(
+    let direction = table.word_if_any("direction", &words)?;
+    env.propose(
         Effect::Cut(direction.unwrap_or(Direction::Incoming)),
         "mttr",
-        t,
+        table,
     )
 }
 
-pub(super) fn flapping_links(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    x.propose(Kind::Flap.effect(t, &WHOLE_NODES)?, "mttr", t)
+pub(super) fn flapping_links(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    env.propose(Kind::Flap.effect(table, &WHOLE_NODES)?, "mttr", table)
 }
 
-pub(super) fn slow_disks(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    let latency_s = seconds(t.required("latency")?)?;
-    x.propose(Effect::Disk(Disk::Slow { latency_s }), "mttr", t)
+pub(super) fn slow_disks(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    let latency_s = seconds(table.required("latency")?)?;
+    env.propose(Effect::Disk(Disk::Slow { latency_s }), "mttr", table)
 }
 
-pub(super) fn stalled_disks(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    x.propose(Effect::Disk(Disk::Stalled), "mttr", t)
+pub(super) fn stalled_disks(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    env.propose(Effect::Disk(Disk::Stalled), "mttr", table)
 }
 
-pub(super) fn full_disks(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    x.propose(Effect::Disk(Disk::Full), "mttr", t)
+pub(super) fn full_disks(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    env.propose(Effect::Disk(Disk::Full), "mttr", table)
 }
 
 impl Expansion<'_> {
-    /// Adds a fault that [`settle`] names, or removes again.
-    fn propose(&mut self, effect: Effect, duration: &str, t: &Reader<'_>) -> Result<bool> {
-        let (every, lasts) = (self.interval(t, "mtbf")?, self.duration(t, duration)?);
+    /// Adds a fault that [`resolve_overlaps`] names, or removes again.
+    fn propose(&mut self, effect: Effect, duration: &str, table: &Reader<'_>) -> Result<bool> {
+        let (every, lasts) = (
+            self.interval(table, "mtbf")?,
+            self.duration(table, duration)?,
+        );
         let mut nodes = self.servers();
         if matches!(effect, Effect::Disk(_)) {
             let vms = self.scenario.vms.groups.iter();
-            let with_local_disks = vms.filter(|one| one.storage.is_none() && one.is_pinned());
-            nodes.extend(with_local_disks.flat_map(|one| &one.nodes));
+            let with_local_disks = vms.filter(|group| group.storage.is_none() && group.is_pinned());
+            nodes.extend(with_local_disks.flat_map(|group| &group.nodes));
             nodes.retain(|node| self.covers(*node) && self.scenario.uses_disk(*node));
         }
         let is_too_large = effect.is_of_network() && self.scenario.nodes.len() > MAX_NETWORK_NODES;
@@ -85,10 +88,10 @@ impl Expansion<'_> {
     }
 }
 
-/// Removes from the faults of the sections what the scenario's `own` replace. Those are read later, because
-/// they may name zones.
+/// Removes from the sections' faults what the scenario's `stated` faults replace. Those are read
+/// later, because they may name zones.
 pub(in crate::scenario::read) fn settle(
-    own: &[GrayFault],
+    stated: &[GrayFault],
     scenario: &mut Scenario,
     (names, overlaps): (&mut Names, &mut Overlaps),
     at: &Origin,
@@ -96,17 +99,19 @@ pub(in crate::scenario::read) fn settle(
     for mut fault in std::mem::take(&mut scenario.gray.faults) {
         let section = fault.effect.class();
         // A fault of one link or one process is no substitute for that of a whole node.
-        let is_alike = |one: &&GrayFault| {
-            one.effect.class() == section && one.peer == Peer::All && one.effect.process().is_none()
+        let is_same_class = |other: &&GrayFault| {
+            other.effect.class() == section
+                && other.peer == Peer::All
+                && other.effect.process().is_none()
         };
-        for other in own.iter().filter(is_alike) {
+        for other in stated.iter().filter(is_same_class) {
             let is_shared = other.nodes.iter().any(|node| fault.nodes.contains(node));
             if is_shared && overlaps.replaces(("gray_failure", &other.name), section, true) {
                 fault.nodes.retain(|node| !other.nodes.contains(node));
             }
         }
         if fault.nodes.is_empty() {
-            scenario.environment.applied.retain(|one| *one != section);
+            scenario.environment.applied.retain(|key| *key != section);
             continue;
         }
         fault.name = free_name(section, |name| names.is_taken(name));

@@ -32,7 +32,7 @@ impl Expansion<'_> {
                 }
                 let mut reserved = RESERVED.iter();
                 if added.len() == MAX_HOSTED
-                    || reserved.any(|one| name.ends_with(&format!(".{one}")))
+                    || reserved.any(|suffix| name.ends_with(&format!(".{suffix}")))
                 {
                     left_out.push(name);
                     continue;

@@ -89,21 +89,24 @@ impl Pending {
         let mut merged = Table {
             entries: profile.into_iter().collect(),
         };
-        let mut own = Table {
+        let mut stated = Table {
             entries: take(top).into_iter().collect(),
         };
-        if let Some(Value::Table(sections)) = own.get(KEY).map(|item| &item.value) {
-            let set = sections.entries.iter().filter(|one| !is_flag(one, false));
-            pending.own = set.map(|one| one.key.clone()).collect();
+        if let Some(Value::Table(sections)) = stated.get(KEY).map(|item| &item.value) {
+            let set = sections
+                .entries
+                .iter()
+                .filter(|entry| !is_flag(entry, false));
+            pending.own = set.map(|entry| entry.key.clone()).collect();
         }
-        pending.has_zone_count = own
+        pending.has_zone_count = stated
             .get(KEY)
-            .is_some_and(|own| own.at("zones.count").is_some());
-        keep_inherited(&mut own, &merged);
-        extend::lay(&mut merged, &own, files);
-        merged.entries.retain(|one| !is_flag(one, false));
+            .is_some_and(|stated| stated.at("zones.count").is_some());
+        keep_inherited(&mut stated, &merged);
+        extend::lay(&mut merged, &stated, files);
+        merged.entries.retain(|entry| !is_flag(entry, false));
         if let Some(Value::Table(sections)) = merged.get_mut(KEY).map(|item| &mut item.value) {
-            sections.entries.retain(|one| !is_flag(one, false));
+            sections.entries.retain(|entry| !is_flag(entry, false));
         }
         top.entries.extend(merged.entries);
         pending
@@ -115,9 +118,9 @@ impl Pending {
             return Ok(());
         };
         for section in &mut sections.entries {
-            let mut found = Vec::new();
-            range::draw(&mut section.item, &section.key, scores, &mut found)?;
-            self.ranges.push((section.key.clone(), found));
+            let mut drawn = Vec::new();
+            range::draw(&mut section.item, &section.key, scores, &mut drawn)?;
+            self.ranges.push((section.key.clone(), drawn));
         }
         Ok(())
     }
@@ -133,20 +136,20 @@ impl Pending {
         let environment = &mut scenario.environment;
         // In a design with one node to each zone, no burst is left.
         if scenario.shocks.is_empty() {
-            (environment.applied).retain(|one| *one != "correlated_failures");
+            (environment.applied).retain(|key| *key != "correlated_failures");
         }
         let is_applied = |section: &str| environment.applied.contains(&section);
         let is_given = |section: &str| self.ranges.iter().any(|(key, _)| key == section);
         let sections = SECTIONS.into_iter().map(|(key, _)| key);
         environment.skipped = (sections.filter(|key| is_given(key) && !is_applied(key))).collect();
         let used = self.ranges.into_iter().filter(|(key, _)| is_applied(key));
-        for range in used.flat_map(|(_, found)| found) {
-            match ranges.iter_mut().find(|known| known.name == range.name) {
-                Some(known) => known.is_of_load = false,
+        for range in used.flat_map(|(_, drawn)| drawn) {
+            match ranges.iter_mut().find(|seen| seen.name == range.name) {
+                Some(seen) => seen.is_of_load = false,
                 None => ranges.push(range),
             }
         }
-        let is_section = |key: &str| SECTIONS.iter().any(|(known, _)| *known == key);
+        let is_section = |key: &str| SECTIONS.iter().any(|(name, _)| *name == key);
         let unused = (self.own.iter()).filter(|key| is_section(key) && !is_applied(key));
         unused
             .map(|key| Diagnostic::warning("design-environment-unused").value("section", key))
@@ -156,8 +159,8 @@ impl Pending {
 
 /// Removes the `environment` entry of a scenario or a profile.
 pub(super) fn take(top: &mut Table) -> Option<Entry> {
-    let place = top.entries.iter().position(|entry| entry.key == KEY)?;
-    Some(top.entries.remove(place))
+    let index = top.entries.iter().position(|entry| entry.key == KEY)?;
+    Some(top.entries.remove(index))
 }
 
 fn is_flag(entry: &Entry, value: bool) -> bool {
@@ -165,13 +168,14 @@ fn is_flag(entry: &Entry, value: bool) -> bool {
 }
 
 /// `true` for the table or a section keeps what is below it, so that a sweep can try both.
-pub(super) fn keep_inherited(own: &mut Table, below: &Table) {
+pub(super) fn keep_inherited(stated: &mut Table, below: &Table) {
     let Some(inherited) = below.get(KEY) else {
         return;
     };
-    (own.entries).retain(|one| one.key != KEY || !is_flag(one, true));
-    if let Some(Value::Table(sections)) = own.get_mut(KEY).map(|item| &mut item.value) {
-        (sections.entries).retain(|one| !is_flag(one, true) || inherited.child(&one.key).is_none());
+    (stated.entries).retain(|entry| entry.key != KEY || !is_flag(entry, true));
+    if let Some(Value::Table(sections)) = stated.get_mut(KEY).map(|item| &mut item.value) {
+        (sections.entries)
+            .retain(|entry| !is_flag(entry, true) || inherited.child(&entry.key).is_none());
     }
 }
 
@@ -194,34 +198,34 @@ struct Expansion<'a> {
     gives_coverage: bool,
 }
 
-/// Adds the environment of `document`, which `r` reads, to the scenario that was read from it.
+/// Adds the environment of `document` to the scenario that was read from it.
 /// Returns the warnings about software that it leaves alone.
 pub(super) fn expand(
-    (r, document): (&Reader<'_>, &Item),
+    (reader, document): (&Reader<'_>, &Item),
     scenario: &mut Scenario,
     (layout, names, overlaps): (&mut Layout, &mut Names, &mut Overlaps),
     files: &dyn Files,
 ) -> Result<Vec<Diagnostic>> {
     let usage = Usage::of(scenario, document)?;
-    let Some(item) = r.item(KEY) else {
+    let Some(item) = reader.item(KEY) else {
         return Ok(Vec::new());
     };
-    let t = table(item, "[environment]")?;
+    let sections = table(item, "[environment]")?;
     let node_sets = Vec::from_iter(scenario.groups.iter().cloned().chain(layout.node_sets()));
-    let places = NodeNames {
+    let resolver = NodeNames {
         nodes: &scenario.nodes,
         groups: &node_sets,
     };
-    let mut nodes = places.resolve(t.item("nodes"))?;
+    let mut nodes = resolver.resolve(sections.item("nodes"))?;
     nodes.order();
     nodes.retain(|_| scenario.has_nodes);
-    if t.flag_if_any("needs_software")?.unwrap_or(false) && usage.is_bare() {
+    if sections.flag_if_any("needs_software")?.unwrap_or(false) && usage.is_bare() {
         return Ok(Vec::new());
     }
     let has = |item: &Item, key| item.child(key).is_some();
-    let processes = named_tables(r, "process")?.into_iter();
+    let processes = named_tables(reader, "process")?.into_iter();
     let crashing = processes.filter(|(.., item)| has(item, "failure"));
-    let coverages = named_tables(r, "coverage")?;
+    let coverages = named_tables(reader, "coverage")?;
     let mut expansion = Expansion {
         with_own_crashes: crashing.map(|(name, ..)| name.to_owned()).collect(),
         gives_coverage: coverages.iter().any(|(.., item)| !has(item, "works")),
@@ -241,7 +245,7 @@ pub(super) fn expand(
         warnings.extend(expansion.unused_warning());
     }
     expansion.record_roles();
-    let zones = expansion.layout.rated_zones().map(|one| one.name.clone());
+    let zones = expansion.layout.rated_zones().map(|zone| zone.name.clone());
     let own_coverages = coverages.iter().filter(|(.., item)| has(item, "works"));
     let mut rates = EnvironmentRates {
         own: (zones.chain(own_coverages.map(|(name, ..)| (*name).to_owned())))
@@ -251,9 +255,11 @@ pub(super) fn expand(
     };
     rates.note_added(expansion.scenario, "");
     for (key, section) in SECTIONS {
-        let Some(item) = t.item(key) else { continue };
-        let s = table(item, &format!("[environment.{key}]"))?;
-        if section(&mut expansion, &s)? {
+        let Some(item) = sections.item(key) else {
+            continue;
+        };
+        let fields = table(item, &format!("[environment.{key}]"))?;
+        if section(&mut expansion, &fields)? {
             expansion.scenario.environment.applied.push(key);
             let basis = |paths: &[&str]| {
                 let rate = paths.iter().find_map(|path| item.at(path))?;
@@ -263,10 +269,10 @@ pub(super) fn expand(
             rates.mishaps.extend(basis(&MISHAPS));
             rates.note_added(expansion.scenario, key);
         }
-        s.finish()?;
+        fields.finish()?;
     }
     scenario.environment.rates = rates;
-    t.finish()?;
+    sections.finish()?;
     Ok(warnings)
 }
 
@@ -281,8 +287,8 @@ fn table<'i>(item: &'i Item, what: &str) -> Result<Reader<'i>> {
 
 impl Expansion<'_> {
     /// The time between random events: a distribution, or the mean of an exponential one.
-    fn interval(&self, t: &Reader<'_>, key: &str) -> Result<Distribution> {
-        let item = t.required(key)?;
+    fn interval(&self, table: &Reader<'_>, key: &str) -> Result<Distribution> {
+        let item = table.required(key)?;
         match plain_mean(item)? {
             Some(mean) => Ok(Distribution::Exponential { mean }),
             None => delay::interval(item, self.files),
@@ -290,8 +296,8 @@ impl Expansion<'_> {
     }
 
     /// How long something takes: a distribution, or the mean of a lognormal one.
-    fn duration(&self, t: &Reader<'_>, key: &str) -> Result<Distribution> {
-        let item = t.required(key)?;
+    fn duration(&self, table: &Reader<'_>, key: &str) -> Result<Distribution> {
+        let item = table.required(key)?;
         match plain_mean(item)? {
             Some(mean) => Ok(Distribution::Lognormal {
                 median: mean * libm::exp(-0.5 * SIGMA * SIGMA),
@@ -307,7 +313,7 @@ impl Expansion<'_> {
         Vec::from_iter(self.nodes.iter().copied().filter(|node| *node < machines))
     }
 
-    /// Those of them that can fail.
+    /// Its physical nodes that can fail.
     fn failing_nodes(&self) -> Vec<usize> {
         let fails = |node: &usize| !self.scenario.nodes[*node].failure.is_never();
         self.servers().into_iter().filter(fails).collect()
@@ -318,9 +324,9 @@ impl Expansion<'_> {
     }
 
     /// Takes a name in the namespace of expressions and random streams.
-    fn claim(&mut self, wanted: &str, t: &Reader<'_>) -> Result<String> {
+    fn claim(&mut self, wanted: &str, table: &Reader<'_>) -> Result<String> {
         let name = free_name(wanted, |name| self.names.is_taken(name));
-        (self.names).claim(&name, t.origin(), "a part of the environment")?;
+        (self.names).claim(&name, table.origin(), "a part of the environment")?;
         Ok(name)
     }
 }
@@ -329,7 +335,7 @@ impl Expansion<'_> {
 fn plain_mean(item: &Item) -> Result<Option<f64>> {
     match &item.value {
         Value::Text(text) if text != "never" => {
-            Ok(Some(reader::mean_s(item)?).filter(|s| *s > 0.0))
+            Ok(Some(reader::mean_s(item)?).filter(|mean| *mean > 0.0))
         }
         _ => Ok(None),
     }

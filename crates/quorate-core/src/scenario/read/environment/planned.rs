@@ -17,75 +17,79 @@ const NOW: Distribution = Distribution::Deterministic { value: 0.0 };
 /// A round is abandoned if the cluster is not healthy for this long, and retried after as long.
 const PATIENCE: Distribution = Distribution::Deterministic { value: 86_400.0 };
 
-pub(super) fn patching(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    let every = delay::interval(t.required("every")?, x.files)?;
-    let takes = x.duration(t, "takes")?;
-    let wrong_node = t.share_if_any("wrong_node")?.unwrap_or(0.0);
-    let mut nodes = x.managed_nodes();
-    for own in &x.scenario.maintenances[..x.own_maintenances] {
-        let overlaps = own.work == Work::Reboot && own.nodes.iter().any(|n| nodes.contains(n));
-        if overlaps && (x.overlaps).replaces(("maintenance", &own.name), "patching", true) {
-            nodes.retain(|node| !own.nodes.contains(node));
+pub(super) fn patching(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    let every = delay::interval(table.required("every")?, env.files)?;
+    let takes = env.duration(table, "takes")?;
+    let wrong_node = table.share_if_any("wrong_node")?.unwrap_or(0.0);
+    let mut nodes = env.managed_nodes();
+    for task in &env.scenario.maintenances[..env.own_maintenances] {
+        let overlaps =
+            task.work == Work::Reboot && task.nodes.iter().any(|node| nodes.contains(node));
+        if overlaps && (env.overlaps).replaces(("maintenance", &task.name), "patching", true) {
+            nodes.retain(|node| !task.nodes.contains(node));
         }
     }
-    let Some(mut task) = x.rolling("patching", t, every, nodes)? else {
+    let Some(mut task) = env.rolling("patching", table, every, nodes)? else {
         return Ok(false);
     };
     // On a fixed schedule, a simulation run begins anywhere between two rounds.
     if let Some(high) = task.every.constant() {
         task.first = Distribution::Uniform { low: 0.0, high };
     }
-    let drains = |one: &&ProtocolSpec| operations::of(&one.kind).drains && one.nodes.len() > 1;
-    let drained = x.scenario.protocols.iter().find(drains);
-    task.drain = drained.map(|one| (one.name.clone(), t.origin().clone()));
-    let enabled = x.scenario.processes.iter().filter(|one| one.enabled);
-    task.processes = enabled.map(|one| one.name.clone()).collect();
+    let drains = |spec: &&ProtocolSpec| operations::of(&spec.kind).drains && spec.nodes.len() > 1;
+    let drained = env.scenario.protocols.iter().find(drains);
+    task.drain = drained.map(|spec| (spec.name.clone(), table.origin().clone()));
+    let enabled = env.scenario.processes.iter().filter(|spec| spec.enabled);
+    task.processes = enabled.map(|spec| spec.name.clone()).collect();
     task.takes = takes;
     if task.nodes.len() > 1 {
         task.wrong_node = wrong_node;
     }
-    x.scenario.maintenances.push(task);
+    env.scenario.maintenances.push(task);
     Ok(true)
 }
 
-pub(super) fn deploys(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    Ok(releases(x, t, "deploys", Role::Application)?.is_some())
+pub(super) fn deploys(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    Ok(releases(env, table, "deploys", Role::Application)?.is_some())
 }
 
-pub(super) fn upgrades(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    x.scenario.environment.upgrades = releases(x, t, "upgrades", Role::Platform)?;
-    Ok(x.scenario.environment.upgrades.is_some())
+pub(super) fn upgrades(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    env.scenario.environment.upgrades = releases(env, table, "upgrades", Role::Platform)?;
+    Ok(env.scenario.environment.upgrades.is_some())
 }
 
 /// Adds one task for all software with a role, so that its rate does not depend on how many
 /// processes a technology has. Returns the name of the task.
 fn releases(
-    x: &mut Expansion<'_>,
-    t: &Reader<'_>,
+    env: &mut Expansion<'_>,
+    table: &Reader<'_>,
     section: &'static str,
     role: Role,
 ) -> Result<Option<String>> {
-    let every = x.interval(t, "every")?;
-    let named = x.named_processes(t)?;
-    let mut processes = named.unwrap_or_else(|| x.processes(|one| one == role));
-    let mut is_of_nodes = x.role_of_nodes() == Some(role);
-    for own in &x.scenario.maintenances[..x.own_maintenances] {
-        let is_release = own.work == Work::Restart || own.bad.is_some();
-        let overlaps = is_of_nodes || processes.iter().any(|one| own.processes.contains(one));
-        let table = ("maintenance", own.name.as_str());
-        if is_release && overlaps && x.overlaps.replaces(table, section, own.bad.is_some()) {
-            processes.retain(|one| !own.processes.contains(one));
+    let every = env.interval(table, "every")?;
+    let named = env.named_processes(table)?;
+    let mut processes = named.unwrap_or_else(|| env.processes(|other| other == role));
+    let mut is_of_nodes = env.role_of_nodes() == Some(role);
+    for task in &env.scenario.maintenances[..env.own_maintenances] {
+        let is_release = task.work == Work::Restart || task.bad.is_some();
+        let overlaps = is_of_nodes || processes.iter().any(|name| task.processes.contains(name));
+        let key = ("maintenance", task.name.as_str());
+        if is_release && overlaps && env.overlaps.replaces(key, section, task.bad.is_some()) {
+            processes.retain(|name| !task.processes.contains(name));
             is_of_nodes = false;
         }
     }
-    let bad = t.item("bad").map(|item| x.bad_release(item, &processes));
+    let bad = table
+        .item("bad")
+        .map(|item| env.bad_release(item, &processes));
     let bad = bad.transpose()?;
-    let takes = (t.item("takes")).map_or(Ok(NOW), |item| delay::distribution(item, x.files))?;
-    let all = x.scenario.processes.iter();
-    let released = all.filter(|one| processes.contains(&one.name));
-    let mut nodes = x.managed_nodes();
-    nodes.retain(|node| is_of_nodes || released.clone().any(|one| one.nodes.contains(node)));
-    let Some(task) = x.rolling(section, t, every, nodes)? else {
+    let takes =
+        (table.item("takes")).map_or(Ok(NOW), |item| delay::distribution(item, env.files))?;
+    let all = env.scenario.processes.iter();
+    let released = all.filter(|spec| processes.contains(&spec.name));
+    let mut nodes = env.managed_nodes();
+    nodes.retain(|node| is_of_nodes || released.clone().any(|spec| spec.nodes.contains(node)));
+    let Some(task) = env.rolling(section, table, every, nodes)? else {
         return Ok(None);
     };
     let task = match (is_of_nodes, bad) {
@@ -94,7 +98,7 @@ fn releases(
         (true, None) => return Ok(None),
     };
     let name = task.name.clone();
-    x.scenario.maintenances.push(task);
+    env.scenario.maintenances.push(task);
     Ok(Some(name))
 }
 
@@ -143,7 +147,7 @@ impl Expansion<'_> {
     /// or for the hypervisor, or else for an application.
     fn role_of_nodes(&self) -> Option<Role> {
         let mut protocols = self.used_protocols();
-        let forwards = protocols.all(|one| !operations::of(&one.kind).backends.is_empty());
+        let forwards = protocols.all(|spec| !operations::of(&spec.kind).backends.is_empty());
         let role = match forwards && self.scenario.vms.is_empty() {
             true => Role::Application,
             false => Role::Platform,
@@ -153,7 +157,7 @@ impl Expansion<'_> {
 
     fn used_protocols(&self) -> impl Iterator<Item = &ProtocolSpec> {
         let all = self.scenario.protocols.iter();
-        all.filter(|one| self.usage.protocols.contains(&one.name))
+        all.filter(|spec| self.usage.protocols.contains(&spec.name))
     }
 
     /// The nodes that the team maintains. In a design with software, a node without any is an
@@ -164,9 +168,9 @@ impl Expansion<'_> {
             |node| node < machines && self.usage.is_bare() || scenario.vms.is_host(node);
         let mut has_software = Vec::from_iter((0..scenario.nodes.len()).map(is_managed));
         let processes = self.scenario.processes.iter();
-        let used = processes.filter(|one| self.usage.software.contains_key(&one.name));
-        let protocols = self.used_protocols().map(|one| &one.nodes);
-        for node in used.map(|one| &one.nodes).chain(protocols).flatten() {
+        let used = processes.filter(|spec| self.usage.software.contains_key(&spec.name));
+        let protocols = self.used_protocols().map(|spec| &spec.nodes);
+        for node in used.map(|spec| &spec.nodes).chain(protocols).flatten() {
             has_software[*node] = true;
         }
         let nodes = self.nodes.iter().copied();
@@ -174,14 +178,14 @@ impl Expansion<'_> {
     }
 
     fn bad_release(&self, item: &Item, processes: &[String]) -> Result<BadVersion> {
-        let t = Reader::new(item, "a bad release")?;
+        let table = Reader::new(item, "a bad release")?;
         let bad = BadVersion {
-            probability: reader::share(t.required("probability")?)?,
+            probability: reader::share(table.required("probability")?)?,
             shows: Shows::Useless,
-            rollback: self.duration(&t, "rollback")?,
+            rollback: self.duration(&table, "rollback")?,
             processes: processes.to_vec(),
         };
-        t.finish()?;
+        table.finish()?;
         Ok(bad)
     }
 
@@ -189,19 +193,21 @@ impl Expansion<'_> {
     fn rolling(
         &mut self,
         wanted: &str,
-        t: &Reader<'_>,
+        table: &Reader<'_>,
         every: Distribution,
         nodes: Vec<usize>,
     ) -> Result<Option<MaintenanceSpec>> {
         let pause =
-            (t.item("pause")).map_or(Ok(NOW), |item| delay::distribution(item, self.files))?;
-        let batch = t.integer_if_any("batch", 1, MAX_NODES as i64)?.unwrap_or(1);
-        let has_runbook = follows_runbook(t)?.unwrap_or(true);
+            (table.item("pause")).map_or(Ok(NOW), |item| delay::distribution(item, self.files))?;
+        let batch = table
+            .integer_if_any("batch", 1, MAX_NODES as i64)?
+            .unwrap_or(1);
+        let has_runbook = follows_runbook(table)?.unwrap_or(true);
         if nodes.is_empty() {
             return Ok(None);
         }
         let tasks = &self.scenario.maintenances;
-        let name = free_name(wanted, |name| tasks.iter().any(|one| one.name == name));
+        let name = free_name(wanted, |name| tasks.iter().any(|task| task.name == name));
         self.scenario
             .environment
             .runbooks
@@ -209,7 +215,7 @@ impl Expansion<'_> {
         let watched = self.scenario.vms.with_guests(&nodes);
         let check = LocatedCondition {
             expression: healthy(self.scenario, &self.usage, &watched, &name)?,
-            origin: t.origin().clone(),
+            origin: table.origin().clone(),
         };
         Ok(Some(MaintenanceSpec {
             name,

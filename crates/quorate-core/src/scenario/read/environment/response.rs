@@ -17,27 +17,32 @@ struct Duty {
     when: Condition,
 }
 
-pub(super) fn on_call(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    let (notices, acts) = (x.duration(t, "notices")?, x.duration(t, "acts")?);
-    let mut duties = process_duties(x.scenario, &x.processes(|_| true));
-    duties.extend(protocol_duties(x.scenario)?);
+pub(super) fn on_call(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    let (notices, acts) = (
+        env.duration(table, "notices")?,
+        env.duration(table, "acts")?,
+    );
+    let mut duties = process_duties(env.scenario, &env.processes(|_| true));
+    duties.extend(protocol_duties(env.scenario)?);
     let is_applied = !duties.is_empty();
     for duty in duties {
         let wanted = match &duty.target {
             Target::Process(name) => format!("on_call_{}", name.replace('.', "_")),
             Target::Protocol(_) => format!("on_call_{}", duty.action),
         };
-        let operators = &mut x.scenario.operators;
-        let name = free_name(&wanted, |name| operators.iter().any(|one| one.name == name));
+        let operators = &mut env.scenario.operators;
+        let name = free_name(&wanted, |name| {
+            operators.iter().any(|spec| spec.name == name)
+        });
         operators.push(OperatorSpec {
             name,
             when: duty.when,
-            when_origin: t.origin().clone(),
+            when_origin: table.origin().clone(),
             notices: Notice::After(notices.clone()),
             acts: acts.clone(),
             target: duty.target,
             action: duty.action,
-            action_origin: t.origin().clone(),
+            action_origin: table.origin().clone(),
         });
     }
     Ok(is_applied)
@@ -54,7 +59,7 @@ fn process_duties(scenario: &Scenario, watched: &[String]) -> Vec<Duty> {
         if hangs.is_some_and(|hangs| hangs.processes.contains(name)) {
             troubles.push(Condition::Any(signal(&format!("proc.{name}.frozen"))));
         }
-        if watched.contains(name) && scenario.operators.iter().all(|one| one.target != target) {
+        if watched.contains(name) && scenario.operators.iter().all(|spec| spec.target != target) {
             let present = signal(&format!("proc.{name}.present"));
             let missing = without(running(scenario, &process.nodes), present);
             let tasks = scenario.maintenances.iter();
@@ -78,7 +83,8 @@ fn protocol_duties(scenario: &Scenario) -> Result<Vec<Duty>> {
     for protocol in &scenario.protocols {
         for recovery in &operations::of(&protocol.kind).recovery {
             let target = Target::Protocol(protocol.name.clone());
-            let is_own = |one: &OperatorSpec| one.target == target && one.action == recovery.action;
+            let is_stated =
+                |spec: &OperatorSpec| spec.target == target && spec.action == recovery.action;
             let once = [String::new()];
             let each =
                 (recovery.each.as_ref()).map_or(&once[..], |of| protocol.parameters.names(of));
@@ -86,10 +92,11 @@ fn protocol_duties(scenario: &Scenario) -> Result<Vec<Duty>> {
                 protocol.parameters.text_if_any(path) == Some(value)
             };
             let applies = !each.is_empty() && recovery.values.iter().all(has);
-            if !applies || scenario.operators.iter().any(is_own) {
+            if !applies || scenario.operators.iter().any(is_stated) {
                 continue;
             }
-            let troubles = (each.iter()).map(|one| of_instance(&recovery.when, protocol, one));
+            let troubles =
+                (each.iter()).map(|member| of_instance(&recovery.when, protocol, member));
             duties.push(Duty {
                 target,
                 action: recovery.action.clone(),
@@ -103,34 +110,46 @@ fn protocol_duties(scenario: &Scenario) -> Result<Vec<Duty>> {
     Ok(duties)
 }
 
-pub(super) fn failover(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
+pub(super) fn failover(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
     let failover = Failover {
-        works: reader::share(t.required("works")?)?,
-        intervenes: x.duration(t, "intervenes")?,
+        works: reader::share(table.required("works")?)?,
+        intervenes: env.duration(table, "intervenes")?,
     };
-    let mut services = x.scenario.services.iter();
-    let has_failovers = services.any(|one| !x.scenario.failover_sets(&one.up).is_empty());
-    let restarts_vms = x.scenario.vms.groups.iter().any(|one| !one.is_pinned());
-    let is_applied = x.nodes.len() > 1 && (has_failovers || restarts_vms);
+    let mut services = env.scenario.services.iter();
+    let has_failovers = services.any(|spec| !env.scenario.failover_sets(&spec.up).is_empty());
+    let restarts_vms = env
+        .scenario
+        .vms
+        .groups
+        .iter()
+        .any(|group| !group.is_pinned());
+    let is_applied = env.nodes.len() > 1 && (has_failovers || restarts_vms);
     if is_applied && failover.works < 1.0 {
-        x.scenario.environment.failover = Some(failover);
+        env.scenario.environment.failover = Some(failover);
     }
-    Ok(is_applied || x.gives_coverage)
+    Ok(is_applied || env.gives_coverage)
 }
 
-pub(super) fn operator_error(x: &mut Expansion<'_>, t: &Reader<'_>) -> Result<bool> {
-    let is_taken = |name: &str| x.scenario.human_errors.iter().any(|one| one.name == name);
+pub(super) fn operator_error(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
+    let is_taken = |name: &str| {
+        env.scenario
+            .human_errors
+            .iter()
+            .any(|spec| spec.name == name)
+    };
     let error = HumanErrorSpec {
         name: free_name("wrong_node", is_taken),
-        nodes: x.failing_nodes(),
-        probability: reader::share(t.required("probability")?)?,
+        nodes: env.failing_nodes(),
+        probability: reader::share(table.required("probability")?)?,
         hits: Victim::Other,
-        after: x.duration(t, "after")?,
-        lasts: Some(x.duration(t, "lasts")?),
+        after: env.duration(table, "after")?,
+        lasts: Some(env.duration(table, "lasts")?),
     };
-    let own = x.scenario.human_errors.iter().map(|one| &one.name);
-    let is_applied =
-        error.nodes.len() > 1 && !(x.overlaps).any_replaces("human_error", own, "operator_error");
-    x.scenario.human_errors.extend(is_applied.then_some(error));
+    let stated = env.scenario.human_errors.iter().map(|spec| &spec.name);
+    let is_applied = error.nodes.len() > 1
+        && !(env.overlaps).any_replaces("human_error", stated, "operator_error");
+    env.scenario
+        .human_errors
+        .extend(is_applied.then_some(error));
     Ok(is_applied)
 }

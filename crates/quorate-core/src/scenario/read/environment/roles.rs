@@ -145,7 +145,12 @@ impl Search<'_> {
         for table in ["signals", "coverage"] {
             self.add_words(self.document.at(&format!("{table}.{head}")), role);
         }
-        for protocol in self.scenario.protocols.iter().filter(|one| one.owns(word)) {
+        for protocol in self
+            .scenario
+            .protocols
+            .iter()
+            .filter(|spec| spec.owns(word))
+        {
             self.visit_protocol(protocol);
             let part = word.trim_end_matches(".available");
             if role == Role::Application && protocol.hosted_parts().any(|(name, _)| name == part) {
@@ -156,11 +161,11 @@ impl Search<'_> {
 
     fn visit_process(&mut self, name: &str, role: Role) {
         let mut all = self.scenario.processes.iter();
-        let Some(process) = all.find(|one| one.name == name) else {
+        let Some(process) = all.find(|spec| spec.name == name) else {
             return;
         };
-        let known = self.usage.software.entry(name.to_owned()).or_insert(role);
-        *known = role.min(*known);
+        let current = self.usage.software.entry(name.to_owned()).or_insert(role);
+        *current = role.min(*current);
         for required in &process.requires {
             self.add(format!("proc.{required}"), role);
         }

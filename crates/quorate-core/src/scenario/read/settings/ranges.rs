@@ -31,7 +31,7 @@ fn round_ranges(item: &mut Item, key: &str) {
         }
         Value::Array(items) => items.iter_mut().for_each(|item| round_ranges(item, key)),
         Value::Table(table) => {
-            (table.entries.iter_mut()).for_each(|one| round_ranges(&mut one.item, &one.key));
+            (table.entries.iter_mut()).for_each(|entry| round_ranges(&mut entry.item, &entry.key));
         }
         _ => {}
     }
@@ -79,7 +79,8 @@ pub(super) fn closer_to_one(item: &Item, factor: f64) -> Option<String> {
     Some(copy.toml())
 }
 
-/// With three digits. None for a distribution that has more than times and shapes.
+/// Scales a value and rounds it to three digits. None for a distribution with other parameters than
+/// times and shapes.
 fn times(item: &Item, factor: f64) -> Option<Item> {
     let mut copy = item.clone();
     match &mut copy.value {

@@ -40,7 +40,7 @@ fn place(
     strategy: Strategy,
 ) -> std::result::Result<Vec<usize>, Unplaced<'_>> {
     let (mut homes, mut allocation) = (Vec::from_iter(0..nodes), Allocation::empty(vms));
-    // Those with the least choice go first.
+    // The most constrained groups go first.
     let mut groups = Vec::from_iter(vms.groups.iter().enumerate());
     groups.order_by_key(|(_, group)| {
         let is_free = group.anti_affinity != AntiAffinity::Hard;
@@ -73,17 +73,17 @@ fn over_rule(group: &VmGroup) -> Option<Refusal> {
 
 /// The VMs that can run only on the hosts of `group` need more than those have.
 fn over_total(vms: &Vms, group: &VmGroup) -> Option<Refusal> {
-    let is_confined = |one: &&VmGroup| one.hosts.iter().all(|host| group.hosts.contains(host));
+    let is_confined = |other: &&VmGroup| other.hosts.iter().all(|host| group.hosts.contains(host));
     let confined = || vms.groups.iter().filter(is_confined);
     (0..KEYS.len()).find_map(|resource| {
-        let of_group = |one: &VmGroup| one.size.amounts()[resource] * one.nodes.len() as u64;
+        let of_group = |other: &VmGroup| other.size.amounts()[resource] * other.nodes.len() as u64;
         let needed: u64 = confined().map(of_group).sum();
         let of_hosts = (group.hosts.iter()).map(|host| vms.capacity[*host].amounts()[resource]);
         let offered = of_hosts.fold(0, u64::saturating_add);
         let (key, hosts) = (KEYS[resource], group.hosts.len());
         let message = format!(
             "{} VMs need {}, but their {} only {}",
-            confined().map(|one| one.nodes.len()).sum::<usize>(),
+            confined().map(|other| other.nodes.len()).sum::<usize>(),
             amount(resource, needed),
             match hosts {
                 1 => "host offers".to_owned(),
@@ -103,16 +103,16 @@ fn over_total(vms: &Vms, group: &VmGroup) -> Option<Refusal> {
 }
 
 fn over_gaps(group: &VmGroup, vm: &str, allocation: &Allocation<'_>) -> Refusal {
-    let most = |resource: usize| {
+    let max_free = |resource: usize| {
         let free = group.hosts.iter().map(|host| allocation.free(*host));
-        free.map(|one| one.amounts()[resource]).max().unwrap_or(0)
+        free.map(|free| free.amounts()[resource]).max().unwrap_or(0)
     };
     let needs = group.size.amounts();
-    let message = match (0..KEYS.len()).find(|at| needs[*at] > most(*at)) {
+    let message = match (0..KEYS.len()).find(|at| needs[*at] > max_free(*at)) {
         Some(at) => format!(
             "`{vm}` needs {}, but beside the other VMs no host has more than {} free",
             amount(at, needs[at]),
-            amount(at, most(at)),
+            amount(at, max_free(at)),
         ),
         None => format!("no host that may take `{vm}` has both its memory and its cores free"),
     };
@@ -122,7 +122,7 @@ fn over_gaps(group: &VmGroup, vm: &str, allocation: &Allocation<'_>) -> Refusal 
 
 /// A warning if the loss of one host leaves VMs without room that would be restarted elsewhere.
 pub(super) fn without_one_host(vms: &Vms, scenario: &Scenario) -> Option<Diagnostic> {
-    let is_limited = |one: &Resources| one.amounts() != [Resources::UNLIMITED; 2];
+    let is_limited = |host: &Resources| host.amounts() != [Resources::UNLIMITED; 2];
     vms.capacity.iter().any(is_limited).then_some(())?;
     let hosts = (0..vms.capacity.len()).rev();
     let losses = hosts.map(|host| (host, left_down(vms, host)));
@@ -135,7 +135,7 @@ pub(super) fn without_one_host(vms: &Vms, scenario: &Scenario) -> Option<Diagnos
             .value(
                 "hosts",
                 (0..vms.capacity.len())
-                    .filter(|one| vms.is_host(*one))
+                    .filter(|node| vms.is_host(*node))
                     .count(),
             )
             .value("count", down.len())
@@ -181,14 +181,14 @@ fn after_loss(vms: &Vms, lost: usize) -> Vec<usize> {
 /// A warning for each cluster of VMs of which one host has a majority, at once or after a failover.
 pub(super) fn majorities(vms: &Vms, scenario: &Scenario) -> Vec<Diagnostic> {
     let mut clusters: BTreeMap<&[usize], Vec<&str>> = BTreeMap::new();
-    for one in scenario.systems().filter(|one| one.nodes.len() > 1) {
-        clusters.entry(&one.nodes).or_default().push(&one.name);
+    for spec in scenario.systems().filter(|spec| spec.nodes.len() > 1) {
+        clusters.entry(&spec.nodes).or_default().push(&spec.name);
     }
     let name = |node: usize| &scenario.nodes[node].name;
     let warning = |(members, systems): (&[usize], Vec<&str>)| {
         let crowded = |homes: &[usize], code: &str, lost: Option<usize>| {
-            let on = |host: usize| members.iter().filter(|one| homes[**one] == host).count();
-            let mut hosts = members.iter().map(|one| homes[*one]);
+            let on = |host: usize| members.iter().filter(|node| homes[**node] == host).count();
+            let mut hosts = members.iter().map(|node| homes[*node]);
             let host = hosts.find(|host| Some(*host) != lost && 2 * on(*host) > members.len())?;
             let warning = Diagnostic::warning(code).value("systems", &systems);
             let warning = warning.value("host", name(host)).value("count", on(host));
@@ -199,11 +199,11 @@ pub(super) fn majorities(vms: &Vms, scenario: &Scenario) -> Vec<Diagnostic> {
             let warning = crowded(&homes, "design-majority-after-failover", Some(lost))?;
             Some(warning.value("lost", name(lost)))
         };
-        // Of two members, the survivor's host has the other as a matter of course.
+        // With two members, a failover is expected to put both on one host.
         let hosts = members.iter().filter(|_| members.len() > 2);
-        let mut hosts = hosts.filter(|one| vms.group_of(**one).is_some());
+        let mut hosts = hosts.filter(|node| vms.group_of(**node).is_some());
         crowded(&vms.homes, "design-majority-on-one-host", None)
-            .or_else(|| hosts.find_map(|one| later(vms.homes[*one])))
+            .or_else(|| hosts.find_map(|node| later(vms.homes[*node])))
     };
     clusters.into_iter().filter_map(warning).collect()
 }

@@ -16,12 +16,12 @@ pub(in crate::scenario::read) fn localise(
     let mut areas = [scenario.zones(), scenario.regions()].concat();
     areas.order_by_key(|area| area.members.len());
     for (index, shock) in std::mem::take(&mut scenario.shocks).into_iter().enumerate() {
-        let places = places(&shock.nodes, &areas);
-        if places.len() < 2 || !is_of_profile(index) {
+        let by_area = places(&shock.nodes, &areas);
+        if by_area.len() < 2 || !is_of_profile(index) {
             scenario.shocks.push(shock);
             continue;
         }
-        for (area, nodes) in places {
+        for (area, nodes) in by_area {
             let Some(mut part) = part(&shock, nodes, scenario) else {
                 continue;
             };
@@ -38,16 +38,16 @@ pub(in crate::scenario::read) fn localise(
 
 /// The nodes by the first of `areas` that holds them.
 fn places<'a>(nodes: &[usize], areas: &'a [Group]) -> Vec<(Option<&'a str>, Vec<usize>)> {
-    let mut places: BTreeMap<Option<usize>, Vec<usize>> = BTreeMap::new();
+    let mut by_area: BTreeMap<Option<usize>, Vec<usize>> = BTreeMap::new();
     for node in nodes {
         let area = areas.iter().position(|area| area.members.contains(node));
-        places.entry(area).or_default().push(*node);
+        by_area.entry(area).or_default().push(*node);
     }
-    let named = |(area, nodes): (Option<usize>, _)| (area.map(|one| &*areas[one].name), nodes);
-    places.into_iter().map(named).collect()
+    let named = |(area, nodes): (Option<usize>, _)| (area.map(|index| &*areas[index].name), nodes);
+    by_area.into_iter().map(named).collect()
 }
 
-/// What some of its nodes get of a correlated failure; none if a burst of them is a single node.
+/// A correlated failure restricted to `nodes`; none if its bursts would hit a single node.
 fn part(whole: &Shock, nodes: Vec<usize>, scenario: &Scenario) -> Option<Shock> {
     let Hits::Sizes(sizes) = &whole.hits else {
         // Each node is hit as often as before.
@@ -60,7 +60,7 @@ fn part(whole: &Shock, nodes: Vec<usize>, scenario: &Scenario) -> Option<Shock> 
     let rate = |nodes: &[usize]| -> f64 {
         let rates = nodes
             .iter()
-            .map(|n| 1.0 / scenario.nodes[*n].failure.mean());
+            .map(|node| 1.0 / scenario.nodes[*node].failure.mean());
         rates.sum()
     };
     let factor = Some(rate(&whole.nodes) / rate(&nodes)).filter(|factor| factor.is_finite());

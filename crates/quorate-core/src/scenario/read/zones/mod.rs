@@ -106,40 +106,46 @@ fn find<'a>(areas: &'a mut [Area], name: &str) -> Option<&'a mut Area> {
 }
 
 impl Layout {
-    /// Reads the places of the nodes. `r` reads `document`, whose nodes are `places`.
+    /// Reads the zones and regions of the nodes in `document`.
     pub fn read(
-        (r, document): (&Reader<'_>, &Item),
+        (reader, document): (&Reader<'_>, &Item),
         profile: Option<&Item>,
-        places: &NodeNames<'_>,
+        resolver: &NodeNames<'_>,
         names: &mut Names,
         files: &dyn Files,
     ) -> Result<Layout> {
-        let _ = (r.item(ZONES), r.item(REGIONS));
-        let tables = super::nodes::tables(r)?.iter();
+        let _ = (reader.item(ZONES), reader.item(REGIONS));
+        let tables = super::nodes::tables(reader)?.iter();
         let spreads = tables.map(|table| Spread::read(document, table));
         let mut spreads = spreads.collect::<Result<Vec<_>>>()?;
-        let groups = spreads.iter().zip(places.groups);
+        let groups = spreads.iter().zip(resolver.groups);
         let vms = groups.filter(|(spread, _)| spread.is_virtual);
-        let machines = places.nodes.len() - vms.map(|(_, one)| one.members.len()).sum::<usize>();
+        let machines =
+            resolver.nodes.len() - vms.map(|(_, group)| group.members.len()).sum::<usize>();
         let mut layout = Layout {
-            sites: spread::partial_sites(document, places, machines),
+            sites: spread::partial_sites(document, resolver, machines),
             machines,
             ..Layout::default()
         };
         if spreads.iter().any(Spread::is_stated) {
             let mut sites = profile.into_iter().flat_map(spread::sites);
             let has_site = sites.any(|site| site.child("nodes").is_none());
-            spread::check_regions(&spreads, places)?;
-            layout.in_sites = spread::in_own_sites(document, places, machines);
-            spread::assume(&mut spreads, (document, places), &layout.in_sites, has_site);
+            spread::check_regions(&spreads, resolver)?;
+            layout.in_sites = spread::in_own_sites(document, resolver, machines);
+            spread::assume(
+                &mut spreads,
+                (document, resolver),
+                &layout.in_sites,
+                has_site,
+            );
             for spread in &spreads {
                 layout.declare(spread, names)?;
             }
             layout.spreads = spreads;
-            layout.deal(places.groups);
+            layout.deal(resolver.groups);
         }
-        layout.read_rates(r, "zone", files)?;
-        layout.read_rates(r, "region", files)?;
+        layout.read_rates(reader, "zone", files)?;
+        layout.read_rates(reader, "region", files)?;
         Ok(layout)
     }
 
@@ -198,7 +204,7 @@ impl Layout {
     }
 
     /// Reads the tables `[zone.NAME]` or `[region.NAME]`.
-    fn read_rates(&mut self, r: &Reader<'_>, key: &str, files: &dyn Files) -> Result<()> {
+    fn read_rates(&mut self, reader: &Reader<'_>, key: &str, files: &dyn Files) -> Result<()> {
         let areas = match key {
             "zone" => &mut self.zones,
             _ => &mut self.regions,
@@ -207,13 +213,16 @@ impl Layout {
             "spread nodes with {key}s = 2 or {key}s = [\"a\", \"b\"] in [[node]]; a table such as \
              [{key}.a] then gives the `mtbf` and `mttr` of one {key}"
         );
-        for (name, origin, item) in named_tables(r, key).map_err(|e| e.or_help(&how))? {
-            let t = Reader::new(item, &format!("a {key}")).map_err(|e| e.or_help(&how))?;
-            let (failure, repair) = trouble::outage_times(&t, files)?;
+        for (name, origin, item) in
+            named_tables(reader, key).map_err(|error| error.or_help(&how))?
+        {
+            let table =
+                Reader::new(item, &format!("a {key}")).map_err(|error| error.or_help(&how))?;
+            let (failure, repair) = trouble::outage_times(&table, files)?;
             if key == "zone" {
-                t.flag_if_any(REPLACES)?;
+                table.flag_if_any(REPLACES)?;
             }
-            t.finish()?;
+            table.finish()?;
             // A sweep over the count must not fail on the tables of the higher numbers.
             let stem = |name: &str| {
                 name.trim_end_matches(|c: char| c.is_ascii_digit())
@@ -228,8 +237,8 @@ impl Layout {
                 }
                 None if is_numbered => self.unreached.push(name.to_owned()),
                 None => {
-                    let known = areas.iter().map(|area| &area.set.name);
-                    let help = suggestion(name, known).filter(|_| !areas.is_empty());
+                    let names = areas.iter().map(|area| &area.set.name);
+                    let help = suggestion(name, names).filter(|_| !areas.is_empty());
                     let message = format!("there is no {key} `{name}`");
                     let error = ScenarioError::at(origin, message, "unknown");
                     return Err(error.help(help.unwrap_or(how)));
@@ -271,7 +280,7 @@ impl Layout {
         zones.fold(false, |any, zone| zone.complete(outages) | any)
     }
 
-    /// The same for each region. Without declared regions, the nodes of `outages` are one.
+    /// Gives each region these outages. If none is declared, the nodes of `outages` form one.
     pub fn fail_regions(
         &mut self,
         outages: &Component,
@@ -295,7 +304,8 @@ impl Layout {
         let mut left = component.nodes.clone();
         left.retain(|node| *node < self.machines);
         let mut parts = Vec::new();
-        let [zones, regions] = [&self.zones, &self.regions].map(|all| all.iter().map(|a| &a.set));
+        let [zones, regions] =
+            [&self.zones, &self.regions].map(|all| all.iter().map(|area| &area.set));
         for set in zones.chain(&self.sites).chain(regions) {
             let nodes: Vec<usize>;
             (nodes, left) = left.iter().partition(|node| set.members.contains(node));

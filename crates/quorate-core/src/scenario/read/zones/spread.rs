@@ -71,7 +71,7 @@ fn named(item: &Item) -> Result<Vec<String>> {
     let mut names: Vec<String> = Vec::new();
     for (name, origin) in reader::texts(item)? {
         check_name(name, origin)?;
-        if names.iter().any(|known| known == name) {
+        if names.iter().any(|other| other == name) {
             let message = format!("`{name}` is listed twice");
             return Err(ScenarioError::at(origin, message, "duplicate")
                 .help("a group is spread evenly; for an uneven spread, write several groups"));
@@ -134,15 +134,18 @@ pub(in crate::scenario) fn period(scenario: &Item, table: &Item) -> usize {
 /// a group out would spare it those outages. `has_profile_site` says that the profile has a zone.
 pub(super) fn assume(
     spreads: &mut [Spread],
-    (scenario, places): (&Item, &NodeNames<'_>),
+    (scenario, resolver): (&Item, &NodeNames<'_>),
     in_sites: &[usize],
     has_profile_site: bool,
 ) {
     let first = |of: fn(&Spread) -> &Option<List>| {
-        let mut lists = spreads.iter().filter_map(|one| of(one).as_ref());
+        let mut lists = spreads.iter().filter_map(|spread| of(spread).as_ref());
         lists.find(|list| !list.names.is_empty()).cloned()
     };
-    let (zones, regions) = (first(|one| &one.zones), first(|one| &one.regions));
+    let (zones, regions) = (
+        first(|spread| &spread.zones),
+        first(|spread| &spread.regions),
+    );
     let section = scenario.at("environment.zones");
     let zones = (section.is_some() || has_profile_site).then(|| {
         let count = section.and_then(|section| section.child("count"));
@@ -154,8 +157,8 @@ pub(super) fn assume(
     });
     let has_outages = zones.is_some() || scenario.at("environment.region").is_some();
     let regions = regions.filter(|_| has_outages);
-    let scope = places.resolve(scenario.at("environment.nodes")).ok();
-    for (spread, group) in spreads.iter_mut().zip(places.groups) {
+    let scope = resolver.resolve(scenario.at("environment.nodes")).ok();
+    for (spread, group) in spreads.iter_mut().zip(resolver.groups) {
         let is_covered = |node: &usize| scope.as_ref().is_none_or(|scope| scope.contains(node));
         let mut members = group.members.iter();
         if spread.is_virtual || !members.any(|node| is_covered(node) && !in_sites.contains(node)) {
@@ -171,9 +174,13 @@ pub(super) fn assume(
 }
 
 /// The nodes in those of the scenario's sites that take the place of zones.
-pub(super) fn in_own_sites(scenario: &Item, places: &NodeNames<'_>, machines: usize) -> Vec<usize> {
+pub(super) fn in_own_sites(
+    scenario: &Item,
+    resolver: &NodeNames<'_>,
+    machines: usize,
+) -> Vec<usize> {
     let nodes = |site: &Item| {
-        let nodes = places.resolve(site.child("nodes")).ok()?;
+        let nodes = resolver.resolve(site.child("nodes")).ok()?;
         let is_partial = nodes.len() < machines;
         stated(site).unwrap_or(is_partial).then_some(nodes)
     };
@@ -183,36 +190,39 @@ pub(super) fn in_own_sites(scenario: &Item, places: &NodeNames<'_>, machines: us
 /// The scenario's sites that hold only some of the nodes, the smallest first.
 pub(super) fn partial_sites(
     scenario: &Item,
-    places: &NodeNames<'_>,
+    resolver: &NodeNames<'_>,
     machines: usize,
 ) -> Vec<Group> {
     let group = |site: &Item| {
         Some(Group {
             name: site.name()?.to_owned(),
-            members: places.resolve(site.child("nodes")).ok()?,
+            members: resolver.resolve(site.child("nodes")).ok()?,
         })
     };
-    let mut found = Vec::from_iter(sites(scenario).filter_map(group));
-    found.retain(|site| site.members.len() < machines);
-    found.order_by_key(|site| site.members.len());
-    found
+    let mut partial = Vec::from_iter(sites(scenario).filter_map(group));
+    partial.retain(|site| site.members.len() < machines);
+    partial.order_by_key(|site| site.members.len());
+    partial
 }
 
 /// The components of kind `site` in a scenario or a profile.
 pub(super) fn sites(document: &Item) -> impl Iterator<Item = &Item> {
     let components = document.child("component").map(reader::list);
-    let is_site = |one: &&Item| matches!(one.child("kind").map(reader::text), Some(Ok("site")));
+    let is_site = |item: &&Item| matches!(item.child("kind").map(reader::text), Some(Ok("site")));
     (components.and_then(|list| list.ok()).unwrap_or_default())
         .iter()
         .filter(is_site)
 }
 
 /// A zone belongs to one region, so a group cannot name zones alone where others name regions.
-pub(super) fn check_regions(spreads: &[Spread], places: &NodeNames<'_>) -> Result<()> {
-    let Some(region) = spreads.iter().find_map(|one| one.region_names().first()) else {
+pub(super) fn check_regions(spreads: &[Spread], resolver: &NodeNames<'_>) -> Result<()> {
+    let Some(region) = spreads
+        .iter()
+        .find_map(|spread| spread.region_names().first())
+    else {
         return Ok(());
     };
-    for (spread, group) in spreads.iter().zip(places.groups) {
+    for (spread, group) in spreads.iter().zip(resolver.groups) {
         if let (Some(zones), None) = (&spread.zones, &spread.regions)
             && !zones.names.is_empty()
         {

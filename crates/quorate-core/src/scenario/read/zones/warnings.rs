@@ -9,13 +9,14 @@ use crate::scenario::{Component, Group, Scenario};
 impl Layout {
     pub(super) fn warnings(&self, scenario: &Scenario) -> Vec<Diagnostic> {
         let failing: Vec<&Component> = (scenario.components.iter())
-            .filter(|one| !one.failure.is_never() && !one.name.ends_with(COMMON_CAUSE))
+            .filter(|part| !part.failure.is_never() && !part.name.ends_with(COMMON_CAUSE))
             .collect();
         // A power feed or a switch for exactly its nodes is an outage of the place too.
         let never_fails = |area: &Area| {
             let members = &area.set.members;
-            let is_its_own = |one: &&Component| {
-                one.nodes.len() == members.len() && members.iter().all(|n| one.nodes.contains(n))
+            let is_its_own = |part: &&Component| {
+                part.nodes.len() == members.len()
+                    && members.iter().all(|node| part.nodes.contains(node))
             };
             !members.is_empty() && !area.has_own_rate && !failing.iter().any(is_its_own)
         };
@@ -29,10 +30,19 @@ impl Layout {
                 .map(|(_, group)| group.name.as_str())
                 .collect()
         };
-        let has_zones = self.spreads.iter().any(|one| !one.zone_names().is_empty());
-        let has_regions = self.spreads.iter().any(|s| !s.region_names().is_empty());
+        let has_zones = self
+            .spreads
+            .iter()
+            .any(|spread| !spread.zone_names().is_empty());
+        let has_regions = self
+            .spreads
+            .iter()
+            .any(|spread| !spread.region_names().is_empty());
         let is_outside = |spread: &Spread, group: &Group| {
-            let in_no_site = !group.members.iter().all(|n| self.in_sites.contains(n));
+            let in_no_site = !group
+                .members
+                .iter()
+                .all(|node| self.in_sites.contains(node));
             has_zones && spread.zones.is_none() && in_no_site || has_regions && !spread.is_stated()
         };
         let all = [
@@ -54,15 +64,15 @@ impl Layout {
                 groups(&is_outside),
             ),
         ];
-        let found = all.into_iter().filter(|(_, names)| !names.is_empty());
-        found
+        let raised = all.into_iter().filter(|(_, names)| !names.is_empty());
+        raised
             .map(|(warning, names)| warning.value("names", names))
             .collect()
     }
 
     /// Whether `count` in `[environment.zones]` decides where any group is.
     pub(in crate::scenario::read) fn uses_count(&self) -> bool {
-        let has_list = |one: &Spread| !one.is_assumed && !one.zone_names().is_empty();
+        let has_list = |spread: &Spread| !spread.is_assumed && !spread.zone_names().is_empty();
         !self.spreads.iter().any(has_list)
     }
 }
