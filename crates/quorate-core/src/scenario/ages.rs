@@ -1,83 +1,85 @@
-//! How old things are when the clock starts: machines that are bought together, or those of a
-//! cluster that has long been running.
+//! The initial ages of parts: new machines, or those of a long-running cluster.
 
 use super::{ProcessSpec, RestartRule, Scenario};
 use crate::automaton::Distribution;
 
-/// How old things are at the beginning.
+/// The ages of parts at time zero.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ages {
-    /// All begin a life.
+    /// All parts are new.
     New,
-    /// Each is somewhere in its life, as it is found after a long time.
+    /// Each part has a random age, as in steady state.
     Mixed,
 }
 
 impl Ages {
-    /// The ages of things that do not say their own: what `all` says, and without that mixed
-    /// where lives are constant. Else equal machines would fail at one instant, for ever. What is
-    /// not `renewed` by chance has no equilibrium: a mission begins with its start.
-    pub fn of(life: &Distribution, renewed: bool, all: Option<Ages>) -> Ages {
-        match all {
+    /// The ages of a part that states none: `default`, or else mixed for a constant lifetime,
+    /// because equal machines would always fail together. A part that is not `renewed` after random
+    /// failures has no steady state and starts new.
+    pub fn of(life: &Distribution, renewed: bool, default: Option<Ages>) -> Ages {
+        match default {
             _ if !renewed => Ages::New,
             None if life.constant().is_some() => Ages::Mixed,
-            _ => all.unwrap_or(Ages::New),
+            _ => default.unwrap_or(Ages::New),
         }
     }
 }
 
 impl Scenario {
-    /// Settles the ages of everything that does not say its own. How old a process gets that is
-    /// restarted by plan is a matter of the calendar, which begins with the clock.
+    /// Fills in the ages of all parts that state none. A process that maintenance restarts is new:
+    /// its age follows the maintenance calendar, which starts at time zero.
     pub(super) fn settle_ages(&mut self) {
-        let all = self.ages;
+        let default = self.ages;
         let processes: Vec<Ages> = (self.processes.iter().zip(self.renewed_by_plan()))
             .map(|(process, by_plan)| {
                 let renewed = !by_plan && self.starts_again(process);
-                Ages::of(&process.failure, renewed, all)
+                Ages::of(&process.failure, renewed, default)
             })
             .collect();
         for (process, ages) in self.processes.iter_mut().zip(processes) {
             process.ages.get_or_insert(ages);
         }
         for node in &mut self.nodes {
-            let ages = Ages::of(&node.failure, !node.repair.is_never(), all);
+            let ages = Ages::of(&node.failure, !node.repair.is_never(), default);
             node.ages.get_or_insert(ages);
         }
         for component in &mut self.components {
-            let ages = Ages::of(&component.failure, !component.repair.is_never(), all);
+            let ages = Ages::of(&component.failure, !component.repair.is_never(), default);
             component.ages.get_or_insert(ages);
         }
-        for one in &mut self.dependencies {
-            let ages = Ages::of(&one.failure, !one.repair.is_never(), all);
-            one.ages.get_or_insert(ages);
+        for dependency in &mut self.dependencies {
+            let ages = Ages::of(&dependency.failure, !dependency.repair.is_never(), default);
+            dependency.ages.get_or_insert(ages);
         }
     }
 
-    /// What fails by the calendar, at constant intervals from a random age on. No chance is left
-    /// that could be made likely.
+    /// The parts that fail at constant intervals from a random initial age. Failure biasing has
+    /// nothing to act on for them.
     pub fn fails_by_calendar(&self) -> impl Iterator<Item = &str> {
-        let is = |life: &Distribution, ages: Option<Ages>| {
+        let periodic = |life: &Distribution, ages: Option<Ages>| {
             ages == Some(Ages::Mixed) && life.constant().is_some()
         };
-        let nodes = self.nodes.iter().filter(move |n| is(&n.failure, n.ages));
+        let nodes = self
+            .nodes
+            .iter()
+            .filter(move |node| periodic(&node.failure, node.ages));
         let components = self
             .components
             .iter()
-            .filter(move |c| is(&c.failure, c.ages));
+            .filter(move |component| periodic(&component.failure, component.ages));
         let processes = self
             .processes
             .iter()
-            .filter(move |p| is(&p.failure, p.ages));
-        let dependencies = (self.dependencies.iter()).filter(move |d| is(&d.failure, d.ages));
+            .filter(move |process| periodic(&process.failure, process.ages));
+        let dependencies =
+            (self.dependencies.iter()).filter(move |spec| periodic(&spec.failure, spec.ages));
         (nodes.map(|node| node.name.as_str()))
             .chain(dependencies.map(|dependency| dependency.name.as_str()))
             .chain(components.map(|component| component.name.as_str()))
             .chain(processes.map(|process| process.name.as_str()))
     }
 
-    /// Does anything start a process again that has crashed: its rule, people, or the boot of
-    /// a node that was repaired?
+    /// Whether a crashed process is restarted by its rule, an operator or a repaired node's boot.
     fn starts_again(&self, process: &ProcessSpec) -> bool {
         let boots = |node: &usize| {
             let node = &self.nodes[*node];

@@ -63,10 +63,10 @@ pub fn may_group_with_point(text: &str) -> bool {
 
 /// The ISO code of a currency, and its units for a euro.
 pub fn currency(name: &str) -> Option<(&'static str, f64)> {
-    let found = CURRENCIES
+    let entry = CURRENCIES
         .iter()
         .find(|(code, signs, _)| code.eq_ignore_ascii_case(name) || signs.contains(&name));
-    found.map(|(code, _, rate)| (*code, *rate))
+    entry.map(|(code, _, rate)| (*code, *rate))
 }
 
 /// The text without its currency, and the code of that.

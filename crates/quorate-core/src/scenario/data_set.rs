@@ -129,13 +129,17 @@ impl Restore {
 
     /// The mean age of the backup that is restored: half its interval.
     pub fn mean_loss_s(&self) -> Option<f64> {
-        let ages = (self.attempts.iter()).map(|one| one.probability * one.every_s / 2.0);
+        let ages =
+            (self.attempts.iter()).map(|attempt| attempt.probability * attempt.every_s / 2.0);
         (self.permanent < 1.0).then(|| ages.sum::<f64>() / (1.0 - self.permanent))
     }
 
     /// Each time for which services are down, with its probability.
     fn outages(&self, start_over_s: f64) -> impl Iterator<Item = (f64, f64)> {
-        let restored = self.attempts.iter().map(|one| (one.probability, one.end_s));
+        let restored = self
+            .attempts
+            .iter()
+            .map(|attempt| (attempt.probability, attempt.end_s));
         restored.chain([(self.permanent, self.give_up_s + start_over_s)])
     }
 }
@@ -148,7 +152,7 @@ impl DataSet {
             let outages = hazard
                 .restore
                 .iter()
-                .flat_map(|one| one.outages(self.start_over_s));
+                .flat_map(|restore| restore.outages(self.start_over_s));
             let outages = outages.map(|(share, value)| (share * hazard.rate_per_s, value));
             parts.extend(outages.filter(|(rate, value)| *rate > 0.0 && *value > 0.0));
         }
@@ -173,10 +177,10 @@ impl DataSet {
         let (count, copies) = (self.nodes.len(), self.copies);
         let nodes = || self.nodes.iter().map(|node| &scenario.nodes[*node]);
         // The least reliable node stands for all.
-        let life_s = (nodes().map(|one| one.failure.mean())).fold(f64::INFINITY, f64::min);
+        let life_s = (nodes().map(|node| node.failure.mean())).fold(f64::INFINITY, f64::min);
         let repair_s = nodes()
-            .map(|one| one.repair.mean())
-            .filter(|s| s.is_finite());
+            .map(|node| node.repair.mean())
+            .filter(|mean| mean.is_finite());
         let waits_s = repair_s.fold(0.0, f64::max) * f64::from(!self.has_spare);
         let missing_s = waits_s + rebuild_s;
         let rate = 1.0 / (life_s / self.destroyed + missing_s);
@@ -200,14 +204,15 @@ impl DataSet {
                     let hit = |(size, weight): &(usize, f64)| {
                         weight * binomial(shock.nodes.len().min(*size), self.copies) / all
                     };
-                    sizes.iter().map(hit).sum::<f64>() / sizes.iter().map(|one| one.1).sum::<f64>()
+                    sizes.iter().map(hit).sum::<f64>()
+                        / sizes.iter().map(|size| size.1).sum::<f64>()
                 }
             };
             pieces(&shock.nodes) * hits_piece / shock.every.mean()
         });
         let common = (scenario.components.iter())
-            .filter(|one| one.name.ends_with(super::read::COMMON_CAUSE))
-            .map(|one| pieces(&one.nodes) / one.failure.mean());
+            .filter(|component| component.name.ends_with(super::read::COMMON_CAUSE))
+            .map(|component| pieces(&component.nodes) / component.failure.mean());
         shocks.chain(common).sum()
     }
 }
@@ -217,6 +222,6 @@ impl Scenario {
     #[doc(hidden)]
     pub fn has_recovery_targets(&self) -> bool {
         !self.rpo_targets_s.is_empty()
-            || (self.data_sets.iter()).any(|one| one.rpo_target_s.or(one.rto_target_s).is_some())
+            || (self.data_sets.iter()).any(|set| set.rpo_target_s.or(set.rto_target_s).is_some())
     }
 }

@@ -26,7 +26,7 @@ pub struct Parameter {
     pub item: Item,
     /// The source of the default, as the model file states it.
     pub source: String,
-    /// Has the scenario given its own value?
+    /// Whether the scenario sets it.
     pub overridden: bool,
     /// Other names of it.
     pub also: Vec<String>,
@@ -39,11 +39,11 @@ pub struct Parameter {
 /// The default of a release, and of all that follow.
 #[derive(Clone, Debug)]
 pub struct Later {
-    /// The first that has it.
+    /// The first release with this default.
     pub since: Release,
     /// The value.
     pub item: Item,
-    /// Where that stands.
+    /// The source of this default.
     pub source: String,
 }
 
@@ -120,13 +120,13 @@ fn collect(
             collect(&path, inner, values, units)?;
             continue;
         }
-        if let Some(strange) = inner
+        if let Some(unknown) = inner
             .entries
             .iter()
-            .find(|e| !KEYS.contains(&e.key.as_str()))
+            .find(|entry| !KEYS.contains(&entry.key.as_str()))
         {
-            let message = format!("`{path}` of a model file has no `{}`", strange.key);
-            return Err(ScenarioError::at(&strange.key_origin, message, "here"));
+            let message = format!("`{path}` of a model file has no `{}`", unknown.key);
+            return Err(ScenarioError::at(&unknown.key_origin, message, "here"));
         }
         let (item, source) = with_source(&path, &entry.item)?;
         let limits = inner.get("limits").map_or(Ok(&[][..]), reader::list)?;
@@ -191,7 +191,7 @@ fn later(path: &str, item: &Item) -> Result<Vec<Later>> {
             "here",
         ));
     };
-    let mut found = Vec::new();
+    let mut defaults = Vec::new();
     for entry in &table.entries {
         let key = Item {
             value: Value::Text(entry.key.clone()),
@@ -199,14 +199,14 @@ fn later(path: &str, item: &Item) -> Result<Vec<Later>> {
         };
         let (item, source) = with_source(path, &entry.item)?;
         let since = Release::read(&key)?;
-        found.push(Later {
+        defaults.push(Later {
             since,
             item,
             source,
         });
     }
-    found.order_by(|one: &Later, other| one.since.order().cmp(&other.since.order()));
-    Ok(found)
+    defaults.order_by(|a: &Later, b| a.since.order().cmp(&b.since.order()));
+    Ok(defaults)
 }
 
 /// The path of a key in a table that stands under `prefix`.

@@ -51,9 +51,9 @@ pub fn distribution(item: &Item, files: &dyn Files) -> Result<Distribution> {
 /// Reads the time until something happens again. Events without any time
 /// between them would keep the clock from moving.
 pub fn interval(item: &Item, files: &dyn Files) -> Result<Distribution> {
-    let found = distribution(item, files)?;
-    if found.mean() > 0.0 {
-        return Ok(found);
+    let interval = distribution(item, files)?;
+    if interval.mean() > 0.0 {
+        return Ok(interval);
     }
     Err(ScenarioError::at(
         &item.origin,
@@ -82,31 +82,31 @@ fn at_depth(item: &Item, files: &dyn Files, depth: usize) -> Result<Distribution
         // A forgotten unit is likelier than a forgotten table.
         reader::duration_s(item)?;
     }
-    let r = Reader::new(item, "a distribution")?;
-    let kind = reader::word(r.required("dist")?, &KINDS)?;
+    let reader = Reader::new(item, "a distribution")?;
+    let kind = reader::word(reader.required("dist")?, &KINDS)?;
     let result = match kind {
         Kind::Never => Distribution::Never,
         Kind::Deterministic => Distribution::Deterministic {
-            value: reader::duration_s(r.required("value")?)?,
+            value: reader::duration_s(reader.required("value")?)?,
         },
         Kind::Exponential => Distribution::Exponential {
-            mean: exponential_mean(&r)?,
+            mean: exponential_mean(&reader)?,
         },
-        Kind::Weibull => weibull(&r)?,
-        Kind::Lognormal => lognormal(&r)?,
+        Kind::Weibull => weibull(&reader)?,
+        Kind::Lognormal => lognormal(&reader)?,
         Kind::Gamma => Distribution::Gamma {
-            shape: gamma_shape(r.required("shape")?)?,
-            mean: positive_mean(r.required("mean")?)?,
+            shape: gamma_shape(reader.required("shape")?)?,
+            mean: positive_mean(reader.required("mean")?)?,
         },
-        Kind::Uniform => uniform(&r)?,
-        Kind::Empirical => empirical(&r, files)?,
-        Kind::Mixture => mixture(&r, files, depth)?,
+        Kind::Uniform => uniform(&reader)?,
+        Kind::Empirical => empirical(&reader, files)?,
+        Kind::Mixture => mixture(&reader, files, depth)?,
         Kind::Scaled => Distribution::Scaled {
-            factor: factor(r.required("factor")?)?,
-            base: Box::new(at_depth(r.required("of")?, files, depth + 1)?),
+            factor: factor(reader.required("factor")?)?,
+            base: Box::new(at_depth(reader.required("of")?, files, depth + 1)?),
         },
     };
-    r.finish()?;
+    reader.finish()?;
     Ok(result)
 }
 
@@ -147,8 +147,8 @@ fn factor(item: &Item) -> Result<f64> {
     ))
 }
 
-fn exponential_mean(r: &Reader<'_>) -> Result<f64> {
-    match (r.item("mean"), r.item("rate")) {
+fn exponential_mean(reader: &Reader<'_>) -> Result<f64> {
+    match (reader.item("mean"), reader.item("rate")) {
         (Some(mean), None) => positive_mean(mean),
         (None, Some(rate)) => {
             let per_s = reader::rate(rate)?;
@@ -160,20 +160,25 @@ fn exponential_mean(r: &Reader<'_>) -> Result<f64> {
                     .help("for an event that never happens write \"never\""),
             )
         }
-        _ => Err(one_of(r, "an exponential distribution", "mean", "rate")),
+        _ => Err(one_of(
+            reader,
+            "an exponential distribution",
+            "mean",
+            "rate",
+        )),
     }
 }
 
-fn one_of(r: &Reader<'_>, what: &str, a: &str, b: &str) -> Box<ScenarioError> {
+fn one_of(reader: &Reader<'_>, what: &str, a: &str, b: &str) -> Box<ScenarioError> {
     ScenarioError::at(
-        r.origin(),
+        reader.origin(),
         format!("{what} needs either `{a}` or `{b}`, and not both"),
         "this distribution",
     )
 }
 
-fn weibull(r: &Reader<'_>) -> Result<Distribution> {
-    let shape_item = r.required("shape")?;
+fn weibull(reader: &Reader<'_>) -> Result<Distribution> {
+    let shape_item = reader.required("shape")?;
     let shape = reader::positive(shape_item)?;
     if !(0.05..=50.0).contains(&shape) {
         return Err(ScenarioError::at(
@@ -182,18 +187,18 @@ fn weibull(r: &Reader<'_>) -> Result<Distribution> {
             "must be between 0.05 and 50",
         ));
     }
-    match (r.item("mean"), r.item("scale")) {
+    match (reader.item("mean"), reader.item("scale")) {
         (Some(mean), None) => Ok(Distribution::weibull_with_mean(shape, positive_mean(mean)?)),
         (None, Some(scale)) => Ok(Distribution::Weibull {
             shape,
             scale: positive_mean(scale)?,
         }),
-        _ => Err(one_of(r, "a Weibull distribution", "mean", "scale")),
+        _ => Err(one_of(reader, "a Weibull distribution", "mean", "scale")),
     }
 }
 
-fn lognormal(r: &Reader<'_>) -> Result<Distribution> {
-    let sigma_item = r.required("sigma")?;
+fn lognormal(reader: &Reader<'_>) -> Result<Distribution> {
+    let sigma_item = reader.required("sigma")?;
     let sigma = reader::positive(sigma_item)?;
     if sigma > 10.0 {
         return Err(ScenarioError::at(
@@ -203,7 +208,7 @@ fn lognormal(r: &Reader<'_>) -> Result<Distribution> {
         )
         .help("sigma is the standard deviation of the natural logarithm, 0.5 to 3 for repairs"));
     }
-    match (r.item("median"), r.item("mean")) {
+    match (reader.item("median"), reader.item("mean")) {
         (Some(median), None) => Ok(Distribution::Lognormal {
             median: positive_mean(median)?,
             sigma,
@@ -212,13 +217,13 @@ fn lognormal(r: &Reader<'_>) -> Result<Distribution> {
             positive_mean(mean)?,
             sigma,
         )),
-        _ => Err(one_of(r, "a lognormal distribution", "median", "mean")),
+        _ => Err(one_of(reader, "a lognormal distribution", "median", "mean")),
     }
 }
 
-fn uniform(r: &Reader<'_>) -> Result<Distribution> {
-    let low = reader::duration_s(r.required("low")?)?;
-    let high_item = r.required("high")?;
+fn uniform(reader: &Reader<'_>) -> Result<Distribution> {
+    let low = reader::duration_s(reader.required("low")?)?;
+    let high_item = reader.required("high")?;
     let high = reader::duration_s(high_item)?;
     if low <= high {
         return Ok(Distribution::Uniform { low, high });
@@ -230,14 +235,14 @@ fn uniform(r: &Reader<'_>) -> Result<Distribution> {
     ))
 }
 
-fn mixture(r: &Reader<'_>, files: &dyn Files, depth: usize) -> Result<Distribution> {
-    let components = r.required("components")?;
+fn mixture(reader: &Reader<'_>, files: &dyn Files, depth: usize) -> Result<Distribution> {
+    let components = reader.required("components")?;
     let mut parts = Vec::new();
     for item in reader::list_up_to(components, MAX_PARTS)? {
-        let c = Reader::new(item, "a component of a mixture")?;
-        let weight = reader::share(c.required("weight")?)?;
-        let of = at_depth(c.required("of")?, files, depth + 1)?;
-        c.finish()?;
+        let component = Reader::new(item, "a component of a mixture")?;
+        let weight = reader::share(component.required("weight")?)?;
+        let of = at_depth(component.required("of")?, files, depth + 1)?;
+        component.finish()?;
         if weight > 0.0 {
             parts.push((weight, of));
         }
@@ -257,15 +262,15 @@ fn mixture(r: &Reader<'_>, files: &dyn Files, depth: usize) -> Result<Distributi
 }
 
 /// Column of a CSV file: `{ dist = "empirical", file = "repairs.csv", column = "hours", unit = "h" }`.
-fn empirical(r: &Reader<'_>, files: &dyn Files) -> Result<Distribution> {
-    let file_item = r.required("file")?;
+fn empirical(reader: &Reader<'_>, files: &dyn Files) -> Result<Distribution> {
+    let file_item = reader.required("file")?;
     let path = reader::text(file_item)?;
-    let column = r.text("column")?;
-    let unit_item = r.required("unit")?;
-    let unit = super::units::unit_s(reader::text(unit_item)?).map_err(|e| {
-        ScenarioError::at(&unit_item.origin, e.message, "not a unit of time").help(e.help)
+    let column = reader.text("column")?;
+    let unit_item = reader.required("unit")?;
+    let unit = super::units::unit_s(reader::text(unit_item)?).map_err(|error| {
+        ScenarioError::at(&unit_item.origin, error.message, "not a unit of time").help(error.help)
     })?;
-    let decimal = r.item("decimal").map(decimal_sign).transpose()?;
+    let decimal = reader.item("decimal").map(decimal_sign).transpose()?;
     let bytes = files.bytes(path, file_item.origin.is_typed());
     let bytes = bytes.map_err(|why| {
         ScenarioError::at(

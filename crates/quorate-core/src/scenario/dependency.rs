@@ -15,7 +15,7 @@ pub struct Dependency {
     pub failure: Distribution,
     /// Duration of an outage.
     pub repair: Distribution,
-    /// Always settled in a scenario that has been read.
+    /// Always `Some` in a scenario that has been read.
     pub ages: Option<Ages>,
     /// Whether it belongs to the design, and so is no external service.
     pub is_component: bool,

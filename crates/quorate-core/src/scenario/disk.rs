@@ -10,7 +10,7 @@ use std::sync::OnceLock;
 /// The longest file that is read: a million recorded values fit, a device that
 /// never ends does not.
 pub const MAX_BYTES: u64 = 32 << 20;
-/// Stands for what comes through a pipe.
+/// The path that means standard input.
 const STANDARD_INPUT: &str = "-";
 
 /// Files on the disk, seen from a scenario.
@@ -123,7 +123,7 @@ fn read_bytes(path: &Path) -> Result<Vec<u8>, String> {
     fits(path, bytes)
 }
 
-/// What comes through a pipe comes once, and a scenario may be read several times.
+/// Reads standard input once and caches it, because a scenario may be read several times.
 fn standard_input() -> Result<Vec<u8>, String> {
     static READ: OnceLock<Result<Vec<u8>, String>> = OnceLock::new();
     let read = || {

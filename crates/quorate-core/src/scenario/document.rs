@@ -179,15 +179,18 @@ pub struct Entry {
 impl Table {
     /// The value under a key.
     pub fn get(&self, key: &str) -> Option<&Item> {
-        self.entries.iter().find(|e| e.key == key).map(|e| &e.item)
+        self.entries
+            .iter()
+            .find(|entry| entry.key == key)
+            .map(|entry| &entry.item)
     }
 
     /// The value under a key, to be changed.
     pub fn get_mut(&mut self, key: &str) -> Option<&mut Item> {
         self.entries
             .iter_mut()
-            .find(|e| e.key == key)
-            .map(|e| &mut e.item)
+            .find(|entry| entry.key == key)
+            .map(|entry| &mut entry.item)
     }
 
     /// Lays `over` over this table: its values win, tables are merged.
@@ -264,7 +267,7 @@ fn line_at(text: &str, at: usize) -> &str {
     text[start..].lines().next().unwrap_or_default()
 }
 
-/// What word processors, web pages and other languages make of a line, if that is in it.
+/// Help for a line with typographic quotes, an invisible character or a decimal comma.
 fn slip(line: &str) -> Option<String> {
     const QUOTES: [char; 10] = ['“', '”', '„', '‟', '«', '»', '‘', '’', '‚', '＂'];
     let mut quote = None;
@@ -302,19 +305,19 @@ fn slip(line: &str) -> Option<String> {
     })
 }
 
-/// What to do about the most common slips.
+/// Help for the most common syntax errors.
 fn help_for(message: &str, text: &str, span: &Range<usize>) -> Option<String> {
     if message.contains("quoted") {
         return unquoted_help(text, span);
     }
     let help = match message {
-        m if m.contains("duplicate key") => {
+        message if message.contains("duplicate key") => {
             "a key may appear only once in a table; for several entries use [[name]] tables"
         }
-        m if m.contains("date") || m.contains("time") => {
+        message if message.contains("date") || message.contains("time") => {
             "write a duration in quotes, such as \"90s\" or \"10h\""
         }
-        m if m.contains("recurs") => "tables and lists are nested too deeply",
+        message if message.contains("recurs") => "tables and lists are nested too deeply",
         _ => return None,
     };
     Some(help.to_owned())
@@ -341,7 +344,7 @@ fn unquoted_help(text: &str, span: &Range<usize>) -> Option<String> {
 pub fn parse_argument(path: &str, text: &str) -> Result<Item> {
     let source = SourceText::of_option("set", &format!("{path}={text}"));
     let start = source.text.len() - text.len();
-    // A key of the same length as the prefix: the places in it then agree.
+    // Pad the key to the length of the prefix, so that byte offsets match the source.
     let padded = format!("{}v={text}", " ".repeat(start - 2));
     match parse_from(&source, &padded) {
         Ok(mut table) if table.entries.len() == 1 => Ok(table.entries.remove(0).item),

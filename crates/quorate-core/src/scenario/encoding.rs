@@ -1,5 +1,4 @@
-//! Files as editors and spreadsheets save them: UTF-8, UTF-16 as Windows writes it, and the code
-//! pages from before.
+//! Decodes files as editors and spreadsheets save them: UTF-8, UTF-16 and legacy code pages.
 
 use encoding_rs::{
     BIG5, EUC_KR, Encoding, GBK, SHIFT_JIS, UTF_16BE, UTF_16LE, WINDOWS_1250, WINDOWS_1251,
@@ -20,14 +19,14 @@ const CODE_PAGES: [&Encoding; 9] = [
     WINDOWS_1254,
 ];
 
-/// The text of a file in UTF-8 or UTF-16; where it is neither, the first line that says so.
+/// Decodes UTF-8 or UTF-16. The error is the number of the first invalid line.
 pub fn text(bytes: Vec<u8>) -> Result<String, usize> {
     if let Some((encoding, mark)) = utf_16(&bytes) {
         let decoded = encoding.decode_without_bom_handling_and_without_replacement(&bytes[mark..]);
         return decoded.map(|text| text.into_owned()).ok_or(1);
     }
     let text = String::from_utf8(bytes);
-    // Old Macs end lines so.
+    // Classic Mac OS ends lines with a bare CR.
     let text = text.map(|text| match text.contains('\r') && !text.contains('\n') {
         true => text.replace('\r', "\n"),
         false => text,
@@ -38,7 +37,7 @@ pub fn text(bytes: Vec<u8>) -> Result<String, usize> {
     })
 }
 
-/// Why a file is no text, and what to do about it.
+/// The error message for a file that cannot be decoded.
 pub fn no_text(path: &str, line: usize) -> String {
     format!(
         "{path} is not valid UTF-8 at line {line}: save it as UTF-8 (most editors offer this under \"Save as\")"
@@ -50,7 +49,7 @@ pub fn text_of(path: &str, bytes: Vec<u8>) -> Result<String, String> {
     text(bytes).map_err(|line| no_text(path, line))
 }
 
-/// UTF-16, and the length of its mark. Without a mark it is known by the zeros in Latin letters.
+/// Detects UTF-16 and the length of its BOM. Without a BOM, the zeros in Latin letters reveal it.
 fn utf_16(bytes: &[u8]) -> Option<(&'static Encoding, usize)> {
     match bytes {
         [0xff, 0xfe, ..] => Some((UTF_16LE, 2)),

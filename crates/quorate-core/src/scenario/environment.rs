@@ -70,7 +70,7 @@ impl Scenario {
             let mut names = Vec::new();
             set.names(&mut names);
             let signals = self.signals_behind(names);
-            (self.coverages.iter()).all(|one| !signals.contains(one.name.as_str()))
+            (self.coverages.iter()).all(|coverage| !signals.contains(coverage.name.as_str()))
         });
         sets
     }

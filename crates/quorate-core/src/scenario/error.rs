@@ -36,23 +36,23 @@ pub struct Origin {
     pub span: Range<usize>,
 }
 
-// What is written in two places is the same: parts of scenarios are compared as texts.
+// Omits the location: parts of scenarios are compared by their `Debug` text.
 impl fmt::Debug for Origin {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Origin")
     }
 }
 
-/// What values are written in that stand in no file.
+/// The source name of values that come from arguments instead of a file.
 pub const COMMAND_LINE: &str = "command line";
 
 impl Origin {
-    /// Was it typed as an argument of the command?
+    /// Whether the value came from a command-line argument.
     pub fn is_typed(&self) -> bool {
         self.source.name == COMMAND_LINE
     }
 
-    /// What stands there.
+    /// The source text of the value.
     pub fn written(&self) -> &str {
         self.source.text.get(self.span.clone()).unwrap_or_default()
     }
@@ -76,7 +76,7 @@ pub struct ScenarioError {
     help: Option<String>,
     /// `help` as data, where it names an option that front ends spell differently.
     advice: Option<crate::diagnostic::Diagnostic>,
-    /// The words that would fit, where it is one of a few.
+    /// The valid values, if there are only a few.
     choices: Vec<String>,
     #[source_code]
     source_code: NamedSource<String>,
@@ -102,12 +102,12 @@ pub struct Place<'a> {
 }
 
 impl ScenarioError {
-    /// The words that would fit, where it is one of a few; else none.
+    /// The valid values, if there are only a few; otherwise empty.
     pub fn choices(&self) -> &[String] {
         &self.choices
     }
 
-    /// Where it is, for programs that show it by themselves.
+    /// The location, for programs that render errors themselves.
     pub fn place(&self) -> Place<'_> {
         let text = self.source_code.inner();
         let start = self.span.offset();
@@ -126,17 +126,17 @@ impl ScenarioError {
     #[doc(hidden)]
     pub fn on_one_line(&self, wording: Wording) -> String {
         let at = self.place();
-        let place = match at.text.split_once(' ').filter(|_| at.file == COMMAND_LINE) {
+        let location = match at.text.split_once(' ').filter(|_| at.file == COMMAND_LINE) {
             Some((option, argument)) => format!("{} {argument}", wording.option(option, None)),
             None => format!("{}:{}:{}", at.file, at.line, at.column),
         };
         let advice = self.advice.as_ref().map(|advice| advice.text(wording));
         let help = advice.as_deref().or(at.help);
         let help = help.map(|help| format!("; {help}")).unwrap_or_default();
-        format!("{place}: {}{help}", self.message).replace('\n', " ")
+        format!("{location}: {}{help}", self.message).replace('\n', " ")
     }
 
-    /// Says which words would fit.
+    /// Sets the list of valid values.
     pub fn with_choices<'a>(
         mut self: Box<Self>,
         choices: impl Iterator<Item = &'a str>,
@@ -187,19 +187,19 @@ impl ScenarioError {
         self
     }
 
-    /// The same error with another message.
+    /// Replaces the message.
     pub fn saying(mut self: Box<Self>, message: impl Into<String>) -> Box<Self> {
         self.message = shortened(message.into());
         self
     }
 
-    /// The same error with advice.
+    /// Sets the advice.
     pub fn help(mut self: Box<Self>, help: impl Into<String>) -> Box<Self> {
         (self.help, self.advice) = (Some(help.into()), None);
         self
     }
 
-    /// The same error with advice that names an option.
+    /// Sets advice that names an option.
     pub(crate) fn advising(self: Box<Self>, advice: crate::diagnostic::Diagnostic) -> Box<Self> {
         let mut error = self.help(advice.to_string());
         error.advice = Some(advice);
@@ -214,19 +214,19 @@ impl ScenarioError {
         Some(whole.value("advice", self.advice.as_ref()?))
     }
 
-    /// The same error, saying at which of several points it appears.
+    /// Appends to the message the point, out of several, at which the error occurs.
     pub fn at_point(mut self: Box<Self>, point: &str) -> Box<Self> {
         self.message = format!("{}, at {point}", self.message);
         self
     }
 
-    /// The same error with this advice if it has none yet.
+    /// Sets the advice unless there is some already.
     pub fn or_help(mut self: Box<Self>, help: impl Into<String>) -> Box<Self> {
         self.help.get_or_insert_with(|| help.into());
         self
     }
 
-    /// The same error with advice, if there is any.
+    /// Sets or clears the advice.
     pub fn maybe_help(mut self: Box<Self>, help: Option<String>) -> Box<Self> {
         (self.help, self.advice) = (help, None);
         self

@@ -1,20 +1,19 @@
 //! `extends = "4-node.toml"`: a scenario that says only what differs from another.
 //!
-//! Its own values are laid over those of the other file: tables are merged, elements
-//! of lists that have a name (nodes, crews, components, claims) by that name, all
-//! other values and lists take the place of the old ones. So does a distribution that is
-//! complete: what is left of another kind would make no sense in it.
+//! Its values override those of the base file. Tables are merged by key, and named list elements
+//! (nodes, crews, components, claims) by name. All other values replace the old ones. So does a
+//! complete distribution, in which leftover keys of another kind would be invalid.
 
 use super::document::{self, Item, Table, Value};
 use super::error::{Result, ScenarioError};
 use super::{Files, delay, range, reader, shorthand, stack};
 
-/// A scenario that extends one that extends one ...: no more than so many.
+/// The maximum length of a chain of `extends`.
 const MAX_CHAIN: usize = 8;
 
 /// The scenario as if it had been written in one file.
-pub fn whole(own: Item, files: &dyn Files) -> Result<Item> {
-    laid_over(own, files, 0, "")
+pub fn whole(scenario: Item, files: &dyn Files) -> Result<Item> {
+    laid_over(scenario, files, 0, "")
 }
 
 /// Merges a fragment into a scenario, as if the fragment extended it.
@@ -26,16 +25,20 @@ pub(crate) fn merge(scenario: &mut Item, mut fragment: Item, files: &dyn Files) 
     Ok(())
 }
 
-/// `family` is the folder of `own` if that is a shipped design, such as `@stores/`.
-fn laid_over(mut own: Item, files: &dyn Files, depth: usize, family: &str) -> Result<Item> {
-    shorthand::scenario(&mut own, files)?;
-    let Value::Table(table) = &mut own.value else {
-        return Ok(own);
+/// `family` is the folder of `scenario` if that is a shipped design, such as `@stores/`.
+fn laid_over(mut scenario: Item, files: &dyn Files, depth: usize, family: &str) -> Result<Item> {
+    shorthand::scenario(&mut scenario, files)?;
+    let Value::Table(table) = &mut scenario.value else {
+        return Ok(scenario);
     };
-    let Some(place) = table.entries.iter().position(|e| e.key == "extends") else {
-        return Ok(own);
+    let Some(index) = table
+        .entries
+        .iter()
+        .position(|entry| entry.key == "extends")
+    else {
+        return Ok(scenario);
     };
-    let entry = table.entries.remove(place);
+    let entry = table.entries.remove(index);
     let path = reader::text(&entry.item)?;
     let path = &[if path.starts_with('@') { "" } else { family }, path].concat();
     let family = path
@@ -59,11 +62,11 @@ fn laid_over(mut own: Item, files: &dyn Files, depth: usize, family: &str) -> Re
         .map_err(|why| refuse(format!("cannot read the scenario `{path}`"), &why))?;
     let below = laid_over(document::parse(path, &text)?, files, depth + 1, family)?;
     let Value::Table(mut merged) = below.value else {
-        return Ok(own);
+        return Ok(scenario);
     };
     lay(&mut merged, table, files);
-    own.value = Value::Table(merged);
-    Ok(own)
+    scenario.value = Value::Table(merged);
+    Ok(scenario)
 }
 
 pub(super) fn lay(below: &mut Table, over: &Table, files: &dyn Files) {
@@ -88,7 +91,7 @@ pub(super) fn lay(below: &mut Table, over: &Table, files: &dyn Files) {
     }
 }
 
-/// A distribution that says all that it needs.
+/// Whether the item is a complete distribution.
 fn is_distribution(item: &Item, files: &dyn Files) -> bool {
     matches!(&item.value, Value::Table(table) if table.get("dist").is_some())
         && (shorthand::central(item, files).and_then(|item| delay::distribution(&item, files)))
@@ -136,9 +139,9 @@ mod tests {
         }
     }
 
-    fn extended(base: &'static str, own: &str) -> Table {
-        let own = document::parse("own.toml", own).expect("parses");
-        match whole(own, &Base(base)).expect("extends").value {
+    fn extended(base: &'static str, scenario: &str) -> Table {
+        let scenario = document::parse("own.toml", scenario).expect("parses");
+        match whole(scenario, &Base(base)).expect("extends").value {
             Value::Table(table) => table,
             _ => panic!("a table"),
         }
@@ -170,9 +173,9 @@ mod tests {
 
     #[test]
     fn a_whole_distribution_takes_the_place_of_another() {
-        let repair = |own: &str| {
+        let repair = |scenario: &str| {
             let base = "repair = { dist = \"lognormal\", median = \"1h\", sigma = 1.2 }\n";
-            let table = extended(base, &format!("extends = \"a\"\nrepair = {own}\n"));
+            let table = extended(base, &format!("extends = \"a\"\nrepair = {scenario}\n"));
             delay::distribution(table.get("repair").expect("there"), &Base("")).expect("sound")
         };
         let whole = repair("{ dist = \"exponential\", mean = \"4h\" }");
@@ -188,8 +191,8 @@ mod tests {
 
     #[test]
     fn a_circle_is_refused() {
-        let own = document::parse("own.toml", "extends = \"own.toml\"\n").expect("parses");
-        let error = whole(own, &Base("extends = \"own.toml\"\n")).expect_err("a circle");
+        let scenario = document::parse("own.toml", "extends = \"own.toml\"\n").expect("parses");
+        let error = whole(scenario, &Base("extends = \"own.toml\"\n")).expect_err("a circle");
         assert!(error.to_string().contains("extend each other"));
     }
 }

@@ -22,10 +22,16 @@ pub fn of(scenario: &Scenario, protocol: &ProtocolSpec) -> Value {
         .iter()
         .find(|other| protocol.parameters.text_if_any("cluster") == Some(&other.name));
     let target = Target::Protocol(protocol.name.clone());
-    let operators = scenario.operators.iter().filter(|one| one.target == target);
+    let operators = scenario
+        .operators
+        .iter()
+        .filter(|operator| operator.target == target);
     let release = protocol.parameters.release().cloned();
-    let release_at_least =
-        move |text: &str| release.as_ref().is_some_and(|own| own.is_at_least(text));
+    let release_at_least = move |text: &str| {
+        release
+            .as_ref()
+            .is_some_and(|release| release.is_at_least(text))
+    };
     let stated = protocol
         .parameters
         .iter()
@@ -43,7 +49,7 @@ pub fn of(scenario: &Scenario, protocol: &ProtocolSpec) -> Value {
         kind => protocol.parameters.preset(),
         nodes => protocol.nodes.len(),
         instances => Value::from(Serde(instances)),
-        actions => Vec::from_iter(operators.map(|one| one.action.clone())),
+        actions => Vec::from_iter(operators.map(|operator| operator.action.clone())),
         release_at_least => Value::from_function(release_at_least),
     }
 }
@@ -66,7 +72,7 @@ fn amount(item: &Item) -> Json {
             let entries = table.entries.iter();
             Json::Object(
                 entries
-                    .map(|one| (one.key.clone(), amount(&one.item)))
+                    .map(|entry| (entry.key.clone(), amount(&entry.item)))
                     .collect(),
             )
         }

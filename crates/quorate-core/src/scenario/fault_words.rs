@@ -28,7 +28,7 @@ impl FaultWords {
                 let (key, first, second) = describe(action);
                 (key, vec![first, second])
             });
-        let lasts = gray.and_then(|one| one.change.lasts());
+        let lasts = gray.and_then(|injection| injection.change.lasts());
         let text = &words::common().faults[key];
         FaultWords {
             sentence: &text.en,
@@ -52,12 +52,12 @@ impl FaultWords {
         })
     }
 
-    /// Adds what a gray failure may have: all nodes as its place, and a length.
+    /// Fills in the sentence. A gray failure may apply to all nodes and have a duration.
     fn completed(&self, sentence: &str, language: fn(&words::Text) -> &str) -> String {
         let [all, lasting] =
             ["all_nodes", "lasting"].map(|key| language(&words::common().faults[key]));
-        let place = if self.about[0].is_empty() { all } else { "{0}" };
-        let text = self.told_as(&sentence.replace("{0}", place));
+        let nodes = if self.about[0].is_empty() { all } else { "{0}" };
+        let text = self.told_as(&sentence.replace("{0}", nodes));
         match &self.lasts {
             Some(length) => lasting.replace("{1}", length).replace("{0}", &text),
             None => text,
@@ -66,8 +66,8 @@ impl FaultWords {
 }
 
 impl fmt::Display for FaultWords {
-    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        to.write_str(&self.completed(self.sentence, |text| &text.en))
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.completed(self.sentence, |text| &text.en))
     }
 }
 

@@ -86,7 +86,7 @@ pub enum Action {
     Heal(Names),
     /// The cut of one path is undone.
     HealLink((String, Origin), (String, Origin)),
-    /// Something happens that comes by chance, e.g. `rack1.failure`.
+    /// Triggers an event that is otherwise random, e.g. `rack1.failure`.
     Happen((String, Origin)),
     /// A round of maintenance begins.
     Maintain { name: (String, Origin), bad: bool },
@@ -107,15 +107,15 @@ pub enum Verb {
     Crash,
     /// Processes only.
     Kill(KillTarget),
-    /// Either.
+    /// Nodes or processes.
     Stop,
-    /// Either.
+    /// Nodes or processes.
     Start,
     /// Processes only: a stop and a start.
     Restart,
-    /// Either.
+    /// Nodes or processes.
     Freeze,
-    /// Either.
+    /// Nodes or processes.
     Thaw,
 }
 
@@ -158,7 +158,7 @@ fn suggest_start(error: Box<ScenarioError>, verb: &Item) -> Box<ScenarioError> {
     }
 }
 
-/// Nothing happens at all.
+/// A script without faults.
 pub fn calm() -> FaultScript {
     FaultScript {
         name: String::new(),
@@ -176,13 +176,13 @@ pub fn script(name: &str, text: &str) -> Result<FaultScript> {
             ScenarioError::at(&item.origin, format!("{name} is empty"), "empty").help(help),
         );
     }
-    let r = Reader::new(&item, "a fault script")?;
-    if let Some(schema) = r.item("schema") {
+    let reader = Reader::new(&item, "a fault script")?;
+    if let Some(schema) = reader.item("schema") {
         reader::integer(schema, 1, 1)?;
     }
-    let title = r.text_if_any("name")?.unwrap_or(name).to_owned();
-    let until = r.item("until");
-    let list = r.list_if_any("fault")?;
+    let title = reader.text_if_any("name")?.unwrap_or(name).to_owned();
+    let until = reader.item("until");
+    let list = reader.list_if_any("fault")?;
     if let Some(extra) = list.get(MAX_FAULTS) {
         return Err(ScenarioError::at(
             &extra.origin,
@@ -191,7 +191,7 @@ pub fn script(name: &str, text: &str) -> Result<FaultScript> {
         ));
     }
     let faults = list.iter().map(fault).collect::<Result<Vec<_>>>()?;
-    r.finish()?;
+    reader.finish()?;
     Ok(FaultScript {
         name: title,
         until: end(until, &faults)?,
@@ -211,7 +211,7 @@ fn end(until: Option<&Item>, faults: &[Fault]) -> Result<Nanos> {
     let Some(item) = until else {
         let lengths = faults
             .iter()
-            .filter_map(|one| one.action.gray()?.change.lasts());
+            .filter_map(|fault| fault.action.gray()?.change.lasts());
         return Ok(last + lengths.max().unwrap_or_default() + DEFAULT_TAIL);
     };
     let until = reader::duration(item)?;
@@ -230,41 +230,41 @@ fn end(until: Option<&Item>, faults: &[Fault]) -> Result<Nanos> {
 }
 
 fn fault(item: &Item) -> Result<Fault> {
-    let r = Reader::new(item, "a fault")?;
-    let when = when(&r)?;
-    let word_item = r.required("do")?;
+    let reader = Reader::new(item, "a fault")?;
+    let when = when(&reader)?;
+    let word_item = reader.required("do")?;
     let gray = KINDS.map(|(word, kind)| (word, Word::Gray(kind)));
     let is_plain = || {
         ["one_way", "direction", "lasts"]
             .iter()
-            .all(|key| r.item(key).is_none())
+            .all(|key| reader.item(key).is_none())
     };
     let word = reader::word(word_item, &[&WORDS[..], &gray].concat());
     let action = match word.map_err(|error| suggest_start(error, word_item))? {
-        Word::Verb(verb) => verb_action(&r, verb, word_item)?,
-        Word::Gray(Kind::Cut) if is_plain() => cut(&r)?,
-        Word::Gray(kind) => Injection::read(kind, &r)?.into(),
-        Word::Fix => Injection::read_fix(&r)?.into(),
-        Word::Heal => match r.item("link") {
+        Word::Verb(verb) => verb_action(&reader, verb, word_item)?,
+        Word::Gray(Kind::Cut) if is_plain() => cut(&reader)?,
+        Word::Gray(kind) => Injection::read(kind, &reader)?.into(),
+        Word::Fix => Injection::read_fix(&reader)?.into(),
+        Word::Heal => match reader.item("link") {
             Some(item) => {
                 let (a, b) = link(item)?;
                 Action::HealLink(a, b)
             }
-            None => Action::Heal(r.item("nodes").map_or(Ok(Vec::new()), names)?),
+            None => Action::Heal(reader.item("nodes").map_or(Ok(Vec::new()), names)?),
         },
-        Word::Partition => Action::Partition(groups(r.required("groups")?)?),
-        Word::Happen => Action::Happen(name(r.required("event")?)?),
+        Word::Partition => Action::Partition(groups(reader.required("groups")?)?),
+        Word::Happen => Action::Happen(name(reader.required("event")?)?),
         Word::Maintain => Action::Maintain {
-            name: name(r.required("name")?)?,
-            bad: r.flag_if_any("bad")?.unwrap_or(false),
+            name: name(reader.required("name")?)?,
+            bad: reader.flag_if_any("bad")?.unwrap_or(false),
         },
         Word::Operator => Action::Operator {
-            protocol: r.item("protocol").map(name).transpose()?,
-            action: name(r.required("action")?)?,
-            nodes: r.item("nodes").map_or(Ok(Vec::new()), members)?,
+            protocol: reader.item("protocol").map(name).transpose()?,
+            action: name(reader.required("action")?)?,
+            nodes: reader.item("nodes").map_or(Ok(Vec::new()), members)?,
         },
     };
-    r.finish()?;
+    reader.finish()?;
     Ok(Fault {
         when,
         action,
@@ -272,8 +272,8 @@ fn fault(item: &Item) -> Result<Fault> {
     })
 }
 
-fn when(r: &Reader<'_>) -> Result<When> {
-    match (r.item("at"), r.item("after")) {
+fn when(reader: &Reader<'_>) -> Result<When> {
+    match (reader.item("at"), reader.item("after")) {
         (Some(item), None) => match &item.value {
             Value::Array(pair) => window(item, pair),
             _ => {
@@ -282,18 +282,18 @@ fn when(r: &Reader<'_>) -> Result<When> {
             }
         },
         (None, Some(item)) => {
-            let t = Reader::new(item, "`after`")?;
-            let signal = t.required("signal")?;
+            let after = Reader::new(item, "`after`")?;
+            let signal = after.required("signal")?;
             let when = When::After {
                 signal: reader::text(signal)?.to_owned(),
-                is: members(t.required("is")?)?,
-                plus: t.duration_if_any("plus")?.unwrap_or(Nanos::ZERO),
+                is: members(after.required("is")?)?,
+                plus: after.duration_if_any("plus")?.unwrap_or(Nanos::ZERO),
                 origin: signal.origin.clone(),
             };
-            t.finish()?;
+            after.finish()?;
             Ok(when)
         }
-        _ => Err(ScenarioError::at(r.origin(), "a fault needs either `at` or `after`, and not both", "this fault")
+        _ => Err(ScenarioError::at(reader.origin(), "a fault needs either `at` or `after`, and not both", "this fault")
             .help("write at = \"60s\", or after = { signal = \"vip\", is = [\"server2\"], plus = \"1s\" }")),
     }
 }
@@ -344,11 +344,11 @@ fn groups(item: &Item) -> Result<Vec<Names>> {
     }
 }
 
-fn verb_action(r: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Action> {
-    if let Some(item) = r.item(DEPENDENCY) {
-        return dependency_action(r, verb, (item, word_item));
+fn verb_action(reader: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Action> {
+    if let Some(item) = reader.item(DEPENDENCY) {
+        return dependency_action(reader, verb, (item, word_item));
     }
-    let process = r.item("process").map(name).transpose()?;
+    let process = reader.item("process").map(name).transpose()?;
     let verb = match verb {
         Verb::Kill(_) => {
             const TARGETS: [(&str, KillTarget); 3] = [
@@ -356,16 +356,22 @@ fn verb_action(r: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Action> {
                 ("parent", KillTarget::Parent),
                 ("child", KillTarget::Child),
             ];
-            Verb::Kill(r.word_if_any("which", &TARGETS)?.unwrap_or(KillTarget::All))
+            Verb::Kill(
+                reader
+                    .word_if_any("which", &TARGETS)?
+                    .unwrap_or(KillTarget::All),
+            )
         }
         Verb::Freeze | Verb::Thaw => {
             const IS_PARENT: [(&str, bool); 2] = [("all", false), ("parent", true)];
-            if r.word_if_any("which", &IS_PARENT)? == Some(true) {
-                r.required("process")?;
-                r.required("nodes")?;
+            if reader.word_if_any("which", &IS_PARENT)? == Some(true) {
+                reader.required("process")?;
+                reader.required("nodes")?;
                 // The parent accepts connections, and its children serve the open ones.
                 if verb == Verb::Freeze {
-                    return Ok(Injection::read(Kind::Process(ProcessFault::Refuses), r)?.into());
+                    return Ok(
+                        Injection::read(Kind::Process(ProcessFault::Refuses), reader)?.into(),
+                    );
                 }
             }
             verb
@@ -401,13 +407,17 @@ fn verb_action(r: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Action> {
     }
     Ok(Action::Do {
         verb,
-        nodes: names(r.required("nodes")?)?,
+        nodes: names(reader.required("nodes")?)?,
         process,
     })
 }
 
-fn dependency_action(r: &Reader<'_>, verb: Verb, (item, word): (&Item, &Item)) -> Result<Action> {
-    if let Some(other) = r.item("nodes").or(r.item("process")) {
+fn dependency_action(
+    reader: &Reader<'_>,
+    verb: Verb,
+    (item, word): (&Item, &Item),
+) -> Result<Action> {
+    if let Some(other) = reader.item("nodes").or(reader.item("process")) {
         let message = "a fault applies either to a dependency or to nodes, and not to both";
         return Err(
             ScenarioError::at(&other.origin, message, "beside `dependency`")
@@ -427,18 +437,18 @@ fn dependency_action(r: &Reader<'_>, verb: Verb, (item, word): (&Item, &Item)) -
     })
 }
 
-fn cut(r: &Reader<'_>) -> Result<Action> {
-    match (r.item("nodes"), r.item("link")) {
+fn cut(reader: &Reader<'_>) -> Result<Action> {
+    match (reader.item("nodes"), reader.item("link")) {
         (Some(item), None) => Ok(Action::CutNodes {
             nodes: names(item)?,
-            carrier: r.flag_if_any("carrier")?.unwrap_or(false),
+            carrier: reader.flag_if_any("carrier")?.unwrap_or(false),
         }),
         (None, Some(item)) => {
             let (a, b) = link(item)?;
             Ok(Action::CutLink(a, b))
         }
         _ => Err(ScenarioError::at(
-            r.origin(),
+            reader.origin(),
             "`cut` needs either `nodes` or `link`, and not both",
             "this fault",
         )),

@@ -11,13 +11,17 @@ use crate::diagnostic::Diagnostic;
 const ENOUGH: usize = 30;
 
 pub(super) fn warnings(scenario: &Scenario) -> Vec<Diagnostic> {
-    let nodes = (scenario.nodes.iter()).map(|one| (&scenario.groups[one.group].name, &one.failure));
-    let components = (scenario.components.iter()).map(|one| (&one.name, &one.failure));
-    let processes = (scenario.processes.iter()).map(|one| (&one.name, &one.failure));
-    let shocks = scenario.shocks.iter().map(|one| (&one.name, &one.every));
-    let partitions = (scenario.partitions.iter()).map(|one| (&one.name, &one.every));
-    let dependencies = (scenario.dependencies.iter()).map(|one| (&one.name, &one.failure));
-    let gray = (scenario.gray.occurring()).map(|(one, arrival)| (&one.name, &arrival.every));
+    let nodes =
+        (scenario.nodes.iter()).map(|node| (&scenario.groups[node.group].name, &node.failure));
+    let components = (scenario.components.iter()).map(|spec| (&spec.name, &spec.failure));
+    let processes = (scenario.processes.iter()).map(|spec| (&spec.name, &spec.failure));
+    let shocks = scenario
+        .shocks
+        .iter()
+        .map(|shock| (&shock.name, &shock.every));
+    let partitions = (scenario.partitions.iter()).map(|spec| (&spec.name, &spec.every));
+    let dependencies = (scenario.dependencies.iter()).map(|spec| (&spec.name, &spec.failure));
+    let gray = (scenario.gray.occurring()).map(|(fault, arrival)| (&fault.name, &arrival.every));
     let all = nodes.chain(components).chain(processes).chain(dependencies);
     let mut warnings = Vec::new();
     for (name, time) in all.chain(shocks).chain(partitions).chain(gray) {

@@ -17,12 +17,12 @@ const RESERVED: &str = "gray failure";
 const MAX_FAULTS: usize = 1000;
 
 impl From<Injection> for Action {
-    fn from(one: Injection) -> Action {
-        let text = serde_json::json!([one.change, one.place.is_link]).to_string();
+    fn from(gray: Injection) -> Action {
+        let text = serde_json::json!([gray.change, gray.place.is_link]).to_string();
         Action::Operator {
-            protocol: Some((RESERVED.to_owned(), one.origin.clone())),
-            action: (text, one.origin),
-            nodes: one.place.names,
+            protocol: Some((RESERVED.to_owned(), gray.origin.clone())),
+            action: (text, gray.origin),
+            nodes: gray.place.names,
         }
     }
 }
@@ -63,7 +63,7 @@ impl Scenario {
     /// [`Scenario::for_script`] in place, for a model that replays several scripts.
     #[doc(hidden)]
     pub fn add_script(&mut self, script: &FaultScript) -> Result<()> {
-        for injection in script.faults.iter().filter_map(|one| one.action.gray()) {
+        for injection in script.faults.iter().filter_map(|fault| fault.action.gray()) {
             let fault = injection.fault(self)?;
             let fault = fault.filter(|fault| !self.gray.faults.contains(fault));
             self.gray.faults.extend(fault);
@@ -76,10 +76,14 @@ impl Scenario {
         let mut changes = script
             .faults
             .iter()
-            .filter_map(|one| Some(one.action.gray()?.change));
+            .filter_map(|fault| Some(fault.action.gray()?.change));
         self.gray.has_idle_repair |= changes.any(|change| {
             !matches!(change, Change::Begin { .. })
-                && !self.gray.faults.iter().any(|one| change.ends(&one.effect))
+                && !self
+                    .gray
+                    .faults
+                    .iter()
+                    .any(|fault| change.ends(&fault.effect))
         });
         Ok(())
     }
@@ -87,7 +91,11 @@ impl Scenario {
     /// The warnings about the gray failures of the scripts that were added.
     #[doc(hidden)]
     pub fn script_warnings(&self) -> Vec<Diagnostic> {
-        let scripted = self.gray.faults.iter().filter(|one| one.arrival.is_none());
+        let scripted = self
+            .gray
+            .faults
+            .iter()
+            .filter(|fault| fault.arrival.is_none());
         let mut all = warnings::all(&Vec::from_iter(scripted), self);
         all.extend(
             self.gray

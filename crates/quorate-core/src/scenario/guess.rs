@@ -1,4 +1,4 @@
-//! The tables `[[guess]]`: doubts about the topology, which every result repeats as warnings.
+//! The tables `[[guess]]`: assumptions about the topology, which every result repeats as warnings.
 
 use super::error::Result;
 use super::reader::Reader;
@@ -23,14 +23,18 @@ pub fn warning(key: &str, text: &Text, settle: Option<&str>) -> Diagnostic {
 pub(super) fn warnings(scenario: &Reader<'_>) -> Result<Vec<Diagnostic>> {
     let mut warnings = Vec::new();
     for item in scenario.list_if_any("guess")? {
-        let r = Reader::new(item, "a guess")?;
-        let english = r.text("text")?;
+        let reader = Reader::new(item, "a guess")?;
+        let english = reader.text("text")?;
         let text = Text {
             en: english.to_owned(),
-            ko: r.text_if_any("text_ko")?.unwrap_or(english).to_owned(),
+            ko: reader.text_if_any("text_ko")?.unwrap_or(english).to_owned(),
         };
-        warnings.push(warning(r.text("key")?, &text, r.text_if_any("settle")?));
-        r.finish()?;
+        warnings.push(warning(
+            reader.text("key")?,
+            &text,
+            reader.text_if_any("settle")?,
+        ));
+        reader.finish()?;
     }
     Ok(warnings)
 }

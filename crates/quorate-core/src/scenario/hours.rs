@@ -8,10 +8,10 @@ pub const WEEK_S: u64 = 7 * DAY_S;
 const DAY_S: u64 = 86_400;
 const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
-/// Times of the week at which somebody is there.
+/// The staffed hours of a week.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hours {
-    /// From and to, in seconds since Monday 00:00; in order, and apart.
+    /// Start and end in seconds since Monday 00:00; sorted and disjoint.
     spans: Vec<(u64, u64)>,
 }
 
@@ -43,8 +43,7 @@ impl Hours {
         Ok(Hours { spans: joined })
     }
 
-    /// Seconds of the week at which somebody comes (true) or goes, in order; none
-    /// where somebody always is there.
+    /// The seconds of the week at which a shift starts (true) or ends, in order. Empty for 24/7.
     pub fn changes(&self) -> Vec<(u64, bool)> {
         if self.spans == [(0, WEEK_S)] {
             return Vec::new();
@@ -64,11 +63,11 @@ impl Hours {
 }
 
 fn span(text: &str) -> Result<(u64, u64), String> {
-    let wrong = || format!("`{text}` is not a time range such as 09-18 or 09:30-17:00");
-    let (from, to) = text.split_once('-').ok_or_else(wrong)?;
+    let invalid = || format!("`{text}` is not a time range such as 09-18 or 09:30-17:00");
+    let (from, to) = text.split_once('-').ok_or_else(invalid)?;
     match (time_s(from), time_s(to)) {
         (Some(from), Some(to)) if from < to => Ok((from, to)),
-        _ => Err(wrong()),
+        _ => Err(invalid()),
     }
 }
 
@@ -86,23 +85,23 @@ fn time_s(text: &str) -> Option<u64> {
 
 fn day(text: &str) -> Result<u64, String> {
     let lower = text.to_ascii_lowercase();
-    let place = DAYS.iter().position(|day| *day == lower);
-    place
+    let index = DAYS.iter().position(|day| *day == lower);
+    index
         .map(|day| day as u64)
         .ok_or_else(|| format!("`{text}` is not a day: write Mon, Tue, Wed, Thu, Fri, Sat or Sun"))
 }
 
 fn days_of(text: &str) -> Result<Vec<u64>, String> {
-    let mut found = Vec::new();
+    let mut days = Vec::new();
     for part in text.split(',') {
         let (first, last) = part.split_once('-').unwrap_or((part, part));
         let (first, last) = (day(first)?, day(last)?);
         if first > last {
             return Err(format!("in `{part}` the second day is before the first"));
         }
-        found.extend(first..=last);
+        days.extend(first..=last);
     }
-    Ok(found)
+    Ok(days)
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use crate::automaton::Distribution;
 
-/// Whom the error hits.
+/// The node that an error affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Victim {
     /// Another node that is up, each as likely.
@@ -20,7 +20,7 @@ pub struct HumanErrorSpec {
     pub nodes: Vec<usize>,
     /// Its probability for each failure.
     pub probability: f64,
-    /// Whom it hits.
+    /// The node that it affects.
     pub hits: Victim,
     /// Time from the failure to the error.
     pub after: Distribution,

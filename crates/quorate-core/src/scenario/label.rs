@@ -48,12 +48,12 @@ impl Scenario {
     #[doc(hidden)]
     pub fn service_labelled(&self, text: &str) -> Option<&str> {
         let text = text.trim().to_lowercase();
-        let is_it = |label: &Text| {
+        let matches = |label: &Text| {
             [&label.en, &label.ko]
-                .map(|one| one.to_lowercase())
+                .map(|name| name.to_lowercase())
                 .contains(&text)
         };
-        let (name, _) = self.labels.iter().find(|(_, label)| is_it(label))?;
+        let (name, _) = self.labels.iter().find(|(_, label)| matches(label))?;
         Some(name)
     }
 }

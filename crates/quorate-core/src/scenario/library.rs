@@ -61,7 +61,7 @@ pub fn shipped(path: &str) -> Option<&'static str> {
     let find = |path: &str| {
         SCENARIOS
             .iter()
-            .find(|(known, _)| Path::new(known) == Path::new(path))
+            .find(|(file, _)| Path::new(file) == Path::new(path))
     };
     let (_, text) = find(path).or_else(|| find(&format!("{path}.toml")))?;
     Some(text)
@@ -73,13 +73,13 @@ pub struct ShippedFiles(pub String);
 impl Files for ShippedFiles {
     fn read(&self, path: &str) -> Result<String, String> {
         let beside = format!("{}/{path}", self.0);
-        let place = path.strip_prefix('@').unwrap_or(&beside);
-        let text = shipped(place).map(str::to_owned);
+        let resolved = path.strip_prefix('@').unwrap_or(&beside);
+        let text = shipped(resolved).map(str::to_owned);
         text.ok_or_else(|| format!("cannot read {path}: no file system is available here"))
     }
 }
 
-/// What a shipped design says of itself.
+/// The `description` of a shipped design.
 pub fn description(name: &str) -> Option<&'static str> {
     let mut lines = shipped(name)?.lines();
     let line = lines.find_map(|line| line.strip_prefix("description = \""))?;

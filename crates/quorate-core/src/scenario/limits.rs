@@ -14,18 +14,18 @@ pub struct Limit {
     most: Option<Bound>,
     /// Like `most`, but the bound itself is refused too.
     below: Option<Bound>,
-    /// Accepted besides, where it means something else: most often 0 for "never".
+    /// A special value that is also accepted, usually 0 for "never".
     or: Option<f64>,
     /// Only whole multiples of it.
     step: Option<Bound>,
-    /// Is it a limit of the sum over all members?
+    /// Whether it limits the sum over all members.
     pub(crate) is_total: bool,
     /// From this release on, and until that one.
     since: Option<Release>,
     before: Option<Release>,
-    /// What happens to who goes beyond it.
+    /// What the software does with a value beyond the limit.
     pub says: String,
-    /// Where that stands.
+    /// The source of this rule.
     pub source: String,
 }
 
@@ -48,7 +48,7 @@ pub struct Quantity {
 impl fmt::Display for Quantity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.is_time {
-            // A third of a number of seconds has no end of digits.
+            // Round, because a bound such as `timeout / 3` may be a repeating decimal.
             true => {
                 let digits = format!("{:.2e}", self.amount).parse();
                 f.write_str(&units::written(digits.unwrap_or(self.amount)))
@@ -83,7 +83,7 @@ pub fn quantities(item: &Item) -> Vec<Quantity> {
 /// The sum over so many members. One that a table leaves out counts 1.
 pub(crate) fn total(item: &Item, members: usize) -> Quantity {
     let written = quantities(item);
-    let sum: f64 = written.iter().map(|one| one.amount).sum();
+    let sum: f64 = written.iter().map(|value| value.amount).sum();
     let amount = match item.value {
         Value::Array(_) | Value::Table(_) => sum + members.saturating_sub(written.len()) as f64,
         _ => sum * members as f64,
@@ -97,21 +97,21 @@ pub(crate) fn total(item: &Item, members: usize) -> Quantity {
 impl Limit {
     /// Reads `{ least = ..., most = ..., says = "...", source = "..." }`.
     pub fn read(item: &Item) -> Result<Limit> {
-        let t = Reader::new(item, "a limit")?;
-        let bound = |key| t.item(key).map(Bound::read).transpose();
+        let table = Reader::new(item, "a limit")?;
+        let bound = |key| table.item(key).map(Bound::read).transpose();
         let limit = Limit {
             least: bound("least")?,
             most: bound("most")?,
             below: bound("below")?,
-            or: t.item("or").map(reader::number).transpose()?,
+            or: table.item("or").map(reader::number).transpose()?,
             step: bound("step")?,
-            is_total: t.flag_if_any("total")?.unwrap_or(false),
-            since: t.item("since").map(Release::read).transpose()?,
-            before: t.item("before").map(Release::read).transpose()?,
-            says: t.text("says")?.to_owned(),
-            source: t.text("source")?.to_owned(),
+            is_total: table.flag_if_any("total")?.unwrap_or(false),
+            since: table.item("since").map(Release::read).transpose()?,
+            before: table.item("before").map(Release::read).transpose()?,
+            says: table.text("says")?.to_owned(),
+            source: table.text("source")?.to_owned(),
         };
-        t.finish()?;
+        table.finish()?;
         Ok(limit)
     }
 
@@ -120,8 +120,8 @@ impl Limit {
         self.since.as_ref().is_none_or(has) && !self.before.as_ref().is_some_and(has)
     }
 
-    /// How a value of the parameter `path` is beyond the limit, and which other parameter it is
-    /// held against; `look_up` finds that one.
+    /// Describes how a value of `path` violates the limit, and names the parameter that the bound
+    /// refers to, if any. `look_up` finds that parameter.
     pub fn broken<'a>(
         &self,
         path: &str,
@@ -136,7 +136,7 @@ impl Limit {
             let bound = bound.as_ref()?;
             let other = bound.other.as_ref().map(|other| full(other, path, look_up));
             let limit = bound.value(other.as_deref(), look_up)?;
-            // A third of a number of seconds is seldom exact.
+            // The margin absorbs rounding in bounds such as `timeout / 3`.
             let excess = (value.amount - limit.amount) * sign;
             (excess > margin * limit.amount.abs()).then(|| {
                 let name = match other {
@@ -200,12 +200,12 @@ impl Bound {
             });
         }
         let text = reader::text(item)?;
-        let wrong =
+        let invalid =
             || ScenarioError::at(&item.origin, "a bound is a value or PARAMETER / 3", "here");
         let (other, factor) = match text.split_once(['/', '*']) {
             None => (text, 1.0),
             Some((other, number)) => {
-                let number: f64 = number.trim().parse().map_err(|_| wrong())?;
+                let number: f64 = number.trim().parse().map_err(|_| invalid())?;
                 let inverse = text.contains('/');
                 (other, if inverse { 1.0 / number } else { number })
             }
@@ -229,10 +229,10 @@ impl Bound {
         let Some(other) = other else {
             return Some(self.value);
         };
-        let found = quantity(look_up(other)?)?;
+        let base = quantity(look_up(other)?)?;
         Some(Quantity {
-            amount: found.amount * self.value.amount,
-            ..found
+            amount: base.amount * self.value.amount,
+            ..base
         })
     }
 }

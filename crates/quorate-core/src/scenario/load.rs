@@ -1,4 +1,4 @@
-//! The work that services make, where it lands, and what the nodes can bear.
+//! The load of services, the nodes that serve it, and their capacity.
 
 use super::error::Origin;
 use super::parameters::LocatedSet;
@@ -70,7 +70,7 @@ pub struct Demand {
 }
 
 impl Demand {
-    /// So many times the requests, and the work that they make.
+    /// Multiplies the request rate and the work by `scale`.
     #[must_use]
     pub fn scaled(mut self, scale: f64) -> Demand {
         self.rate_per_s *= scale;
@@ -82,7 +82,7 @@ impl Demand {
     }
 }
 
-/// Who is served first at a busy node.
+/// The queueing discipline of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Discipline {
     /// In the order of arrival.
@@ -96,13 +96,13 @@ pub enum Discipline {
 pub struct LoadSettings {
     /// The utilisation that should not be exceeded.
     pub limit: f64,
-    /// All demands are so many times what is written: requests, and the work that they make.
+    /// A multiplier for the request rate and the work of all demands.
     pub scale: f64,
     /// A request that waits longer than this counts as delayed.
     pub slow: Nanos,
     /// Requests that one node serves at a time.
     pub cores: u32,
-    /// Who is served first.
+    /// The queueing discipline.
     pub discipline: Discipline,
     /// Demand in each hour of the day over its mean, 24 numbers; 168 from Monday if the days
     /// of the week differ; a single 1 where all hours are alike.
@@ -111,7 +111,7 @@ pub struct LoadSettings {
     pub base: Vec<(LocatedSet, Work)>,
     /// Levels of utilisation that have a signal `load.NAME`: the nodes above it.
     pub levels: Vec<Level>,
-    /// Utilisations that somebody printed, by the number of lost nodes.
+    /// The utilisations that the design's documentation states, by the number of lost nodes.
     pub documented: Documented,
 }
 
@@ -127,8 +127,8 @@ impl LoadSettings {
     pub fn distinct_factors(&self) -> (Vec<f64>, Vec<usize>) {
         let mut factors: Vec<f64> = Vec::new();
         let index = |factor: &f64| {
-            let known = factors.iter().position(|known| known == factor);
-            known.unwrap_or_else(|| {
+            let seen = factors.iter().position(|seen| seen == factor);
+            seen.unwrap_or_else(|| {
                 factors.push(*factor);
                 factors.len() - 1
             })

@@ -69,11 +69,11 @@ pub struct MaintenanceSpec {
     pub check: Option<LocatedCondition>,
     /// The protocol that moves its work off a node before that is touched, and where that is written.
     pub drain: Option<(String, Origin)>,
-    /// How long the round waits for that before it is abandoned.
+    /// How long the round waits for `check` or `drain` before it is abandoned.
     pub gives_up: Distribution,
     /// What must hold for a round to begin.
     pub begins_if: Option<LocatedCondition>,
-    /// How long it is put off where that does not hold.
+    /// How long the round is postponed if `begins_if` does not hold.
     pub postponed_for: Distribution,
     /// A new version that may not work.
     pub bad: Option<BadVersion>,

@@ -53,9 +53,11 @@ pub(super) fn expand(document: &mut Item) -> Result<()> {
             Some(Item {
                 value: Value::Table(named),
                 ..
-            }) if !["node", "component"].contains(&owner) => {
-                named.entries.iter_mut().map(|e| &mut e.item).collect()
-            }
+            }) if !["node", "component"].contains(&owner) => named
+                .entries
+                .iter_mut()
+                .map(|entry| &mut entry.item)
+                .collect(),
             Some(Item {
                 value: Value::Array(items),
                 ..
@@ -76,7 +78,7 @@ pub(super) fn at_path(path: &str) -> Option<MeanTime> {
     let [owner, _, key] = path.split('.').collect::<Vec<_>>()[..] else {
         return None;
     };
-    let (_, times) = OWNERS.iter().find(|(known, _)| *known == owner)?;
+    let (_, times) = OWNERS.iter().find(|(name, _)| *name == owner)?;
     times.iter().find(|time| time.key == key).copied()
 }
 
@@ -152,7 +154,7 @@ impl MeanTime {
         table.item(self.expands_to)
     }
 
-    /// The same for a distribution that must be there.
+    /// Like [`Self::of`], but a missing distribution is an error.
     pub(super) fn required<'a>(self, table: &Reader<'a>) -> Result<&'a Item> {
         let (key, long, example) = (self.key, self.expands_to, self.example);
         self.of(table).ok_or_else(|| {
@@ -162,24 +164,29 @@ impl MeanTime {
     }
 
     fn expand_in(self, table: &mut Table) -> Result<()> {
-        let find = |keys: &[&str]| table.entries.iter().position(|e| keys.contains(&&*e.key));
-        let Some(place) = find(&[self.key]) else {
+        let find = |keys: &[&str]| {
+            table
+                .entries
+                .iter()
+                .position(|entry| keys.contains(&&*entry.key))
+        };
+        let Some(index) = find(&[self.key]) else {
             return Ok(());
         };
-        let distribution = self.distribution(&table.entries[place].item)?;
+        let distribution = self.distribution(&table.entries[index].item)?;
         if let Some(other) = find(self.conflicts) {
             let message = format!(
                 "`{}` and `{}` both set {}",
                 self.key, table.entries[other].key, self.meaning
             );
-            let later = &table.entries[place.max(other)].key_origin;
+            let later = &table.entries[index.max(other)].key_origin;
             let help = format!(
                 "keep one of them; {} = \"{2}\" is short for {} = {{ dist = \"exponential\", mean = \"{2}\" }}",
                 self.key, self.expands_to, self.example
             );
             return Err(ScenarioError::at(later, message, "set a second time").help(help));
         }
-        let entry = &mut table.entries[place];
+        let entry = &mut table.entries[index];
         self.expands_to.clone_into(&mut entry.key);
         entry.item = distribution;
         Ok(())

@@ -30,7 +30,7 @@ pub struct Meaning<'a> {
 }
 
 impl<'a> Meaning<'a> {
-    /// One that also covers the recorded times that documents name.
+    /// A hasher that also covers the files of recorded times that documents name.
     pub fn with_files(files: &'a dyn Files) -> Self {
         Meaning {
             bytes: Vec::new(),
@@ -122,7 +122,9 @@ impl<'a> Meaning<'a> {
             Value::Boolean(flag) => self.bytes.extend([b'b', u8::from(*flag)]),
             Value::Array(items) => {
                 self.bytes.push(b'[');
-                items.iter().for_each(|one| self.item(key, one, has_fields));
+                items
+                    .iter()
+                    .for_each(|child| self.item(key, child, has_fields));
                 self.bytes.push(b']');
             }
             Value::Table(table) => self.table(table, has_fields || key == "demand"),
@@ -199,7 +201,9 @@ pub(crate) fn entries(item: &Item) -> impl Iterator<Item = (&str, &Item)> {
         Value::Table(table) => table.entries.as_slice(),
         _ => &[],
     };
-    entries.iter().map(|one| (one.key.as_str(), &one.item))
+    entries
+        .iter()
+        .map(|entry| (entry.key.as_str(), &entry.item))
 }
 
 /// The hash of a fault script or a study, without its title and figures.

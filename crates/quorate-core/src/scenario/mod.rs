@@ -156,15 +156,15 @@ pub struct Scenario {
     pub description: String,
     /// The failure profile, if one is used.
     pub profile: Option<String>,
-    /// Does it only repeat somebody's arithmetic, and is no design? Without a word its parts tell.
+    /// Whether it is only a static k-of-n model. If `None`, that is inferred from its parts.
     pub arithmetic: Option<bool>,
-    /// Are lost writes counted? Questions about downtime alone save the work.
+    /// Whether lost writes are counted. Runs that need only downtime skip the work.
     pub counts_data_loss: bool,
-    /// Are root causes traced in simulations? Runs that only rank designs save the work.
+    /// Whether simulations trace root causes. Runs that only rank designs skip the work.
     pub traces_causes: bool,
     /// How to run it.
     pub run: RunSettings,
-    /// How old things are at the beginning that do not say it themselves.
+    /// The initial ages of parts that state none.
     pub ages: Option<Ages>,
     /// All nodes, in order.
     pub nodes: Vec<NodeSpec>,
@@ -197,7 +197,7 @@ pub struct Scenario {
     pub processes: Vec<ProcessSpec>,
     /// Protocol instances.
     pub protocols: Vec<ProtocolSpec>,
-    /// Errors of those who repair.
+    /// Human errors during repairs.
     pub human_errors: Vec<HumanErrorSpec>,
     /// Planned work.
     pub maintenances: Vec<MaintenanceSpec>,
@@ -205,13 +205,13 @@ pub struct Scenario {
     pub coverages: Vec<CoverageSpec>,
     /// Whole numbers that transitions change.
     pub counters: Vec<CounterSpec>,
-    /// What happens to them.
+    /// The transitions that change the counters.
     pub transitions: Vec<TransitionSpec>,
     /// Named set expressions.
     pub signals: Vec<SignalSpec>,
     /// People who notice and act.
     pub operators: Vec<OperatorSpec>,
-    /// What users want.
+    /// The services that users see.
     pub services: Vec<ServiceSpec>,
     /// The display names of the services that have one.
     #[doc(hidden)]
@@ -270,18 +270,18 @@ impl Scenario {
     /// that require one of them; for a reboot, all that start at boot.
     pub fn stopped_by(&self, maintenance: &MaintenanceSpec) -> Vec<bool> {
         let mut hit: Vec<bool> = (self.processes.iter())
-            .map(|p| match maintenance.work {
-                Work::Reboot => p.enabled,
-                Work::Restart => maintenance.processes.contains(&p.name),
+            .map(|process| match maintenance.work {
+                Work::Reboot => process.enabled,
+                Work::Restart => maintenance.processes.contains(&process.name),
             })
             .collect();
-        let names = self.processes.iter().map(|p| p.name.as_str());
-        let places: BTreeMap<&str, usize> = names.zip(0..).collect();
+        let names = self.processes.iter().map(|process| process.name.as_str());
+        let indices: BTreeMap<&str, usize> = names.zip(0..).collect();
         loop {
             let mut more = false;
             for (index, process) in self.processes.iter().enumerate() {
                 let mut required = process.requires.iter();
-                if !hit[index] && required.any(|name| hit[places[name.as_str()]]) {
+                if !hit[index] && required.any(|name| hit[indices[name.as_str()]]) {
                     hit[index] = true;
                     more = true;
                 }
@@ -297,7 +297,7 @@ impl Scenario {
 /// else by their order.
 pub fn name_apart<'a>(scenarios: impl Iterator<Item = &'a mut Scenario>) {
     let mut scenarios: Vec<&mut Scenario> = scenarios.collect();
-    let sized = |one: &&mut Scenario| (one.name.clone(), one.machines());
+    let sized = |scenario: &&mut Scenario| (scenario.name.clone(), scenario.machines());
     let all = Vec::from_iter(scenarios.iter().map(sized));
     for (index, scenario) in scenarios.iter_mut().enumerate() {
         let (name, nodes) = &all[index];
@@ -338,19 +338,19 @@ pub struct NodeSpec {
     pub group: usize,
     /// Time from repair to the next failure.
     pub failure: Distribution,
-    /// How old it is at the beginning; always settled in a scenario that has been read.
+    /// Its initial age; always `Some` in a scenario that has been read.
     pub ages: Option<Ages>,
     /// Time from failure to repair (from the start of the work, with a crew).
     pub repair: Distribution,
     /// Time from repair, or return of power, to a running kernel.
     pub boot: Distribution,
-    /// When somebody is there to repair it; at any time where nothing is said.
+    /// The hours in which it can be repaired; `None` for any time.
     pub repair_hours: Option<hours::Hours>,
-    /// The crew that repairs it, as an index; without one everybody helps.
+    /// The index of the crew that repairs it. Without one, repairs never queue.
     pub crew: Option<usize>,
-    /// How fast it ages, where that depends on the situation.
+    /// State-dependent rate multipliers for its time to failure.
     pub failure_pace: Vec<PaceRule>,
-    /// How fast its repair goes on.
+    /// State-dependent rate multipliers for its repair.
     pub repair_pace: Vec<PaceRule>,
     /// What it counts for in `votes(...)`.
     pub votes: u32,
@@ -372,7 +372,7 @@ pub struct Crew {
     pub name: String,
     /// How many repairs it does at a time.
     pub size: usize,
-    /// Whose turn it is.
+    /// The order in which waiting nodes are repaired.
     pub order: CrewOrder,
 }
 
@@ -407,14 +407,14 @@ pub struct Component {
     pub nodes: Vec<usize>,
     /// Time from repair to the next failure.
     pub failure: Distribution,
-    /// How old it is at the beginning; always settled in a scenario that has been read.
+    /// Its initial age; always `Some` in a scenario that has been read.
     pub ages: Option<Ages>,
     /// Time from failure to repair.
     pub repair: Distribution,
     /// A battery that bridges the first part of each outage.
     pub battery: Option<Battery>,
-    /// Components of one kind with this word in common stand in for each other:
-    /// a node is without only while all those that supply it are down.
+    /// Components of one kind in the same redundancy group back each other up: a node loses its
+    /// supply only while all that feed it are down.
     pub redundancy: Option<String>,
 }
 
@@ -427,12 +427,12 @@ pub struct Battery {
     pub fail_on_demand: f64,
 }
 
-/// Whom a shock hits.
+/// How a shock selects the nodes that fail.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Hits {
     /// Each node with this probability.
     Each(f64),
-    /// So many nodes at once, each number with its weight; which ones is even chance.
+    /// Burst sizes with their weights. The nodes are chosen uniformly at random.
     Sizes(Vec<(usize, f64)>),
 }
 
@@ -445,14 +445,14 @@ pub struct Shock {
     pub every: Distribution,
     /// The nodes in its reach, as indices.
     pub nodes: Vec<usize>,
-    /// Whom it hits.
+    /// How it selects the nodes that fail.
     pub hits: Hits,
 }
 
 /// How a spontaneous partition splits the network.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Split {
-    /// One node, chosen by even chance, is cut off.
+    /// One node, chosen uniformly at random, is cut off.
     OneNode,
     /// The first half from the second half; clients stay with the first.
     Halves,
@@ -469,7 +469,7 @@ pub struct PartitionSpec {
     pub every: Distribution,
     /// How long one lasts.
     pub lasts: Distribution,
-    /// Who is cut off from whom.
+    /// How the network is split.
     pub split: Split,
 }
 
@@ -511,26 +511,25 @@ pub struct ProcessSpec {
     pub start_limit_burst: u32,
     /// The interval of the start limit.
     pub start_limit_interval: Nanos,
-    /// Is it started at boot?
+    /// Whether it starts at boot.
     pub enabled: bool,
     /// Time between crashes of its own.
     pub failure: Distribution,
-    /// How long it has been running at the beginning; always settled in a scenario that has
-    /// been read.
+    /// Its initial age; always `Some` in a scenario that has been read.
     pub ages: Option<Ages>,
-    /// How fast it comes to them, where that depends on the situation.
+    /// State-dependent rate multipliers for its crashes.
     pub failure_pace: Vec<PaceRule>,
-    /// `TimeoutStartSec`: not ready by then, it is killed.
+    /// `TimeoutStartSec`: it is killed if it is not ready within this time.
     pub start_timeout: Option<Nanos>,
-    /// Not stopped by then, it is killed.
+    /// It is killed if it has not stopped within this time.
     pub stop_timeout: Option<Nanos>,
-    /// Standing still for so long, it is killed, which counts as an abnormal end.
+    /// It is killed after hanging for this long, which counts as an abnormal exit.
     pub watchdog: Option<Nanos>,
-    /// Those among `requires` whose end, however it comes, also ends this one.
+    /// The processes in `requires` whose exit, for any reason, also ends this one.
     pub binds_to: Vec<String>,
     /// Nodes on which it may call itself ready, e.g. `galera.ready`.
     pub ready: Option<parameters::LocatedSet>,
-    /// Nodes on which it obeys an orderly stop; elsewhere SIGTERM is lost on it.
+    /// Nodes on which it handles a graceful stop; elsewhere it ignores SIGTERM.
     pub heeds_stop: Option<parameters::LocatedSet>,
 }
 
@@ -558,17 +557,17 @@ pub struct SignalSpec {
     pub origin: Origin,
 }
 
-/// How somebody gets to know of trouble.
+/// How an operator detects a problem.
 #[derive(Clone, Debug)]
 pub enum Notice {
-    /// So long after it began.
+    /// After this delay from its start.
     After(Distribution),
-    /// At the next look; this is the time between two.
+    /// At the next periodic check, with this interval.
     Looking(Distribution),
 }
 
 impl Notice {
-    /// An upper bound of the mean time until somebody knows, in seconds.
+    /// An upper bound on the mean time to detection, in seconds.
     pub fn mean(&self) -> f64 {
         match self {
             Notice::After(time) | Notice::Looking(time) => time.mean(),
@@ -576,7 +575,7 @@ impl Notice {
     }
 }
 
-/// Whom an operator acts upon.
+/// The target of an operator's action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
     /// A protocol instance or a coverage, by its name.
@@ -585,7 +584,7 @@ pub enum Target {
     Process(String),
 }
 
-/// Somebody who notices a condition and does something about it.
+/// An operator who notices a condition and acts on it.
 #[derive(Clone, Debug)]
 pub struct OperatorSpec {
     /// The name of the role.
@@ -594,11 +593,11 @@ pub struct OperatorSpec {
     pub when: Condition,
     /// Where the condition was written.
     pub when_origin: Origin,
-    /// How somebody gets to know.
+    /// How the condition is detected.
     pub notices: Notice,
     /// Time from then until the action is done.
     pub acts: Distribution,
-    /// Who or what is acted upon.
+    /// The target of the action.
     pub target: Target,
     /// What is done, e.g. `bootstrap`.
     pub action: String,
@@ -621,7 +620,7 @@ pub struct ServiceSpec {
     pub success: Option<(ShareExpression, Origin)>,
     /// The requests that come, if the scenario says so.
     pub demand: Option<Demand>,
-    /// The availability that somebody claimed for it, if any.
+    /// The claimed availability, if any.
     pub claimed: Option<f64>,
 }
 
@@ -634,8 +633,7 @@ pub struct TallySpec {
     pub of: CountExpression,
     /// Where that was written.
     pub origin: Origin,
-    /// How many of those that are counted come per second, for the mean time that
-    /// each stays (Little's law).
+    /// The arrival rate of the counted items, for their mean sojourn time (Little's law).
     pub flow_per_s: Option<f64>,
 }
 

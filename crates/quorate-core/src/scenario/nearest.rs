@@ -1,27 +1,26 @@
-//! "Did you mean ...?"
+//! "Did you mean ...?" suggestions for misspelled names.
 
 use crate::diagnostic::{Diagnostic, message};
 use crate::sort::Sort;
 
-/// Longer words than this were no slip of the finger, and comparing them costs time.
+/// Longer words are not treated as typos, and comparing them is slow.
 const MAX_LENGTH: usize = 100;
 /// At most this many names are listed where none is near.
 const MAX_LISTED: usize = 32;
 
-/// Of the known names the one nearest to what was written, as a question; where
-/// none is near, the list of all that there are, if it is short.
+/// Suggests the candidate nearest to `written`. If none is near, lists them all, if they are few.
 pub fn suggestion(
     written: &str,
-    known: impl IntoIterator<Item = impl Into<String>>,
+    candidates: impl IntoIterator<Item = impl Into<String>>,
 ) -> Option<String> {
-    suggest(written, known.into_iter().map(Into::into).collect())
+    suggest(written, candidates.into_iter().map(Into::into).collect())
 }
 
-/// The error for a service name that is not among the `known` ones. `labelled` is the service that
-/// has it as its label, if any.
+/// The error for a service name that is not among `candidates`. `labelled` is the service that has
+/// it as its label, if any.
 pub fn no_such_service<'a>(
     name: &str,
-    known: impl IntoIterator<Item = &'a str>,
+    candidates: impl IntoIterator<Item = &'a str>,
     labelled: Option<&str>,
 ) -> Diagnostic {
     let error = Diagnostic::error("no-such-service").value("name", name);
@@ -30,20 +29,20 @@ pub fn no_such_service<'a>(
             "help",
             message("use-name-of-service").value("name", service),
         ),
-        None => error.value("help", suggestion(name, known).unwrap_or_default()),
+        None => error.value("help", suggestion(name, candidates).unwrap_or_default()),
     }
 }
 
-/// Whether [`suggestion`] would offer `known` as what was meant by `written`.
-pub(super) fn is_near(written: &str, known: &str) -> bool {
-    best_match(written, &[known.to_owned()]).is_some()
+/// Whether [`suggestion`] would offer `candidate` for `written`.
+pub(super) fn is_near(written: &str, candidate: &str) -> bool {
+    best_match(written, &[candidate.to_owned()]).is_some()
 }
 
 fn best_match<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
     nearest(written, names).or_else(|| holding(written, names))
 }
 
-/// Apart, so that it is compiled once and not for every kind of list.
+/// The non-generic part of [`suggestion`], so that it is compiled only once.
 fn suggest(written: &str, mut names: Vec<String>) -> Option<String> {
     names.order();
     names.dedup();
@@ -57,16 +56,15 @@ fn suggest(written: &str, mut names: Vec<String>) -> Option<String> {
     }
 }
 
-/// Of the known words the one that differs from what was written by a slip of the finger: a letter that
-/// is missing, too many, another one, or in the wrong place.
-pub fn slip<'a>(written: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+/// The candidate of which `written` is a typo: at most one edit away, or two from 8 bytes on.
+pub fn slip<'a>(written: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     if !(3..=MAX_LENGTH).contains(&written.len()) {
         return None;
     }
     let distance = |word: &str| strsim::damerau_levenshtein(written, word);
     let allowed = if written.len() < 8 { 1 } else { 2 };
-    let found = known.into_iter().map(|word| (distance(word), word));
-    found
+    let distances = candidates.into_iter().map(|word| (distance(word), word));
+    distances
         .min()
         .filter(|(distance, _)| *distance <= allowed)
         .map(|(_, word)| word)
@@ -93,14 +91,14 @@ fn nearest<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
 /// The only name that has what was written as a part of it: `drbd` in `pacemaker-drbd`.
 fn holding<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
     let lower = written.to_lowercase();
-    let mut found = (names.iter()).filter(|name| {
+    let mut matches = (names.iter()).filter(|name| {
         let mut words = name.split(|c: char| !c.is_alphanumeric());
         words.any(|word| word.to_lowercase() == lower)
     });
-    found.next().filter(|_| found.next().is_none())
+    matches.next().filter(|_| matches.next().is_none())
 }
 
-/// Letters that differ; the last part of a dotted name may stand for the whole.
+/// The edit distance; the last part of a dotted name may stand for the whole.
 fn distance(written: &str, name: &str) -> usize {
     let tail = name.rsplit('.').next().unwrap_or(name);
     if tail == written {
@@ -116,8 +114,8 @@ mod tests {
     #[test]
     fn offers_the_only_name_with_that_word() {
         let names = ["pacemaker-drbd", "redis-sentinel", "one-redis", "etcd"];
-        let found = suggestion("drbd", names).expect("a name");
-        assert_eq!(found, "did you mean `pacemaker-drbd`?");
+        let help = suggestion("drbd", names).expect("a name");
+        assert_eq!(help, "did you mean `pacemaker-drbd`?");
         let two = suggestion("redis", names).expect("a list");
         assert!(two.starts_with("expected one of"), "{two}");
     }

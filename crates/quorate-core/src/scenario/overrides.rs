@@ -18,7 +18,7 @@ use crate::diagnostic::{Diagnostic, message};
 const NODES: &str = "nodes";
 /// Whether the design has a witness.
 pub const WITNESS: &str = "witness";
-/// Deeper paths than this lead nowhere.
+/// The maximum depth of a path.
 const MAX_SEGMENTS: usize = 16;
 
 /// Applies one override to the document of a scenario.
@@ -207,19 +207,23 @@ fn apply_in_order(scenario: &mut Item, overrides: &[(String, String)]) -> Result
             applied.remarks.extend(set_witness(scenario, value)?);
             continue;
         }
-        let (own, later) = (&paths[index], &overrides[index + 1..]);
-        let replacing = |path: &str| paths[index + 1..].iter().position(|p| contains(p, path));
-        let group = own
+        let (target, later) = (&paths[index], &overrides[index + 1..]);
+        let replacing = |path: &str| {
+            paths[index + 1..]
+                .iter()
+                .position(|other| contains(other, path))
+        };
+        let group = target
             .strip_prefix("node.")
             .and_then(|rest| rest.strip_suffix(".count"));
-        if let Some(place) = replacing(own) {
+        if let Some(offset) = replacing(target) {
             let is_used = |group| {
-                later[..place]
+                later[..offset]
                     .iter()
                     .any(|(_, value)| value.contains(group))
             };
             if !group.is_some_and(is_used) {
-                let (by, other) = &later[place];
+                let (by, other) = &later[offset];
                 if other != value {
                     let warning = Diagnostic::warning("design-override-superseded")
                         .value("path", path)
@@ -229,15 +233,15 @@ fn apply_in_order(scenario: &mut Item, overrides: &[(String, String)]) -> Result
                     applied.superseded.push(warning);
                 }
                 // Two resizes in a row could lose a site that one keeps.
-                if group.is_some() || own == NODES {
+                if group.is_some() || target == NODES {
                     continue;
                 }
             }
         }
         if mean_times::at_path(path).is_some() && value != "never" {
-            (applied.mean_times).push((path.clone(), scenario.at(own).cloned()));
+            (applied.mean_times).push((path.clone(), scenario.at(target).cloned()));
         }
-        if own == NODES
+        if target == NODES
             && let Some(cluster) = Cluster::find(scenario)
         {
             let count = document::parse_argument(path, value)?;
@@ -256,7 +260,7 @@ fn apply_in_order(scenario: &mut Item, overrides: &[(String, String)]) -> Result
     Ok(applied)
 }
 
-/// Is the value at `inner` the one at `outer`, or a part of it?
+/// Whether the path `inner` equals `outer` or lies below it.
 fn contains(outer: &str, inner: &str) -> bool {
     (inner.strip_prefix(outer)).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
@@ -355,7 +359,7 @@ fn in_table(
 }
 
 fn element<'a>(items: &'a mut [Item], name: &str, argument: &Origin) -> Result<&'a mut Item> {
-    let known: Vec<String> = items
+    let names: Vec<String> = items
         .iter()
         .filter_map(Item::name)
         .map(str::to_owned)
@@ -369,7 +373,7 @@ fn element<'a>(items: &'a mut [Item], name: &str, argument: &Origin) -> Result<&
                 format!("the list has no element named `{name}`"),
                 "this path",
             )
-            .maybe_help(suggestion(name, known))
+            .maybe_help(suggestion(name, names))
         })
 }
 

@@ -1,5 +1,4 @@
-//! How fast something goes on that depends on the situation: ageing, repairs,
-//! transitions. Checked, with names not yet looked up.
+//! State-dependent rate multipliers for ageing, repairs and transitions, with names unresolved.
 
 use super::error::Origin;
 use super::expression::CountExpression;
@@ -15,22 +14,22 @@ pub enum FactorSpec {
     Counts(CountExpression, Option<CountExpression>, Origin),
 }
 
-/// Whom a rule applies to, and when.
+/// The nodes and states to which a rule applies.
 #[derive(Clone, Debug)]
 pub enum Applies {
-    /// Always, to everybody.
+    /// Always, to all nodes.
     Always,
     /// To the nodes in a set.
     In(LocatedSet),
-    /// To everybody while a condition holds.
+    /// To all nodes while a condition holds.
     If(LocatedCondition),
 }
 
-/// One reason to be faster or slower. All that apply are multiplied.
+/// One rate multiplier. The factors of all rules that apply are multiplied.
 #[derive(Clone, Debug)]
 pub struct PaceRule {
     /// Where it applies.
     pub applies: Applies,
-    /// How many times as fast as normal; 0 stands still.
+    /// The multiplier; 0 suspends the timer.
     pub times: FactorSpec,
 }

@@ -21,21 +21,21 @@ pub fn instance_name(service: &str) -> String {
 
 /// How long the clients with these parameters wait for a request, given the scenario's `client_timeout`.
 pub fn request_timeout(parameters: &Parameters, client_timeout: Nanos) -> Result<Nanos> {
-    let own = Some(parameters.duration("timeout")?);
-    Ok((own.filter(|time| *time > Nanos::ZERO)).unwrap_or(client_timeout))
+    let timeout = Some(parameters.duration("timeout")?);
+    Ok((timeout.filter(|time| *time > Nanos::ZERO)).unwrap_or(client_timeout))
 }
 
-/// The same for a service, with or without a path.
+/// The request timeout of a service, with or without a path.
 pub fn timeout_of(scenario: &Scenario, service: &str) -> Result<Nanos> {
-    let (spec, usual) = (
+    let (spec, default) = (
         scenario.services.iter().find(|spec| spec.name == service),
         scenario.gray.client_timeout,
     );
     match spec.and_then(|spec| scenario.clients_of(spec)) {
-        Some(clients) => request_timeout(&clients.parameters, usual),
+        Some(clients) => request_timeout(&clients.parameters, default),
         None => Ok(spec
             .and_then(|spec| spec.demand.as_ref()?.timeout)
-            .unwrap_or(usual)),
+            .unwrap_or(default)),
     }
 }
 
@@ -130,10 +130,10 @@ impl Leg<'_> {
             .find_map(|name| match name.text.split_once('.')? {
                 ("proc", rest) => rest.split('.').next(),
                 (head, _) => {
-                    let spec = protocols.iter().find(|one| one.name == head)?;
-                    let known = operations::of(&spec.kind);
-                    let key = known.listener.as_deref().unwrap_or("process");
-                    match known.hosts {
+                    let spec = protocols.iter().find(|spec| spec.name == head)?;
+                    let ops = operations::of(&spec.kind);
+                    let key = ops.listener.as_deref().unwrap_or("process");
+                    match ops.hosts {
                         // The software of a resource, guest or pod has the name of its signal.
                         Some(_) => Some(name.text.as_str()),
                         None => spec.parameters.text_if_any(key),
@@ -164,7 +164,7 @@ impl Leg<'_> {
         self.servers.expression.names(&mut names);
         let expression = names.iter().find_map(|name| {
             let (head, signal) = name.text.split_once('.')?;
-            let spec = protocols.iter().find(|one| one.name == head)?;
+            let spec = protocols.iter().find(|spec| spec.name == head)?;
             let text = operations::of(&spec.kind).stalls.get(signal)?;
             parse_set(&text.replace("NAME", head)).ok()
         })?;
@@ -193,7 +193,7 @@ fn balancer<'a>(
     step: &str,
     protocols: &'a [ProtocolSpec],
 ) -> Option<(&'a ProtocolSpec, &'static Balancer)> {
-    let spec = protocols.iter().find(|one| one.name == step.trim())?;
+    let spec = protocols.iter().find(|spec| spec.name == step.trim())?;
     Some((spec, operations::of(&spec.kind).balancer.as_ref()?))
 }
 
@@ -220,13 +220,13 @@ fn entrance(
         return Ok(Entrance::Any);
     };
     let mut receiver = name.clone();
-    let owner = protocols.iter().find(|one| one.owns(text));
-    match owner.map(|one| (one, operations::of(&one.kind))) {
-        Some((owner, known)) if known.signal.is_some() && !text.contains('.') => {
+    let owner = protocols.iter().find(|spec| spec.owns(text));
+    match owner.map(|spec| (spec, operations::of(&spec.kind))) {
+        Some((owner, ops)) if ops.signal.is_some() && !text.contains('.') => {
             receiver.text = format!("{}.receiver", owner.name);
         }
         // A resource of a cluster manager, such as `pacemaker.ip`.
-        Some((_, known)) if known.hosts.is_some() && precedes_balancer => {}
+        Some((_, ops)) if ops.hosts.is_some() && precedes_balancer => {}
         _ => return Ok(Entrance::Any),
     }
     let receiver = LocatedSet {

@@ -61,7 +61,7 @@ impl Peak {
         }
     }
 
-    /// The same peak for a day 0 that is so much later. None if it is over by then.
+    /// The peak relative to a day 0 that is later by `day`. `None` if it is over by then.
     pub(super) fn seen_from(self, day: Nanos) -> Option<Peak> {
         let (is_under_way, change) = self.phase(day);
         match (is_under_way, self.returns) {

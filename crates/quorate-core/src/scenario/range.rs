@@ -134,10 +134,10 @@ pub type Scores<'a> = &'a dyn Fn(&str) -> f64;
 impl Range {
     /// Reads the range under `key`.
     fn read(item: &Item, key: &str) -> Result<Range> {
-        let r = Reader::new(item, "a range")?;
-        let ends = r.required(KEY)?;
-        let name = r.text_if_any("name")?.unwrap_or(key).to_owned();
-        r.finish()?;
+        let reader = Reader::new(item, "a range")?;
+        let ends = reader.required(KEY)?;
+        let name = reader.text_if_any("name")?.unwrap_or(key).to_owned();
+        reader.finish()?;
         let refuse = |message: &str, label: &str, help: &str| {
             Err(ScenarioError::at(&ends.origin, message, label).help(help))
         };
@@ -357,14 +357,14 @@ pub(super) fn name_all(item: &mut Item, path: &str) {
     }
 }
 
-/// Replaces each range under `key` by its value at `scores`, and adds the new names to `found`.
+/// Replaces each range under `key` by its value at `scores`, and adds the new ones to `ranges`.
 pub(super) fn draw(
     item: &mut Item,
     key: &str,
     scores: Scores<'_>,
-    found: &mut Vec<Range>,
+    ranges: &mut Vec<Range>,
 ) -> Result<()> {
-    draw_at(item, &[key], scores, found)
+    draw_at(item, &[key], scores, ranges)
 }
 
 /// `path` has the keys of the enclosing tables; that of the whole document is empty.
@@ -372,7 +372,7 @@ fn draw_at(
     item: &mut Item,
     path: &[&str],
     scores: Scores<'_>,
-    found: &mut Vec<Range>,
+    ranges: &mut Vec<Range>,
 ) -> Result<()> {
     if !occurs_in(item) {
         return Ok(());
@@ -385,12 +385,12 @@ fn draw_at(
             ["", "load", ..] | ["", "service", _, "demand", ..] | ["", "node", "size"]
         );
         item.value = range.drawn(scores(&range.name));
-        match found.iter_mut().find(|known| known.name == range.name) {
-            Some(known) => known.is_of_load &= range.is_of_load,
-            None if range.sigma() > 0.0 => found.push(range),
+        match ranges.iter_mut().find(|seen| seen.name == range.name) {
+            Some(seen) => seen.is_of_load &= range.is_of_load,
+            None if range.sigma() > 0.0 => ranges.push(range),
             None => {}
         }
-        return check_count(item, found.len());
+        return check_count(item, ranges.len());
     }
     match &mut item.value {
         Value::Table(table) => table.entries.iter_mut().try_for_each(|entry| {
@@ -399,12 +399,12 @@ fn draw_at(
                 check_target(&entry.item)?;
             }
             let path = [path, &[entry.key.as_str()]].concat();
-            draw_at(&mut entry.item, &path, scores, found)
+            draw_at(&mut entry.item, &path, scores, ranges)
         }),
         Value::Array(items) => {
             let is_uncertain = |part: &Item| part.child("weight").is_some_and(is_range);
             let uncertain: Vec<bool> = items.iter().map(is_uncertain).collect();
-            (items.iter_mut()).try_for_each(|item| draw_at(item, path, scores, found))?;
+            (items.iter_mut()).try_for_each(|item| draw_at(item, path, scores, ranges))?;
             if key == "components" && uncertain.contains(&true) {
                 normalise_weights(items, &uncertain)?;
             }
@@ -449,7 +449,10 @@ fn normalise_weights(parts: &mut [Item], uncertain: &[bool]) -> Result<()> {
     let weight = |part: &Item| part.child("weight").map_or(Ok(0.0), reader::share);
     let weights: Vec<f64> = parts.iter().map(weight).collect::<Result<_>>()?;
     let sum = |of: bool| -> f64 {
-        let chosen = weights.iter().zip(uncertain).filter(|(_, is)| **is == of);
+        let chosen = weights
+            .iter()
+            .zip(uncertain)
+            .filter(|(_, flag)| **flag == of);
         chosen.map(|(weight, _)| weight).sum()
     };
     let (drawn, fixed) = (sum(true), sum(false));
@@ -510,8 +513,8 @@ mod tests {
             ),
         ] {
             let range = read(key, ends).expect(ends);
-            let found = [-UPPER_SCORE, 0.0, UPPER_SCORE].map(|score| range.text(score));
-            assert_eq!(found, texts);
+            let ranges = [-UPPER_SCORE, 0.0, UPPER_SCORE].map(|score| range.text(score));
+            assert_eq!(ranges, texts);
         }
         let busy = read("busy", "'50% of one node', '200% of one node'").unwrap();
         assert_eq!(busy.text(0.0), "100% of one node");

@@ -99,11 +99,11 @@ impl EnvironmentRates {
 
     /// Attributes to a section the causes that a scenario has gained since the last call.
     pub(super) fn note_added(&mut self, scenario: &Scenario, section: &'static str) {
-        let names = (scenario.components.iter().map(|one| &one.name))
-            .chain(scenario.shocks.iter().map(|one| &one.name))
-            .chain(scenario.partitions.iter().map(|one| &one.name))
-            .chain(scenario.human_errors.iter().map(|one| &one.name))
-            .chain(scenario.maintenances.iter().map(|one| &one.name));
+        let names = (scenario.components.iter().map(|spec| &spec.name))
+            .chain(scenario.shocks.iter().map(|spec| &spec.name))
+            .chain(scenario.partitions.iter().map(|spec| &spec.name))
+            .chain(scenario.human_errors.iter().map(|spec| &spec.name))
+            .chain(scenario.maintenances.iter().map(|spec| &spec.name));
         names.for_each(|name| self.note(name, section));
     }
 }
@@ -119,7 +119,7 @@ impl Scenario {
     #[doc(hidden)]
     pub fn rate_basis(&self, kind: &str, subject: &str) -> RateBasis {
         let rates = &self.environment.rates;
-        let is_among = |places: &[Group]| places.iter().any(|one| one.name == subject);
+        let is_among = |groups: &[Group]| groups.iter().any(|group| group.name == subject);
         let section = match kind {
             "server_crash" if self.rate_sources.mtbf == RateSource::Profile => {
                 return self.rate_sources.profile_mtbf;

@@ -1,5 +1,4 @@
-//! Typed reading of tables: each key is asked for once, with its unit, and what
-//! nobody asked for is an error with the nearest known key.
+//! Typed reading of tables. A key that is never requested is an error that suggests a valid one.
 
 use super::document::{Item, Table, Value};
 use super::error::{Origin, Result, ScenarioError};
@@ -66,8 +65,9 @@ impl<'a> Reader<'a> {
 
     /// A missing key is most often there under a misspelling or a synonym.
     fn misspelt(&self, key: &str) -> Option<Box<ScenarioError>> {
-        let asked = self.asked.borrow();
-        let mut unread = (self.table.entries.iter()).filter(|entry| !asked.contains(&entry.key));
+        let requested = self.asked.borrow();
+        let mut unread =
+            (self.table.entries.iter()).filter(|entry| !requested.contains(&entry.key));
         unread.find_map(|entry| {
             let typo = || is_near(&entry.key, key).then(|| format!("did you mean `{key}`?"));
             let help = synonyms::hint(&entry.key, &[key]).or_else(typo)?;
@@ -107,7 +107,7 @@ impl<'a> Reader<'a> {
         self.item(key).map(flag).transpose()
     }
 
-    /// The items of a list, if it is there. A single table, `[name]` for `[[name]]`, is one of one.
+    /// The items of a list, if any. A single table, `[name]` for `[[name]]`, counts as one item.
     pub fn list_if_any(&self, key: &str) -> Result<&'a [Item]> {
         match self.item(key) {
             None => Ok(&[]),
@@ -144,13 +144,13 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Ends the reading: a key that nobody asked for is an error.
+    /// Ends the reading; any key that was never requested is an error.
     pub fn finish(self) -> Result<()> {
-        let asked = self.asked.into_inner();
+        let requested = self.asked.into_inner();
         for entry in &self.table.entries {
-            if !asked.contains(&entry.key) {
-                let synonym = synonyms::hint(&entry.key, &asked);
-                let help = synonym.or_else(|| suggestion(&entry.key, asked));
+            if !requested.contains(&entry.key) {
+                let synonym = synonyms::hint(&entry.key, &requested);
+                let help = synonym.or_else(|| suggestion(&entry.key, requested));
                 return Err(
                     unknown_field(&self.what, &entry.key, &entry.key_origin).maybe_help(help)
                 );
@@ -168,10 +168,10 @@ fn unknown_field(what: &str, key: &str, origin: &Origin) -> Box<ScenarioError> {
     )
 }
 
-fn wrong_kind(item: &Item, what: &str, wanted: &str, found: &Value) -> Box<ScenarioError> {
+fn wrong_kind(item: &Item, what: &str, wanted: &str, actual: &Value) -> Box<ScenarioError> {
     ScenarioError::at(
         &item.origin,
-        format!("{what} must be {wanted}, not {}", found.kind()),
+        format!("{what} must be {wanted}, not {}", actual.kind()),
         format!("expected {wanted}"),
     )
 }
@@ -205,14 +205,14 @@ pub fn list(item: &Item) -> Result<&[Item]> {
 }
 
 /// A list with at most so many items.
-pub fn list_up_to(item: &Item, most: usize) -> Result<&[Item]> {
+pub fn list_up_to(item: &Item, max: usize) -> Result<&[Item]> {
     let items = list(item)?;
-    if items.len() <= most {
+    if items.len() <= max {
         return Ok(items);
     }
     Err(ScenarioError::at(
         &item.origin,
-        format!("this list has {} items; the limit is {most}", items.len()),
+        format!("this list has {} items; the limit is {max}", items.len()),
         "too long",
     ))
 }
@@ -221,7 +221,10 @@ pub fn list_up_to(item: &Item, most: usize) -> Result<&[Item]> {
 pub fn texts(item: &Item) -> Result<Vec<(&str, &Origin)>> {
     match &item.value {
         Value::Text(text) => Ok(vec![(text, &item.origin)]),
-        Value::Array(items) => items.iter().map(|i| Ok((text(i)?, &i.origin))).collect(),
+        Value::Array(items) => items
+            .iter()
+            .map(|child| Ok((text(child)?, &child.origin)))
+            .collect(),
         other => Err(wrong_kind(
             item,
             "this",
@@ -239,7 +242,9 @@ pub fn duration(item: &Item) -> Result<Nanos> {
 /// A duration in seconds.
 pub fn duration_s(item: &Item) -> Result<f64> {
     match &item.value {
-        Value::Text(text) => units::duration_s(text).map_err(|e| unit_error(item, e, "time")),
+        Value::Text(text) => {
+            units::duration_s(text).map_err(|error| unit_error(item, error, "time"))
+        }
         other => Err(
             wrong_kind(item, "a duration", "a string with a unit", other)
                 .help("write a number and a unit, e.g. \"3.6s\" or \"990h\""),
@@ -250,7 +255,7 @@ pub fn duration_s(item: &Item) -> Result<f64> {
 /// A mean or scale of a distribution in seconds; it may outlast the clock.
 pub fn mean_s(item: &Item) -> Result<f64> {
     match &item.value {
-        Value::Text(text) => units::mean_s(text).map_err(|e| unit_error(item, e, "time")),
+        Value::Text(text) => units::mean_s(text).map_err(|error| unit_error(item, error, "time")),
         _ => duration_s(item),
     }
 }
@@ -273,7 +278,7 @@ pub(super) fn growth(item: &Item) -> Result<f64> {
         Some(libm::pow(factor, Nanos::SECONDS_PER_YEAR / period_s))
     };
     yearly()
-        .filter(|one| (1e-6..=1e6).contains(one))
+        .filter(|factor| (1e-6..=1e6).contains(factor))
         .ok_or_else(|| {
             ScenarioError::at(&item.origin, "this is not a growth rate", "invalid growth")
                 .help("write a percentage and a period, e.g. \"40%/y\", \"3%/month\" or \"-10%/y\"")
@@ -283,7 +288,9 @@ pub(super) fn growth(item: &Item) -> Result<f64> {
 /// A rate in events per second, e.g. `"50/s"`.
 pub fn rate(item: &Item) -> Result<f64> {
     match &item.value {
-        Value::Text(text) => units::rate_per_s(text).map_err(|e| unit_error(item, e, "rate")),
+        Value::Text(text) => {
+            units::rate_per_s(text).map_err(|error| unit_error(item, error, "rate"))
+        }
         other => Err(wrong_kind(item, "a rate", "a string with a unit", other)
             .help("write a number, a slash and a unit, e.g. \"50/s\"")),
     }
@@ -292,7 +299,9 @@ pub fn rate(item: &Item) -> Result<f64> {
 /// An amount of money for each hour, e.g. `"5000/h"`.
 pub fn per_hour(item: &Item) -> Result<f64> {
     match &item.value {
-        Value::Text(text) => units::per_hour(text).map_err(|e| unit_error(item, e, "price")),
+        Value::Text(text) => {
+            units::per_hour(text).map_err(|error| unit_error(item, error, "price"))
+        }
         other => Err(wrong_kind(item, "a price", "a string with a unit", other)
             .help("write an amount, a slash and a unit of time, e.g. \"5000/h\"")),
     }
@@ -301,7 +310,9 @@ pub fn per_hour(item: &Item) -> Result<f64> {
 /// An amount of data in bytes, e.g. `"128MiB"`.
 pub fn bytes(item: &Item) -> Result<f64> {
     match &item.value {
-        Value::Text(text) => units::bytes(text).map_err(|e| unit_error(item, e, "amount of data")),
+        Value::Text(text) => {
+            units::bytes(text).map_err(|error| unit_error(item, error, "amount of data"))
+        }
         other => Err(
             wrong_kind(item, "an amount of data", "a string with a unit", other)
                 .help("write a number and a unit, e.g. \"128MiB\""),
@@ -365,7 +376,7 @@ pub fn share(item: &Item) -> Result<f64> {
             ));
         }
     };
-    value.map_err(|e| unit_error(item, e, "share"))
+    value.map_err(|error| unit_error(item, error, "share"))
 }
 
 /// One of several words.
@@ -376,14 +387,14 @@ pub fn word<T: Copy>(item: &Item, words: &[(&str, T)]) -> Result<T> {
         .find(|(name, _)| *name == written)
         .map(|(_, value)| *value)
         .ok_or_else(|| {
-            let known: Vec<&str> = words.iter().map(|(name, _)| *name).collect();
-            let synonym = synonyms::hint(written, &known);
+            let choices: Vec<&str> = words.iter().map(|(name, _)| *name).collect();
+            let synonym = synonyms::hint(written, &choices);
             ScenarioError::at(
                 &item.origin,
                 format!("`{written}` is not a valid value here"),
                 "unknown value",
             )
-            .maybe_help(synonym.or_else(|| suggestion(written, known)))
+            .maybe_help(synonym.or_else(|| suggestion(written, choices)))
             .with_choices(words.iter().map(|(name, _)| *name))
         })
 }

@@ -7,19 +7,19 @@ use csv::StringRecord;
 
 /// Largest number of recorded values of an empirical distribution.
 const MAX_VALUES: usize = 1_000_000;
-/// What stands between columns.
+/// The column separators that are tried, in order.
 const DELIMITERS: [u8; 4] = *b",;\t|";
-/// Excel says in the first line what it is.
+/// The prefix of Excel's first line that declares the separator.
 const DECLARED: &str = "sep=";
-/// The names of the columns stand in one of the first rows.
+/// The header is searched for in about this many rows.
 const HEADINGS: usize = 100;
-/// What people and programs write where there is no value.
+/// Cell texts that mean a missing value.
 const NOTHING: [&str; 8] = ["", "-", "–", "n/a", "#n/a", "na", "nan", "null"];
 
 /// What is wrong, and what to do.
 pub type Refused = (String, Option<String>);
 
-/// What is asked for.
+/// The column to read.
 pub struct Column<'a> {
     /// The file, for messages.
     pub path: &'a str,
@@ -27,7 +27,7 @@ pub struct Column<'a> {
     pub name: &'a str,
     /// The length of its unit in seconds.
     pub unit_s: f64,
-    /// The decimal sign, where somebody says it.
+    /// The decimal separator, if the scenario states it.
     pub decimal: Option<char>,
 }
 
@@ -40,7 +40,7 @@ struct FoundColumn {
 struct Cell {
     line: u64,
     text: String,
-    /// Does its row call itself a total?
+    /// Whether its row is labelled as a total.
     is_total: bool,
 }
 
@@ -65,7 +65,7 @@ impl Column<'_> {
         let mut refused = None;
         for text in encoding::texts(bytes) {
             match self.find(&text) {
-                Ok(found) => return self.times(&found),
+                Ok(column) => return self.times(&column),
                 // The first text is the likeliest.
                 Err(why) => refused = refused.or(Some(why)),
             }
@@ -74,7 +74,7 @@ impl Column<'_> {
         Err(refused.unwrap_or_else(no_text))
     }
 
-    /// Finds the column with the delimiter under which the table is one.
+    /// Finds the column, trying each delimiter in turn.
     fn find(&self, text: &str) -> Result<FoundColumn, Refused> {
         let text = text.trim_start_matches('\u{feff}');
         let first = text.lines().next().unwrap_or_default();
@@ -88,10 +88,10 @@ impl Column<'_> {
         let mut refused: Option<(usize, Refused)> = None;
         for delimiter in delimiters {
             match self.column(text, delimiter, above) {
-                Ok(found) => return Ok(found),
-                // Told is what is wrong where most columns are seen.
+                Ok(column) => return Ok(column),
+                // Report the error of the delimiter that yields the most columns.
                 Err((columns, why)) => {
-                    if refused.as_ref().is_none_or(|(most, _)| columns > *most) {
+                    if refused.as_ref().is_none_or(|(max, _)| columns > *max) {
                         refused = Some((columns, why));
                     }
                 }
@@ -115,7 +115,7 @@ impl Column<'_> {
             .trim(csv::Trim::All)
             .from_reader(text.as_bytes());
         let mut widest = StringRecord::new();
-        let mut found: Option<(usize, usize)> = None;
+        let mut header: Option<(usize, usize)> = None;
         let mut cells = Vec::new();
         let mut lines = Lines {
             text,
@@ -123,28 +123,30 @@ impl Column<'_> {
             line: 1 + above,
         };
         for (number, row) in reader.records().enumerate() {
-            let no_table = |e| {
+            let no_table = |error| {
                 (
                     0,
                     (
-                        format!("`{}` is not a valid CSV file: {e}", self.path),
+                        format!("`{}` is not a valid CSV file: {error}", self.path),
                         None,
                     ),
                 )
             };
             let row = row.map_err(no_table)?;
             let line = lines.of(&row);
-            let Some((place, width)) = found else {
+            let Some((index, width)) = header else {
                 let named = |same: fn(&str, &str) -> bool| -> Vec<usize> {
-                    let places = 0..row.len();
-                    places.filter(|p| same(row[*p].trim(), self.name)).collect()
+                    let indices = 0..row.len();
+                    indices
+                        .filter(|i| same(row[*i].trim(), self.name))
+                        .collect()
                 };
-                let mut places = named(|a, b| a == b);
-                if places.is_empty() {
-                    places = named(|a, b| a.to_lowercase() == b.to_lowercase());
+                let mut indices = named(|a, b| a == b);
+                if indices.is_empty() {
+                    indices = named(|a, b| a.to_lowercase() == b.to_lowercase());
                 }
-                found = places.first().map(|place| (*place, row.len()));
-                if places.len() > 1 {
+                header = indices.first().map(|index| (*index, row.len()));
+                if indices.len() > 1 {
                     let message = format!("`{}` has two columns `{}`", self.path, self.name);
                     let help = "rename one of them".to_owned();
                     return Err((row.len(), (message, Some(help))));
@@ -152,7 +154,7 @@ impl Column<'_> {
                 if row.len() > widest.len() {
                     widest = row;
                 }
-                if found.is_none() && number >= HEADINGS {
+                if header.is_none() && number >= HEADINGS {
                     break;
                 }
                 continue;
@@ -170,11 +172,11 @@ impl Column<'_> {
             }
             cells.push(Cell {
                 line,
-                text: row[place].trim().to_owned(),
+                text: row[index].trim().to_owned(),
                 is_total: row.iter().any(is_total),
             });
         }
-        match found {
+        match header {
             Some(_) => Ok(FoundColumn { delimiter, cells }),
             None => {
                 let help = suggestion(self.name, widest.iter().filter(|name| !name.is_empty()));
@@ -184,8 +186,8 @@ impl Column<'_> {
         }
     }
 
-    fn times(&self, found: &FoundColumn) -> Result<Vec<f64>, Refused> {
-        let values = found.cells.iter();
+    fn times(&self, column: &FoundColumn) -> Result<Vec<f64>, Refused> {
+        let values = column.cells.iter();
         let values = values.filter(|cell| !NOTHING.contains(&cell.text.to_lowercase().as_str()));
         let ends_in_total = values.clone().next_back().is_some_and(|cell| cell.is_total);
         let values: Vec<(u64, &str)> = values.map(|cell| (cell.line, cell.text.as_str())).collect();
@@ -199,7 +201,7 @@ impl Column<'_> {
         }
         let decimal = match self.decimal {
             Some(decimal) => decimal,
-            None => self.decimal_of(&values, found.delimiter)?,
+            None => self.decimal_of(&values, column.delimiter)?,
         };
         let time = |(line, cell): &(u64, &str)| {
             let value = number(cell, decimal).map(|value| value * self.unit_s);
@@ -216,7 +218,7 @@ impl Column<'_> {
                 })
         };
         let mut times: Vec<f64> = values.iter().map(time).collect::<Result<_, _>>()?;
-        // A row below the others that says what they are together is no time of its own.
+        // Drop a final row of totals.
         if let Some((last, others)) = times.split_last()
             && ends_in_total
             && !others.is_empty()
@@ -230,12 +232,12 @@ impl Column<'_> {
     /// Which of the two signs is the decimal one in this column: `1.000` is 1 beside `2.5`, and a
     /// thousand beside `2,5`.
     fn decimal_of(&self, values: &[(u64, &str)], delimiter: u8) -> Result<char, Refused> {
-        let says = |wanted: char| {
+        let first_with = |wanted: char| {
             let mut all = values.iter();
             all.find(|(_, cell)| decimal_sign(cell) == Some(wanted))
         };
-        let doubtful = |(_, cell): &&(u64, &str)| cell.contains(['.', ',']);
-        match (says('.'), says(',')) {
+        let is_ambiguous = |(_, cell): &&(u64, &str)| cell.contains(['.', ',']);
+        match (first_with('.'), first_with(',')) {
             (Some((dot, a)), Some((comma, b))) => {
                 let (path, name) = (self.path, self.name);
                 let help = "write all numbers of a column with the same decimal sign".to_owned();
@@ -247,9 +249,9 @@ impl Column<'_> {
             }
             (Some(_), None) => Ok('.'),
             (None, Some(_)) => Ok(','),
-            // Whoever separates columns with commas writes decimal points.
+            // Comma-separated files use decimal points.
             (None, None) if delimiter == b',' => Ok('.'),
-            (None, None) => match values.iter().find(doubtful) {
+            (None, None) => match values.iter().find(is_ambiguous) {
                 None => Ok('.'),
                 Some((line, cell)) => {
                     let (path, name) = (self.path, self.name);
@@ -288,7 +290,7 @@ impl Lines<'_> {
     }
 }
 
-/// The decimal sign of a number that can have no other one.
+/// The decimal separator of a number, if it is unambiguous.
 fn decimal_sign(cell: &str) -> Option<char> {
     let signs = |sign| cell.matches(sign).count();
     let last = cell.rfind(['.', ','])?;
@@ -324,7 +326,7 @@ fn number(cell: &str, decimal: char) -> Option<f64> {
     let first = groups.next()?;
     let mut text = first.to_owned();
     for group in groups {
-        // Anything else but three digits is no thousand.
+        // A group of thousands has exactly three digits.
         if group.len() != 3 || first.len() > 3 || !group.bytes().all(|b| b.is_ascii_digit()) {
             return None;
         }
@@ -371,7 +373,7 @@ mod tests {
 
     #[test]
     fn what_may_mean_two_things_is_refused_with_its_line() {
-        for (text, says) in [
+        for (text, first_with) in [
             (
                 "room;hours\n\na;1.000\nb;2\n",
                 "line 3: `1.000` in column `hours` is ambiguous",
@@ -388,7 +390,7 @@ mod tests {
             ("room,hours\na,\n", "no values"),
         ] {
             let (message, help) = hours(text).expect_err(text);
-            assert!(message.contains(says), "{text}: {message}; {help:?}");
+            assert!(message.contains(first_with), "{text}: {message}; {help:?}");
         }
         assert_eq!(hours("hours\n1.000\n2.125\n"), Ok(vec![1.0, 2.125]));
     }

@@ -1,4 +1,4 @@
-//! Values with which the real software would not do what a scenario says, in its own words.
+//! Finds the values of a scenario that the real software would reject or ignore.
 
 use super::error::{Origin, ScenarioError};
 use super::limits;
@@ -10,18 +10,18 @@ use std::fmt;
 /// A value in force that the real software would refuse.
 #[derive(Clone, Debug)]
 pub struct Refused {
-    /// Which value, and what it is held against.
+    /// The value and the limit that it violates.
     pub message: String,
     /// What the software does.
     pub says: String,
-    /// Where that stands.
+    /// The source of this rule.
     pub source: String,
     /// Where the value was written.
     pub origin: Origin,
 }
 
 impl Refused {
-    /// The same as an error.
+    /// Converts it to an error.
     pub fn error(&self) -> Box<ScenarioError> {
         ScenarioError::at(&self.origin, &self.message, &self.says)
             .help(format!("see {}", self.source))
@@ -51,8 +51,8 @@ pub fn all(scenario: &Scenario) -> Vec<Refused> {
 /// [`all`] as warnings.
 pub(super) fn diagnostics(scenario: &Scenario) -> Vec<Diagnostic> {
     let placed = |(Refused { origin, source, .. }, warning): Finding| {
-        let place = (!origin.is_typed()).then(|| origin.line());
-        warning.value("place", place).value("source", source)
+        let location = (!origin.is_typed()).then(|| origin.line());
+        warning.value("place", location).value("source", source)
     };
     let protocols = scenario.protocols.iter();
     let remarks = protocols.filter_map(|protocol| protocol.parameters.release_remark());
@@ -72,17 +72,17 @@ fn findings(scenario: &Scenario) -> impl Iterator<Item = Finding> {
 
 /// The settings that the release does not have.
 fn lacking(parameters: &Parameters) -> impl Iterator<Item = Finding> {
-    parameters.lacking().iter().map(|one| {
+    parameters.lacking().iter().map(|option| {
         let refused = Refused {
-            message: format!("{} is not available", one.setting),
-            says: one.reason.to_string(),
-            source: one.source.to_owned(),
-            origin: one.origin.clone(),
+            message: format!("{} is not available", option.setting),
+            says: option.reason.to_string(),
+            source: option.source.to_owned(),
+            origin: option.origin.clone(),
         };
         let warning = Diagnostic::warning("design-option-lacking")
-            .value("setting", &one.setting)
-            .value("reason", &one.reason)
-            .value("instead", &one.instead);
+            .value("setting", &option.setting)
+            .value("reason", &option.reason)
+            .value("instead", &option.instead);
         (refused, warning)
     })
 }
@@ -115,11 +115,11 @@ pub fn refused(parameters: &Parameters) -> Vec<Refused> {
 
 fn beyond_limits(parameters: &Parameters, members: usize) -> Vec<Finding> {
     let look_up = |path: &str| parameters.get(path).map(|parameter| &parameter.item);
-    let mut found = Vec::new();
+    let mut findings = Vec::new();
     for (path, parameter) in parameters.iter() {
-        for (place, value) in limits::quantities(&parameter.item).into_iter().enumerate() {
+        for (index, value) in limits::quantities(&parameter.item).into_iter().enumerate() {
             for limit in &parameter.limits {
-                let (value, name) = match (limit.is_total, place) {
+                let (value, name) = match (limit.is_total, index) {
                     (false, _) => (value, path.to_owned()),
                     (true, 0) => (
                         limits::total(&parameter.item, members),
@@ -131,7 +131,7 @@ fn beyond_limits(parameters: &Parameters, members: usize) -> Vec<Finding> {
                 let Some((than, other)) = limit.broken(path, value, release, &look_up) else {
                     continue;
                 };
-                // What the scenario says itself is at fault, not what it leaves alone.
+                // Point at the parameter that the scenario sets, not at a default.
                 let culprit = other.filter(|_| !parameter.overridden);
                 let culprit = culprit.as_deref().unwrap_or(path);
                 let name = format!("{}.{name}", parameters.instance);
@@ -146,11 +146,11 @@ fn beyond_limits(parameters: &Parameters, members: usize) -> Vec<Finding> {
                     .value("value", value.to_string())
                     .value("limit", than)
                     .value("consequence", &limit.says);
-                found.push((refused, warning));
+                findings.push((refused, warning));
             }
         }
     }
-    found
+    findings
 }
 
 #[cfg(test)]
@@ -176,11 +176,11 @@ mod tests {
         ]
     "#;
 
-    fn refusals(own: &str) -> Vec<String> {
+    fn refusals(overrides: &str) -> Vec<String> {
         let parse = |name: &str, text: &str| document::parse(name, text).expect("valid");
-        let parameters = Parameters::new("db", &parse("model", MODEL), &parse("own", own));
-        let found = refused(&parameters.expect("sound"));
-        found.iter().map(Refused::to_string).collect()
+        let parameters = Parameters::new("db", &parse("model", MODEL), &parse("own", overrides));
+        let findings = refused(&parameters.expect("sound"));
+        findings.iter().map(Refused::to_string).collect()
     }
 
     #[test]

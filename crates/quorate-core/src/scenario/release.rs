@@ -36,7 +36,7 @@ impl Release {
         })
     }
 
-    /// Is it this one, or one that came after it? 7 is before 7.4, and that before 7.10.
+    /// Whether this is `since` or a later release of the same fork: 7 < 7.4 < 7.10.
     pub fn has(&self, since: &Release) -> bool {
         self.fork == since.fork && self.numbers >= since.numbers
     }
@@ -47,7 +47,7 @@ impl Release {
         Release::parse(text).is_some_and(|other| self.has(&other))
     }
 
-    /// Is it between these two, counting the patch releases of the last?
+    /// Whether it lies from `first` to `last`, including the patch releases of `last`.
     pub(super) fn is_within(&self, first: &Release, last: &Release) -> bool {
         let shared = self.numbers.len().min(first.numbers.len());
         let is_late_enough = self.numbers[..shared] >= first.numbers[..shared];
@@ -56,7 +56,7 @@ impl Release {
         self.fork == first.fork && is_late_enough && is_early_enough
     }
 
-    /// For lists: by fork and number.
+    /// The sort key: fork, then version numbers.
     pub fn order(&self) -> (&str, &[u32]) {
         (&self.fork, &self.numbers)
     }
@@ -75,8 +75,8 @@ impl fmt::Display for Release {
         }
         // Slurm and others write the months of a year with two digits.
         let by_date = self.numbers.first().is_some_and(|year| *year >= 20);
-        for (place, number) in self.numbers.iter().enumerate() {
-            match place {
+        for (index, number) in self.numbers.iter().enumerate() {
+            match index {
                 0 => write!(f, "{number}")?,
                 1 if by_date => write!(f, ".{number:02}")?,
                 _ => write!(f, ".{number}")?,

@@ -68,26 +68,26 @@ pub fn data_risks(scenario: &Scenario) -> Vec<DataRisk> {
     warnings.into_iter().map(risk).collect()
 }
 
-/// A risk of a scenario that is not among the `known` ones.
-pub fn new_risk(scenario: &Scenario, known: &[DataRisk]) -> Option<DataRisk> {
+/// A risk of a scenario that is not among the `existing` ones.
+pub fn new_risk(scenario: &Scenario, existing: &[DataRisk]) -> Option<DataRisk> {
     data_risks(scenario)
         .into_iter()
-        .find(|risk| !known.contains(risk))
+        .find(|risk| !existing.contains(risk))
 }
 
 fn triggered_among(
     scenario: &Scenario,
     is_wanted: fn(&Trap) -> bool,
 ) -> Vec<(&ProtocolSpec, &'static Trap)> {
-    let mut found = Vec::new();
+    let mut traps = Vec::new();
     for protocol in &scenario.protocols {
         let facts = LazyCell::new(|| facts::of(scenario, protocol));
         for trap in &parameters::of(&protocol.kind).trap {
             // A value of another type than the rule expects, such as a distribution, is no finding.
             if is_wanted(trap) && facts::holds(&trap.when, &facts).unwrap_or(false) {
-                found.push((protocol, trap));
+                traps.push((protocol, trap));
             }
         }
     }
-    found
+    traps
 }

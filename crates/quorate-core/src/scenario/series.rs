@@ -84,10 +84,10 @@ pub(super) fn expand(
         let Some(demand) = service.item.at_mut("demand").and_then(table) else {
             continue;
         };
-        let Some(place) = demand.entries.iter().position(|entry| entry.key == KEY) else {
+        let Some(index) = demand.entries.iter().position(|entry| entry.key == KEY) else {
             continue;
         };
-        let mut fragment = Fragment::read(&service.key, &demand.entries.remove(place).item, files)?;
+        let mut fragment = Fragment::read(&service.key, &demand.entries.remove(index).item, files)?;
         match RATES.into_iter().find(|key| demand.get(key).is_some()) {
             Some(stated) => {
                 remarks.push(fragment.replaced(&fragment.rate.key, stated));
@@ -98,10 +98,10 @@ pub(super) fn expand(
         fragments.push(fragment);
     }
     let has_day = scenario.at("load.day").is_some();
-    for one in &fragments {
+    for fragment in &fragments {
         let applies = |warning: &&Diagnostic| !(has_day && warning.is("series-no-hours"));
-        remarks.extend(one.warnings.iter().filter(applies).map(|warning| {
-            let remark = Diagnostic::warning("design-series").value("file", &one.path);
+        remarks.extend(fragment.warnings.iter().filter(applies).map(|warning| {
+            let remark = Diagnostic::warning("design-series").value("file", &fragment.path);
             remark.value("remark", warning)
         }));
     }
@@ -115,10 +115,15 @@ pub(super) fn expand(
         remarks.push(remark.value("service", &busiest.service));
     }
     remarks.extend(busiest.add_load(scenario));
-    let dated = fragments.iter().rev().filter(|one| one.end.is_some());
+    let dated = fragments
+        .iter()
+        .rev()
+        .filter(|fragment| fragment.end.is_some());
     Ok((
         remarks,
-        dated.max_by(by_rate).and_then(|one| one.end.clone()),
+        dated
+            .max_by(by_rate)
+            .and_then(|fragment| fragment.end.clone()),
     ))
 }
 
@@ -145,12 +150,16 @@ fn request(item: &Item) -> Result<SeriesRequest> {
     let mut options = Vec::new();
     let mut file = item;
     if !matches!(item.value, Value::Text(_)) {
-        let r = Reader::new(item, "a series")?;
-        file = r.required("file")?;
+        let reader = Reader::new(item, "a series")?;
+        file = reader.required("file")?;
         for key in OPTIONS {
-            options.extend(r.text_if_any(key)?.map(|value| (key, value.to_owned())));
+            options.extend(
+                reader
+                    .text_if_any(key)?
+                    .map(|value| (key, value.to_owned())),
+            );
         }
-        r.finish()?;
+        reader.finish()?;
     }
     Ok(SeriesRequest {
         path: reader::text(file)?.to_owned(),
@@ -186,13 +195,13 @@ impl Fragment {
             range::name_all(load, "load");
         }
         range::name_all(&mut fit, &format!("service.{service}.demand"));
-        let r = Reader::new(&fit, "a fitted demand")?;
-        let key = RATES.into_iter().find(|key| r.item(key).is_some());
-        let key = key.ok_or_else(|| r.missing_both("peak", "rate"))?;
-        let (rate, load) = (r.required(key)?, r.item("load"));
+        let reader = Reader::new(&fit, "a fitted demand")?;
+        let key = RATES.into_iter().find(|key| reader.item(key).is_some());
+        let key = key.ok_or_else(|| reader.missing_both("peak", "rate"))?;
+        let (rate, load) = (reader.required(key)?, reader.item("load"));
         load.map(|load| Reader::new(load, "[load]")).transpose()?;
-        let end = r.item("series_end").map(date).transpose()?;
-        r.finish()?;
+        let end = reader.item("series_end").map(date).transpose()?;
+        reader.finish()?;
         Ok(Fragment {
             end,
             service: service.to_owned(),
@@ -217,7 +226,7 @@ impl Fragment {
         let (Some(load), Some(scenario)) = (&self.load, table(scenario)) else {
             return Vec::new();
         };
-        let (Some(own), Value::Table(fitted)) = (scenario.get_mut("load"), &load.value) else {
+        let (Some(section), Value::Table(fitted)) = (scenario.get_mut("load"), &load.value) else {
             scenario.entries.push(Entry {
                 key: "load".to_owned(),
                 key_origin: load.origin.clone(),
@@ -225,7 +234,7 @@ impl Fragment {
             });
             return Vec::new();
         };
-        let Some(own) = table(own) else {
+        let Some(section) = table(section) else {
             return Vec::new();
         };
         let is_hourly = |load: &Table| {
@@ -235,14 +244,14 @@ impl Fragment {
         let mut remarks = Vec::new();
         for entry in &fitted.entries {
             let stated = match entry.key.as_str() {
-                key if own.get(key).is_some() => Some(key),
-                "week" if is_hourly(fitted) && own.get("day").is_some() => Some("day"),
-                "day" if is_hourly(own) => Some("week"),
+                key if section.get(key).is_some() => Some(key),
+                "week" if is_hourly(fitted) && section.get("day").is_some() => Some("day"),
+                "day" if is_hourly(section) => Some("week"),
                 _ => None,
             };
             match stated {
                 Some(stated) => remarks.push(self.replaced(&entry.key, stated)),
-                None => own.entries.push(entry.clone()),
+                None => section.entries.push(entry.clone()),
             }
         }
         remarks

@@ -8,7 +8,7 @@ use crate::automaton::Distribution;
 
 /// The lists of tables of a scenario.
 const LISTS: [&str; 6] = ["node", "crew", "component", "shock", "partition", "claim"];
-/// Those whose elements fail and are repaired.
+/// The lists whose elements fail and are repaired.
 const FAILING: [&str; 2] = ["node", "component"];
 /// The two ways to say how often something fails.
 const LIFE: [&str; 2] = ["failure", "availability"];
@@ -16,11 +16,10 @@ const LIFE: [&str; 2] = ["failure", "availability"];
 const AVAILABLE: [&str; 2] = ["up", "path"];
 /// The ways to give the scale of a distribution.
 const SCALE: [&str; 4] = ["mean", "rate", "scale", "median"];
-/// Digits after the decimal point that a share has at most, as a power of ten: 1 - 0.99 is
-/// 0.01, whatever binary fractions make of it.
+/// Unavailability is rounded to 16 decimals, so that 1 - 0.99 is exactly 0.01.
 const DIGITS: f64 = 1e16;
 
-/// Writes out a scenario.
+/// Expands the short forms of a scenario.
 pub fn scenario(item: &mut Item, files: &dyn Files) -> Result<()> {
     lists(item, &LISTS);
     range::name_all(item, "");
@@ -31,7 +30,7 @@ pub fn scenario(item: &mut Item, files: &dyn Files) -> Result<()> {
     Ok(())
 }
 
-/// Writes out a failure profile, whose `[node]` is a single table.
+/// Expands the short forms of a failure profile, whose `[node]` is a single table.
 pub fn profile(item: &mut Item, files: &dyn Files) -> Result<()> {
     lists(item, &LISTS[1..]);
     range::name_all(item, "");
@@ -49,12 +48,12 @@ pub fn profile(item: &mut Item, files: &dyn Files) -> Result<()> {
 /// `[name]` under these names is a list of one.
 pub fn lists(item: &mut Item, names: &[&str]) {
     for name in names {
-        if let Some(one) = entry(item, name)
-            && matches!(one.value, Value::Table(_))
+        if let Some(list) = entry(item, name)
+            && matches!(list.value, Value::Table(_))
         {
-            let origin = one.origin.clone();
-            let table = std::mem::replace(&mut one.value, Value::Array(Vec::new()));
-            one.value = Value::Array(vec![Item {
+            let origin = list.origin.clone();
+            let table = std::mem::replace(&mut list.value, Value::Array(Vec::new()));
+            list.value = Value::Array(vec![Item {
                 value: table,
                 origin,
             }]);
@@ -77,15 +76,16 @@ fn lives(item: &mut Item, key: &str, files: &dyn Files) -> Result<()> {
     else {
         return Ok(());
     };
-    items.iter_mut().try_for_each(|one| match &mut one.value {
-        Value::Table(table) => life(table, files),
-        _ => Ok(()),
-    })
+    items
+        .iter_mut()
+        .try_for_each(|element| match &mut element.value {
+            Value::Table(table) => life(table, files),
+            _ => Ok(()),
+        })
 }
 
-/// With the repair time beside it an availability is a time between failures. It is worked out
-/// here, so that whoever lays another repair time over it has another availability, and the
-/// same failures.
+/// Converts `availability` and the repair time beside it to a time between failures. This happens
+/// before merging, so overriding the repair time changes the availability, not the failure rate.
 fn life(table: &mut Table, files: &dyn Files) -> Result<()> {
     let Some(availability) = table.get("availability") else {
         return Ok(());
@@ -163,8 +163,7 @@ pub(super) fn central(item: &Item, files: &dyn Files) -> Result<Item> {
     Ok(copy)
 }
 
-/// The time between failures, by chance, of what is up for this share of the time and down for
-/// so many seconds at a time.
+/// The exponential time between failures that gives this availability with outages of `down_s`.
 pub fn between_failures(availability: &Item, down_s: f64) -> Result<Distribution> {
     let share = reader::share(availability)?;
     let refused = |message: &str, help: &str| {
@@ -186,8 +185,8 @@ pub fn between_failures(availability: &Item, down_s: f64) -> Result<Distribution
             "write the mean time to repair, e.g. mttr = \"4h\"",
         );
     }
-    let lack = ((1.0 - share) * DIGITS).round() / DIGITS;
-    let mean = down_s * share / lack;
+    let unavailability = ((1.0 - share) * DIGITS).round() / DIGITS;
+    let mean = down_s * share / unavailability;
     Ok(Distribution::Exponential { mean })
 }
 

@@ -24,7 +24,7 @@ const WITNESS_WORDS: [&str; 6] = [
 ];
 
 impl Size {
-    /// The sizes that a comparison takes unasked.
+    /// The default sizes of a comparison.
     pub fn usual() -> [Size; 6] {
         [
             (1, false),

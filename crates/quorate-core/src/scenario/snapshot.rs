@@ -1,4 +1,4 @@
-//! The files that some work has read, in memory: threads can share these, which not all [`Files`] allow.
+//! An in-memory copy of the files that were read. Unlike some [`Files`], threads can share it.
 
 use super::series::{SeriesAnswer, SeriesRequest};
 use super::{Files, encoding};
@@ -16,15 +16,15 @@ type Content = Result<Vec<u8>, String>;
 impl Snapshot {
     /// Keeps all that `work` reads of these files.
     pub fn of(files: &dyn Files, work: &dyn Fn(&dyn Files)) -> Snapshot {
-        let taking = Taking(files, RefCell::default());
-        work(&taking);
-        taking.1.into_inner()
+        let recorder = Taking(files, RefCell::default());
+        work(&recorder);
+        recorder.1.into_inner()
     }
 
     /// `None` if the work did not ask for this file.
     pub fn find(&self, path: &str, typed: bool) -> Option<Content> {
-        let found = self.0.iter().find(|one| one.0 == path && one.1 == typed);
-        found.map(|one| one.2.clone())
+        let entry = self.0.iter().find(|file| file.0 == path && file.1 == typed);
+        entry.map(|file| file.2.clone())
     }
 }
 
@@ -39,9 +39,9 @@ impl Files for Snapshot {
     }
 
     fn series(&self, request: &SeriesRequest) -> SeriesAnswer {
-        let found = self.1.iter().find(|(known, _)| known == request);
+        let entry = self.1.iter().find(|(key, _)| key == request);
         let unread = || Err(format!("{} was not read with the scenario", request.path));
-        found.map_or_else(unread, |(_, fit)| fit.clone())
+        entry.map_or_else(unread, |(_, fit)| fit.clone())
     }
 }
 
@@ -53,10 +53,10 @@ impl Files for Taking<'_> {
     }
 
     fn bytes(&self, path: &str, typed: bool) -> Content {
-        let mut taken = self.1.borrow_mut();
-        taken.find(path, typed).unwrap_or_else(|| {
+        let mut snapshot = self.1.borrow_mut();
+        snapshot.find(path, typed).unwrap_or_else(|| {
             let content = self.0.bytes(path, typed);
-            taken.0.push((path.to_owned(), typed, content.clone()));
+            snapshot.0.push((path.to_owned(), typed, content.clone()));
             content
         })
     }
@@ -65,7 +65,7 @@ impl Files for Taking<'_> {
         // A design that is given the snapshot fits the series again, from its file.
         drop(self.bytes(&request.path, request.typed));
         let (fit, fits) = (self.0.series(request), &mut self.1.borrow_mut().1);
-        if fits.iter().all(|(known, _)| known != request) {
+        if fits.iter().all(|(key, _)| key != request) {
             fits.push((request.clone(), fit.clone()));
         }
         fit

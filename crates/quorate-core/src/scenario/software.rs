@@ -48,13 +48,13 @@ impl Scenario {
     /// The processes that its file declares. They precede the hosted ones.
     #[doc(hidden)]
     pub fn declared_processes(&self) -> &[ProcessSpec] {
-        &self.processes[..self.processes.partition_point(|one| !one.is_hosted())]
+        &self.processes[..self.processes.partition_point(|spec| !spec.is_hosted())]
     }
 
     /// The service that `main = true` marks, or the only one.
     #[doc(hidden)]
     pub fn main_service(&self) -> Option<&ServiceSpec> {
-        let is_main = |one: &&ServiceSpec| Some(&one.name) == self.marked_service.as_ref();
+        let is_main = |spec: &&ServiceSpec| Some(&spec.name) == self.marked_service.as_ref();
         let only = self.services.first().filter(|_| self.services.len() == 1);
         self.services.iter().find(is_main).or(only)
     }
@@ -65,7 +65,7 @@ impl Scenario {
         let mut names = Vec::new();
         service.up.names(&mut names);
         let signals = self.signals_behind(names);
-        let mut routing = (self.protocols.iter()).filter(|one| operations::of(&one.kind).routes);
+        let mut routing = (self.protocols.iter()).filter(|spec| operations::of(&spec.kind).routes);
         routing.any(|protocol| signals.iter().any(|signal| protocol.owns(signal)))
     }
 
@@ -73,13 +73,13 @@ impl Scenario {
     #[doc(hidden)]
     pub fn clients_of(&self, service: &ServiceSpec) -> Option<&ProtocolSpec> {
         let name = path::instance_name(&service.name);
-        (self.protocols.iter()).find(|one| one.name == name && one.kind == path::KIND)
+        (self.protocols.iter()).find(|spec| spec.name == name && spec.kind == path::KIND)
     }
 
     /// The protocol instances that run on nodes: all but the clients.
     #[doc(hidden)]
     pub fn systems(&self) -> impl Iterator<Item = &ProtocolSpec> {
-        self.protocols.iter().filter(|one| one.kind != path::KIND)
+        self.protocols.iter().filter(|spec| spec.kind != path::KIND)
     }
 
     /// How the clients of a service with a path find its first node.
@@ -97,7 +97,7 @@ impl Scenario {
     /// Whether any service has a path.
     #[doc(hidden)]
     pub fn has_paths(&self) -> bool {
-        self.protocols.iter().any(|one| one.kind == path::KIND)
+        self.protocols.iter().any(|spec| spec.kind == path::KIND)
     }
 
     /// Whether services use a protocol, and all of them through a path.
@@ -109,22 +109,25 @@ impl Scenario {
             (self.signals_behind(names).iter()).any(|signal| protocol.owns(signal))
         };
         let users = self.services.iter().filter(uses);
-        users.map(|one| self.clients_of(one).is_some()).min() == Some(true)
+        users.map(|spec| self.clients_of(spec).is_some()).min() == Some(true)
     }
 
     /// These names, and those in the named signals and coverages among them, recursively.
     pub(super) fn signals_behind<'a>(&'a self, mut names: Vec<&'a Name>) -> BTreeSet<&'a str> {
-        let mut found = BTreeSet::new();
+        let mut seen = BTreeSet::new();
         while let Some(name) = names.pop() {
-            if !found.insert(name.text.as_str()) {
+            if !seen.insert(name.text.as_str()) {
                 continue;
             }
-            let signals = self.signals.iter().map(|one| (&one.name, &one.expression));
-            let coverages = (self.coverages.iter()).map(|one| (&one.name, &one.of.expression));
-            for (_, set) in signals.chain(coverages).filter(|one| *one.0 == name.text) {
+            let signals = self
+                .signals
+                .iter()
+                .map(|spec| (&spec.name, &spec.expression));
+            let coverages = (self.coverages.iter()).map(|spec| (&spec.name, &spec.of.expression));
+            for (_, set) in signals.chain(coverages).filter(|pair| *pair.0 == name.text) {
                 set.names(&mut names);
             }
         }
-        found
+        seen
     }
 }

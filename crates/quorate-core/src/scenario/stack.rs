@@ -98,7 +98,7 @@ pub fn fitted(mut parts: Vec<&'static Part>) -> Result<Vec<&'static Part>> {
                 Diagnostic::error("stack-no-check")
             }
             () if first.tier == Tier::Cache
-                && parts.iter().all(|one| one.tier != Tier::Application) =>
+                && parts.iter().all(|part| part.tier != Tier::Application) =>
             {
                 Diagnostic::error("stack-no-caller")
             }
@@ -123,9 +123,10 @@ impl Stack {
             ..Stack::default()
         };
         let group_of = |index: usize| {
-            let own = parts[index..].iter().find_map(|part| part.group.clone());
+            let group = parts[index..].iter().find_map(|part| part.group.clone());
             // A managed service at the end needs no servers of its own.
-            own.or_else(|| parts.iter().rev().find_map(|part| part.group.clone()))
+            group
+                .or_else(|| parts.iter().rev().find_map(|part| part.group.clone()))
                 .filter(|_| !is_shared)
                 .unwrap_or((SHARED.0.to_owned(), SHARED.1))
         };
@@ -144,11 +145,11 @@ impl Stack {
         stack
     }
 
-    /// The least and the most nodes of a group.
+    /// The minimum and maximum size of a group.
     pub fn range(&self, group: &str) -> (u16, u16) {
-        let own = self.parts.iter().filter(|one| one.group == group);
-        own.fold((1, u16::MAX), |(min, max), one| {
-            (min.max(one.part.nodes.0), max.min(one.part.nodes.1))
+        let members = self.parts.iter().filter(|placed| placed.group == group);
+        members.fold((1, u16::MAX), |(min, max), placed| {
+            (min.max(placed.part.nodes.0), max.min(placed.part.nodes.1))
         })
     }
 
@@ -175,23 +176,23 @@ impl Stack {
 
     /// The scenario. The sizes are those of `groups`, not of `answers`.
     pub fn render(&self, answers: &Answers, profile: Option<&str>) -> String {
-        let parts = Vec::from_iter(self.parts.iter().map(|one| one.part));
+        let parts = Vec::from_iter(self.parts.iter().map(|placed| placed.part));
         let application = self
             .parts
             .iter()
-            .find(|one| one.part.tier == Tier::Application);
-        let software = self.parts.iter().enumerate().map(|(index, one)| {
-            let (next, group) = (self.parts.get(index + 1), &one.group);
+            .find(|placed| placed.part.tier == Tier::Application);
+        let software = self.parts.iter().enumerate().map(|(index, placed)| {
+            let (next, group) = (self.parts.get(index + 1), &placed.group);
             let size = self.groups.iter().find(|(name, _)| name == group);
             let values = json!({
                 "on": group,
                 "nodes": size.map_or(1, |(_, count)| *count),
                 "check": next.and_then(|next| next.part.check.as_ref()),
                 "servers": next.map(|next| &next.group),
-                "callers": application.map(|one| &one.group),
+                "callers": application.map(|app| &app.group),
                 "is_direct": !self.is_checked(index),
             });
-            (!one.part.software.is_empty()).then_some((&one.part.name, values))
+            (!placed.part.software.is_empty()).then_some((&placed.part.name, values))
         });
         let works = parts
             .iter()

@@ -1,11 +1,11 @@
 //! PostgreSQL's `synchronous_standby_names`: `ANY 2 (a, b, c)`, `FIRST 1 (a, b)`, `2 (a, b)`, `a, b`.
 
-/// Whom a commit waits for.
+/// The standbys that a commit waits for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StandbyNames {
     /// How many standbys; 0 for an empty setting.
     pub count: usize,
-    /// Do any of them do, or only the first that are connected?
+    /// Whether any standbys count (`ANY`), or only the first connected ones (`FIRST`).
     pub is_quorum: bool,
     /// `*` stands for all.
     pub names: Vec<String>,
@@ -48,11 +48,11 @@ impl StandbyNames {
 }
 
 impl std::fmt::Display for StandbyNames {
-    fn fmt(&self, to: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let method = if self.is_quorum { "ANY" } else { "FIRST" };
         match self.count {
             0 => Ok(()),
-            count => write!(to, "{method} {count} ({})", self.names.join(", ")),
+            count => write!(f, "{method} {count} ({})", self.names.join(", ")),
         }
     }
 }

@@ -200,12 +200,12 @@ const SYNONYMS: &[(&str, &str, &str)] = &[
     ),
 ];
 
-/// A hint to the one of the `known` keys for which `written` is a standard term.
-pub(super) fn hint(written: &str, known: &[impl AsRef<str>]) -> Option<String> {
+/// Suggests the one of `keys` for which `written` is a standard term.
+pub(super) fn hint(written: &str, keys: &[impl AsRef<str>]) -> Option<String> {
     let term = written.to_lowercase().replace(['-', ' '], "_");
-    let is_term = |one: &str| term == one || term.strip_suffix('s') == Some(one);
+    let is_term = |word: &str| term == word || term.strip_suffix('s') == Some(word);
     let (key, meaning, _) = SYNONYMS.iter().find(|(key, _, terms)| {
-        known.iter().any(|one| one.as_ref() == *key) && terms.split(' ').any(is_term)
+        keys.iter().any(|word| word.as_ref() == *key) && terms.split(' ').any(is_term)
     })?;
     Some(format!("did you mean `{key}` ({meaning})?"))
 }

@@ -14,9 +14,9 @@ pub struct Template {
     pub name: &'static str,
     /// What it is, in a few words.
     pub about: &'static str,
-    /// Machines unless somebody says otherwise.
+    /// The default number of machines.
     pub nodes: u16,
-    /// Machines at least and at most.
+    /// The minimum and maximum number of machines.
     pub range: (u16, u16),
     #[doc(hidden)]
     pub about_korean: &'static str,
@@ -28,7 +28,7 @@ pub struct Template {
     text: &'static str,
 }
 
-/// What a new scenario is to say.
+/// The inputs for a new scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answers {
     /// Its name in reports.
@@ -37,11 +37,11 @@ pub struct Answers {
     pub nodes: u16,
     /// Mean time from repair to the next failure of a machine, e.g. `2y`.
     pub fails_every: String,
-    /// In place of that the share of time for which a machine works, e.g. `99.9%`.
+    /// The availability of a machine, e.g. `99.9%`, as an alternative to `fails_every`.
     pub availability: Option<String>,
     /// Mean time until it is back, e.g. `4h`.
     pub repair: String,
-    /// Places in which the machines stand.
+    /// The number of sites.
     pub sites: u16,
 }
 
@@ -124,9 +124,9 @@ pub(super) fn render(text: &str, answers: &Answers, profile: Option<&str>, more:
     };
     let (mut environment, shared) = (environment(), values.clone());
     environment.add_function("replications", replications);
-    environment.add_function("software", move |part: &str, own: Option<Value>| {
-        let own = own.unwrap_or_else(|| context! {});
-        software(part, context! { ..own, ..shared.clone() })
+    environment.add_function("software", move |part: &str, extra: Option<Value>| {
+        let extra = extra.unwrap_or_else(|| context! {});
+        software(part, context! { ..extra, ..shared.clone() })
     });
     environment
         .render_str(&format!("{MACHINES}{text}"), values)
@@ -163,7 +163,7 @@ mod tests {
     fn every_template_is_a_sound_scenario_whatever_is_answered() {
         let files = crate::data::files("parameters.toml");
         let catalogue: Vec<_> = files.map(|file| (file.folder, file.text)).collect();
-        let around = read::Surroundings {
+        let context = read::Surroundings {
             files: &NoFiles,
             catalogue: &catalogue,
             profile: None,
@@ -182,7 +182,7 @@ mod tests {
                         sites: sites.min(nodes),
                     };
                     let text = template.render(&answers);
-                    let scenario = read::scenario(template.name, &text, &around)
+                    let scenario = read::scenario(template.name, &text, &context)
                         .unwrap_or_else(|error| panic!("{}: {error}\n{text}", template.name));
                     assert_eq!(scenario.name, answers.name);
                     assert_eq!(scenario.groups[0].members.len(), usize::from(nodes));

@@ -22,9 +22,9 @@ pub struct Traffic {
     pub series_end: Option<String>,
     /// Whether the scenario gives `after`.
     pub states_after: bool,
-    /// Those that are not over by day 0, which is `after` from today.
+    /// The peaks that are not over by day 0, which is `after` from today.
     pub peaks: Vec<Peak>,
-    /// The dates of the others.
+    /// The dates of the peaks that are over by then.
     pub past_peaks: Vec<Nanos>,
     /// Whether the scenario gives `[load] cores`.
     pub states_cores: bool,
@@ -173,7 +173,8 @@ impl Retry {
 
     /// The shortest and longest time from each attempt to the next, in seconds.
     pub fn intervals(&self, timeout_s: f64) -> impl Iterator<Item = [f64; 2]> {
-        let waits = std::iter::successors(Some(self.backoff_s), |s| Some(s * self.multiplier));
+        let waits =
+            std::iter::successors(Some(self.backoff_s), |wait| Some(wait * self.multiplier));
         let waits = waits.take(self.attempts as usize - 1);
         waits.map(move |wait| [timeout_s + wait * (1.0 - self.jitter), timeout_s + wait])
     }
@@ -202,8 +203,9 @@ impl Scenario {
     /// The behaviours of the services that have a demand.
     #[doc(hidden)]
     pub fn behaviours(&self) -> impl Iterator<Item = (&str, &Behaviour)> {
-        let services = self.services.iter().filter(|one| one.demand.is_some());
-        services.filter_map(|one| Some((one.name.as_str(), self.traffic.demands.get(&one.name)?)))
+        let services = self.services.iter().filter(|spec| spec.demand.is_some());
+        services
+            .filter_map(|spec| Some((spec.name.as_str(), self.traffic.demands.get(&spec.name)?)))
     }
 
     /// The mean service time of a request in all tiers, in seconds, if it can plausibly reach the timeout.
@@ -262,8 +264,8 @@ impl Scenario {
     /// The services with a tier that autoscales.
     #[doc(hidden)]
     pub fn autoscaled_services(&self) -> Vec<&str> {
-        let scales = |one: &Behaviour| one.tiers().any(|tier| tier.autoscale.is_some());
-        let all = self.behaviours().filter(|(_, one)| scales(one));
+        let scales = |demand: &Behaviour| demand.tiers().any(|tier| tier.autoscale.is_some());
+        let all = self.behaviours().filter(|(_, demand)| scales(demand));
         all.map(|(name, _)| name).collect()
     }
 
@@ -276,9 +278,9 @@ impl Scenario {
         let applies_to_all = traffic.is_always_followed
             || traffic.unresponsive_s.is_some()
             || !traffic.peaks.is_empty();
-        self.behaviours().any(|(_, one)| {
-            let moves_levels = one.clients.retry.attempts > 1 || one.clients.shed.is_some();
-            applies_to_all || one.has_memory() || (has_levels && moves_levels)
+        self.behaviours().any(|(_, demand)| {
+            let moves_levels = demand.clients.retry.attempts > 1 || demand.clients.shed.is_some();
+            applies_to_all || demand.has_memory() || (has_levels && moves_levels)
         })
     }
 
@@ -287,8 +289,8 @@ impl Scenario {
     pub fn unsearched_demands(&self) -> Vec<&str> {
         let is_unseen = self.load.levels.is_empty() || self.follows_queues();
         let services = self.services.iter();
-        let services = services.filter(|one| is_unseen && one.demand.is_some());
-        services.map(|one| one.name.as_str()).collect()
+        let services = services.filter(|spec| is_unseen && spec.demand.is_some());
+        services.map(|spec| spec.name.as_str()).collect()
     }
 
     /// Whether demands can affect failures and downtime.

@@ -31,13 +31,13 @@ pub struct OutcomeSpec {
 pub struct TransitionSpec {
     /// Its name.
     pub name: String,
-    /// From the moment at which it can happen until it does.
+    /// The delay from being enabled until it fires.
     pub after: Distribution,
-    /// What must hold besides for it to go on.
+    /// An additional guard condition.
     pub when: Option<LocatedCondition>,
-    /// How many times as fast as normal it goes on.
+    /// Its rate multiplier.
     pub pace: Option<FactorSpec>,
-    /// Does it keep its age while it cannot go on?
+    /// Whether it keeps its elapsed time while it is disabled.
     pub keeps_age: bool,
     /// How it can end; at least one.
     pub outcomes: Vec<OutcomeSpec>,

@@ -18,7 +18,7 @@ const UNITS: [(&str, f64); 10] = [
     ("y", Nanos::SECONDS_PER_YEAR),
 ];
 
-/// The same units as people write them; small letters, and without the `s` of several.
+/// Unit names, in lower case and singular, with their symbols.
 const WORDS: [(&str, &str); 25] = [
     ("nsec", "ns"),
     ("nanosecond", "ns"),
@@ -58,7 +58,7 @@ const MAX_RATE: f64 = 1e9;
 /// The largest amount of data in bytes.
 const MAX_BYTES: f64 = 1e18;
 
-/// Why a text is no quantity.
+/// Why a text is not a valid quantity.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnitError {
     /// What is wrong.
@@ -135,25 +135,29 @@ fn time_s(text: &str) -> Result<f64, UnitError> {
 
 /// The length of one unit of time in seconds, from its sign or its name: `min`, `Minutes`.
 pub fn unit_s(unit: &str) -> Result<f64, UnitError> {
-    let known = |sign: &str| UNITS.iter().find(|(name, _)| *name == sign);
+    let by_symbol = |sign: &str| UNITS.iter().find(|(name, _)| *name == sign);
     let named = || {
         // The micro sign and the Greek letter look the same.
-        let small = unit.to_lowercase().replace('μ', "µ");
-        let one = small.strip_suffix('s').unwrap_or(&small);
+        let lower = unit.to_lowercase().replace('μ', "µ");
+        let singular = lower.strip_suffix('s').unwrap_or(&lower);
         let word = |word: &str| WORDS.iter().find(|(name, _)| *name == word);
-        let sign = word(&small).or_else(|| word(one)).map(|(_, sign)| *sign);
+        let sign = word(&lower)
+            .or_else(|| word(singular))
+            .map(|(_, sign)| *sign);
         match sign {
-            Some(sign) => known(sign),
-            // A month is an M, too.
+            Some(sign) => by_symbol(sign),
+            // `M` could also mean a month.
             None if unit == "M" => None,
-            None => known(&small).or_else(|| known(one).filter(|_| one.len() > 1)),
+            None => {
+                by_symbol(&lower).or_else(|| by_symbol(singular).filter(|_| singular.len() > 1))
+            }
         }
     };
-    let found = known(unit).or_else(named).map(|(_, seconds)| *seconds);
-    found.ok_or_else(|| error(format!("`{unit}` is not a unit of time"), unit_help(unit)))
+    let seconds = by_symbol(unit).or_else(named).map(|(_, seconds)| *seconds);
+    seconds.ok_or_else(|| error(format!("`{unit}` is not a unit of time"), unit_help(unit)))
 }
 
-/// What to do about a number that is written as in a table for people.
+/// Help for a number with a colon, a comma, spaces between thousands or a missing unit.
 fn number_help(text: &str) -> Option<String> {
     if text.contains(':') {
         return Some("write hours and minutes with their units, e.g. \"1h 30m\"".to_owned());
@@ -186,8 +190,7 @@ fn number_help(text: &str) -> Option<String> {
     }
 }
 
-/// A length of time as somebody would write it, e.g. `2y` or `990h`: the shortest of those
-/// that are exact, or else in seconds.
+/// Formats a duration, e.g. `2y` or `990h`: the shortest exact form, or else seconds.
 pub fn written(seconds: f64) -> String {
     let exact = |(name, unit): &(&str, f64)| {
         let number = (seconds / unit * 1e3).round() / 1e3;
@@ -200,7 +203,7 @@ pub fn written(seconds: f64) -> String {
         .unwrap_or_else(|| format!("{seconds}s"))
 }
 
-/// Months differ, and an M may be one or a minute.
+/// Help for an unknown unit, with special cases for months and the ambiguous `M`.
 fn unit_help(unit: &str) -> String {
     let help = match unit.to_lowercase().trim_end_matches('s') {
         "month" | "mo" | "mon" => {
@@ -226,7 +229,7 @@ pub fn per_hour(text: &str) -> Result<f64, UnitError> {
     }
 }
 
-/// The same with its currency, if it names one.
+/// An amount for each hour, with its currency if it names one.
 #[doc(hidden)]
 pub fn money_per_hour(text: &str) -> Result<(f64, Option<&'static str>), UnitError> {
     let (bare, currency) = amount::split_currency(text);
@@ -418,8 +421,8 @@ mod tests {
             ("3 months", "write days"),
             ("5M", "write `min` for minutes"),
         ] {
-            let found = duration_s(text).expect_err(text).help;
-            assert!(found.contains(help), "{text}: {found}");
+            let seconds = duration_s(text).expect_err(text).help;
+            assert!(seconds.contains(help), "{text}: {seconds}");
         }
     }
 

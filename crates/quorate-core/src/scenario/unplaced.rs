@@ -13,7 +13,10 @@ pub(super) fn warnings(scenario: &Scenario) -> Vec<Diagnostic> {
         .count();
     let warning = |follows_up: bool| {
         let unplaced = scenario.services.iter().filter(|service| {
-            let has_no_on = service.demand.as_ref().is_some_and(|one| one.on.is_none());
+            let has_no_on = service
+                .demand
+                .as_ref()
+                .is_some_and(|demand| demand.on.is_none());
             // A witness serves nothing, but would be among the running nodes.
             let groups = if follows_up {
                 tiers

@@ -322,10 +322,10 @@ fn enrol(protocol: &Voting<'_>, edits: &mut Edits) -> Vec<String> {
 /// Takes a witness out of its protocols. Its table, and the lists that name it, stay.
 pub fn dismiss(scenario: &Item, machine: &Machine) -> Edits {
     let mut edits = Edits::default();
-    let own = scenario
+    let exclusive = scenario
         .children("process")
         .filter(|(_, table)| members(scenario, table) == [machine.name.as_str()]);
-    let own_processes = Vec::from_iter(own.map(|(name, _)| name));
+    let own_processes = Vec::from_iter(exclusive.map(|(name, _)| name));
     for protocol in Voting::all(scenario)
         .iter()
         .filter(|protocol| protocol.has_voter(machine))

@@ -55,7 +55,7 @@ impl Scenario {
         zones.retain(|zone| !zone.members.is_empty());
         for site in &self.components {
             let is_known = self.placement.declares_region(&site.name)
-                || zones.iter().any(|z| z.members == site.nodes);
+                || zones.iter().any(|zone| zone.members == site.nodes);
             if site.kind == ComponentKind::Site && !is_known {
                 zones.push(Group {
                     name: site.name.clone(),

@@ -15,7 +15,7 @@ const VM: &str = "vm";
 pub struct Costs {
     /// The currency of every price.
     pub currency: String,
-    /// Years over which what is paid once counts.
+    /// The amortisation period of one-time costs, in years.
     pub years: f64,
     /// The prices by item.
     pub prices: Vec<(String, Price)>,
@@ -38,7 +38,7 @@ impl Costs {
         Costs::read(NAME, PRICES)
     }
 
-    /// The same prices in a currency of which `rate` units are worth one of its own.
+    /// Converts the prices; `rate` is the units of `currency` per unit of the current one.
     #[doc(hidden)]
     #[must_use]
     pub fn converted(mut self, currency: &str, rate: f64) -> Costs {
@@ -53,20 +53,20 @@ impl Costs {
     /// Reads a price list.
     pub fn read(name: &str, text: &str) -> Result<Costs> {
         let item = document::parse(name, text)?;
-        let r = Reader::new(&item, "a price list")?;
-        let currency = r.text("currency")?.to_owned();
-        let years = number(r.required("years")?)?;
+        let reader = Reader::new(&item, "a price list")?;
+        let currency = reader.text("currency")?.to_owned();
+        let years = number(reader.required("years")?)?;
         if years <= 0.0 {
             let message = "up-front costs are amortised over `years`, which must be above 0";
             return Err(ScenarioError::at(&item.origin, message, "not above 0")
                 .help("write the amortisation period, e.g. years = 4"));
         }
-        let items = Reader::new(r.required("item")?, "the items of a price list")?;
+        let items = Reader::new(reader.required("item")?, "the items of a price list")?;
         let prices = items
             .entries()
             .map(|(name, _, item)| Ok((name.to_owned(), price(item)?)))
             .collect::<Result<_>>()?;
-        r.finish()?;
+        reader.finish()?;
         Ok(Costs {
             currency,
             years,
@@ -94,25 +94,24 @@ impl Costs {
     pub fn vm_item(&self, group: &str) -> String {
         match self.machine_item(group, false) {
             item if item == "node" => VM.to_owned(),
-            own => own,
+            item => item,
         }
     }
 
-    /// What items cost in a year, what is paid once spread over the years; an item that
-    /// the list does not have is an error in words.
+    /// The annual cost of these items, with one-time costs amortised. Fails on an unlisted item.
     pub fn per_year(&self, items: &[(String, f64)]) -> std::result::Result<f64, String> {
         items
             .iter()
             .map(|(name, count)| {
-                let listed = |name: &str| self.prices.iter().find(|(known, _)| known == name);
+                let listed = |name: &str| self.prices.iter().find(|(item, _)| item == name);
                 // Price lists of earlier releases have no further site.
-                let found = listed(name).or_else(|| listed("node").filter(|_| name == "site"));
-                if found.is_none() && name == VM {
+                let entry = listed(name).or_else(|| listed("node").filter(|_| name == "site"));
+                if entry.is_none() && name == VM {
                     return Ok(0.0);
                 }
-                let (_, price) = found.ok_or_else(|| {
-                    let known = self.prices.iter().map(|(known, _)| known);
-                    let help = suggestion(name, known).unwrap_or_default();
+                let (_, price) = entry.ok_or_else(|| {
+                    let items = self.prices.iter().map(|(item, _)| item);
+                    let help = suggestion(name, items).unwrap_or_default();
                     format!("the price list has no item `{name}`; {help}")
                 })?;
                 Ok(count * (price.once / self.years + price.per_year))
@@ -122,15 +121,15 @@ impl Costs {
 }
 
 fn price(item: &Item) -> Result<Price> {
-    let r = Reader::new(item, "an item of a price list")?;
+    let reader = Reader::new(item, "an item of a price list")?;
     let price = Price {
-        text: r.text("text")?.to_owned(),
-        once: number(r.required("once")?)?,
-        per_year: number(r.required("per_year")?)?,
+        text: reader.text("text")?.to_owned(),
+        once: number(reader.required("once")?)?,
+        per_year: number(reader.required("per_year")?)?,
     };
     // The source is only for readers of the file, but it is required.
-    r.text("source")?;
-    r.finish()?;
+    reader.text("source")?;
+    reader.finish()?;
     Ok(price)
 }
 
@@ -167,7 +166,7 @@ mod tests {
         assert!(
             costs
                 .per_year(&[("nodes".to_owned(), 1.0)])
-                .is_err_and(|e| e.contains("`node`"))
+                .is_err_and(|error| error.contains("`node`"))
         );
     }
 

@@ -1,5 +1,4 @@
-//! Changes that may make a design better: a catalogue of pieces of scenarios, each of
-//! which is laid over the design, and what they cost.
+//! A catalogue of changes that may improve a design. Each is a scenario fragment with a cost.
 //!
 //! The catalogue is data (`models/*/advice.toml`): nothing here knows what a change is about.
 
@@ -31,7 +30,7 @@ const FILE: &str = "advice.toml";
 /// The values of `for` that mark a remedy for overload.
 const DEMAND: &str = "overloaded demand";
 const TIER: &str = "overloaded tier";
-/// Changes in a catalogue at most.
+/// The maximum number of changes in a catalogue.
 const MAX_CHANGES: usize = 500;
 
 /// Overrides as `PATH=VALUE`.
@@ -61,7 +60,7 @@ struct Change {
     headline: Option<Headline>,
     /// The kind of protocol that it is about; once for the whole design without one.
     kind: Option<String>,
-    /// Is it about the number of nodes alone?
+    /// Whether it changes only the number of nodes.
     resizes: bool,
     when: String,
     over: String,
@@ -115,9 +114,9 @@ pub struct Proposal {
     pub id: String,
     /// What is changed, in words.
     pub text: String,
-    /// What is laid over the design.
+    /// The scenario fragment that is merged into the design.
     pub over: String,
-    /// Is it about the number of nodes alone?
+    /// Whether it changes only the number of nodes.
     pub resizes: bool,
     /// Items of a price list, and how many of each.
     pub cost: Vec<(String, f64)>,
@@ -137,30 +136,30 @@ impl Catalogue {
 
     /// Adds the changes and tunings of one system.
     fn extend(&mut self, item: &Item) -> Result<()> {
-        let r = Reader::new(item, "the advice of a system")?;
-        for item in r.list_if_any("change")? {
+        let reader = Reader::new(item, "the advice of a system")?;
+        for item in reader.list_if_any("change")? {
             self.changes.push(change(item)?);
         }
-        if let Some(item) = r.item("tuning") {
+        if let Some(item) = reader.item("tuning") {
             self.tunings.extend(item)?;
         }
-        r.finish()
+        reader.finish()
     }
 
     /// Reads a catalogue.
     pub fn read(name: &str, text: &str) -> Result<Catalogue> {
         let item = document::parse(name, text)?;
-        let r = Reader::new(&item, "a catalogue of changes")?;
-        let list = reader::list_up_to(r.required("change")?, MAX_CHANGES)?;
+        let reader = Reader::new(&item, "a catalogue of changes")?;
+        let list = reader::list_up_to(reader.required("change")?, MAX_CHANGES)?;
         let changes = list.iter().map(change).collect::<Result<_>>()?;
-        let macros = r.text_if_any("macros")?.unwrap_or_default().to_owned();
-        let tunings = r.item("tuning").map(Tunings::read).transpose()?;
-        let without_remedy = r
+        let macros = reader.text_if_any("macros")?.unwrap_or_default().to_owned();
+        let tunings = reader.item("tuning").map(Tunings::read).transpose()?;
+        let without_remedy = reader
             .list_if_any("no_remedy")?
             .iter()
             .map(no_remedy)
             .collect::<Result<_>>()?;
-        r.finish()?;
+        reader.finish()?;
         Ok(Catalogue {
             without_remedy,
             changes,
@@ -195,7 +194,7 @@ impl Catalogue {
     pub fn no_remedy(&self, cause: &str) -> Option<&Text> {
         self.without_remedy
             .iter()
-            .find(|(known, _)| known == cause)
+            .find(|(other, _)| other == cause)
             .map(|(_, text)| text)
     }
 
@@ -204,12 +203,12 @@ impl Catalogue {
         self.proposals_among(design, &NoFiles)
     }
 
-    /// The same where recorded times lie among these files.
+    /// Like [`Self::proposals`], reading empirical distributions from `files`.
     pub fn proposals_among(&self, design: &Item, files: &dyn Files) -> Result<Vec<Proposal>> {
         self.proposals_for(None, design, files)
     }
 
-    /// With a cause, only those that address it.
+    /// The changes that suit a design and address `cause`, if one is given.
     #[doc(hidden)]
     pub fn proposals_for(
         &self,
@@ -219,37 +218,37 @@ impl Catalogue {
     ) -> Result<Vec<Proposal>> {
         let is_wanted = |change: &&Change| {
             let mut causes = change.headline.iter().flat_map(|headline| &headline.causes);
-            cause.is_none_or(|cause| causes.any(|own| own == cause))
+            cause.is_none_or(|cause| causes.any(|other| other == cause))
         };
-        let around = Around {
+        let inputs = Around {
             design: &Surroundings::of(design, files),
             central: &Surroundings::of(&ranges::central(design, "", files), files),
             macros: &self.macros,
         };
-        let mut found = Vec::new();
+        let mut proposals = Vec::new();
         for change in self.changes.iter().filter(is_wanted) {
             let Some(kind) = &change.kind else {
-                found.extend(change.propose(&around, None, None)?);
+                proposals.extend(change.propose(&inputs, None, None)?);
                 continue;
             };
-            let instances = around
+            let instances = inputs
                 .design
                 .of_kind(kind)
-                .zip(around.central.of_kind(kind));
+                .zip(inputs.central.of_kind(kind));
             let of_kind: Vec<(&Instance, &Instance)> = instances.collect();
             for instance in &of_kind {
                 let suffix = (of_kind.len() > 1).then_some(instance.0.name.as_str());
-                found.extend(change.propose(&around, Some(*instance), suffix)?);
+                proposals.extend(change.propose(&inputs, Some(*instance), suffix)?);
             }
         }
-        Ok(found)
+        Ok(proposals)
     }
 
     /// The remedies for these overloaded demands. An id names the service and the tier where the
     /// remedy applies to several, or the tier has a name.
     #[doc(hidden)]
     pub fn remedies(&self, demands: &[OverloadedDemand]) -> Result<Vec<Proposal>> {
-        let mut found = Vec::new();
+        let mut proposals = Vec::new();
         for change in &self.changes {
             for demand in demands {
                 let tiers = match change.kind.as_deref() {
@@ -266,45 +265,45 @@ impl Catalogue {
                     let suffix = names.collect::<Vec<_>>().join("-");
                     let suffix = Some(suffix.as_str()).filter(|suffix| !suffix.is_empty());
                     let facts = context! { demand => Serde(demand), tier => tier.map(Serde) };
-                    found.extend(change.render([&facts; 2], &self.macros, suffix)?);
+                    proposals.extend(change.render([&facts; 2], &self.macros, suffix)?);
                 }
             }
         }
         // Some remedies, such as a longer health check timeout, are the same for all demands.
-        found.dedup_by(|a, b| a.over == b.over);
-        Ok(found)
+        proposals.dedup_by(|a, b| a.over == b.over);
+        Ok(proposals)
     }
 }
 
 fn no_remedy(item: &Item) -> Result<(String, Text)> {
-    let r = Reader::new(item, "a cause without a remedy")?;
+    let reader = Reader::new(item, "a cause without a remedy")?;
     let text = Text {
-        en: r.text("en")?.to_owned(),
-        ko: r.text("ko")?.to_owned(),
+        en: reader.text("en")?.to_owned(),
+        ko: reader.text("ko")?.to_owned(),
     };
-    let cause = r.text("cause")?.to_owned();
-    r.finish()?;
+    let cause = reader.text("cause")?.to_owned();
+    reader.finish()?;
     Ok((cause, text))
 }
 
 fn change(item: &Item) -> Result<Change> {
-    let r = Reader::new(item, "a change")?;
+    let reader = Reader::new(item, "a change")?;
     let change = Change {
-        id: r.text("id")?.to_owned(),
-        order: r.order()?,
-        text: r.text("text")?.to_owned(),
-        headline: headline(&r)?,
-        kind: r.text_if_any("for")?.map(str::to_owned),
-        resizes: r.flag_if_any("resizes")?.unwrap_or(false),
-        when: r.text("when")?.to_owned(),
-        over: r.text("over")?.to_owned(),
-        cost: match r.item("cost") {
+        id: reader.text("id")?.to_owned(),
+        order: reader.order()?,
+        text: reader.text("text")?.to_owned(),
+        headline: headline(&reader)?,
+        kind: reader.text_if_any("for")?.map(str::to_owned),
+        resizes: reader.flag_if_any("resizes")?.unwrap_or(false),
+        when: reader.text("when")?.to_owned(),
+        over: reader.text("over")?.to_owned(),
+        cost: match reader.item("cost") {
             Some(cost) => amounts(cost)?,
             None => Vec::new(),
         },
         origin: item.origin.clone(),
     };
-    r.finish()?;
+    reader.finish()?;
     Ok(change)
 }
 
@@ -313,10 +312,10 @@ fn headline(change: &Reader<'_>) -> Result<Option<Headline>> {
     let Some(title) = change.item("title") else {
         return Ok(None);
     };
-    let r = Reader::new(title, "the title of a change")?;
+    let reader = Reader::new(title, "the title of a change")?;
     let headline = Headline {
-        english: r.text("en")?.to_owned(),
-        korean: r.text("ko")?.to_owned(),
+        english: reader.text("en")?.to_owned(),
+        korean: reader.text("ko")?.to_owned(),
         risk,
         causes: change
             .list_if_any("causes")?
@@ -325,13 +324,14 @@ fn headline(change: &Reader<'_>) -> Result<Option<Headline>> {
             .collect::<Result<_>>()?,
         is_remedy: matches!(change.text_if_any("for")?, Some(DEMAND | TIER)),
     };
-    r.finish()?;
+    reader.finish()?;
     Ok(Some(headline))
 }
 
 fn amounts(item: &Item) -> Result<Vec<(String, Amount)>> {
-    let r = Reader::new(item, "the cost of a change")?;
-    r.entries()
+    let reader = Reader::new(item, "the cost of a change")?;
+    reader
+        .entries()
         .map(|(name, _, item)| {
             let amount = match &item.value {
                 Value::Text(list) => Amount::CountOf(list.clone()),
@@ -348,7 +348,7 @@ fn amounts(item: &Item) -> Result<Vec<(String, Amount)>> {
         .collect()
 }
 
-/// What a change is made out of.
+/// The inputs for rendering the templates of a change.
 struct Around<'a> {
     /// With its ranges, which the fragment of a change has to keep.
     design: &'a Surroundings,
@@ -368,7 +368,7 @@ impl Change {
     /// instance is given with its ranges and at its central values.
     fn propose(
         &self,
-        around: &Around<'_>,
+        inputs: &Around<'_>,
         instance: Option<(&Instance, &Instance)>,
         suffix: Option<&str>,
     ) -> Result<Option<Proposal>> {
@@ -376,10 +376,10 @@ impl Change {
             let all = minijinja::Value::from(Serde(design));
             context! { protocol => instance.map(Serde), ..all }
         };
-        let central = context_of(around.central, instance.map(|both| both.1));
-        let with_ranges = context_of(around.design, instance.map(|both| both.0));
+        let central = context_of(inputs.central, instance.map(|both| both.1));
+        let with_ranges = context_of(inputs.design, instance.map(|both| both.0));
 
-        self.render([&central, &with_ranges], around.macros, suffix)
+        self.render([&central, &with_ranges], inputs.macros, suffix)
     }
 
     /// The change, if it applies to these facts: at their central values, and as they are written.
@@ -389,7 +389,7 @@ impl Change {
         macros: &str,
         suffix: Option<&str>,
     ) -> Result<Option<Proposal>> {
-        let wrong = |error: minijinja::Error| {
+        let to_error = |error: minijinja::Error| {
             let message = format!("the change `{}` cannot be applied: {error:#}", self.id);
             ScenarioError::at(&self.origin, message, "this change")
         };
@@ -410,12 +410,12 @@ impl Change {
         let fits = environment
             .compile_expression(&self.when)
             .and_then(|when| when.eval(central))
-            .map_err(wrong)?;
+            .map_err(to_error)?;
         if !fits.is_true() {
             return Ok(None);
         }
         let render = |template: &str, context: &minijinja::Value| {
-            environment.render_str(template, context).map_err(wrong)
+            environment.render_str(template, context).map_err(to_error)
         };
         let number = |amount: &Amount| match amount {
             Amount::Number(number) => Ok(*number),
@@ -425,7 +425,7 @@ impl Change {
                     .and_then(|list| list.eval(central));
                 items
                     .map(|items| items.len().unwrap_or(0) as f64)
-                    .map_err(wrong)
+                    .map_err(to_error)
             }
         };
         Ok(Some(Proposal {
@@ -475,8 +475,11 @@ mod tests {
 
     #[test]
     fn what_suits_a_design_is_proposed_for_it() {
-        let found = proposals(DESIGN);
-        let ids: Vec<&str> = found.iter().map(|proposal| proposal.id.as_str()).collect();
+        let proposals = proposals(DESIGN);
+        let ids: Vec<&str> = proposals
+            .iter()
+            .map(|proposal| proposal.id.as_str())
+            .collect();
         assert!(
             ids.contains(&"replicas") && ids.contains(&"on-call"),
             "{ids:?}"
@@ -485,7 +488,10 @@ mod tests {
             !ids.contains(&"nopreempt"),
             "there is no Keepalived: {ids:?}"
         );
-        let replicas = found.iter().find(|p| p.id == "replicas").expect("there");
+        let replicas = proposals
+            .iter()
+            .find(|change| change.id == "replicas")
+            .expect("there");
         assert!(
             replicas.over.contains("server2 = \"server1\""),
             "{}",
@@ -496,22 +502,22 @@ mod tests {
             "{}",
             replicas.over
         );
-        let contract = found
+        let contract = proposals
             .iter()
-            .find(|p| p.id == "service-contract")
+            .find(|change| change.id == "service-contract")
             .expect("there");
         assert_eq!(contract.cost, [("service_contract".to_owned(), 3.0)]);
     }
 
     #[test]
     fn a_repair_contract_covers_only_the_nodes_that_need_it() {
-        let found = proposals(
+        let proposals = proposals(
             r#"node = [
                 { name = "a", count = 2, repair = { dist = "exponential", mean = "1d" } },
                 { name = "b", count = 3, repair = { dist = "exponential", mean = "1h" } },
             ]"#,
         );
-        let contract = found
+        let contract = proposals
             .iter()
             .find(|change| change.id == "service-contract")
             .unwrap();
@@ -541,10 +547,10 @@ mod tests {
         let below = Below(design);
         let design = document::parse("design.toml", &below.0).expect("TOML");
         let catalogue = Catalogue::built_in().expect("sound");
-        let found = catalogue
+        let proposals = catalogue
             .proposals_among(&design, &below)
             .expect("made out");
-        let change = found.iter().find(|change| change.id == "on-call");
+        let change = proposals.iter().find(|change| change.id == "on-call");
         let over = &change.unwrap_or_else(|| panic!("{written}")).over;
         let over = document::parse("over", &format!("extends = \"below\"\n{over}")).expect(over);
         let all = extend::whole(over, &below).expect("laid over");
@@ -571,18 +577,18 @@ mod tests {
             "{ dist = \"scaled\", factor = 2.0, of = \"1h\" }",
             "{ dist = \"mixture\", components = [{ weight = 1.0, of = \"2h\" }] }",
         ] {
-            let found = quicker(written);
+            let proposals = quicker(written);
             assert!(
-                (found.mean() / 300.0 - 1.0).abs() < 1e-9,
-                "{written}: {found:?}"
+                (proposals.mean() / 300.0 - 1.0).abs() < 1e-9,
+                "{written}: {proposals:?}"
             );
             // Its shape is that of before.
             let spread = |of: &Distribution| of.quantile(0.9) / of.quantile(0.3);
-            let Distribution::Scaled { base, .. } = &found else {
-                panic!("{written}: {found:?}");
+            let Distribution::Scaled { base, .. } = &proposals else {
+                panic!("{written}: {proposals:?}");
             };
             assert!(
-                (spread(&found) / spread(base) - 1.0).abs() < 1e-9,
+                (spread(&proposals) / spread(base) - 1.0).abs() < 1e-9,
                 "{written}"
             );
         }

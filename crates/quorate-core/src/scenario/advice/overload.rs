@@ -1,4 +1,4 @@
-//! What a remedy for overload may know of a demand, at its central values.
+//! The facts about a demand, at its central values, that templates of overload remedies can use.
 
 use crate::scenario::traffic::{Behaviour, Serving};
 use crate::scenario::{Scenario, ServiceSpec};
@@ -71,8 +71,8 @@ impl OverloadedDemand {
             per_server: facts.per_server,
             queue: facts.queue,
             cold_factor: facts.serving.cold.as_ref().map(|cold| cold.factor),
-            autoscale_max: facts.serving.autoscale.map(|one| one.max),
-            autoscale_delay_s: facts.serving.autoscale.map(|one| one.delay.seconds()),
+            autoscale_max: facts.serving.autoscale.map(|policy| policy.max),
+            autoscale_delay_s: facts.serving.autoscale.map(|policy| policy.delay.seconds()),
         };
         let (clients, retry) = (behaviour.clients, behaviour.clients.retry);
         let timeout = service.demand.as_ref().and_then(|demand| demand.timeout);

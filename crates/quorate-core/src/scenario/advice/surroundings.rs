@@ -1,4 +1,4 @@
-//! What a change may know of a design: its names and settings, as they are written.
+//! The names and settings of a design, as written, that the templates of changes can use.
 
 use crate::scenario::document::{Item, Table, Value};
 use crate::scenario::read::clients;
@@ -27,7 +27,7 @@ pub struct Surroundings {
     /// The top-level `zones` and `regions`.
     spread: Json,
     operators: Vec<String>,
-    /// The same with their tables.
+    /// The operators with their tables.
     people: Vec<Named>,
     /// Components of kind `switch`.
     switches: Vec<String>,
@@ -63,11 +63,11 @@ struct Named {
     means: Map<String, Json>,
     /// The nodes that it is on, or works on.
     nodes: Vec<String>,
-    /// The same as they are written, or every group.
+    /// The node and group names as written; by default every group.
     on: Vec<String>,
     /// What operators do to it.
     actions: Vec<String>,
-    /// A process: does a service ask for it, or for the protocol that it runs?
+    /// For a process: whether a service depends on it or on the protocol that it runs.
     serves: bool,
 }
 
@@ -98,7 +98,7 @@ pub struct Instance {
     settings: Json,
     /// The nodes that it is on.
     nodes: Vec<String>,
-    /// The same as they are written, or every group.
+    /// The node and group names as written; by default every group.
     on: Vec<String>,
     /// What operators do to it.
     actions: Vec<String>,
@@ -113,19 +113,21 @@ pub struct Instance {
 impl Surroundings {
     /// The surroundings in a scenario, as one document.
     pub fn of(design: &Item, files: &dyn Files) -> Surroundings {
-        let whole = table(design);
-        let groups: Vec<NodeGroup> = list(whole, "node").map(|item| group(item, files)).collect();
+        let root = table(design);
+        let groups: Vec<NodeGroup> = list(root, "node").map(|item| group(item, files)).collect();
         let nodes: Vec<String> = groups
             .iter()
             .flat_map(|group| group.nodes.clone())
             .collect();
-        let operators: Vec<(&str, Json)> = entries(whole, "operator")
+        let operators: Vec<(&str, Json)> = entries(root, "operator")
             .map(|(name, item)| (name, json(item)))
             .collect();
         // What operators do to the protocol, or process, of this name.
         let actions = |what: &str, name: &str| -> Vec<String> {
-            let of_it = operators.iter().filter(|(_, o)| o[what] == name);
-            of_it
+            let matching = operators
+                .iter()
+                .filter(|(_, operator)| operator[what] == name);
+            matching
                 .filter_map(|(_, operator)| operator["action"].as_str().map(str::to_owned))
                 .collect()
         };
@@ -148,12 +150,12 @@ impl Surroundings {
             }
         };
         let tables = |key: &str| -> Vec<Named> {
-            let tables = entries(whole, key);
+            let tables = entries(root, key);
             tables.map(|(name, item)| named(name, item)).collect()
         };
         let lists = |key: &str| -> Vec<Named> {
             let name = |item: &Item| json(item)["name"].as_str().map(str::to_owned);
-            list(whole, key)
+            list(root, key)
                 .filter_map(|item| Some(named(&name(item)?, item)))
                 .collect()
         };
@@ -168,14 +170,14 @@ impl Surroundings {
                 on: words(&settings["on"]).unwrap_or_else(all),
                 actions: actions("protocol", name),
                 process: process(&settings["process"], &kind, &processes),
-                client_timeout_s: client_timeout_s(whole, name, files),
+                client_timeout_s: client_timeout_s(root, name, files),
                 service: None,
                 kind,
                 settings,
             }
         };
-        let mut protocols: Vec<Instance> = entries(whole, "protocol").map(instance).collect();
-        protocols.extend(entries(whole, "service").filter_map(|(name, service)| {
+        let mut protocols: Vec<Instance> = entries(root, "protocol").map(instance).collect();
+        protocols.extend(entries(root, "service").filter_map(|(name, service)| {
             let settings = clients::settings(design, service)?;
             Some(Instance {
                 kind: path::KIND.to_owned(),
@@ -184,26 +186,26 @@ impl Surroundings {
                 ..instance((&path::instance_name(name), &settings))
             })
         }));
-        let asked = asked(whole);
-        let asks_for = |what: &str| asked.iter().any(|word| *word == what);
+        let referenced = asked(root);
+        let is_used = |what: &str| referenced.iter().any(|word| *word == what);
         for process in &mut processes {
             let runs =
-                |instance: &Instance| instance.process == process.name && asks_for(&instance.name);
-            process.serves = asks_for(&process.name) || protocols.iter().any(runs);
+                |instance: &Instance| instance.process == process.name && is_used(&instance.name);
+            process.serves = is_used(&process.name) || protocols.iter().any(runs);
         }
         let is_vm = |group: &&NodeGroup| !group.settings["hosts"].is_null();
         let (vms, servers): (Vec<_>, Vec<_>) = groups.iter().partition(is_vm);
-        let spread = SITE_KEYS.map(|key| (key.to_owned(), whole.get(key).map_or(Json::Null, json)));
+        let spread = SITE_KEYS.map(|key| (key.to_owned(), root.get(key).map_or(Json::Null, json)));
         let spread = Json::Object(spread.into_iter().collect());
         let mut named = Vec::new();
-        (protocols.iter()).for_each(|one| witnesses_in("", &one.settings, &mut named));
+        (protocols.iter()).for_each(|protocol| witnesses_in("", &protocol.settings, &mut named));
         let only_votes = |group: &&&NodeGroup| {
             let is_named = |name: &String| named.contains(&name.as_str());
             let names = group.nodes.iter().chain([&group.name]);
             group.count == 1 && (zones::is_witness_name(&group.name) || names.clone().any(is_named))
         };
         let witnesses = servers.iter().filter(only_votes);
-        let data_sets = entries(whole, "data").map(|one| data_set(one, files));
+        let data_sets = entries(root, "data").map(|entry| data_set(entry, files));
         let (data, backups): (_, Vec<_>) = data_sets.unzip();
         let sites = sites(&spread, &servers);
         let two_sites = sites.and_then(|(key, count)| (count == 2).then_some(key));
@@ -217,13 +219,16 @@ impl Surroundings {
             site_count: sites.map_or(1, |(_, count)| count),
             in_two_sites: Vec::from_iter(servers.iter().filter(lists_both).copied().cloned()),
             spread,
-            nodes: servers.iter().flat_map(|one| one.nodes.clone()).collect(),
+            nodes: servers
+                .iter()
+                .flat_map(|group| group.nodes.clone())
+                .collect(),
             groups: servers.into_iter().cloned().collect(),
             vms: vms.into_iter().cloned().collect(),
-            name: whole
+            name: root
                 .get("name")
                 .map(json)
-                .and_then(|n| n.as_str().map(str::to_owned))
+                .and_then(|name| name.as_str().map(str::to_owned))
                 .unwrap_or_default(),
             operators: operators
                 .iter()
@@ -241,7 +246,7 @@ impl Surroundings {
             crews: lists("crew"),
             coverages: tables("coverage"),
             maintenances: tables("maintenance"),
-            environment: (whole.get("environment")).map_or(Json::Object(Map::new()), json),
+            environment: (root.get("environment")).map_or(Json::Object(Map::new()), json),
             protocols,
             processes,
         }
@@ -251,7 +256,7 @@ impl Surroundings {
     pub fn of_kind<'s>(&'s self, kind: &'s str) -> impl Iterator<Item = &'s Instance> {
         self.protocols
             .iter()
-            .filter(move |instance| kind.split(' ').any(|one| instance.kind == one))
+            .filter(move |instance| kind.split(' ').any(|wanted| instance.kind == wanted))
     }
 }
 
@@ -259,7 +264,7 @@ const SITE_KEYS: [&str; 2] = ["regions", "zones"];
 
 /// The outermost of [`SITE_KEYS`] that spreads the nodes, and the number of its places.
 fn sites(spread: &Json, groups: &[&NodeGroup]) -> Option<(&'static str, usize)> {
-    let places = |key: &'static str| {
+    let count_sites = |key: &'static str| {
         let of_groups = groups.iter().map(|group| &group.settings[key]);
         let names = of_groups
             .chain([&spread[key]])
@@ -271,16 +276,19 @@ fn sites(spread: &Json, groups: &[&NodeGroup]) -> Option<(&'static str, usize)> 
             });
         (key, BTreeSet::from_iter(names).len())
     };
-    SITE_KEYS.map(places).into_iter().find(|one| one.1 > 0)
+    SITE_KEYS
+        .map(count_sites)
+        .into_iter()
+        .find(|level| level.1 > 0)
 }
 
 fn data_set((name, item): (&str, &Item), files: &dyn Files) -> (DataSet, Vec<Backup>) {
     let central = |of: &Item, key: &str| Some(ranges::central(of.child(key)?, "", files));
     let rpo_s = central(item, "rpo").and_then(|rpo| reader::duration_s(&rpo).ok());
-    let backup = |(own, item): (&str, &Item)| {
+    let backup = |(key, item): (&str, &Item)| {
         let every_s = central(item, "every").and_then(|every| reader::mean_s(&every).ok());
         Backup {
-            name: own.to_owned(),
+            name: key.to_owned(),
             data: name.to_owned(),
             settings: json(item),
             misses_rpo_s: rpo_s.filter(|rpo_s| every_s > Some(*rpo_s)),
@@ -292,18 +300,20 @@ fn data_set((name, item): (&str, &Item), files: &dyn Files) -> (DataSet, Vec<Bac
 }
 
 /// Adds what the settings of a protocol name as witnesses.
-fn witnesses_in<'a>(key: &str, settings: &'a Json, found: &mut Vec<&'a str>) {
+fn witnesses_in<'a>(key: &str, settings: &'a Json, names: &mut Vec<&'a str>) {
     match settings {
-        Json::String(text) => found.extend(zones::witnesses_in(key, text)),
-        Json::Object(table) => (table.iter()).for_each(|(key, one)| witnesses_in(key, one, found)),
+        Json::String(text) => names.extend(zones::witnesses_in(key, text)),
+        Json::Object(table) => {
+            (table.iter()).for_each(|(key, value)| witnesses_in(key, value, names))
+        }
         _ => {}
     }
 }
 
 /// The words in the expressions of services and signals.
-fn asked(whole: &Table) -> Vec<String> {
-    let services = entries(whole, "service").map(|(_, item)| json(item));
-    let signals = entries(whole, "signals").map(|(_, item)| json(item));
+fn asked(root: &Table) -> Vec<String> {
+    let services = entries(root, "service").map(|(_, item)| json(item));
+    let signals = entries(root, "signals").map(|(_, item)| json(item));
     let texts = services
         .flat_map(|service| {
             ["path", "up", "needs", "read_only", "success"].map(|key| service[key].clone())
@@ -318,7 +328,7 @@ fn asked(whole: &Table) -> Vec<String> {
         .collect()
 }
 
-fn client_timeout_s(whole: &Table, instance: &str, files: &dyn Files) -> Option<f64> {
+fn client_timeout_s(root: &Table, instance: &str, files: &dyn Files) -> Option<f64> {
     // The instance, and the named signals that are made of it. Each reads only earlier ones.
     let mut names = vec![instance];
     let reads = |item: Option<&Item>, names: &[&str]| match item.map(|item| &item.value) {
@@ -326,17 +336,17 @@ fn client_timeout_s(whole: &Table, instance: &str, files: &dyn Files) -> Option<
             .any(|span| names.contains(&text[span].split('.').next().unwrap_or_default())),
         _ => false,
     };
-    for (name, item) in entries(whole, "signals") {
+    for (name, item) in entries(root, "signals") {
         if reads(Some(item), &names) {
             names.push(name);
         }
     }
-    let timeouts = entries(whole, "service").filter_map(|(_, service)| {
+    let timeouts = entries(root, "service").filter_map(|(_, service)| {
         let demand = table(service.child("demand")?);
-        let mut places = entries(demand, "tiers").map(|(_, tier)| tier.child("on"));
+        let mut placements = entries(demand, "tiers").map(|(_, tier)| tier.child("on"));
         let is_placed = reads(demand.get("on").or(service.child("up")), &names)
             || list(table(service), path::KEY).any(|step| reads(Some(step), &names))
-            || places.any(|on| reads(on, &names));
+            || placements.any(|on| reads(on, &names));
         let timeout = ranges::central(demand.get("timeout").filter(|_| is_placed)?, "", files);
         reader::duration_s(&timeout).ok()
     });
@@ -391,7 +401,7 @@ fn group(item: &Item, files: &dyn Files) -> NodeGroup {
     }
 }
 
-/// The means of all entries that are delays and come to an end.
+/// The means of all entries that are finite delays.
 fn means(table: &Table, files: &dyn Files) -> Map<String, Json> {
     let mean = |item: &Item| {
         let delay = delay::distribution(&ranges::central(item, "", files), files).ok()?;
@@ -429,10 +439,10 @@ fn process(written: &Json, kind: &str, processes: &[Named]) -> String {
         _ => None,
     };
     let stem = kind.split('_').next().unwrap_or(kind);
-    let alike = || processes.iter().find(|process| process.name.contains(stem));
+    let similar = || processes.iter().find(|process| process.name.contains(stem));
     first
         .map(str::to_owned)
-        .or_else(|| alike().map(|process| process.name.clone()))
+        .or_else(|| similar().map(|process| process.name.clone()))
         .unwrap_or_default()
 }
 

@@ -56,17 +56,17 @@ pub struct Tunings {
 
 impl Entries {
     fn read(item: &Item) -> Result<Entries> {
-        let r = Reader::new(item, "a table of timers")?;
+        let reader = Reader::new(item, "a table of timers")?;
         let mut entries = Entries {
-            days: super::cost::number(r.required("days")?)?,
+            days: super::cost::number(reader.required("days")?)?,
             ..Entries::default()
         };
-        entries.extend(&r)?;
+        entries.extend(&reader)?;
         Ok(entries)
     }
 
-    fn extend(&mut self, r: &Reader<'_>) -> Result<()> {
-        for (kind, _, timers) in r.entries().filter(|(key, ..)| *key != "days") {
+    fn extend(&mut self, reader: &Reader<'_>) -> Result<()> {
+        for (kind, _, timers) in reader.entries().filter(|(key, ..)| *key != "days") {
             for (timer, _, list) in Reader::new(timers, kind)?.entries() {
                 let texts = reader::list(list)?.iter();
                 let texts = texts.map(|text| reader::text(text).map(str::to_owned));
@@ -86,35 +86,35 @@ impl Entries {
 
 impl Tunings {
     pub fn read(item: &Item) -> Result<Tunings> {
-        let r = Reader::new(item, "[tuning]")?;
+        let reader = Reader::new(item, "[tuning]")?;
         let tunings = Tunings {
-            settings: Entries::read(r.required("settings")?)?,
-            durations: Entries::read(r.required("durations")?)?,
+            settings: Entries::read(reader.required("settings")?)?,
+            durations: Entries::read(reader.required("durations")?)?,
             detectors: BTreeMap::new(),
         };
-        r.finish()?;
+        reader.finish()?;
         Ok(tunings)
     }
 
     /// Adds the entries of one system. The days of work are those of the common file.
     pub fn extend(&mut self, item: &Item) -> Result<()> {
-        let r = Reader::new(item, "[tuning]")?;
+        let reader = Reader::new(item, "[tuning]")?;
         for (key, entries) in [
             ("settings", &mut self.settings),
             ("durations", &mut self.durations),
         ] {
-            if let Some(item) = r.item(key) {
+            if let Some(item) = reader.item(key) {
                 entries.extend(&Reader::new(item, "a table of timers")?)?;
             }
         }
-        if let Some(item) = r.item("detectors") {
+        if let Some(item) = reader.item("detectors") {
             for (kind, _, list) in Reader::new(item, "[tuning.detectors]")?.entries() {
                 let entries = reader::texts(list)?.into_iter();
                 let entries = entries.map(|(entry, _)| entry.to_owned());
                 self.detectors.insert(kind.to_owned(), entries.collect());
             }
         }
-        r.finish()
+        reader.finish()
     }
 
     /// The timeout of a system's failure detector, with an attempt for each factor.
@@ -144,12 +144,15 @@ impl Tunings {
     pub fn of(&self, timer: Timer<'_>, scenario: &Scenario, settings: &[Setting]) -> Vec<Tuning> {
         let mut entries: Vec<(String, f64)> = self.settings.of(timer).collect();
         entries.extend(self.durations.of(timer));
-        let protocol = scenario.protocols.iter().find(|one| one.name == timer.part);
+        let protocol = scenario
+            .protocols
+            .iter()
+            .find(|spec| spec.name == timer.part);
         if let Some(protocol) = protocol.filter(|_| entries.is_empty()) {
-            let own = protocol.parameters.iter().filter(|(path, parameter)| {
+            let stated = protocol.parameters.iter().filter(|(path, parameter)| {
                 parameter.overridden && path.split('.').any(|key| key == timer.name)
             });
-            entries.extend(own.map(|(path, _)| (path.to_string(), self.durations.days)));
+            entries.extend(stated.map(|(path, _)| (path.to_string(), self.durations.days)));
         }
         let scope = Scope {
             settings,
@@ -245,8 +248,8 @@ impl Scope<'_> {
     /// Scales all terms of an entry alike. None if the first one has no value.
     fn scaled_together(&self, entry: &str, factors: &[f64], days: f64) -> Option<Tuning> {
         let terms: Vec<Term<'_>> = entry.split_whitespace().map(Term::parse).collect();
-        let main =
-            (self.find(terms.first()?)).find(|one| one.is_continuous() || one.count().is_some())?;
+        let main = (self.find(terms.first()?))
+            .find(|setting| setting.is_continuous() || setting.count().is_some())?;
         let mut attempts: Vec<Overrides> = Vec::new();
         for factor in factors {
             let set = Vec::from_iter(terms.iter().flat_map(|term| self.overrides(term, *factor)));
@@ -305,10 +308,10 @@ mod tests {
         );
         let text = std::fs::read_to_string(file).ok()?;
         let defaults = document::parse(kind, &text).expect("TOML");
-        let own = document::parse("own", "").expect("TOML");
+        let stated = document::parse("own", "").expect("TOML");
         let mut paths = Vec::new();
         for preset in presets(&text).chain([""]) {
-            let parameters = Parameters::of_preset(kind, &defaults, preset, &own).ok()?;
+            let parameters = Parameters::of_preset(kind, &defaults, preset, &stated).ok()?;
             let all = parameters.iter().chain(parameters.templates());
             paths.extend(all.map(|(path, _)| path.to_string()));
         }

@@ -73,8 +73,8 @@ impl<'a> Variant<'a> {
     /// This variant with these changes merged into it, in their order.
     pub fn merge_all(&self, changes: &[&Proposal]) -> Result<Variant<'a>> {
         let mut changes = changes.iter();
-        changes.try_fold(self.clone(), |variant, one| {
-            variant.merge(&one.id, &one.over)
+        changes.try_fold(self.clone(), |variant, change| {
+            variant.merge(&change.id, &change.over)
         })
     }
 }
@@ -114,7 +114,7 @@ fn paired<'i>(before: &'i Item, after: &'i Item) -> Option<Vec<Child<'i>>> {
         }
         (Value::Array(before), Value::Array(after)) if keeps_names(before, after) => {
             let child =
-                |(place, after): (usize, &'i Item)| Some((after.name()?, before.get(place), after));
+                |(index, after): (usize, &'i Item)| Some((after.name()?, before.get(index), after));
             after.iter().enumerate().map(child).collect::<Option<_>>()?
         }
         _ => return None,

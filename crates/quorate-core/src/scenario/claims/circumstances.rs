@@ -44,22 +44,22 @@ impl Catalogue {
         let mut entries = Vec::new();
         for file in data::files("circumstances.toml") {
             let item = document::parse(file.path, file.text)?;
-            let r = Reader::new(&item, "a catalogue of circumstances")?;
-            for item in r.list_if_any("circumstance")? {
+            let reader = Reader::new(&item, "a catalogue of circumstances")?;
+            for item in reader.list_if_any("circumstance")? {
                 entries.push(entry(item)?);
             }
-            r.finish()?;
+            reader.finish()?;
         }
         entries.order_by_key(|entry| entry.order);
         Ok(Catalogue { entries })
     }
 
-    /// So many circumstances are known.
+    /// The number of entries.
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Is none known?
+    /// Whether there are no entries.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
@@ -71,10 +71,10 @@ impl Catalogue {
         Some(&entry.korean)
     }
 
-    /// A circumstance in a design; nothing where the design does not rest on it.
+    /// Applies an entry to a design; `None` if the design does not depend on that part.
     pub fn within(&self, index: usize, scenario: &Scenario) -> Result<Option<Circumstance>> {
         let entry = &self.entries[index];
-        let mut found = Circumstance {
+        let mut circumstance = Circumstance {
             words: entry.words.clone(),
             set: Vec::new(),
         };
@@ -83,12 +83,12 @@ impl Catalogue {
                 continue;
             }
             for (path, value) in &entry.set {
-                let places = places(protocol, path).into_iter();
-                let place = |place| (format!("protocol.{}.{place}", protocol.name), value.clone());
-                found.set.extend(places.map(place));
+                let paths = places(protocol, path).into_iter();
+                let assign = |key| (format!("protocol.{}.{key}", protocol.name), value.clone());
+                circumstance.set.extend(paths.map(assign));
             }
         }
-        Ok((!found.set.is_empty()).then_some(found))
+        Ok((!circumstance.set.is_empty()).then_some(circumstance))
     }
 }
 
@@ -124,21 +124,21 @@ fn pairs(item: Option<&Item>) -> &[document::Entry] {
 }
 
 fn entry(item: &Item) -> Result<Entry> {
-    let r = Reader::new(item, "a circumstance")?;
-    let flags = pairs(r.item("where")).iter();
+    let reader = Reader::new(item, "a circumstance")?;
+    let flags = pairs(reader.item("where")).iter();
     let flags = flags.map(|entry| Ok((entry.key.clone(), reader::flag(&entry.item)?)));
-    let set = pairs(Some(r.required("set")?)).iter();
+    let set = pairs(Some(reader.required("set")?)).iter();
     let set = set.map(|entry| Ok((entry.key.clone(), reader::text(&entry.item)?.to_owned())));
-    let found = Entry {
-        order: r.order()?,
-        words: r.text("words")?.to_owned(),
-        korean: r.text("ko")?.to_owned(),
-        protocol: r.text("protocol")?.to_owned(),
+    let entry = Entry {
+        order: reader.order()?,
+        words: reader.text("words")?.to_owned(),
+        korean: reader.text("ko")?.to_owned(),
+        protocol: reader.text("protocol")?.to_owned(),
         flags: flags.collect::<Result<_>>()?,
         set: set.collect::<Result<_>>()?,
     };
-    r.finish()?;
-    Ok(found)
+    reader.finish()?;
+    Ok(entry)
 }
 
 #[cfg(test)]

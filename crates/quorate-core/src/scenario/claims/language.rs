@@ -46,13 +46,13 @@ pub enum Statement {
     Not(Box<Statement>),
     /// What is left of a service after nodes are lost.
     Loss(LossTest),
-    /// Whether a condition holds while a fault script is played.
+    /// Whether a condition holds during the replay of a fault script.
     Course(CourseTest),
-    /// One value beside another.
+    /// A comparison of two values.
     Compare(Box<Compared>),
 }
 
-/// One value beside another.
+/// A comparison of two values.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Compared {
     /// The value on the left.
@@ -76,14 +76,13 @@ pub struct LossTest {
     pub service: Word,
     /// Which nodes.
     pub who: Who,
-    /// How; without it at once, in sequence, and stopped are three cases.
+    /// The failure mode. `None` checks three cases: at once, in sequence and stopped.
     pub how: Option<LossOrder>,
     /// The design, where it is not the claim's own.
     pub design: Option<Word>,
 }
 
-/// What is asked of a service after a loss, once the cluster has come to rest and
-/// nobody has acted.
+/// The requirement on a service after a loss, once the cluster is quiescent, without an operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Asked {
     /// It is served, perhaps with some failures.
@@ -97,7 +96,7 @@ pub enum Asked {
 /// Which nodes are lost.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Who {
-    /// Every choice of so many.
+    /// Every combination of this many nodes.
     Any(usize),
     /// These, in this order.
     These(Vec<Word>),
@@ -108,9 +107,9 @@ pub enum Who {
 pub enum LossOrder {
     /// Power gone, all at one instant.
     AtOnce,
-    /// Power gone, one after the other, each after the cluster has come to rest.
+    /// Powered off one by one, each once the cluster is quiescent.
     InSequence,
-    /// Shut down in good order, one after the other.
+    /// Shut down gracefully, one by one.
     Stopped,
     /// Cut off from the others and from the users, all at one instant.
     CutOff,
@@ -131,7 +130,7 @@ impl LossOrder {
     }
 }
 
-/// Whether a condition holds while a fault script is played.
+/// Whether a condition holds during the replay of a fault script.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CourseTest {
     /// When it is to hold.
@@ -207,7 +206,7 @@ pub struct Number {
     pub value: f64,
     /// What it measures.
     pub dimension: Dimension,
-    /// Decimal places of the value: what it leaves open when it is subtracted from 1.
+    /// The number of decimal places, which sets the precision of its complement to 1.
     pub decimals: usize,
 }
 
@@ -223,7 +222,7 @@ pub enum Dimension {
 /// What is measured.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Measure {
-    /// What.
+    /// The measured quantity.
     pub what: Quantity,
     /// The design, where it is not the claim's own.
     pub design: Option<Word>,
@@ -270,7 +269,7 @@ pub enum OfService {
 /// Times of a service whose distribution a run gives.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lengths {
-    /// From a fault until the service is back although nothing has come back.
+    /// From a fault until the service is restored without the failed part.
     Failover,
     /// Whole outages.
     Outage,
@@ -279,13 +278,13 @@ pub enum Lengths {
 /// How busy nodes are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LoadQuantity {
-    /// Processors of the busiest node, 1 is all.
+    /// CPU utilisation of the busiest node; 1 is full.
     Cpu,
-    /// Memory of the busiest node, 1 is all.
+    /// Memory utilisation of the busiest node; 1 is full.
     Memory,
-    /// The same, the mean over the nodes that are left.
+    /// Mean CPU utilisation of the surviving nodes.
     MeanCpu,
-    /// The same of memory.
+    /// Mean memory utilisation of the surviving nodes.
     MeanMemory,
     /// The largest demand that survives, over the demand of the scenario.
     Capacity,
@@ -305,7 +304,7 @@ pub enum CourseTime {
     Interruption,
 }
 
-/// A part of a distribution.
+/// A statistic of a distribution.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     /// The least.

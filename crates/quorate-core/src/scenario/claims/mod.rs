@@ -1,5 +1,4 @@
-//! Files of claims: what somebody says of a design, where, and what a model can measure
-//! of it.
+//! Claims files: statements about a design, their sources, and how a model checks them.
 //!
 //! ```toml
 //! schema = 1
@@ -22,7 +21,7 @@
 //! unbound = "a count of files; no quantity of a model"
 //! ```
 //!
-//! `holds` may also be a table of named cases; a claim that holds in some of them depends.
+//! `holds` may also be a table of named cases. If only some hold, the verdict is "depends".
 
 pub mod circumstances;
 pub mod language;
@@ -39,13 +38,13 @@ use crate::automaton::Nanos;
 use language::{Measure, Quantity, Statement, Value as Term, Word};
 use std::ops::Range;
 
-/// Claims in one file at most.
+/// The maximum number of claims in one file.
 const MAX_CLAIMS: usize = 1_000;
-/// Designs in one file at most.
+/// The maximum number of designs in one file.
 const MAX_DESIGNS: usize = 64;
 /// What happens more often than once in this time is ordinary, unless the file says otherwise.
 const ORDINARY: Nanos = Nanos(10 * 8_766 * 3_600 * 1_000_000_000);
-/// Bytes of an id or a name at most.
+/// The maximum length of an id or a name, in bytes.
 const MAX_NAME: usize = 64;
 
 /// The claims of one document.
@@ -76,7 +75,7 @@ pub struct DesignSpec {
     pub origin: Origin,
 }
 
-/// What somebody says.
+/// One claim of a document.
 #[derive(Clone, Debug)]
 pub struct ClaimSpec {
     /// A short name.
@@ -96,11 +95,11 @@ pub struct ClaimSpec {
 /// A kind of circumstances that a claim does not speak of, and that may break it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Circumstance {
-    /// What is stopped in good order crashes.
+    /// A crash instead of a graceful stop.
     Crash,
-    /// What crashes has no power.
+    /// A power loss instead of a crash.
     Power,
-    /// What is needed now and then, such as a fence device, does not work.
+    /// A part that is needed only on demand, such as a fence device, does not work.
     Helper,
     /// Something else happens, or is maintained, at the same time.
     SecondCause,
@@ -134,7 +133,7 @@ pub struct Case {
     pub design: usize,
     /// What is to hold.
     pub statement: Statement,
-    /// The same as it was written.
+    /// The source text of the statement.
     pub text: String,
     /// Where that was written.
     pub origin: Origin,
@@ -143,15 +142,15 @@ pub struct Case {
 /// Reads a file of claims.
 pub fn book(name: &str, text: &str) -> Result<ClaimBook> {
     let item = document::parse(name, text)?;
-    let r = Reader::new(&item, "a claims file")?;
-    if let Some(schema) = r.item("schema") {
+    let reader = Reader::new(&item, "a claims file")?;
+    if let Some(schema) = reader.item("schema") {
         reader::integer(schema, 1, 1)?;
     }
-    let title = r.text_if_any("name")?.unwrap_or(name).to_owned();
-    let source = r.text_if_any("source")?.unwrap_or_default().to_owned();
-    let designs = designs(r.required("design")?)?;
-    let ordinary = r.duration_if_any("ordinary")?.unwrap_or(ORDINARY);
-    let list = r.list_if_any("claim")?;
+    let title = reader.text_if_any("name")?.unwrap_or(name).to_owned();
+    let source = reader.text_if_any("source")?.unwrap_or_default().to_owned();
+    let designs = designs(reader.required("design")?)?;
+    let ordinary = reader.duration_if_any("ordinary")?.unwrap_or(ORDINARY);
+    let list = reader.list_if_any("claim")?;
     if let Some(extra) = list.get(MAX_CLAIMS) {
         let message = format!("the file has too many claims: {}", list.len());
         let label = format!("the limit is {MAX_CLAIMS}");
@@ -162,13 +161,13 @@ pub fn book(name: &str, text: &str) -> Result<ClaimBook> {
     let mut claims: Vec<ClaimSpec> = Vec::new();
     for item in list {
         let claim = claim(item, &source, &designs)?;
-        if claims.iter().any(|known| known.id == claim.id) {
+        if claims.iter().any(|other| other.id == claim.id) {
             let message = format!("two claims have the id `{}`", claim.id);
             return Err(ScenarioError::at(&item.origin, message, "duplicate id"));
         }
         claims.push(claim);
     }
-    r.finish()?;
+    reader.finish()?;
     Ok(ClaimBook {
         name: title,
         designs,
@@ -178,19 +177,19 @@ pub fn book(name: &str, text: &str) -> Result<ClaimBook> {
 }
 
 fn designs(item: &Item) -> Result<Vec<DesignSpec>> {
-    let r = Reader::new(item, "the table of designs")?;
-    let mut found = Vec::new();
-    for (name, origin, item) in r.entries() {
-        found.push(design(name, origin, item)?);
+    let reader = Reader::new(item, "the table of designs")?;
+    let mut designs = Vec::new();
+    for (name, origin, item) in reader.entries() {
+        designs.push(design(name, origin, item)?);
     }
-    r.finish()?;
-    if found.is_empty() || found.len() > MAX_DESIGNS {
-        let message = format!("{} designs", found.len());
+    reader.finish()?;
+    if designs.is_empty() || designs.len() > MAX_DESIGNS {
+        let message = format!("{} designs", designs.len());
         let label = format!("from 1 to {MAX_DESIGNS} are needed");
         return Err(ScenarioError::at(&item.origin, message, label)
             .help("name the scenario that the claims refer to, e.g. four = \"4-node.toml\""));
     }
-    Ok(found)
+    Ok(designs)
 }
 
 fn design(name: &str, origin: &Origin, item: &Item) -> Result<DesignSpec> {
@@ -203,15 +202,15 @@ fn design(name: &str, origin: &Origin, item: &Item) -> Result<DesignSpec> {
             origin: origin.clone(),
         });
     }
-    let r = Reader::new(item, "a design")?;
-    let scenario = r.text("scenario")?.to_owned();
-    let profile = r.text_if_any("profile")?.map(str::to_owned);
-    let set = r
+    let reader = Reader::new(item, "a design")?;
+    let scenario = reader.text("scenario")?.to_owned();
+    let profile = reader.text_if_any("profile")?.map(str::to_owned);
+    let set = reader
         .list_if_any("set")?
         .iter()
         .map(change)
         .collect::<Result<_>>()?;
-    r.finish()?;
+    reader.finish()?;
     Ok(DesignSpec {
         name: name.to_owned(),
         scenario,
@@ -234,20 +233,23 @@ fn change(item: &Item) -> Result<(String, String)> {
 }
 
 fn claim(item: &Item, source: &str, designs: &[DesignSpec]) -> Result<ClaimSpec> {
-    let r = Reader::new(item, "a claim")?;
-    let id = short(r.required("id")?)?;
-    let text = r.text("text")?.to_owned();
-    let source = r.text_if_any("source")?.unwrap_or(source).to_owned();
-    let section = r.text_if_any("section")?.unwrap_or_default().to_owned();
-    let meant = meant(&r, designs)?;
-    let holds = r.item("holds");
-    let unbound = r.text_if_any("unbound")?;
-    let excludes = r.list_if_any("excludes")?.iter();
+    let reader = Reader::new(item, "a claim")?;
+    let id = short(reader.required("id")?)?;
+    let text = reader.text("text")?.to_owned();
+    let source = reader.text_if_any("source")?.unwrap_or(source).to_owned();
+    let section = reader
+        .text_if_any("section")?
+        .unwrap_or_default()
+        .to_owned();
+    let targets = meant(&reader, designs)?;
+    let holds = reader.item("holds");
+    let unbound = reader.text_if_any("unbound")?;
+    let excludes = reader.list_if_any("excludes")?.iter();
     let excludes = excludes.map(|item| reader::word(item, &Circumstance::WORDS));
     let excludes = excludes.collect::<Result<_>>()?;
-    r.finish()?;
+    reader.finish()?;
     let binding = match (holds, unbound) {
-        (Some(holds), None) => Binding::Holds(cases(holds, &meant, designs)?),
+        (Some(holds), None) => Binding::Holds(cases(holds, &targets, designs)?),
         (None, Some(reason)) => Binding::Unbound(reason.to_owned()),
         (Some(_), Some(_)) => {
             let message = format!("claim `{id}` has both `holds` and `unbound`");
@@ -281,10 +283,10 @@ fn short(item: &Item) -> Result<String> {
 }
 
 /// The designs that a claim speaks of.
-fn meant(r: &Reader<'_>, designs: &[DesignSpec]) -> Result<Vec<usize>> {
-    let one = r.item("design");
-    let several = r.item("designs");
-    let items = match (one, several) {
+fn meant(reader: &Reader<'_>, designs: &[DesignSpec]) -> Result<Vec<usize>> {
+    let single = reader.item("design");
+    let several = reader.item("designs");
+    let items = match (single, several) {
         (Some(item), _) => std::slice::from_ref(item),
         (None, Some(list)) => reader::list(list)?,
         (None, None) => return Ok(vec![0]),
@@ -295,13 +297,13 @@ fn meant(r: &Reader<'_>, designs: &[DesignSpec]) -> Result<Vec<usize>> {
         index.ok_or_else(|| {
             let message = format!("there is no design `{name}`");
             ScenarioError::at(&item.origin, message, "unknown")
-                .maybe_help(suggestion(name, designs.iter().map(|d| &d.name)))
+                .maybe_help(suggestion(name, designs.iter().map(|design| &design.name)))
         })
     };
     items.iter().map(index).collect()
 }
 
-fn cases(item: &Item, meant: &[usize], designs: &[DesignSpec]) -> Result<Vec<Case>> {
+fn cases(item: &Item, targets: &[usize], designs: &[DesignSpec]) -> Result<Vec<Case>> {
     let named: Vec<(&str, &Item)> = match &item.value {
         Value::Table(table) => {
             let entries = table.entries.iter();
@@ -312,13 +314,14 @@ fn cases(item: &Item, meant: &[usize], designs: &[DesignSpec]) -> Result<Vec<Cas
         _ => vec![("", item)],
     };
     let mut cases = Vec::new();
-    for &design in meant {
+    for &design in targets {
         for (name, item) in &named {
             let written = reader::text(item)?;
-            let statement = parser::parse(written)
-                .map_err(|e| in_expression(&item.origin, &e.span, e.message, e.help))?;
+            let statement = parser::parse(written).map_err(|error| {
+                in_expression(&item.origin, &error.span, error.message, error.help)
+            })?;
             check_designs(&statement, item, designs)?;
-            let of = if meant.len() > 1 {
+            let of = if targets.len() > 1 {
                 designs[design].name.as_str()
             } else {
                 ""
@@ -346,7 +349,7 @@ fn check_designs(statement: &Statement, item: &Item, designs: &[DesignSpec]) -> 
     for word in named {
         if !designs.iter().any(|design| design.name == word.text) {
             let message = format!("there is no design `{}`", word.text);
-            let help = suggestion(&word.text, designs.iter().map(|d| &d.name));
+            let help = suggestion(&word.text, designs.iter().map(|design| &design.name));
             return Err(in_expression(&item.origin, &word.span, message, help));
         }
     }
@@ -379,56 +382,64 @@ impl Case {
 
 impl Statement {
     /// Every measure in it.
-    pub fn measures<'s>(&'s self, found: &mut Vec<&'s Measure>) {
+    pub fn measures<'s>(&'s self, measures: &mut Vec<&'s Measure>) {
         match self {
             Statement::And(parts) | Statement::Or(parts) => {
-                parts.iter().for_each(|part| part.measures(found));
+                parts.iter().for_each(|part| part.measures(measures));
             }
-            Statement::Not(inner) => inner.measures(found),
+            Statement::Not(inner) => inner.measures(measures),
             Statement::Loss(_) | Statement::Course(_) => {}
             Statement::Compare(compared) => {
-                compared.left.measures(found);
-                compared.right.measures(found);
+                compared.left.measures(measures);
+                compared.right.measures(measures);
                 if let Some(tolerance) = &compared.tolerance {
-                    tolerance.measures(found);
+                    tolerance.measures(measures);
                 }
             }
         }
     }
 
     /// Every design that it names.
-    pub fn designs<'s>(&'s self, found: &mut Vec<&'s Word>) {
+    pub fn designs<'s>(&'s self, designs: &mut Vec<&'s Word>) {
         match self {
             Statement::And(parts) | Statement::Or(parts) => {
-                parts.iter().for_each(|part| part.designs(found));
+                parts.iter().for_each(|part| part.designs(designs));
             }
-            Statement::Not(inner) => inner.designs(found),
-            Statement::Loss(test) => found.extend(&test.design),
-            Statement::Course(test) => found.extend(&test.design),
+            Statement::Not(inner) => inner.designs(designs),
+            Statement::Loss(test) => designs.extend(&test.design),
+            Statement::Course(test) => designs.extend(&test.design),
             Statement::Compare(_) => {
                 let mut measures = Vec::new();
                 self.measures(&mut measures);
-                found.extend(measures.into_iter().filter_map(|m| m.design.as_ref()));
+                designs.extend(
+                    measures
+                        .into_iter()
+                        .filter_map(|measure| measure.design.as_ref()),
+                );
             }
         }
     }
 
-    /// Every fault script that it plays.
-    pub fn scripts<'s>(&'s self, found: &mut Vec<&'s Word>) {
+    /// Adds every fault script that it replays.
+    pub fn scripts<'s>(&'s self, scripts: &mut Vec<&'s Word>) {
         match self {
             Statement::And(parts) | Statement::Or(parts) => {
-                parts.iter().for_each(|part| part.scripts(found));
+                parts.iter().for_each(|part| part.scripts(scripts));
             }
-            Statement::Not(inner) => inner.scripts(found),
+            Statement::Not(inner) => inner.scripts(scripts),
             Statement::Loss(_) => {}
-            Statement::Course(test) => found.push(&test.script),
+            Statement::Course(test) => scripts.push(&test.script),
             Statement::Compare(_) => {
                 let mut measures = Vec::new();
                 self.measures(&mut measures);
-                found.extend(measures.into_iter().filter_map(|m| match &m.what {
-                    Quantity::Course(_, script, ..) => Some(script),
-                    _ => None,
-                }));
+                scripts.extend(
+                    measures
+                        .into_iter()
+                        .filter_map(|measure| match &measure.what {
+                            Quantity::Course(_, script, ..) => Some(script),
+                            _ => None,
+                        }),
+                );
             }
         }
     }
@@ -436,13 +447,13 @@ impl Statement {
 
 impl Term {
     /// Every measure in it.
-    pub fn measures<'s>(&'s self, found: &mut Vec<&'s Measure>) {
+    pub fn measures<'s>(&'s self, measures: &mut Vec<&'s Measure>) {
         match self {
             Term::Number(_) => {}
-            Term::Measure(measure) => found.push(measure),
+            Term::Measure(measure) => measures.push(measure),
             Term::Sum(a, b) | Term::Difference(a, b) | Term::Product(a, b) | Term::Ratio(a, b) => {
-                a.measures(found);
-                b.measures(found);
+                a.measures(measures);
+                b.measures(measures);
             }
         }
     }

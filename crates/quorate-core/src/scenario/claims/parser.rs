@@ -116,7 +116,7 @@ impl Parser<'_> {
     }
 
     fn accept(&mut self, sign: &str) -> bool {
-        let hit = matches!(self.peek(), Token::Sign(s) if *s == sign);
+        let hit = matches!(self.peek(), Token::Sign(next) if *next == sign);
         if hit {
             self.advance();
         }
@@ -124,7 +124,7 @@ impl Parser<'_> {
     }
 
     fn accept_word(&mut self, word: &str) -> bool {
-        let hit = matches!(self.peek(), Token::Word(w) if w == word);
+        let hit = matches!(self.peek(), Token::Word(next) if next == word);
         if hit {
             self.advance();
         }
@@ -141,12 +141,12 @@ impl Parser<'_> {
 
     fn unexpected(&self, wanted: &str) -> SyntaxError {
         let span = self.span();
-        let found = match self.peek() {
+        let actual = match self.peek() {
             Token::End => "the statement ends here".to_owned(),
             _ => format!("found `{}`", &self.text[span.clone()]),
         };
         SyntaxError {
-            message: format!("expected {wanted}, but {found}"),
+            message: format!("expected {wanted}, but {actual}"),
             span,
             help: None,
         }
@@ -193,8 +193,8 @@ impl Parser<'_> {
         let Token::Word(word) = self.peek().clone() else {
             return self.comparison();
         };
-        if let Some(asked) = known(&LOSS_TESTS, &word) {
-            return self.loss_test(asked);
+        if let Some(property) = known(&LOSS_TESTS, &word) {
+            return self.loss_test(property);
         }
         if let Some(when) = known(&COURSE_TESTS, &word) {
             return self.course_test(when);
@@ -202,7 +202,7 @@ impl Parser<'_> {
         self.comparison()
     }
 
-    /// A bracket encloses a statement or a value: which, its inside tells.
+    /// Parses after `(`, which opens a value or a statement: tries a value first, then backtracks.
     fn bracket(&mut self) -> Parsed<Statement> {
         let start = self.at;
         let value = self.nested(Self::comparison);
@@ -222,7 +222,7 @@ impl Parser<'_> {
         }
     }
 
-    fn loss_test(&mut self, asked: Asked) -> Parsed<Statement> {
+    fn loss_test(&mut self, property: Asked) -> Parsed<Statement> {
         self.advance();
         self.expect("(")?;
         let service = self.name("the name of a service")?;
@@ -231,7 +231,7 @@ impl Parser<'_> {
         let how = self.how()?;
         self.expect(")")?;
         Ok(Statement::Loss(LossTest {
-            asked,
+            asked: property,
             service,
             who,
             how,
@@ -488,11 +488,11 @@ impl Parser<'_> {
         if !self.accept(".") {
             return Ok(None);
         }
-        let found = match self.peek() {
+        let statistic = match self.peek() {
             Token::Word(word) => known(&Part::WORDS, word),
             _ => None,
         };
-        let part = found.ok_or_else(|| self.unexpected("min, p50, p95, p99, max or mean"))?;
+        let part = statistic.ok_or_else(|| self.unexpected("min, p50, p95, p99, max or mean"))?;
         self.advance();
         Ok(Some(part))
     }
@@ -538,8 +538,8 @@ impl Parser<'_> {
 }
 
 fn known<T: Copy>(words: &[(&str, T)], word: &str) -> Option<T> {
-    let mut found = words.iter().filter(|(known, _)| *known == word);
-    found.next().map(|(_, value)| *value)
+    let mut matches = words.iter().filter(|(name, _)| *name == word);
+    matches.next().map(|(_, value)| *value)
 }
 
 fn one_or(mut parts: Vec<Statement>, combine: fn(Vec<Statement>) -> Statement) -> Statement {

@@ -1,4 +1,4 @@
-//! The words, numbers and signs of a statement.
+//! The tokeniser for claim statements.
 
 use crate::scenario::expression::SyntaxError;
 use std::ops::Range;
@@ -17,7 +17,7 @@ pub enum Token {
     Quoted(String),
     /// A sign.
     Sign(&'static str),
-    /// There is no more.
+    /// The end of the input.
     End,
 }
 
@@ -34,7 +34,7 @@ pub fn tokens(text: &str) -> Result<Vec<(Token, Range<usize>)>, SyntaxError> {
             help: Some("split it into two claims, or use named cases".to_owned()),
         });
     }
-    let mut found = Vec::new();
+    let mut tokens = Vec::new();
     let mut at = 0;
     while let Some(first) = text[at..].chars().next() {
         if first.is_whitespace() {
@@ -49,15 +49,15 @@ pub fn tokens(text: &str) -> Result<Vec<(Token, Range<usize>)>, SyntaxError> {
                 help: Some(help.to_owned()),
             }
         })?;
-        found.push((token, at..at + length));
+        tokens.push((token, at..at + length));
         at += length;
     }
-    found.push((Token::End, text.len()..text.len()));
-    Ok(found)
+    tokens.push((Token::End, text.len()..text.len()));
+    Ok(tokens)
 }
 
 fn token_at(rest: &str, first: char) -> Result<(Token, usize), (String, usize)> {
-    let until = |no: &dyn Fn(char) -> bool| rest.find(no).unwrap_or(rest.len());
+    let until = |is_end: &dyn Fn(char) -> bool| rest.find(is_end).unwrap_or(rest.len());
     if first.is_ascii_alphabetic() || first == '_' {
         let length = until(&|c| !(c.is_ascii_alphanumeric() || c == '_'));
         return Ok((Token::Word(rest[..length].to_owned()), length));

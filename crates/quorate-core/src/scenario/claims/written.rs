@@ -1,4 +1,4 @@
-//! Fault scripts as text: what is changed in a script can be played again with `replay`.
+//! Serialises fault scripts to TOML, so that a modified script can be run with `replay`.
 
 use crate::automaton::{KillTarget, Nanos};
 use crate::scenario::error::Origin;
@@ -41,8 +41,8 @@ fn when(fault: &Fault) -> String {
 }
 
 fn action(action: &Action) -> String {
-    if let Some(one) = action.gray() {
-        return gray(&one);
+    if let Some(injection) = action.gray() {
+        return gray(&injection);
     }
     match action {
         Action::Do {
@@ -92,17 +92,22 @@ fn action(action: &Action) -> String {
     }
 }
 
-fn gray(one: &Injection) -> String {
-    let is_link = one.place.is_link;
-    let mut keys = match &one.change {
+fn gray(injection: &Injection) -> String {
+    let is_link = injection.place.is_link;
+    let mut keys = match &injection.change {
         Change::Begin { effect, lasts_s } => effect_keys(effect, *lasts_s, is_link),
         Change::DiskOk => vec![("do", quoted("disk")), ("state", quoted("ok"))],
         Change::Fix(_) => vec![("do", quoted("fix"))],
     };
-    keys.extend(one.change.process().map(|name| ("process", quoted(name))));
-    if !one.place.names.is_empty() {
+    keys.extend(
+        injection
+            .change
+            .process()
+            .map(|name| ("process", quoted(name))),
+    );
+    if !injection.place.names.is_empty() {
         let key = if is_link { "link" } else { "nodes" };
-        keys.insert(1, (key, list(&one.place.names)));
+        keys.insert(1, (key, list(&injection.place.names)));
     }
     Vec::from_iter(keys.iter().map(|(key, value)| format!("{key} = {value}"))).join("\n")
 }
@@ -133,10 +138,10 @@ fn effect_keys(
         Effect::Disk(Disk::Stalled) => (Kind::Disk, vec![state("stalled")]),
         Effect::Disk(Disk::Full) => (Kind::Disk, vec![state("full")]),
         Effect::Pause { cycle, .. } => {
-            let keys = cycle.iter().flat_map(|one| {
+            let keys = cycle.iter().flat_map(|cycle| {
                 [
-                    ("length", time(one.on_s)),
-                    ("every", time(one.on_s + one.off_s)),
+                    ("length", time(cycle.on_s)),
+                    ("every", time(cycle.on_s + cycle.off_s)),
                 ]
             });
             (Kind::Pause, keys.collect())
@@ -159,7 +164,7 @@ fn effect_keys(
     let is_one_pause = matches!(effect, Effect::Pause { cycle: None, .. });
     let length = if is_one_pause { "length" } else { "lasts" };
     keys.extend(lasts_s.map(|seconds| (length, time(seconds))));
-    let word = KINDS.iter().find(|(_, known)| *known == kind);
+    let word = KINDS.iter().find(|(_, other)| *other == kind);
     word.map(|(word, _)| ("do", quoted(word)))
         .into_iter()
         .chain(keys)
@@ -192,18 +197,18 @@ fn list(names: &Names) -> String {
 
 /// A basic string of TOML.
 fn quoted(text: &str) -> String {
-    let mut found = String::from("\"");
+    let mut out = String::from("\"");
     for c in text.chars() {
         match c {
-            '"' | '\\' => found.extend(['\\', c]),
+            '"' | '\\' => out.extend(['\\', c]),
             c if c.is_control() => {
-                let _ = write!(found, "\\u{:04X}", u32::from(c));
+                let _ = write!(out, "\\u{:04X}", u32::from(c));
             }
-            c => found.push(c),
+            c => out.push(c),
         }
     }
-    found.push('"');
-    found
+    out.push('"');
+    out
 }
 
 #[cfg(test)]

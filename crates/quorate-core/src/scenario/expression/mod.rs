@@ -161,8 +161,11 @@ impl Condition {
                 Some(set)
             }
             Condition::And(parts) => {
-                let mut own = parts.iter().filter(|part| !part.reads_only_dependencies());
-                own.next().filter(|_| own.next().is_none())?.single_set()
+                let mut internal = parts.iter().filter(|part| !part.reads_only_dependencies());
+                internal
+                    .next()
+                    .filter(|_| internal.next().is_none())?
+                    .single_set()
             }
             _ => None,
         }
@@ -209,15 +212,15 @@ pub struct SyntaxError {
 
 impl SetExpression {
     /// Adds all names in the order in which they are written.
-    pub fn names<'a>(&'a self, found: &mut Vec<&'a Name>) {
+    pub fn names<'a>(&'a self, out: &mut Vec<&'a Name>) {
         match self {
-            SetExpression::Name(name) => found.push(name),
-            SetExpression::Literal(names) => found.extend(names),
+            SetExpression::Name(name) => out.push(name),
+            SetExpression::Literal(names) => out.extend(names),
             SetExpression::Meet(a, b)
             | SetExpression::Join(a, b)
             | SetExpression::Without(a, b) => {
-                a.names(found);
-                b.names(found);
+                a.names(out);
+                b.names(out);
             }
         }
     }
@@ -225,46 +228,46 @@ impl SetExpression {
 
 impl Condition {
     /// Adds all names in the order in which they are written.
-    pub fn names<'a>(&'a self, found: &mut Vec<&'a Name>) {
+    pub fn names<'a>(&'a self, out: &mut Vec<&'a Name>) {
         match self {
             Condition::Constant(_) => {}
             Condition::Any(set)
             | Condition::All(set)
             | Condition::Majority(set)
             | Condition::MostVotes(set)
-            | Condition::Tree(set) => set.names(found),
+            | Condition::Tree(set) => set.names(out),
             Condition::Covers(set, groups)
             | Condition::Grid(set, groups)
             | Condition::Hierarchical(set, groups) => {
-                set.names(found);
-                groups.iter().for_each(|group| group.names(found));
+                set.names(out);
+                groups.iter().for_each(|group| group.names(out));
             }
             Condition::Compare(a, _, b) => {
-                a.names(found);
-                b.names(found);
+                a.names(out);
+                b.names(out);
             }
             Condition::And(parts) | Condition::Or(parts) => {
-                parts.iter().for_each(|part| part.names(found))
+                parts.iter().for_each(|part| part.names(out))
             }
-            Condition::Not(part) => part.names(found),
+            Condition::Not(part) => part.names(out),
         }
     }
 }
 
 impl CountExpression {
     /// Adds all names in the order in which they are written.
-    pub fn names<'a>(&'a self, found: &mut Vec<&'a Name>) {
+    pub fn names<'a>(&'a self, out: &mut Vec<&'a Name>) {
         match self {
-            CountExpression::Count(set) | CountExpression::Votes(set) => set.names(found),
-            CountExpression::Level(name) => found.push(name),
-            CountExpression::If(condition) => condition.names(found),
-            CountExpression::Sum(parts) => parts.iter().for_each(|part| part.names(found)),
+            CountExpression::Count(set) | CountExpression::Votes(set) => set.names(out),
+            CountExpression::Level(name) => out.push(name),
+            CountExpression::If(condition) => condition.names(out),
+            CountExpression::Sum(parts) => parts.iter().for_each(|part| part.names(out)),
             CountExpression::Product(a, b)
             | CountExpression::Difference(a, b)
             | CountExpression::Greatest(a, b)
             | CountExpression::Least(a, b) => {
-                a.names(found);
-                b.names(found);
+                a.names(out);
+                b.names(out);
             }
             CountExpression::Number(..) => {}
         }
@@ -300,7 +303,7 @@ impl fmt::Display for SetExpression {
         match self {
             SetExpression::Name(name) => f.write_str(&name.text),
             SetExpression::Literal(names) => {
-                let texts: Vec<_> = names.iter().map(|n| n.text.as_str()).collect();
+                let texts: Vec<_> = names.iter().map(|name| name.text.as_str()).collect();
                 write!(f, "{{{}}}", texts.join(", "))
             }
             SetExpression::Meet(a, b) => write!(f, "({a} & {b})"),

@@ -12,7 +12,7 @@ use std::ops::Range;
 const MAX_DEPTH: usize = 64;
 /// Longer expressions than this (in bytes) are refused.
 const MAX_LENGTH: usize = 4096;
-/// What may stand where a number of things is needed.
+/// The valid forms of a count, for error messages.
 const A_COUNT: &str =
     "count(set), votes(set), level(name), if(condition), min(a, b), max(a, b) or an integer";
 
@@ -82,7 +82,7 @@ fn tokens(text: &str) -> Result<Vec<(Token, Range<usize>)>, SyntaxError> {
             help: Some("split it into named signals under [signals]".into()),
         });
     }
-    let mut found = Vec::new();
+    let mut tokens = Vec::new();
     let mut at = 0;
     while let Some(first) = text[at..].chars().next() {
         if first.is_whitespace() {
@@ -91,11 +91,11 @@ fn tokens(text: &str) -> Result<Vec<(Token, Range<usize>)>, SyntaxError> {
         }
         let (token, len) =
             token_at(&text[at..], first).ok_or_else(|| no_token(&text[at..], first, at))?;
-        found.push((token, at..at + len));
+        tokens.push((token, at..at + len));
         at += len;
     }
-    found.push((Token::End, text.len()..text.len()));
-    Ok(found)
+    tokens.push((Token::End, text.len()..text.len()));
+    Ok(tokens)
 }
 
 fn no_token(rest: &str, first: char, at: usize) -> SyntaxError {
@@ -167,7 +167,7 @@ impl Parser<'_> {
     }
 
     fn accept(&mut self, symbol: &str) -> bool {
-        let hit = matches!(self.peek(), Token::Symbol(s) if *s == symbol);
+        let hit = matches!(self.peek(), Token::Symbol(next) if *next == symbol);
         if hit {
             self.advance();
         }
@@ -175,7 +175,7 @@ impl Parser<'_> {
     }
 
     fn accept_word(&mut self, word: &str) -> bool {
-        let hit = matches!(self.peek(), Token::Word(w) if w == word);
+        let hit = matches!(self.peek(), Token::Word(next) if next == word);
         if hit {
             self.advance();
         }
@@ -196,12 +196,12 @@ impl Parser<'_> {
 
     fn unexpected(&self, wanted: &str) -> SyntaxError {
         let span = self.span();
-        let found = match self.peek() {
+        let actual = match self.peek() {
             Token::End => "the expression ends here".to_owned(),
             _ => format!("found `{}`", &self.text[span.clone()]),
         };
         SyntaxError {
-            message: format!("expected {wanted}, but {found}"),
+            message: format!("expected {wanted}, but {actual}"),
             help: self.mixed_up(),
             span,
         }
@@ -314,7 +314,7 @@ impl Parser<'_> {
         self.in_brackets(Self::set)
     }
 
-    /// A word that has been seen, then what stands in brackets after it.
+    /// Skips the current keyword and parses its argument in brackets.
     fn in_brackets<T>(
         &mut self,
         rule: fn(&mut Self) -> Result<T, SyntaxError>,

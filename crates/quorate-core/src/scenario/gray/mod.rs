@@ -40,26 +40,27 @@ pub struct GrayFailures {
 impl GrayFailures {
     /// The faults that occur at random.
     pub fn random(&self) -> impl Iterator<Item = &GrayFault> {
-        self.faults.iter().filter(|one| one.arrival.is_some())
+        self.faults.iter().filter(|fault| fault.arrival.is_some())
     }
 
     /// The random faults whose rate is above zero.
     pub fn occurring(&self) -> impl Iterator<Item = (&GrayFault, &Arrival)> {
-        let random = (self.faults.iter()).filter_map(|one| Some((one, one.arrival.as_ref()?)));
+        let random =
+            (self.faults.iter()).filter_map(|fault| Some((fault, fault.arrival.as_ref()?)));
         random.filter(|(_, arrival)| !arrival.every.is_never())
     }
 
     /// Whether a timeout can expire at random although the peer is about to answer.
     pub fn fools_detectors(&self) -> bool {
         self.occurring()
-            .any(|(one, _)| one.effect.races_timeouts() || one.effect.is_of_network())
+            .any(|(fault, _)| fault.effect.races_timeouts() || fault.effect.is_of_network())
     }
 
     /// A warning if `client_timeout` is changed although no random fault makes a request late.
     pub fn unused_client_timeout(&self) -> Option<Diagnostic> {
         let is_used = self
             .occurring()
-            .any(|(one, _)| one.effect.delays_requests());
+            .any(|(fault, _)| fault.effect.delays_requests());
         (!is_used && self.client_timeout != DEFAULT_CLIENT_TIMEOUT)
             .then(|| Diagnostic::warning("design-client-timeout-unused"))
     }
@@ -68,7 +69,7 @@ impl GrayFailures {
     pub fn needs_simulation(&self) -> Option<Diagnostic> {
         let (fault, _) = self
             .occurring()
-            .find(|(one, _)| one.effect.races_timeouts())?;
+            .find(|(fault, _)| fault.effect.races_timeouts())?;
         Some(Diagnostic::note("gray-needs-simulation").value("name", &fault.name))
     }
 }
@@ -128,7 +129,7 @@ pub enum Effect {
         carrier: bool,
     },
     Disk(Disk),
-    /// Of one process, or of whole nodes.
+    /// A pause of one process, or of whole nodes.
     Pause {
         process: Option<String>,
         cycle: Option<Cycle>,

@@ -46,9 +46,9 @@ pub struct Place {
 }
 
 impl Place {
-    pub fn read(r: &Reader<'_>, allows_link: bool) -> Result<Place> {
-        let link = allows_link.then(|| r.item("link")).flatten();
-        let item = match (r.item("nodes"), link) {
+    pub fn read(reader: &Reader<'_>, allows_link: bool) -> Result<Place> {
+        let link = allows_link.then(|| reader.item("link")).flatten();
+        let item = match (reader.item("nodes"), link) {
             (Some(_), Some(link)) => {
                 let message = "a fault has either `nodes` or `link`, and not both";
                 return Err(ScenarioError::at(&link.origin, message, "beside `nodes`"));
@@ -91,11 +91,11 @@ impl Place {
         let Some(name) = process else {
             return Ok(nodes);
         };
-        let known = || scenario.processes.iter();
-        let Some(spec) = known().find(|one| one.name == name) else {
+        let processes = || scenario.processes.iter();
+        let Some(spec) = processes().find(|spec| spec.name == name) else {
             let message = format!("the scenario has no [process.{name}]");
             return Err(ScenarioError::at(at, message, "unknown process")
-                .maybe_help(suggestion(name, known().map(|one| &one.name))));
+                .maybe_help(suggestion(name, processes().map(|spec| &spec.name))));
         };
         nodes.retain(|node| spec.nodes.contains(node));
         if nodes.is_empty() {
@@ -144,15 +144,15 @@ impl Place {
 }
 
 fn members((name, origin): &(String, Origin), scenario: &Scenario) -> Result<Vec<usize>> {
-    if let Some(node) = scenario.nodes.iter().position(|one| one.name == *name) {
+    if let Some(node) = scenario.nodes.iter().position(|node| node.name == *name) {
         return Ok(vec![node]);
     }
     let group = scenario.node_sets().find(|group| group.name == *name);
     group.map(|group| group.members.clone()).ok_or_else(|| {
         let nodes = scenario.nodes.iter().map(|node| &node.name);
-        let known = nodes.chain(scenario.node_sets().map(|group| &group.name));
+        let candidates = nodes.chain(scenario.node_sets().map(|group| &group.name));
         let message = format!("there is no node or group `{name}`");
-        ScenarioError::at(origin, message, "unknown").maybe_help(suggestion(name, known))
+        ScenarioError::at(origin, message, "unknown").maybe_help(suggestion(name, candidates))
     })
 }
 
@@ -180,28 +180,31 @@ impl Kind {
     }
 
     /// Reads the effect. A pause has no cycle yet: scripts and scenarios time it differently.
-    pub fn effect(self, r: &Reader<'_>, place: &Place) -> Result<Effect> {
+    pub fn effect(self, reader: &Reader<'_>, target: &Place) -> Result<Effect> {
         Ok(match self {
-            Kind::Cut => Effect::Cut(direction(r, place)?),
+            Kind::Cut => Effect::Cut(direction(reader, target)?),
             Kind::Degrade => {
-                let (loss, delay) = (r.share_if_any("loss")?, r.duration_if_any("delay")?);
+                let (loss, delay) = (
+                    reader.share_if_any("loss")?,
+                    reader.duration_if_any("delay")?,
+                );
                 if loss.is_none() && delay.is_none() {
                     let message = "`degrade` needs `loss`, `delay` or both";
-                    return Err(ScenarioError::at(r.origin(), message, "this fault")
+                    return Err(ScenarioError::at(reader.origin(), message, "this fault")
                         .help("write loss = \"20%\" or delay = \"200ms\""));
                 }
                 Effect::Degrade {
-                    direction: direction(r, place)?,
+                    direction: direction(reader, target)?,
                     loss: loss.unwrap_or_default(),
                     delay_s: delay.map_or(0.0, Nanos::seconds),
                 }
             }
             Kind::Flap => Effect::Flap {
                 cycle: Cycle {
-                    on_s: seconds(r.required("down")?)?,
-                    off_s: seconds(r.required("up")?)?,
+                    on_s: seconds(reader.required("down")?)?,
+                    off_s: seconds(reader.required("up")?)?,
                 },
-                carrier: place.is_link || r.flag_if_any("carrier")?.unwrap_or(false),
+                carrier: target.is_link || reader.flag_if_any("carrier")?.unwrap_or(false),
             },
             Kind::Disk => {
                 let states = [
@@ -209,28 +212,28 @@ impl Kind {
                     ("stalled", Some(Disk::Stalled)),
                     ("full", Some(Disk::Full)),
                 ];
-                Effect::Disk(match reader::word(r.required("state")?, &states)? {
+                Effect::Disk(match reader::word(reader.required("state")?, &states)? {
                     Some(state) => state,
                     None => Disk::Slow {
-                        latency_s: seconds(r.required("latency")?)?,
+                        latency_s: seconds(reader.required("latency")?)?,
                     },
                 })
             }
             Kind::Pause => Effect::Pause {
-                process: r.text_if_any("process")?.map(str::to_owned),
+                process: reader.text_if_any("process")?.map(str::to_owned),
                 cycle: None,
             },
             Kind::Process(fault) => Effect::Process {
-                process: r.text("process")?.to_owned(),
+                process: reader.text("process")?.to_owned(),
                 fault,
-                stagger_s: r.item("stagger").map(seconds).transpose()?,
+                stagger_s: reader.item("stagger").map(seconds).transpose()?,
             },
         })
     }
 }
 
 /// `one_way = true` is from the first end of a link to the second; nodes name a `direction`.
-fn direction(r: &Reader<'_>, place: &Place) -> Result<Direction> {
+fn direction(reader: &Reader<'_>, target: &Place) -> Result<Direction> {
     const WORDS: [(&str, Direction); 5] = [
         ("incoming", Direction::Incoming),
         ("outgoing", Direction::Outgoing),
@@ -238,8 +241,12 @@ fn direction(r: &Reader<'_>, place: &Place) -> Result<Direction> {
         ("in", Direction::Incoming),
         ("out", Direction::Outgoing),
     ];
-    let one_way = r.flag_if_any("one_way")?;
-    let (message, help) = match (place.is_link, one_way, r.word_if_any("direction", &WORDS)?) {
+    let one_way = reader.flag_if_any("one_way")?;
+    let (message, help) = match (
+        target.is_link,
+        one_way,
+        reader.word_if_any("direction", &WORDS)?,
+    ) {
         (true, Some(true), None) => return Ok(Direction::Outgoing),
         (_, None | Some(false), None) => return Ok(Direction::Both),
         (true, _, Some(_)) => (
@@ -253,7 +260,7 @@ fn direction(r: &Reader<'_>, place: &Place) -> Result<Direction> {
         (false, _, Some(way)) if one_way != Some(way == Direction::Both) => return Ok(way),
         (false, _, Some(_)) => ("`one_way` contradicts `direction`", "remove `one_way`"),
     };
-    Err(ScenarioError::at(r.origin(), message, "this fault").help(help))
+    Err(ScenarioError::at(reader.origin(), message, "this fault").help(help))
 }
 
 /// A duration of at least a microsecond, in seconds.
@@ -269,14 +276,14 @@ pub(crate) fn seconds(item: &Item) -> Result<f64> {
 }
 
 /// The settings of a scenario, without its faults.
-pub(crate) fn settings(r: &Reader<'_>, document: &Item) -> Result<GrayFailures> {
-    let timeout = r.item("client_timeout").map(seconds).transpose()?;
-    let ttl = r.item("lease_ttl").map(seconds).transpose()?;
+pub(crate) fn settings(reader: &Reader<'_>, document: &Item) -> Result<GrayFailures> {
+    let timeout = reader.item("client_timeout").map(seconds).transpose()?;
+    let ttl = reader.item("lease_ttl").map(seconds).transpose()?;
     let [disks, refusals, leases] =
         ["node.disk_", ".accepting", ".leases"].map(|name| mentions(document, name));
     Ok(GrayFailures {
         client_timeout: timeout.map_or(DEFAULT_CLIENT_TIMEOUT, Nanos::from_seconds),
-        commit_rate: r
+        commit_rate: reader
             .item("commit_rate")
             .map_or(Ok(DEFAULT_COMMIT_RATE), reader::rate)?,
         lease_ttl: ttl.map_or(DEFAULT_LEASE_TTL, Nanos::from_seconds),
@@ -291,8 +298,11 @@ pub(crate) fn settings(r: &Reader<'_>, document: &Item) -> Result<GrayFailures> 
 fn mentions(item: &Item, name: &str) -> bool {
     match &item.value {
         Value::Text(text) => text.contains(name),
-        Value::Array(items) => items.iter().any(|one| mentions(one, name)),
-        Value::Table(table) => table.entries.iter().any(|one| mentions(&one.item, name)),
+        Value::Array(items) => items.iter().any(|child| mentions(child, name)),
+        Value::Table(table) => table
+            .entries
+            .iter()
+            .any(|entry| mentions(&entry.item, name)),
         _ => false,
     }
 }
@@ -304,11 +314,11 @@ pub(crate) fn random(
     scenario: &Scenario,
     files: &dyn Files,
 ) -> Result<GrayFault> {
-    let r = Reader::new(item, &format!("[gray_failure.{name}]"))?;
-    let kind = reader::word(r.required("do")?, &KINDS)?;
-    let place = Place::read(&r, kind.allows_link())?;
-    let effect = kind.effect(&r, &place)?;
-    let at = effect.process().and_then(|_| r.item("process"));
+    let reader = Reader::new(item, &format!("[gray_failure.{name}]"))?;
+    let kind = reader::word(reader.required("do")?, &KINDS)?;
+    let target = Place::read(&reader, kind.allows_link())?;
+    let effect = kind.effect(&reader, &target)?;
+    let at = effect.process().and_then(|_| reader.item("process"));
     let at = at.map_or(&item.origin, |process| &process.origin);
     let is_staged = matches!(
         effect,
@@ -321,13 +331,17 @@ pub(crate) fn random(
         kind,
         Kind::Process(ProcessFault::ExpiredCertificate | ProcessFault::BadConfiguration)
     );
-    let together = r.flag_if_any("together")?.unwrap_or(is_shared || is_staged);
+    let together = reader
+        .flag_if_any("together")?
+        .unwrap_or(is_shared || is_staged);
     if is_staged && !together {
         let message = "`stagger` needs a fault that spreads over its nodes";
         return Err(ScenarioError::at(&item.origin, message, "together = false")
             .help("remove `together` or `stagger`"));
     }
-    let every = time(&r, ("mtbf", "every"), &|item| delay::interval(item, files))?;
+    let every = time(&reader, ("mtbf", "every"), &|item| {
+        delay::interval(item, files)
+    })?;
     let key = if kind == Kind::Pause {
         "length"
     } else {
@@ -336,21 +350,23 @@ pub(crate) fn random(
     let fault = GrayFault {
         name: name.to_owned(),
         arrival: Some(Arrival { every, together }),
-        lasts: time(&r, ("mttr", key), &|item| delay::distribution(item, files))?,
-        ..place.fault(effect, scenario, at)?
+        lasts: time(&reader, ("mttr", key), &|item| {
+            delay::distribution(item, files)
+        })?,
+        ..target.fault(effect, scenario, at)?
     };
-    r.flag_if_any("replaces")?;
-    r.finish()?;
+    reader.flag_if_any("replaces")?;
+    reader.finish()?;
     Ok(fault)
 }
 
 /// The mean of an exponential time under the first key, or any distribution under the second.
 fn time(
-    r: &Reader<'_>,
+    reader: &Reader<'_>,
     (mean, any): (&str, &str),
     distribution: &dyn Fn(&Item) -> Result<Distribution>,
 ) -> Result<Distribution> {
-    match (r.item(mean), r.item(any)) {
+    match (reader.item(mean), reader.item(any)) {
         (Some(item), None) if reader::text(item).is_ok_and(|text| text == "never") => {
             Ok(Distribution::Never)
         }
@@ -358,7 +374,7 @@ fn time(
             mean: delay::positive_mean(item)?,
         }),
         (None, Some(item)) => distribution(item),
-        (None, None) => Err(r.missing_both(mean, any)),
+        (None, None) => Err(reader.missing_both(mean, any)),
         (Some(_), Some(item)) => {
             let message = format!("`{mean}` and `{any}` give the same time");
             Err(ScenarioError::at(&item.origin, message, "set twice").help("remove one of them"))

@@ -25,28 +25,28 @@ pub enum Change {
 pub struct Injection {
     pub change: Change,
     pub place: Place,
-    /// Of its process, or else of the whole fault.
+    /// Where its process is named, or else where the fault is written.
     pub origin: Origin,
 }
 
 impl Injection {
-    pub fn read(kind: Kind, r: &Reader<'_>) -> Result<Injection> {
-        let place = Place::read(r, kind.allows_link())?;
-        if kind == Kind::Disk && r.text("state")? == "ok" {
-            return Ok(Injection::new(Change::DiskOk, place, r));
+    pub fn read(kind: Kind, reader: &Reader<'_>) -> Result<Injection> {
+        let target = Place::read(reader, kind.allows_link())?;
+        if kind == Kind::Disk && reader.text("state")? == "ok" {
+            return Ok(Injection::new(Change::DiskOk, target, reader));
         }
-        let mut effect = kind.effect(r, &place)?;
-        if place.names.is_empty() && effect.process().is_none() {
+        let mut effect = kind.effect(reader, &target)?;
+        if target.names.is_empty() && effect.process().is_none() {
             if kind.allows_link() {
-                return Err(r.missing_both("nodes", "link"));
+                return Err(reader.missing_both("nodes", "link"));
             }
-            r.required("nodes")?;
+            reader.required("nodes")?;
         }
-        let lasts = || r.item("lasts").map(seconds).transpose();
+        let lasts = || reader.item("lasts").map(seconds).transpose();
         let lasts_s = match &mut effect {
             Effect::Pause { cycle, .. } => {
-                let on_s = seconds(r.required("length")?)?;
-                *cycle = r
+                let on_s = seconds(reader.required("length")?)?;
+                *cycle = reader
                     .item("every")
                     .map(|every| {
                         let off_s = seconds(every)? - on_s;
@@ -65,24 +65,28 @@ impl Injection {
             }
             _ => lasts()?,
         };
-        Ok(Injection::new(Change::Begin { effect, lasts_s }, place, r))
-    }
-
-    pub fn read_fix(r: &Reader<'_>) -> Result<Injection> {
-        let process = r.text_if_any("process")?.map(str::to_owned);
         Ok(Injection::new(
-            Change::Fix(process),
-            Place::read(r, false)?,
-            r,
+            Change::Begin { effect, lasts_s },
+            target,
+            reader,
         ))
     }
 
-    fn new(change: Change, place: Place, r: &Reader<'_>) -> Injection {
-        let process = change.process().and_then(|_| r.item("process"));
+    pub fn read_fix(reader: &Reader<'_>) -> Result<Injection> {
+        let process = reader.text_if_any("process")?.map(str::to_owned);
+        Ok(Injection::new(
+            Change::Fix(process),
+            Place::read(reader, false)?,
+            reader,
+        ))
+    }
+
+    fn new(change: Change, target: Place, reader: &Reader<'_>) -> Injection {
+        let process = change.process().and_then(|_| reader.item("process"));
         Injection {
-            origin: process.map_or(r.origin(), |item| &item.origin).clone(),
+            origin: process.map_or(reader.origin(), |item| &item.origin).clone(),
             change,
-            place,
+            place: target,
         }
     }
 

@@ -39,9 +39,9 @@ impl Scenario {
         let mut systems = self
             .protocols
             .iter()
-            .filter(|one| one.nodes.contains(&node));
+            .filter(|spec| spec.nodes.contains(&node));
         self.gray.reads_disks
-            || systems.any(|one| one.parameters.basis().is_none_or(|basis| !basis.diskless))
+            || systems.any(|spec| spec.parameters.basis().is_none_or(|basis| !basis.diskless))
     }
 }
 
@@ -98,7 +98,7 @@ pub fn substitutes<'s>(
         let kinds = faults
             .iter()
             .filter(lacks)
-            .filter_map(|one| one.effect.kind());
+            .filter_map(|fault| fault.effect.kind());
         let kinds = std::collections::BTreeSet::from_iter(kinds);
         (!kinds.is_empty()).then(|| {
             (
@@ -110,7 +110,7 @@ pub fn substitutes<'s>(
     scenario.protocols.iter().filter_map(of_system).collect()
 }
 
-/// One warning for each of those systems.
+/// One warning for each system that lacks a rule for some of these faults.
 pub(crate) fn of_systems(faults: &[&GrayFault], scenario: &Scenario) -> Vec<Diagnostic> {
     let warnings = substitutes(faults, scenario)
         .into_iter()
@@ -125,7 +125,10 @@ pub(crate) fn of_systems(faults: &[&GrayFault], scenario: &Scenario) -> Vec<Diag
 /// All warnings about faults that the user has written.
 pub fn all(faults: &[&GrayFault], scenario: &Scenario) -> Vec<Diagnostic> {
     let mut warnings = of_systems(faults, scenario);
-    for warning in faults.iter().filter_map(|one| of_clients(one, scenario)) {
+    for warning in faults
+        .iter()
+        .filter_map(|fault| of_clients(fault, scenario))
+    {
         if !warnings.contains(&warning) {
             warnings.push(warning);
         }

@@ -11,26 +11,26 @@ pub(crate) fn time(seconds: f64) -> String {
 }
 
 /// The key in `[faults]` of `models/common/words.toml`, and its values, the place first.
-pub(crate) fn describe(one: &Injection) -> (&'static str, Vec<String>) {
-    let process = one.change.process().map(str::to_owned);
-    let (key, values) = match &one.change {
+pub(crate) fn describe(injection: &Injection) -> (&'static str, Vec<String>) {
+    let process = injection.change.process().map(str::to_owned);
+    let (key, values) = match &injection.change {
         Change::Begin { effect, .. } => of_effect(effect),
         Change::DiskOk => ("disk_ok", vec![]),
         Change::Fix(None) => ("fix", vec![]),
         Change::Fix(Some(_)) => ("fix_process", vec![]),
     };
-    let values = [place(one)].into_iter().chain(process).chain(values);
+    let values = [place(injection)].into_iter().chain(process).chain(values);
     (key, values.collect())
 }
 
 /// Nodes, or paths such as `a -> b`; empty for all nodes.
-fn place(one: &Injection) -> String {
-    let names = Vec::from_iter(one.place.names.iter().map(|(name, _)| name.as_str()));
-    let direction = match &one.change {
+fn place(injection: &Injection) -> String {
+    let names = Vec::from_iter(injection.place.names.iter().map(|(name, _)| name.as_str()));
+    let direction = match &injection.change {
         Change::Begin { effect, .. } => effect.direction(),
         _ => None,
     };
-    match (one.place.is_link, direction) {
+    match (injection.place.is_link, direction) {
         (true, Some(Direction::Both)) => names.join(" <-> "),
         (true, _) => names.join(" -> "),
         (_, Some(Direction::Outgoing)) => format!("{} -> *", names.join(", ")),
@@ -65,7 +65,7 @@ fn of_effect(effect: &Effect) -> (&'static str, Vec<String>) {
             };
             let times = cycle
                 .iter()
-                .flat_map(|one| [one.on_s, one.on_s + one.off_s]);
+                .flat_map(|cycle| [cycle.on_s, cycle.on_s + cycle.off_s]);
             (key, times.map(time).collect())
         }
         Effect::Process {

@@ -44,7 +44,7 @@ pub struct Parameters {
     releases: Releases,
     /// The times between failures that the scenario has given, where the default is never.
     failures: Vec<String>,
-    /// Does the scenario give `on`?
+    /// Whether the scenario sets `on`.
     has_nodes: bool,
     origin: Origin,
 }
@@ -60,27 +60,27 @@ pub struct LocatedSet {
 
 impl Parameters {
     /// Lays the scenario's table over the defaults of the model file.
-    pub fn new(instance: &str, defaults: &Item, own: &Item) -> Result<Parameters> {
-        Parameters::of_preset(instance, defaults, "", own)
+    pub fn new(instance: &str, defaults: &Item, stated: &Item) -> Result<Parameters> {
+        Parameters::of_preset(instance, defaults, "", stated)
     }
 
-    /// The same with the defaults of a preset, if the model file has one of this name.
+    /// Like [`Self::new`], with the defaults of a preset if the model file has one of this name.
     pub fn of_preset(
         instance: &str,
         defaults: &Item,
         preset: &str,
-        own: &Item,
+        stated: &Item,
     ) -> Result<Parameters> {
-        Parameters::described(instance, defaults, preset, own, None)
+        Parameters::described(instance, defaults, preset, stated, None)
     }
 
-    /// The same with what `metadata.toml` says about the releases of a built-in kind.
+    /// Like [`Self::of_preset`], with the release data of a built-in kind's `metadata.toml`.
     #[doc(hidden)]
     pub fn described(
         instance: &str,
         defaults: &Item,
         preset: &str,
-        own: &Item,
+        stated: &Item,
         description: Option<&'static Description>,
     ) -> Result<Parameters> {
         let (all, all_units) = defaults::read_with_units(defaults)?;
@@ -118,12 +118,12 @@ impl Parameters {
             release: None,
             releases: Releases::new(description, preset),
             failures: Vec::new(),
-            has_nodes: own.child("on").is_some(),
-            origin: own.origin.clone(),
+            has_nodes: stated.child("on").is_some(),
+            origin: stated.origin.clone(),
         };
         parameters.add_release()?;
         let defaults = parameters.defaults_of_options();
-        if let Value::Table(table) = &own.value {
+        if let Value::Table(table) = &stated.value {
             parameters.lay_over("", table)?;
         }
         parameters.follow_release(&defaults)?;
@@ -134,7 +134,11 @@ impl Parameters {
     #[doc(hidden)]
     pub fn disable_failures(&mut self) -> Vec<String> {
         let paths = std::mem::take(&mut self.failures);
-        for (_, parameter) in self.values.iter_mut().filter(|one| paths.contains(one.0)) {
+        for (_, parameter) in self
+            .values
+            .iter_mut()
+            .filter(|entry| paths.contains(entry.0))
+        {
             parameter.item.value = Value::Text(NEVER.to_owned());
         }
         paths
@@ -142,8 +146,8 @@ impl Parameters {
 
     /// Replaces a default. Returns false if there is no such parameter, or the scenario sets it.
     pub(super) fn set_default(&mut self, path: &str, item: &Item) -> bool {
-        let parameter = self.values.get_mut(path).filter(|one| !one.overridden);
-        parameter.map(|one| one.item = item.clone()).is_some()
+        let parameter = self.values.get_mut(path).filter(|param| !param.overridden);
+        parameter.map(|param| param.item = item.clone()).is_some()
     }
 
     /// The names that the scenario has given under a path, e.g. under `resource`, in its
@@ -171,12 +175,12 @@ impl Parameters {
         self.values.get(path)
     }
 
-    /// Does the scenario itself say what a parameter is?
+    /// Whether the scenario sets the parameter.
     pub fn is_own(&self, path: &str) -> bool {
         self.get(path).is_some_and(|parameter| parameter.overridden)
     }
 
-    /// Does the scenario say on which nodes the protocol runs?
+    /// Whether the scenario lists the nodes on which the protocol runs.
     #[doc(hidden)]
     pub fn names_its_nodes(&self) -> bool {
         self.has_nodes
@@ -332,10 +336,10 @@ impl Parameters {
         ScenarioError::at(self.place(path), message, label)
     }
 
-    /// Where the scenario says what a parameter is; for a default, where its protocol stands.
+    /// Where the scenario sets a parameter; for a default, the location of its protocol.
     pub fn place(&self, path: &str) -> &Origin {
-        let own = self.values.get(path).filter(|one| one.overridden);
-        own.map_or(&self.origin, |one| &one.item.origin)
+        let stated = self.values.get(path).filter(|param| param.overridden);
+        stated.map_or(&self.origin, |param| &param.item.origin)
     }
 }
 
@@ -343,7 +347,7 @@ impl Parameters {
 pub fn located_set(item: &Item) -> Result<LocatedSet> {
     let text = reader::text(item)?;
     let expression = expression::parse_set(text)
-        .map_err(|e| in_expression(&item.origin, &e.span, e.message, e.help))?;
+        .map_err(|error| in_expression(&item.origin, &error.span, error.message, error.help))?;
     Ok(LocatedSet {
         expression,
         origin: item.origin.clone(),
@@ -366,7 +370,7 @@ pub fn in_expression(
     } else {
         usize::from(written.starts_with(['"', '\'']))
     };
-    let place = if written.contains('\\') || quotes == 3 && written[3..].starts_with(['\n', '\r']) {
+    let range = if written.contains('\\') || quotes == 3 && written[3..].starts_with(['\n', '\r']) {
         origin.span.clone()
     } else {
         let start = origin.span.start + quotes;
@@ -374,7 +378,7 @@ pub fn in_expression(
     };
     let at = Origin {
         source: origin.source.clone(),
-        span: place,
+        span: range,
     };
     ScenarioError::at(&at, message, "in this expression").maybe_help(help)
 }
@@ -393,32 +397,32 @@ mod tests {
         interval = { value = "10s", source = "test" }
     "#;
 
-    fn parameters(own: &str) -> Result<Parameters> {
+    fn parameters(stated: &str) -> Result<Parameters> {
         let parse = |name: &str, text: &str| document::parse(name, text).expect("valid");
-        Parameters::new("crm", &parse("model", MODEL), &parse("own", own))
+        Parameters::new("crm", &parse("model", MODEL), &parse("own", stated))
     }
 
     #[test]
     fn names_have_the_defaults_of_their_family() {
-        let p = parameters(
+        let params = parameters(
             "[resource.web]\nstart = \"3s\"\n[resource.db]\nmonitor.interval = \"5s\"\non = false",
         )
         .expect("valid");
-        assert_eq!(p.names("resource"), ["web", "db"]);
-        let seconds = |path: &str| p.duration(path).expect("a duration").seconds();
+        assert_eq!(params.names("resource"), ["web", "db"]);
+        let seconds = |path: &str| params.duration(path).expect("a duration").seconds();
         assert_eq!(seconds("resource.web.start"), 3.0);
         assert_eq!(seconds("resource.web.monitor.interval"), 10.0);
         assert_eq!(seconds("resource.db.start"), 2.0);
         assert_eq!(seconds("resource.db.monitor.interval"), 5.0);
-        assert!(p.flag("resource.web.on").expect("a flag"));
-        assert!(!p.flag("resource.db.on").expect("a flag"));
-        assert!(p.iter().all(|(path, _)| !path.contains('*')));
-        assert_eq!(p.templates().count(), 3);
+        assert!(params.flag("resource.web.on").expect("a flag"));
+        assert!(!params.flag("resource.db.on").expect("a flag"));
+        assert!(params.iter().all(|(path, _)| !path.contains('*')));
+        assert_eq!(params.templates().count(), 3);
     }
 
     #[test]
     fn the_daemons_own_names_and_units_are_accepted() {
-        for own in [
+        for stated in [
             "quick = \"250ms\"",
             "quick = 250",
             "Tick-Time = 250",
@@ -426,23 +430,23 @@ mod tests {
             "quick.time.ms = 250",
             "\"quick.time.ms\" = 250.0",
         ] {
-            let quick = parameters(own).and_then(|p| p.duration("quick"));
-            assert_eq!(quick.expect(own).seconds(), 0.25, "{own}");
+            let quick = parameters(stated).and_then(|params| params.duration("quick"));
+            assert_eq!(quick.expect(stated).seconds(), 0.25, "{stated}");
         }
-        let p = parameters("resource.web.startDelay = 3").expect("valid");
-        let start = p.duration("resource.web.start").expect("a duration");
+        let params = parameters("resource.web.startDelay = 3").expect("valid");
+        let start = params.duration("resource.web.start").expect("a duration");
         assert_eq!(start.seconds(), 3.0);
         assert!(parameters("tick.tmie = 250").is_err());
     }
 
     #[test]
     fn what_no_name_can_have_is_refused() {
-        for own in [
+        for stated in [
             "[resource.web]\nstrat = \"3s\"",
             "[resource.\"a b\"]",
             "resource.web = 3",
         ] {
-            assert!(parameters(own).is_err(), "{own}");
+            assert!(parameters(stated).is_err(), "{stated}");
         }
     }
 }

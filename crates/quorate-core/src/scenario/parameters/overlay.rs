@@ -53,21 +53,21 @@ impl Parameters {
                     self.lay_over(&path, inner)?;
                 }
                 (_, Some(name)) => self.set_own(name.to_owned(), entry),
-                (Some(members), _) if self.templates.keys().any(|k| k.starts_with(&family)) => {
+                (Some(members), _) if self.templates.keys().any(|key| key.starts_with(&family)) => {
                     self.add_members(&path, &family, members)?;
                 }
                 (Some(inner), _) if self.all_names().any(|name| name.starts_with(&branch)) => {
                     self.lay_over(&path, inner)?;
                 }
                 _ => {
-                    let known = self.values.keys().cloned();
-                    let known = known.chain(STRUCTURE.map(String::from));
+                    let names = self.values.keys().cloned();
+                    let names = names.chain(STRUCTURE.map(String::from));
                     return Err(ScenarioError::at(
                         &entry.key_origin,
                         format!("`{}` has no parameter `{path}`", self.instance),
                         "unknown parameter",
                     )
-                    .maybe_help(suggestion(&path, known)));
+                    .maybe_help(suggestion(&path, names)));
                 }
             }
         }
@@ -95,14 +95,14 @@ impl Parameters {
     /// The name under which a parameter is kept.
     fn known_name(&self, path: &str) -> Option<&str> {
         let is_same = |name: &String| letters(name).eq(letters(path));
-        let found = self.values.get_key_value(path).or_else(|| {
+        let entry = self.values.get_key_value(path).or_else(|| {
             let mut all = self.values.iter();
             all.find(|(name, parameter)| is_same(name) || parameter.also.iter().any(is_same))
         });
-        found.map(|(name, _)| name.as_str())
+        entry.map(|(name, _)| name.as_str())
     }
 
-    /// Is this table the rest of dotted names, as in `replica.lag.time.max.ms`, and not a value?
+    /// Whether the table continues dotted names such as `replica.lag.time.max.ms`, or is a value.
     fn continues_a_name(&self, path: &str, table: &Table) -> bool {
         let is_name = |entry: &Entry| {
             let path = join(path, &entry.key);
@@ -112,12 +112,11 @@ impl Parameters {
         !table.entries.is_empty() && table.entries.iter().all(is_name)
     }
 
-    /// What the scenario names itself: each name gets the defaults of its family, and the
-    /// scenario's values are laid over them.
+    /// Adds the members that the scenario names, each with its family's defaults and its overrides.
     fn add_members(&mut self, path: &str, family: &str, members: &Table) -> Result<()> {
         for member in &members.entries {
             check_name(&member.key, &member.key_origin)?;
-            let Value::Table(own) = &member.item.value else {
+            let Value::Table(table) = &member.item.value else {
                 let message = format!("`{path}.{}` must be a table", member.key);
                 return Err(ScenarioError::at(&member.item.origin, message, "here"));
             };
@@ -129,7 +128,7 @@ impl Parameters {
                 };
                 let mut parameter = parameter.clone();
                 parameter.also =
-                    Vec::from_iter(parameter.also.iter().filter_map(|one| of_member(one)));
+                    Vec::from_iter(parameter.also.iter().filter_map(|alias| of_member(alias)));
                 if let Some(unit) = self.units.get(template).cloned() {
                     self.units.insert(name.clone(), unit);
                 }
@@ -139,7 +138,7 @@ impl Parameters {
                 .entry(path.to_owned())
                 .or_default()
                 .push(member.key.clone());
-            self.lay_over(&prefix, own)?;
+            self.lay_over(&prefix, table)?;
         }
         Ok(())
     }

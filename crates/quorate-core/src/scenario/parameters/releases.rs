@@ -15,7 +15,7 @@ pub(super) struct Releases {
     basis: Option<&'static Basis>,
     options: Vec<&'static ReleaseOption>,
     added: &'static [String],
-    /// Is the parameter `release` missing from the model file?
+    /// Whether the model file lacks the parameter `release`.
     is_added: bool,
     /// The setting for which a later release than the default was taken.
     implied_by: Option<String>,
@@ -40,7 +40,7 @@ impl Releases {
         let options = description.into_iter().flat_map(|all| &all.option);
         Releases {
             basis: description.and_then(|all| all.basis.get(preset)),
-            options: options.filter(|one| one.concerns(preset)).collect(),
+            options: options.filter(|option| option.concerns(preset)).collect(),
             added: description.map_or(&[], |all| &all.added),
             ..Releases::default()
         }
@@ -112,7 +112,7 @@ impl Parameters {
 
     /// The parameters that some release lacks, before the scenario's values replace their defaults.
     pub(super) fn defaults_of_options(&self) -> BTreeMap<String, Parameter> {
-        let paths = self.releases.options.iter().map(|one| &one.parameter);
+        let paths = self.releases.options.iter().map(|option| &option.parameter);
         let default = |path: &String| self.values.get(path).or(self.templates.get(path)).cloned();
         paths
             .filter_map(|path| Some((path.clone(), default(path)?)))
@@ -132,8 +132,8 @@ impl Parameters {
         }
         if let Some(release) = &self.release {
             let all = self.values.values_mut().chain(self.templates.values_mut());
-            all.filter(|one| !one.overridden)
-                .for_each(|one| one.follow(release));
+            all.filter(|param| !param.overridden)
+                .for_each(|param| param.follow(release));
         }
         for option in self.releases.options.clone() {
             let Some(reason) = lack(option, self.release.as_ref(), &self.preset) else {
@@ -182,10 +182,14 @@ impl Parameters {
         option: &ReleaseOption,
         defaults: &BTreeMap<String, Parameter>,
     ) -> Result<Vec<(String, Item)>> {
-        let is_set =
-            |(path, one): &(&str, &Parameter)| one.overridden && is_named(&option.parameter, path);
-        let own: Vec<_> = self.iter().filter(is_set).collect();
-        let Some(default) = defaults.get(&option.parameter).filter(|_| !own.is_empty()) else {
+        let is_set = |(path, param): &(&str, &Parameter)| {
+            param.overridden && is_named(&option.parameter, path)
+        };
+        let stated: Vec<_> = self.iter().filter(is_set).collect();
+        let Some(default) = defaults
+            .get(&option.parameter)
+            .filter(|_| !stated.is_empty())
+        else {
             return Ok(Vec::new());
         };
         let mut default = default.clone();
@@ -201,7 +205,7 @@ impl Parameters {
             Some(value) => is_same(item, value),
             None => !is_same(item, &instead),
         };
-        let uses = own.into_iter().filter(|(_, one)| is_use(&one.item));
+        let uses = stated.into_iter().filter(|(_, param)| is_use(&param.item));
         Ok(uses
             .map(|(path, _)| (path.to_owned(), instead.clone()))
             .collect())
@@ -218,10 +222,14 @@ impl Parameters {
         self.releases.basis
     }
 
-    /// Is this a default that stored results were hashed without: one that was added later, or the
-    /// `release` of a kind whose model file has none?
+    /// Whether stored results were hashed without this default: it was added later, or is the
+    /// `release` of a kind whose model file has none.
     pub(crate) fn is_added(&self, path: &str) -> bool {
-        let is_later = self.releases.added.iter().any(|one| is_named(one, path));
+        let is_later = self
+            .releases
+            .added
+            .iter()
+            .any(|added| is_named(added, path));
         (is_later || path == RELEASE && self.releases.is_added) && !self.is_own(path)
     }
 
@@ -248,7 +256,7 @@ impl Parameters {
 
     fn is_checked(&self, basis: &Basis, release: &Release) -> bool {
         let covers = |pair: &[String]| release.is_within(&built_in(&pair[0]), &built_in(&pair[1]));
-        let mut later = self.values.values().flat_map(|one| &one.later);
+        let mut later = self.values.values().flat_map(|param| &param.later);
         basis.checked.chunks_exact(2).any(covers)
             || later.any(|later| release.is_within(&later.since, &later.since))
     }

@@ -119,18 +119,21 @@ pub(super) fn adapt(
         true => mention::find(before, &resize),
         false => Vec::new(),
     };
-    let is_stated =
-        |one: &Mention| stated(&one.path) || one.members.iter().any(|member| *member >= from);
+    let is_stated = |mention: &Mention| {
+        stated(&mention.path) || mention.members.iter().any(|member| *member >= from)
+    };
     let stated_domains: Vec<Role> = (mentions.iter())
-        .filter(|one| is_stated(one) && matches!(one.role, Role::Domain(_)))
-        .map(|one| one.role.clone())
+        .filter(|mention| is_stated(mention) && matches!(mention.role, Role::Domain(_)))
+        .map(|mention| mention.role.clone())
         .collect();
-    // Who states one site for a larger group decides where the new nodes stand.
-    mentions.retain(|one| !(is_stated(one) || to > from && stated_domains.contains(&one.role)));
+    // If the user states one domain of a larger group, leave all domains of that kind to them.
+    mentions.retain(|mention| {
+        !(is_stated(mention) || to > from && stated_domains.contains(&mention.role))
+    });
     let spread = Spread::new(
         &mentions,
         from,
-        table.map_or(1, |one| zones::period(before, one)),
+        table.map_or(1, |table| zones::period(before, table)),
     );
     let sources = match to > from {
         true => spread.grow(&resize)?,

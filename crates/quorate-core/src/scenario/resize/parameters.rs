@@ -73,13 +73,16 @@ pub(super) fn adapt(
             continue;
         };
         let mut changes = quorums_of(&prefix, (before, old), (after, new));
-        let (were, are) = (members(before, old), members(after, new));
+        let (old_nodes, new_nodes) = (members(before, old), members(after, new));
         let mut lists = Vec::new();
-        number_lists(old, &prefix, were.len(), &mut lists);
-        for (path, list) in lists.into_iter().filter(|_| were.len() != are.len()) {
+        number_lists(old, &prefix, old_nodes.len(), &mut lists);
+        for (path, list) in lists
+            .into_iter()
+            .filter(|_| old_nodes.len() != new_nodes.len())
+        {
             // A list on the command line is meant as typed, whatever the size.
             if !stated(&path) && !list.origin.is_typed() {
-                let value = by_member(list, &path, (&were, &are), sources, resize)?;
+                let value = by_member(list, &path, (&old_nodes, &new_nodes), sources, resize)?;
                 changes.push((path, value));
             }
         }
@@ -120,18 +123,18 @@ fn number_lists<'a>(
     item: &'a Item,
     path: &str,
     length: usize,
-    found: &mut Vec<(String, &'a Item)>,
+    lists: &mut Vec<(String, &'a Item)>,
 ) {
     match &item.value {
         Value::Table(table) => {
             for entry in &table.entries {
-                number_lists(&entry.item, &join(path, &entry.key), length, found);
+                number_lists(&entry.item, &join(path, &entry.key), length, lists);
             }
         }
         Value::Array(list) if list.len() == length => {
             let numbers = whole_numbers(list.iter());
             if numbers.is_some_and(|numbers| numbers.iter().sum::<i64>() != 1) {
-                found.push((path.to_owned(), item));
+                lists.push((path.to_owned(), item));
             }
         }
         _ => {}
@@ -139,9 +142,9 @@ fn number_lists<'a>(
 }
 
 pub(super) fn whole_numbers<'a>(items: impl Iterator<Item = &'a Item>) -> Option<Vec<i64>> {
-    let most = i64::from(u32::MAX);
+    let max = i64::from(u32::MAX);
     items
-        .map(|item| reader::integer(item, -most, most).ok())
+        .map(|item| reader::integer(item, -max, max).ok())
         .collect()
 }
 
@@ -149,21 +152,22 @@ pub(super) fn whole_numbers<'a>(items: impl Iterator<Item = &'a Item>) -> Option
 fn by_member(
     list: &Item,
     path: &str,
-    (were, are): (&[String], &[String]),
+    (old_nodes, new_nodes): (&[String], &[String]),
     sources: &[usize],
     resize: &Resize,
 ) -> Result<Value> {
     let values = reader::list(list)?;
     let value_of = |name: &str| {
-        were.iter()
+        old_nodes
+            .iter()
             .position(|old| old == name)
             .map(|at| &values[at])
     };
     // A single node without a number is the first of the group that it becomes.
     let of_member = |index: usize| value_of(&resize.node(index)).or(value_of(&resize.group));
-    let own: Vec<&Item> = (0..resize.from).filter_map(of_member).collect();
+    let existing: Vec<&Item> = (0..resize.from).filter_map(of_member).collect();
     let mut added = match resize.to > resize.from {
-        true => continued(&own, resize, path, &list.origin)?.into_iter(),
+        true => continued(&existing, resize, path, &list.origin)?.into_iter(),
         false => Vec::new().into_iter(),
     };
     let value = |name: &String| match resize.index(name).filter(|node| *node < resize.to) {
@@ -171,7 +175,7 @@ fn by_member(
         Some(node) => of_member(sources[node]).cloned(),
         None => value_of(name).cloned(),
     };
-    Ok(Value::Array(are.iter().filter_map(value).collect()))
+    Ok(Value::Array(new_nodes.iter().filter_map(value).collect()))
 }
 
 /// The values of the new nodes, where those of the members are equal or differ by a constant step.
@@ -213,7 +217,7 @@ pub fn quorums(before: &Item, after: &Item) -> Vec<(String, Value)> {
     changes.flatten().collect()
 }
 
-/// The same for one protocol, given with its scenario before and after the change.
+/// The quorum changes of one protocol, given with its scenario before and after the resize.
 fn quorums_of(
     prefix: &str,
     (before, old): (&Item, &Item),

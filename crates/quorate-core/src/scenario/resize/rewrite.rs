@@ -26,7 +26,10 @@ pub(super) fn all(
             resize,
         };
         let item = mention.position.iter().fold(&mut *scenario, descend);
-        let is_changed = mention.members.iter().any(|m| rewriter.copies(*m) != [*m]);
+        let is_changed = mention
+            .members
+            .iter()
+            .any(|member| rewriter.copies(*member) != [*member]);
         if !is_changed {
             continue;
         }
@@ -166,11 +169,11 @@ impl Rewriter<'_> {
 
     fn keys(&self, table: &Table) -> Result<Table> {
         let mut entries = Vec::new();
-        let mut own: Vec<(usize, &Entry)> = Vec::new();
+        let mut by_member: Vec<(usize, &Entry)> = Vec::new();
         for entry in &table.entries {
             let key = match self.resize.index(&entry.key) {
                 Some(member) => {
-                    own.push((member, entry));
+                    by_member.push((member, entry));
                     let node = self.copies(member).into_iter().next();
                     node.map(|node| self.resize.node(node))
                 }
@@ -181,9 +184,9 @@ impl Rewriter<'_> {
                 ..entry.clone()
             }));
         }
-        if self.resize.to > self.resize.from && own.len() == self.resize.from {
-            own.order_by_key(|(member, _)| *member);
-            let values: Vec<&Item> = own.iter().map(|(_, entry)| &entry.item).collect();
+        if self.resize.to > self.resize.from && by_member.len() == self.resize.from {
+            by_member.order_by_key(|(member, _)| *member);
+            let values: Vec<&Item> = by_member.iter().map(|(_, entry)| &entry.item).collect();
             let path = &self.mention.path;
             let added = continued(&values, self.resize, path, &self.mention.item.origin)?;
             entries.extend((self.resize.from..).zip(added).map(|(node, item)| Entry {

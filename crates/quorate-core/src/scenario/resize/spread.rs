@@ -39,7 +39,11 @@ impl Kind<'_> {
 
 impl<'a> Spread<'a> {
     pub fn new(mentions: &'a [Mention], size: usize, period: usize) -> Self {
-        let partial = || mentions.iter().filter(|one| one.members.len() < size);
+        let partial = || {
+            mentions
+                .iter()
+                .filter(|mention| mention.members.len() < size)
+        };
         let mut kinds: Vec<Kind<'_>> = Vec::new();
         for first in partial() {
             let name = match &first.role {
@@ -50,8 +54,9 @@ impl<'a> Spread<'a> {
             if kinds.iter().any(|kind| kind.name == name) {
                 continue;
             }
-            let is_sibling = |one: &&Mention| {
-                one.role == first.role && (one.role != Role::Side || one.path == first.path)
+            let is_sibling = |mention: &&Mention| {
+                mention.role == first.role
+                    && (mention.role != Role::Side || mention.path == first.path)
             };
             let mut domains = vec![Vec::new(); size];
             for (index, sibling) in partial().filter(is_sibling).enumerate() {
@@ -71,7 +76,11 @@ impl<'a> Spread<'a> {
             (kind.name != "site", kind.first.role == Role::Side, classes)
         });
         let first_beside = |node: usize| {
-            let is_beside = |other: &usize| kinds.iter().all(|k| k.class[*other] == k.class[node]);
+            let is_beside = |other: &usize| {
+                kinds
+                    .iter()
+                    .all(|kind| kind.class[*other] == kind.class[node])
+            };
             (0..node).find(is_beside).unwrap_or(node)
         };
         Spread {
@@ -85,7 +94,11 @@ impl<'a> Spread<'a> {
 
     /// For each of `nodes`, how many of `among` share its domain of each kind, and last all its domains.
     fn crowding(&self, nodes: &[usize], among: &[usize]) -> Vec<Vec<usize>> {
-        let counts: Vec<Vec<usize>> = self.kinds.iter().map(|k| k.occupancy(among)).collect();
+        let counts: Vec<Vec<usize>> = self
+            .kinds
+            .iter()
+            .map(|kind| kind.occupancy(among))
+            .collect();
         let mut together = vec![0; self.size];
         among
             .iter()
@@ -104,8 +117,8 @@ impl<'a> Spread<'a> {
         while left.len() > to {
             let crowding = self.crowding(&left, &left);
             let zone = (left.len() - 1) % self.period;
-            let in_zone = (0..left.len()).filter(|place| left[*place] % self.period == zone);
-            let last = in_zone.max_by_key(|place| &crowding[*place]);
+            let in_zone = (0..left.len()).filter(|index| left[*index] % self.period == zone);
+            let last = in_zone.max_by_key(|index| &crowding[*index]);
             left.remove(last.unwrap_or_default());
         }
         let rank = |node: &usize| {
@@ -124,7 +137,11 @@ impl<'a> Spread<'a> {
         self.check_even(&members, resize)?;
         let mut sources = members.clone();
         let mut special = vec![false; self.size];
-        for mention in self.mentions.iter().filter(|one| !self.follows(one)) {
+        for mention in self
+            .mentions
+            .iter()
+            .filter(|mention| !self.follows(mention))
+        {
             let refuse = |why| resize.refusal(&mention.path, &mention.item.origin, why);
             let path = &mention.path;
             if let Role::Domain(kind) = &mention.role {
@@ -171,11 +188,8 @@ impl<'a> Spread<'a> {
         for kind in &self.kinds {
             let mut counts = kind.occupancy(members);
             counts.retain(|count| *count > 0);
-            let (least, most) = (counts.iter().min(), counts.iter().max());
-            if most
-                .zip(least)
-                .is_some_and(|(most, least)| most - least > 1)
-            {
+            let (min, max) = (counts.iter().min(), counts.iter().max());
+            if max.zip(min).is_some_and(|(max, min)| max - min > 1) {
                 let counts: Vec<String> = counts.iter().map(usize::to_string).collect();
                 let path = &kind.first.path;
                 let why = format!(
@@ -189,12 +203,12 @@ impl<'a> Spread<'a> {
         Ok(())
     }
 
-    fn together(&self, one: usize, other: usize) -> bool {
-        self.place[one] == self.place[other]
+    fn together(&self, node: usize, other: usize) -> bool {
+        self.place[node] == self.place[other]
     }
 
-    /// Does a new node belong in this value where the node that it copies does? It does if the
-    /// value names all members, or all that stand in some failure domains.
+    /// Whether a new node joins this value if the node that it copies is in it. That holds if the
+    /// value names all members, or all members of some failure domains.
     fn follows(&self, mention: &Mention) -> bool {
         let named = &mention.members;
         if named.len() == self.size {
@@ -203,6 +217,8 @@ impl<'a> Spread<'a> {
         let is_set = matches!(mention.form, Form::List | Form::Literal);
         let is_role = mention.role == Role::Other && named.len() == 1;
         let mut others = (0..self.size).filter(|node| !named.contains(node));
-        is_set && !is_role && others.all(|other| !named.iter().any(|n| self.together(*n, other)))
+        is_set
+            && !is_role
+            && others.all(|other| !named.iter().any(|node| self.together(*node, other)))
     }
 }

@@ -25,7 +25,9 @@ impl Resize {
         for protocol in scenario.protocols.iter().filter(|_| self.from != self.to) {
             for rule in &parameters::of(&protocol.kind).resized {
                 let holds = || facts::holds(&rule.when, &facts::of(scenario, protocol));
-                if protocol.nodes.iter().any(|n| members.contains(n)) && holds().unwrap_or(false) {
+                if protocol.nodes.iter().any(|node| members.contains(node))
+                    && holds().unwrap_or(false)
+                {
                     let warning = Diagnostic::warning("design-resized-differs");
                     let warning = warning.value("name", &protocol.name);
                     warnings.push(warning.value("text", &rule.text));
@@ -41,18 +43,28 @@ impl Resize {
         // Named hosts stay where they are, and `adjusted` has the rest.
         members.retain(|_| self.hosts.is_empty());
         // The power feed and the switch of a zone would only repeat its nodes.
-        let is_repeated = |one: &&Component| {
-            let is_its_zone = |zone: &Group| zone.name != one.name && zone.members == one.nodes;
+        let is_repeated = |component: &&Component| {
+            let is_its_zone =
+                |zone: &Group| zone.name != component.name && zone.members == component.nodes;
             scenario.placement.is_declared && scenario.placement.zones.iter().any(is_its_zone)
         };
-        let components = scenario.components.iter().filter(|one| !is_repeated(one));
-        let components = components.map(|c| (&c.name, &c.nodes));
-        let shocks = scenario.shocks.iter().map(|s| (&s.name, &s.nodes));
-        let sides = scenario.partitions.iter().filter_map(|p| match &p.split {
-            _ if scenario.environment.site_links.contains(&p.name) => None,
-            Split::Groups(sides) => Some((&p.name, sides.first()?)),
-            Split::OneNode | Split::Halves => None,
-        });
+        let components = scenario
+            .components
+            .iter()
+            .filter(|component| !is_repeated(component));
+        let components = components.map(|spec| (&spec.name, &spec.nodes));
+        let shocks = scenario
+            .shocks
+            .iter()
+            .map(|shock| (&shock.name, &shock.nodes));
+        let sides = scenario
+            .partitions
+            .iter()
+            .filter_map(|spec| match &spec.split {
+                _ if scenario.environment.site_links.contains(&spec.name) => None,
+                Split::Groups(sides) => Some((&spec.name, sides.first()?)),
+                Split::OneNode | Split::Halves => None,
+            });
         // A replication factor says itself how many members there are.
         let is_limited = |spec: &ProtocolSpec| {
             parameters::of(&spec.kind)
@@ -64,10 +76,10 @@ impl Resize {
             .protocols
             .iter()
             .filter(|spec| !is_limited(spec))
-            .map(|p| (&p.name, &p.nodes));
+            .map(|spec| (&spec.name, &spec.nodes));
         let mut parts = Vec::new();
         for (name, nodes) in components.chain(shocks).chain(sides).chain(protocols) {
-            let own: Vec<&str> = members
+            let hosts: Vec<&str> = members
                 .iter()
                 .filter(|member| nodes.contains(member))
                 .map(|member| scenario.nodes[*member].name.as_str())
@@ -75,26 +87,29 @@ impl Resize {
             let is_listed = |path: &String| path.split('.').nth(1) == Some(name);
             let is_listed = self.rewritten.iter().any(is_listed);
             let is_everywhere = nodes.len() == scenario.nodes.len();
-            if own.is_empty() || (is_everywhere && !is_listed) {
+            if hosts.is_empty() || (is_everywhere && !is_listed) {
                 continue;
             }
-            let part = match own.len() {
+            let part = match hosts.len() {
                 count if count == self.to && count > 1 && !is_listed => {
                     Diagnostic::note("design-resized-has-all")
                 }
                 count if count > MOST_NAMED => {
                     Diagnostic::note("design-resized-has-count").value("count", count)
                 }
-                _ => Diagnostic::note("design-resized-has-nodes").value("nodes", own),
+                _ => Diagnostic::note("design-resized-has-nodes").value("nodes", hosts),
             };
             parts.push(part.value("name", name));
         }
         parts.extend(self.adjusted.iter().cloned());
-        let (was, is) = (self.from / 2 + 1, self.to / 2 + 1);
+        let (old_majority, new_majority) = (self.from / 2 + 1, self.to / 2 + 1);
         for service in &scenario.services {
-            if was != is && was > 1 && needs_count(&service.up, was as u64) {
+            if old_majority != new_majority
+                && old_majority > 1
+                && needs_count(&service.up, old_majority as u64)
+            {
                 let note = Diagnostic::note("design-resized-count-unchanged");
-                parts.push(note.service(&service.name).value("count", was));
+                parts.push(note.service(&service.name).value("count", old_majority));
             }
         }
         // That a part of the whole group follows its size is only worth saying beside other effects.

@@ -16,7 +16,7 @@ pub fn cautions<'a>(
     clients: &Clients,
 ) -> Vec<Diagnostic> {
     let tiers: Vec<_> = tiers
-        .filter(|(one, _)| one.time.basis != Basis::NoWork)
+        .filter(|(tier, _)| tier.time.basis != Basis::NoWork)
         .collect();
     let mut all = Vec::new();
     if tiers.is_empty() && clients.latency.is_some() {
@@ -24,20 +24,20 @@ pub fn cautions<'a>(
     }
     if tiers
         .iter()
-        .any(|(one, _)| one.time.basis == Basis::Guessed)
+        .any(|(tier, _)| tier.time.basis == Basis::Guessed)
     {
         all.push(Diagnostic::warning("latency-guessed"));
     }
-    let is_chained = tiers.len() > 1 || tiers.iter().any(|(one, _)| one.calls > 1.0);
-    let weakness = |(tier, places): &(&Serving, Option<u32>)| {
+    let is_chained = tiers.len() > 1 || tiers.iter().any(|(tier, _)| tier.calls > 1.0);
+    let weakness = |(tier, queue): &(&Serving, Option<u32>)| {
         let (scv, is_balanced) = (tier.time.scv(), tier.time.balance != Balance::Random);
-        let most_calls = if is_balanced { 1.0 } else { 3.0 };
+        let max_calls = if is_balanced { 1.0 } else { 3.0 };
         if scv > TESTED_SCV {
             Some("latency-rough-tail")
-        } else if scv < REGULAR_SCV && (is_chained || is_balanced || places.is_some()) {
+        } else if scv < REGULAR_SCV && (is_chained || is_balanced || queue.is_some()) {
             Some("latency-rough-regular")
         } else {
-            (scv > 1.0 && tier.calls > most_calls).then_some("latency-rough-calls")
+            (scv > 1.0 && tier.calls > max_calls).then_some("latency-rough-calls")
         }
     };
     all.extend(tiers.iter().find_map(weakness).map(Diagnostic::note));
@@ -55,9 +55,9 @@ impl Scenario {
                 continue;
             };
             let further = behaviour.further.iter().map(|tier| tier.places);
-            let places = std::iter::once(demand.places).chain(further);
-            for caution in cautions(behaviour.tiers().zip(places), &behaviour.clients) {
-                match all.iter_mut().find(|(known, _)| *known == caution) {
+            let queues = std::iter::once(demand.places).chain(further);
+            for caution in cautions(behaviour.tiers().zip(queues), &behaviour.clients) {
+                match all.iter_mut().find(|(other, _)| *other == caution) {
                     Some((_, names)) => names.push(&service.name),
                     None => all.push((caution, vec![&service.name])),
                 }

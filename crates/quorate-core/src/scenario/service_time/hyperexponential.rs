@@ -22,30 +22,40 @@ pub struct Phase {
 
 /// The phases by ascending rate, scaled to have this mean.
 pub(super) fn fit(target: &Survival, mean: f64) -> Vec<Phase> {
-    let own = target.mean();
-    let (first, last) = (target.exceeded_by(0.8).min(own), target.exceeded_by(DEPTH));
+    let target_mean = target.mean();
+    let (first, last) = (
+        target.exceeded_by(0.8).min(target_mean),
+        target.exceeded_by(DEPTH),
+    );
     let times = std::iter::successors(Some(last), |time| Some(time / SPACING));
     let times: Vec<f64> = times.take_while(|time| *time > first).take(60).collect();
-    let half_square = 0.5 * own * own * (1.0 + target.scv());
+    let half_square = 0.5 * target_mean * target_mean * (1.0 + target.scv());
     let sizes: Vec<f64> = times.iter().map(|time| target.above(*time)).collect();
     let column = |scale: &f64| -> Vec<f64> {
         let tails = times.iter().zip(&sizes);
         let tails = tails.map(|(time, size)| exp(-time / scale) / size.max(DEPTH));
-        let moments = [1.0, scale / own, scale * scale / half_square];
-        tails.chain(moments.map(|one| MOMENTS * one)).collect()
+        let moments = [1.0, scale / target_mean, scale * scale / half_square];
+        tails
+            .chain(moments.map(|moment| MOMENTS * moment))
+            .collect()
     };
     let mut wanted = vec![1.0; times.len()];
     wanted.extend([MOMENTS; 3]);
     let columns: Vec<Vec<f64>> = times.iter().map(column).collect();
     let weights = non_negative_least_squares(&columns, &wanted);
-    let found = || weights.iter().zip(&times).filter(|(one, _)| **one > 1e-13);
-    let total: f64 = found().map(|(weight, _)| weight).sum();
-    let fitted: f64 = found().map(|(weight, scale)| weight * scale).sum();
+    let kept = || {
+        weights
+            .iter()
+            .zip(&times)
+            .filter(|(weight, _)| **weight > 1e-13)
+    };
+    let total: f64 = kept().map(|(weight, _)| weight).sum();
+    let fitted: f64 = kept().map(|(weight, scale)| weight * scale).sum();
     let phase = |(weight, scale): (&f64, &f64)| Phase {
         weight: weight / total,
         rate: fitted / (total * mean * scale),
     };
-    found().map(phase).collect()
+    kept().map(phase).collect()
 }
 
 fn dot(a: &[f64], b: &[f64]) -> f64 {
@@ -56,11 +66,11 @@ fn non_negative_least_squares(columns: &[Vec<f64>], wanted: &[f64]) -> Vec<f64> 
     let mut weights = vec![0.0; columns.len()];
     let mut active: Vec<usize> = Vec::new();
     for _ in 0..3 * columns.len() {
-        let mut rest = wanted.to_vec();
+        let mut residual = wanted.to_vec();
         for &index in &active {
-            subtract(&mut rest, &columns[index], weights[index]);
+            subtract(&mut residual, &columns[index], weights[index]);
         }
-        let gain = |column: &Vec<f64>| dot(column, &rest) / dot(column, column).sqrt();
+        let gain = |column: &Vec<f64>| dot(column, &residual) / dot(column, column).sqrt();
         let idle = (0..columns.len()).filter(|index| !active.contains(index));
         let best = idle.map(|index| (gain(&columns[index]), index));
         match best.max_by(|a, b| a.0.total_cmp(&b.0)) {

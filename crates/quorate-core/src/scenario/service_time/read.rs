@@ -24,10 +24,10 @@ const BALANCES: [(&str, Balance); 4] = [
 ];
 
 impl ServiceTime {
-    pub(in crate::scenario) fn read(t: &Reader<'_>) -> Result<ServiceTime> {
-        let balance = t.word_if_any("balance", &BALANCES)?;
-        let variability = t.item("variability");
-        let (mean_s, shape) = match t.item("time") {
+    pub(in crate::scenario) fn read(table: &Reader<'_>) -> Result<ServiceTime> {
+        let balance = table.word_if_any("balance", &BALANCES)?;
+        let variability = table.item("variability");
+        let (mean_s, shape) = match table.item("time") {
             Some(item) if matches!(item.value, Value::Table(_)) => {
                 if let Some(other) = variability {
                     return Err(ScenarioError::at(
@@ -99,21 +99,21 @@ fn time_s(item: &Item) -> Result<f64> {
 }
 
 /// The percentiles of a table by ascending share, each with its time in seconds.
-fn percentiles(t: &Reader<'_>) -> Result<Vec<(f64, f64)>> {
-    let mut found = Vec::new();
-    for (key, origin, item) in t.entries().filter(|(key, ..)| *key != "mean") {
+fn percentiles(table: &Reader<'_>) -> Result<Vec<(f64, f64)>> {
+    let mut points = Vec::new();
+    for (key, origin, item) in table.entries().filter(|(key, ..)| *key != "mean") {
         let Some(share) = share_of(key) else {
             let message = format!("`{key}` is neither a percentile nor `mean`");
             return Err(ScenarioError::at(origin, message, "p0.01 to p99.9999").help(EXAMPLE));
         };
-        if found.len() == MAX_PERCENTILES {
+        if points.len() == MAX_PERCENTILES {
             let label = format!("the limit is {MAX_PERCENTILES}");
             return Err(ScenarioError::at(origin, "too many percentiles", label));
         }
-        found.push((share, time_s(item)?, key, origin));
+        points.push((share, time_s(item)?, key, origin));
     }
-    found.order_by(|a, b| a.0.total_cmp(&b.0));
-    for pair in found.windows(2) {
+    points.order_by(|a, b| a.0.total_cmp(&b.0));
+    for pair in points.windows(2) {
         let (lower, higher) = (pair[0], pair[1]);
         let (what, label) = match (higher.0 - lower.0 < 1e-9, higher.1 < lower.1) {
             (true, _) => ("is the same percentile as", "remove one of the two"),
@@ -123,20 +123,20 @@ fn percentiles(t: &Reader<'_>) -> Result<Vec<(f64, f64)>> {
         let message = format!("`{}` {what} `{}`", higher.2, lower.2);
         return Err(ScenarioError::at(higher.3, message, label));
     }
-    Ok(found.iter().map(|one| (one.0, one.1)).collect())
+    Ok(points.iter().map(|point| (point.0, point.1)).collect())
 }
 
 /// The mean in seconds and the shape of a table of percentiles.
 fn measured(item: &Item) -> Result<(f64, Shape)> {
-    let t = Reader::new(item, "a table of percentiles")?;
-    let mean = t.item("mean");
+    let table = Reader::new(item, "a table of percentiles")?;
+    let mean = table.item("mean");
     let mean_s = mean.map(time_s).transpose()?;
-    let times = match (percentiles(&t)?.as_slice(), mean.zip(mean_s)) {
+    let times = match (percentiles(&table)?.as_slice(), mean.zip(mean_s)) {
         (all @ [_, _, ..], None) => Percentiles(all).lognormal(),
         (all @ [_, _, ..], Some((mean, mean_s))) => {
             (Percentiles(all).with_mean(mean_s)).map_err(|possible| {
-                let [least, most] = possible.map(|seconds| 1e3 * seconds);
-                let label = format!("they allow {least:.3} ms to {most:.3} ms");
+                let [min, max] = possible.map(|seconds| 1e3 * seconds);
+                let label = format!("they allow {min:.3} ms to {max:.3} ms");
                 ScenarioError::at(&mean.origin, "the mean does not fit the percentiles", label)
                     .help("add a higher percentile, such as p999, or leave out the mean")
             })?
@@ -169,7 +169,7 @@ fn through((share, time_s): (f64, f64), mean_s: f64) -> Option<Survival> {
     let root = (score * score - 2.0 * log(time_s / mean_s)).sqrt();
     let sigma = [score - root, score + root]
         .into_iter()
-        .find(|s| *s >= 0.0)?;
+        .find(|sigma| *sigma >= 0.0)?;
     let below = (normal_below(score - 1.0), time_s * exp(-sigma));
     Percentiles(&[below, (share, time_s)])
         .with_mean(mean_s)

@@ -51,7 +51,9 @@ impl Ladder {
     pub fn mean(&self) -> f64 {
         match self {
             Ladder::Gamma { mean, .. } => *mean,
-            Ladder::Hyperexponential(all) => all.iter().map(|one| one.weight / one.rate).sum(),
+            Ladder::Hyperexponential(all) => {
+                all.iter().map(|phase| phase.weight / phase.rate).sum()
+            }
         }
     }
 }
@@ -100,11 +102,11 @@ impl Percentiles<'_> {
 
     /// Like [`Self::lognormal`], bent to have this mean; or the means that are possible.
     pub fn with_mean(&self, mean: f64) -> Result<Survival, [f64; 2]> {
-        let [least, most] = [MAX_BEND, -MAX_BEND].map(|bend| self.bent(bend).mean());
-        if !(0.99 * least..=1.01 * most).contains(&mean) {
-            return Err([least, most]);
+        let [min, max] = [MAX_BEND, -MAX_BEND].map(|bend| self.bent(bend).mean());
+        if !(0.99 * min..=1.01 * max).contains(&mean) {
+            return Err([min, max]);
         }
-        let excess = |bend| self.bent(bend).mean() - mean.min(most).max(least);
+        let excess = |bend| self.bent(bend).mean() - mean.min(max).max(min);
         Ok(self.bent(zero_of(excess, -MAX_BEND, MAX_BEND, 1e-9)))
     }
 

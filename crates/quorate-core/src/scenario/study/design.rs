@@ -24,7 +24,7 @@ enum Method {
     LatinHypercube,
 }
 
-/// What a path may be.
+/// The values that a path takes.
 pub(super) enum Spread {
     List(Vec<String>),
     Range(Range),
@@ -48,7 +48,7 @@ enum Unit {
     Named(String),
 }
 
-/// Adds the paths of a table. One without quotes is tables in tables to TOML.
+/// Adds the paths of a table. TOML parses an unquoted dotted path as nested tables.
 pub(super) fn varied(
     prefix: &str,
     table: &Item,
@@ -59,9 +59,9 @@ pub(super) fn varied(
         let inner = Reader::new(item, "a range")
             .ok()
             .filter(|_| !is_range(item));
-        if inner.is_some_and(|r| r.item("from").is_none() && r.item("to").is_none()) {
+        if inner.is_some_and(|range| range.item("from").is_none() && range.item("to").is_none()) {
             varied(&format!("{path}."), item, spreads)?;
-        } else if spreads.iter().any(|(known, _)| *known == path) {
+        } else if spreads.iter().any(|(other, _)| *other == path) {
             return Err(ScenarioError::at(
                 origin,
                 format!("`{path}` is varied twice"),
@@ -106,8 +106,8 @@ fn spread(item: &Item) -> Result<Spread> {
     if !matches!(item.value, Value::Table(_)) {
         return Ok(Spread::List(vec![value(item)]));
     }
-    let r = Reader::new(item, "a range")?;
-    let (from, to) = (r.required("from")?, r.required("to")?);
+    let reader = Reader::new(item, "a range")?;
+    let (from, to) = (reader.required("from")?, reader.required("to")?);
     let first = value(from);
     let named = axis::unit_of(&first);
     let ((low, unit), (high, other)) = (end(from, named)?, end(to, named)?);
@@ -123,7 +123,7 @@ fn spread(item: &Item) -> Result<Spread> {
             ));
         }
     };
-    let is_log = r.word_if_any("scale", &[("linear", false), ("log", true)])?;
+    let is_log = reader.word_if_any("scale", &[("linear", false), ("log", true)])?;
     let is_log = is_log.unwrap_or(false);
     if high <= low || is_log && low <= 0.0 {
         let message = if high <= low {
@@ -133,12 +133,12 @@ fn spread(item: &Item) -> Result<Spread> {
         };
         return Err(ScenarioError::at(&from.origin, message, "here"));
     }
-    let steps = r.integer_if_any("steps", 2, MAX_POINTS as i64)?;
+    let steps = reader.integer_if_any("steps", 2, MAX_POINTS as i64)?;
     let steps = steps.unwrap_or(match unit {
         Unit::Whole if !is_log => (high - low).min(MAX_POINTS as f64) as i64 + 1,
         _ => STEPS,
     });
-    r.finish()?;
+    reader.finish()?;
     Ok(Spread::Range(Range {
         low,
         high,
@@ -194,7 +194,7 @@ impl Range {
     }
 }
 
-/// With so many digits after the first.
+/// Rounds to `decimals + 1` significant digits.
 fn rounded(value: f64, decimals: usize) -> f64 {
     format!("{value:.decimals$e}").parse().unwrap_or(value)
 }
@@ -217,8 +217,8 @@ impl Spread {
     fn at(&self, share: f64) -> String {
         match self {
             Spread::List(values) => {
-                let place = (share * values.len() as f64) as usize;
-                values[place.min(values.len() - 1)].clone()
+                let index = (share * values.len() as f64) as usize;
+                values[index.min(values.len() - 1)].clone()
             }
             // Each whole number has the same part of the way.
             Spread::Range(range) if range.unit == Unit::Whole && !range.is_log => {
@@ -283,7 +283,7 @@ pub(super) fn grid(spreads: &[(String, Spread)], origin: &Origin) -> Result<Poin
             values: spread.all(),
         })
         .collect();
-    let sizes = dimensions.iter().map(|one| one.values.len());
+    let sizes = dimensions.iter().map(|dim| dim.values.len());
     let Some(all) = Combinations::new(sizes.collect(), MAX_POINTS) else {
         let message = format!("the study has more than {MAX_POINTS} points");
         let help = "add [sample] with `points` to simulate a sample of the combinations";
@@ -293,36 +293,38 @@ pub(super) fn grid(spreads: &[(String, Spread)], origin: &Origin) -> Result<Poin
     Ok((dimensions, points.collect()))
 }
 
-/// So many points, spread over all combinations.
+/// A Sobol or Latin hypercube sample of the combinations.
 pub(super) fn sampled(spreads: &[(String, Spread)], item: &Item) -> Result<Points> {
-    let r = Reader::new(item, "`sample`")?;
-    let count = reader::integer(r.required("points")?, 1, MAX_POINTS as i64)? as usize;
+    let reader = Reader::new(item, "`sample`")?;
+    let count = reader::integer(reader.required("points")?, 1, MAX_POINTS as i64)? as usize;
     let methods = [
         ("sobol", Method::Sobol),
         ("latin-hypercube", Method::LatinHypercube),
     ];
-    let method = r.word_if_any("method", &methods)?.unwrap_or(Method::Sobol);
-    let seed = r
+    let method = reader
+        .word_if_any("method", &methods)?
+        .unwrap_or(Method::Sobol);
+    let seed = reader
         .integer_if_any("seed", 0, i64::from(u32::MAX))?
         .unwrap_or(1) as u32;
-    r.finish()?;
+    reader.finish()?;
     let mut dimensions: Vec<Dimension> = Vec::new();
     let mut columns: Vec<Vec<u32>> = Vec::new();
-    for (place, (path, spread)) in spreads.iter().enumerate() {
+    for (axis, (path, spread)) in spreads.iter().enumerate() {
         let shares: Vec<f64> = match method {
             Method::Sobol => (0..count as u32)
                 .map(|index| {
                     let seed = seed.wrapping_add(index / SOBOL_POINTS);
                     f64::from(sobol_burley::sample(
                         index % SOBOL_POINTS,
-                        place as u32,
+                        axis as u32,
                         seed,
                     ))
                 })
                 .collect(),
             Method::LatinHypercube => latin(count, path, seed),
         };
-        // Values in their own order, and not in that in which they are met.
+        // List the values in the order of their axis, not of sampling.
         let mut order: Vec<usize> = (0..count).collect();
         order.order_by(|a, b| shares[*a].total_cmp(&shares[*b]));
         let (mut values, mut column) = (Vec::new(), vec![0; count]);
@@ -347,7 +349,7 @@ pub(super) fn sampled(spreads: &[(String, Spread)], item: &Item) -> Result<Point
     Ok((dimensions, points))
 }
 
-/// One point in each of so many equal parts, in a random order.
+/// One point in each of `count` equal strata, in random order.
 fn latin(count: usize, path: &str, seed: u32) -> Vec<f64> {
     let key = fnv1a(path.bytes()) ^ u64::from(seed);
     let mut generator = Xoshiro256PlusPlus::seed_from_u64(key);

@@ -12,7 +12,7 @@ const MOST_GROUPS: usize = 12;
 /// The decision maps that fit on a sheet.
 const MOST_MAPS: usize = 16;
 
-/// A figure of some of the points. Paths and values are given by their places.
+/// A figure of some of the points. Paths and values are given by their indices.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FigureSpec {
     pub kind: FigureKind,
@@ -48,16 +48,16 @@ pub struct FigureStyle {
 }
 
 pub(super) fn read(item: &Item, study: &Study) -> Result<(FigureSpec, FigureStyle)> {
-    let r = Reader::new(item, "a figure")?;
-    let spec = spec(&r, item, study)?;
-    let style = style(&r, &spec, study)?;
-    r.finish()?;
+    let reader = Reader::new(item, "a figure")?;
+    let spec = spec(&reader, item, study)?;
+    let style = style(&reader, &spec, study)?;
+    reader.finish()?;
     Ok((spec, style))
 }
 
 /// Reads only the keys that affect this kind of figure, so that the others are refused.
-fn style(r: &Reader<'_>, spec: &FigureSpec, study: &Study) -> Result<FigureStyle> {
-    let text = |key: &str| r.text_if_any(key).map(|text| text.map(str::to_owned));
+fn style(reader: &Reader<'_>, spec: &FigureSpec, study: &Study) -> Result<FigureStyle> {
+    let text = |key: &str| reader.text_if_any(key).map(|text| text.map(str::to_owned));
     let mut style = FigureStyle {
         title: text("title")?,
         labels: [text("x_label")?, None],
@@ -68,13 +68,13 @@ fn style(r: &Reader<'_>, spec: &FigureSpec, study: &Study) -> Result<FigureStyle
     }
     let x_unit = match spec.kind {
         FigureKind::Lines { x, .. } => {
-            style.bands = r.flag_if_any("bands")?;
+            style.bands = reader.flag_if_any("bands")?;
             axis::unit_of(&study.dimensions[x].values[0])
         }
         FigureKind::Pareto { .. } => "",
         _ => return Ok(style),
     };
-    let read = |key: &str, unit: &str| r.item(key).map(|item| limits(item, unit)).transpose();
+    let read = |key: &str, unit: &str| reader.item(key).map(|item| limits(item, unit)).transpose();
     style.limits = [read("x_limits", x_unit)?, read("y_limits", "")?];
     Ok(style)
 }
@@ -114,17 +114,18 @@ fn check_map(item: &Item, study: &Study, axes: [Option<usize>; 3]) -> Result<()>
     .help(help))
 }
 
-fn spec(r: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
+fn spec(reader: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
     let path = |item: &Item| place_of(reader::text(item)?, &item.origin, study);
-    let group = |key: &str, most: usize| {
-        r.item(key)
+    let group = |key: &str, max: usize| {
+        reader
+            .item(key)
             .map(|item| {
-                let place = path(item)?;
-                match study.dimensions[place].values.len() {
-                    count if count <= most => Ok(place),
+                let index = path(item)?;
+                match study.dimensions[index].values.len() {
+                    count if count <= max => Ok(index),
                     count => Err(ScenarioError::at(
                         &item.origin,
-                        format!("`{key}` takes a path with at most {most} values"),
+                        format!("`{key}` takes a path with at most {max} values"),
                         format!("this has {count}"),
                     )),
                 }
@@ -141,9 +142,9 @@ fn spec(r: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
         .map(|name| (*name, *name))
         .collect();
     let kinds = ["lines", "heat", "tornado", "pareto", "map"].map(|kind| (kind, kind));
-    let kind = r
+    let kind = reader
         .word_if_any("kind", &kinds)?
-        .or_else(|| r.item("y").map(|_| "heat"));
+        .or_else(|| reader.item("y").map(|_| "heat"));
     let first = study
         .named_measures
         .iter()
@@ -151,7 +152,7 @@ fn spec(r: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
         .find(|name| *name != RECOMMENDED);
     let measure = match kind {
         Some("map") => RECOMMENDED,
-        _ => r
+        _ => reader
             .word_if_any("measure", &measures)?
             .or(first)
             .unwrap_or("unavailability"),
@@ -159,8 +160,8 @@ fn spec(r: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
     let kind = match kind {
         Some("tornado") => FigureKind::Tornado,
         Some("pareto") => FigureKind::Pareto {
-            unit: r.text_if_any("unit")?.unwrap_or_default().to_owned(),
-            costs: costs(r.required("cost")?, study)?,
+            unit: reader.text_if_any("unit")?.unwrap_or_default().to_owned(),
+            costs: costs(reader.required("cost")?, study)?,
         },
         Some("heat" | "map") if study.is_sampled => {
             let message = "a map needs a full grid";
@@ -168,11 +169,11 @@ fn spec(r: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
             return Err(ScenarioError::at(&item.origin, message, "this figure").help(help));
         }
         Some("heat" | "map") => FigureKind::Heat {
-            x: path(r.required("x")?)?,
-            y: path(r.required("y")?)?,
+            x: path(reader.required("x")?)?,
+            y: path(reader.required("y")?)?,
         },
         _ => FigureKind::Lines {
-            x: path(r.required("x")?)?,
+            x: path(reader.required("x")?)?,
             panels: group("panels", MOST_GROUPS)?,
         },
     };
@@ -185,7 +186,9 @@ fn spec(r: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
         }
         _ => group("by", MOST_GROUPS)?,
     };
-    let mut at = r.item("at").map_or(Ok(Vec::new()), |at| fixed(at, study))?;
+    let mut at = reader
+        .item("at")
+        .map_or(Ok(Vec::new()), |at| fixed(at, study))?;
     let axes = match kind {
         FigureKind::Lines { x, panels } if !study.is_sampled => [Some(x), panels, by],
         FigureKind::Heat { x, y } => [Some(x), Some(y), by],
@@ -198,7 +201,7 @@ fn spec(r: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
             });
         }
     };
-    // A line has one point at each place: other paths stay as in the first point that is shown.
+    // A line has one point for each x: fix the other paths as in the first point that is shown.
     let fits = |point: &&[u32]| at.iter().all(|(path, value)| point[*path] == *value);
     let first = study
         .points
@@ -222,9 +225,9 @@ fn spec(r: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
 fn place_of(path: &str, origin: &Origin, study: &Study) -> Result<usize> {
     study
         .paths()
-        .position(|known| known == path)
+        .position(|other| other == path)
         .ok_or_else(|| {
-            let help = suggestion(path, study.dimensions.iter().map(|one| &one.path));
+            let help = suggestion(path, study.dimensions.iter().map(|dim| &dim.path));
             ScenarioError::at(
                 origin,
                 format!("the study does not vary `{path}`"),
@@ -239,23 +242,23 @@ fn fixed(item: &Item, study: &Study) -> Result<Vec<(usize, u32)>> {
     for (name, origin, item) in Reader::new(item, "`at`")?.entries() {
         let (path, wanted) = (place_of(name, origin, study)?, value(item));
         let values = &study.dimensions[path].values;
-        let is_it = |known: &String| {
-            *known == wanted || amount(known).is_some_and(|n| Some(n) == amount(&wanted))
+        let matches = |other: &String| {
+            *other == wanted || amount(other).is_some_and(|n| Some(n) == amount(&wanted))
         };
-        let Some(place) = values.iter().position(is_it) else {
+        let Some(index) = values.iter().position(matches) else {
             let message = format!("`{name}` is never {wanted} in this study");
             return Err(ScenarioError::at(&item.origin, message, "unknown")
                 .maybe_help(suggestion(&wanted, values.iter())));
         };
-        at.push((path, place as u32));
+        at.push((path, index as u32));
     }
     Ok(at)
 }
 
 fn costs(item: &Item, study: &Study) -> Result<Vec<f64>> {
-    let found = at_points(item, "cost", &study.dimensions, &study.points)?;
+    let values = at_points(item, "cost", &study.dimensions, &study.points)?;
     (1..)
-        .zip(found)
+        .zip(values)
         .map(|(point, cost): (usize, _)| {
             f64::try_from(cost)
                 .ok()

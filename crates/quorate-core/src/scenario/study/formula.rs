@@ -11,15 +11,15 @@ use std::collections::BTreeMap;
 /// The longest formula, in characters. Compiling one takes time by the square of its length.
 const MAX_LENGTH: usize = 10_000;
 
-/// The value of a formula at each point; `what` it is meant to be.
+/// Evaluates a formula at each point. `what` names it in errors.
 pub(super) fn at_points(
     item: &Item,
     what: &str,
     dimensions: &[Dimension],
     points: &[Box<[u32]>],
 ) -> Result<Vec<Value>> {
-    let paths: Vec<&str> = dimensions.iter().map(|one| one.path.as_str()).collect();
-    let wrong = |error: minijinja::Error| {
+    let paths: Vec<&str> = dimensions.iter().map(|dim| dim.path.as_str()).collect();
+    let to_error = |error: minijinja::Error| {
         let help = format!(
             "use numbers and the paths that the study varies: {}",
             paths.join(", ")
@@ -41,21 +41,21 @@ pub(super) fn at_points(
     let written = with_variables(text, &paths);
     let mut environment = Environment::new();
     environment.set_undefined_behavior(UndefinedBehavior::Strict);
-    let formula = environment.compile_expression(&written).map_err(wrong)?;
+    let formula = environment.compile_expression(&written).map_err(to_error)?;
     let at = |point: &[u32]| {
         let mut values = BTreeMap::new();
-        for (place, (value, one)) in point.iter().zip(dimensions).enumerate() {
-            let text = &one.values[*value as usize];
+        for (index, (value, dim)) in point.iter().zip(dimensions).enumerate() {
+            let text = &dim.values[*value as usize];
             let other = || {
                 text.parse::<bool>()
                     .map_or_else(|_| text.into(), Value::from)
             };
             values.insert(
-                format!("value_{place}"),
+                format!("value_{index}"),
                 amount(text).map_or_else(other, Value::from),
             );
         }
-        formula.eval(values).map_err(wrong)
+        formula.eval(values).map_err(to_error)
     };
     points.iter().map(|point| at(point)).collect()
 }
@@ -65,18 +65,18 @@ fn with_variables(mut rest: &str, paths: &[&str]) -> String {
     let in_word = |sign: char| sign.is_alphanumeric() || "_.".contains(sign);
     let mut written = String::new();
     while let Some(first) = rest.chars().next() {
-        let fits = |place: &usize| {
+        let fits = |index: &usize| {
             let after = rest
-                .strip_prefix(paths[*place])
-                .filter(|_| !paths[*place].is_empty());
+                .strip_prefix(paths[*index])
+                .filter(|_| !paths[*index].is_empty());
             after.is_some_and(|after| !after.starts_with(in_word))
         };
-        if let Some(place) = (0..paths.len())
+        if let Some(index) = (0..paths.len())
             .filter(fits)
-            .max_by_key(|place| paths[*place].len())
+            .max_by_key(|index| paths[*index].len())
         {
-            written += &format!("value_{place}");
-            rest = &rest[paths[place].len()..];
+            written += &format!("value_{index}");
+            rest = &rest[paths[index].len()..];
             continue;
         }
         let end = match first {

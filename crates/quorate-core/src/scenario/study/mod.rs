@@ -75,7 +75,7 @@ pub const OPTIONAL_MEASURES: [&str; 21] = [
 ];
 const MAX_FIGURES: usize = 64;
 
-/// Does a measure count seconds?
+/// Whether a measure is in seconds.
 pub fn is_time(measure: &str) -> bool {
     measure
         .split('_')
@@ -89,24 +89,24 @@ pub struct Study {
     pub name: String,
     /// Files and shipped designs; the file of the study may lie elsewhere than the program runs.
     pub scenarios: Vec<String>,
-    /// Fault scripts that are replayed; none: chance decides.
+    /// The fault scripts to replay; if empty, failures are random.
     pub faults: Vec<String>,
     /// The measures that are kept, at least one.
     pub measures: Vec<&'static str>,
-    /// Are the points spread over the combinations, instead of being all of them?
+    /// Whether the points are a sample of the combinations instead of a full grid.
     pub is_sampled: bool,
     /// The services that are kept; none: all.
     pub services: Vec<String>,
     /// How much is simulated, where the file says it.
     pub effort: StudyEffort,
-    /// What is to be drawn; nothing: what suits the dimensions.
+    /// The figures to draw; if empty, they are chosen to suit the dimensions.
     pub figures: Vec<FigureSpec>,
     /// One for each figure.
     styles: Vec<FigureStyle>,
     /// The list `measures` of the file, with its optional measures.
     named_measures: Vec<&'static str>,
     dimensions: Vec<Dimension>,
-    /// For each point the places of its values.
+    /// The value indices of each point.
     points: Vec<Box<[u32]>>,
 }
 
@@ -136,34 +136,36 @@ impl Study {
     /// Reads the file of a study.
     pub fn read(name: &str, text: &str) -> Result<Study> {
         let item = document::parse(name, text)?;
-        let r = Reader::new(&item, "a study")?;
-        reader::integer(r.required("schema")?, 1, 1)?;
-        let title = r.text_if_any("name")?.unwrap_or(name).to_owned();
-        let scenarios = names(r.required("scenarios")?)?;
-        let profiles = r.item("profiles").map_or(Ok(Vec::new()), names)?;
-        let services = r.item("services").map_or(Ok(Vec::new()), names)?;
-        let faults = r.item("faults").map_or(Ok(Vec::new()), names)?;
+        let reader = Reader::new(&item, "a study")?;
+        reader::integer(reader.required("schema")?, 1, 1)?;
+        let title = reader.text_if_any("name")?.unwrap_or(name).to_owned();
+        let scenarios = names(reader.required("scenarios")?)?;
+        let profiles = reader.item("profiles").map_or(Ok(Vec::new()), names)?;
+        let services = reader.item("services").map_or(Ok(Vec::new()), names)?;
+        let faults = reader.item("faults").map_or(Ok(Vec::new()), names)?;
         let further = [&LOSS_MEASURES[..], &OPTIONAL_MEASURES].concat();
         let (usual, more): (&[&str], &[&str]) = match faults.is_empty() {
             true => (&MEASURES, &further),
             false => (&SCRIPT_MEASURES, &[]),
         };
-        let named_measures = r.item("measures").map_or(Ok(usual.to_vec()), |item| {
+        let named_measures = reader.item("measures").map_or(Ok(usual.to_vec()), |item| {
             measures(item, &[usual, more].concat())
         })?;
         let mut measures = named_measures.clone();
         measures.retain(|name| !OPTIONAL_MEASURES.contains(name));
         let effort = StudyEffort {
-            engine: r.word_if_any(
+            engine: reader.word_if_any(
                 "engine",
                 &["auto", "simulate", "rare", "solve"].map(|name| (name, name)),
             )?,
-            seed: r.integer_if_any("seed", 0, i64::MAX)?.map(|n| n as u64),
-            replications: r
+            seed: reader
+                .integer_if_any("seed", 0, i64::MAX)?
+                .map(|n| n as u64),
+            replications: reader
                 .integer_if_any("replications", 1, 1_000_000_000)?
                 .map(|n| n as u64),
-            rel_err: r.share_if_any("rel_err")?.filter(|share| *share > 0.0),
-            horizon: r.duration_if_any("horizon")?,
+            rel_err: reader.share_if_any("rel_err")?.filter(|share| *share > 0.0),
+            horizon: reader.duration_if_any("horizon")?,
         };
         let mut spreads: Vec<(String, Spread)> = Vec::new();
         if scenarios.len() > 1 {
@@ -175,23 +177,23 @@ impl Study {
         if !faults.is_empty() {
             spreads.push((FAULTS.to_owned(), Spread::List(faults.clone())));
         }
-        if let Some(vary) = r.item("vary") {
+        if let Some(vary) = reader.item("vary") {
             design::varied("", vary, &mut spreads)?;
         }
-        let (dimensions, mut points) = match r.item("sample") {
+        let (dimensions, mut points) = match reader.item("sample") {
             None => grid(&spreads, &item.origin)?,
             Some(sample) => sampled(&spreads, sample)?,
         };
-        if let Some(condition) = r.item("where") {
+        if let Some(condition) = reader.item("where") {
             let mut holds =
                 formula::at_points(condition, "condition", &dimensions, &points)?.into_iter();
             points.retain(|_| holds.next().is_some_and(|value| value.is_true()));
         }
-        let figures = r
+        let figures = reader
             .item("figure")
             .map_or(Ok(&[][..]), |all| reader::list_up_to(all, MAX_FIGURES))?;
-        let is_sampled = r.item("sample").is_some();
-        r.finish()?;
+        let is_sampled = reader.item("sample").is_some();
+        reader.finish()?;
         if points.is_empty() {
             let message = "the study has no points";
             return Err(ScenarioError::at(
@@ -252,24 +254,24 @@ impl Study {
 
     /// What differs among the points: paths, `scenario`, `profile`.
     pub fn paths(&self) -> impl Iterator<Item = &str> {
-        self.dimensions.iter().map(|one| one.path.as_str())
+        self.dimensions.iter().map(|dim| dim.path.as_str())
     }
 
-    /// All values of each of them.
+    /// The values of each path.
     pub fn values(&self) -> Vec<Vec<String>> {
         self.dimensions
             .iter()
-            .map(|one| one.values.clone())
+            .map(|dim| dim.values.clone())
             .collect()
     }
 
     /// The values at a point, counted from 0.
     pub fn point(&self, index: usize) -> impl Iterator<Item = (&str, &str)> {
-        let places = self.points[index].iter().zip(&self.dimensions);
-        places.map(|(place, one)| (one.path.as_str(), one.values[*place as usize].as_str()))
+        let indices = self.points[index].iter().zip(&self.dimensions);
+        indices.map(|(at, dim)| (dim.path.as_str(), dim.values[*at as usize].as_str()))
     }
 
-    /// The same as places among [`Study::values`].
+    /// The values at a point, as indices into [`Study::values`].
     pub fn places(&self, index: usize) -> &[u32] {
         &self.points[index]
     }
@@ -278,7 +280,7 @@ impl Study {
     pub fn value(&self, index: usize, path: &str) -> Option<&str> {
         let mut values = self.point(index);
         values
-            .find(|(known, _)| *known == path)
+            .find(|(other, _)| *other == path)
             .map(|(_, value)| value)
     }
 }
@@ -292,11 +294,11 @@ fn value(item: &Item) -> String {
 }
 
 fn measures(item: &Item, possible: &[&'static str]) -> Result<Vec<&'static str>> {
-    let known = |name: String| {
+    let look_up = |name: String| {
         possible
             .iter()
             .copied()
-            .find(|known| *known == name)
+            .find(|other| *other == name)
             .ok_or_else(|| {
                 ScenarioError::at(
                     &item.origin,
@@ -306,7 +308,7 @@ fn measures(item: &Item, possible: &[&'static str]) -> Result<Vec<&'static str>>
                 .help(format!("this study has {}", possible.join(", ")))
             })
     };
-    names(item)?.into_iter().map(known).collect()
+    names(item)?.into_iter().map(look_up).collect()
 }
 
 fn names(item: &Item) -> Result<Vec<String>> {
@@ -376,15 +378,15 @@ mod tests {
                 "[vary]\n\"x\" = {{ from = 0.0, to = 1.0 }}\n\"y\" = {{ from = 1.0, to = 100.0, scale = \"log\" }}\n\
                  [sample]\npoints = 64\nmethod = \"{method}\"\n"
             );
-            let one = study(&text).expect("a study");
-            assert_eq!(one.count(), 64);
+            let dim = study(&text).expect("a study");
+            assert_eq!(dim.count(), 64);
             let again = study(&text).expect("a study");
-            assert!((0..64).all(|index| told(&one, index) == told(&again, index)));
+            assert!((0..64).all(|index| told(&dim, index) == told(&again, index)));
             // Each eighth of both ranges has its eighth of the points.
             for path in ["x", "y"] {
                 let mut eighths = [0; 8];
                 for index in 0..64 {
-                    let value: f64 = one
+                    let value: f64 = dim
                         .value(index, path)
                         .expect("value")
                         .parse()

@@ -10,13 +10,18 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
     let mut warnings = Vec::new();
     let is_dns = |entrance: &Entrance| matches!(entrance, Entrance::Dns);
     // `[clients]` is for all services, and `[service.NAME.clients]` for one.
-    let own = scenario.services.iter().map(|one| {
-        let table = document.at(&format!("service.{}.{CLIENTS}", one.name));
-        (table, std::slice::from_ref(one))
+    let per_service = scenario.services.iter().map(|spec| {
+        let table = document.at(&format!("service.{}.{CLIENTS}", spec.name));
+        (table, std::slice::from_ref(spec))
     });
-    for (table, services) in own.chain([(document.child(CLIENTS), &scenario.services[..])]) {
+    for (table, services) in per_service.chain([(document.child(CLIENTS), &scenario.services[..])])
+    {
         let Some(table) = table else { continue };
-        let entrances = Vec::from_iter(services.iter().filter_map(|one| scenario.entrance_of(one)));
+        let entrances = Vec::from_iter(
+            services
+                .iter()
+                .filter_map(|spec| scenario.entrance_of(spec)),
+        );
         if entrances.is_empty() {
             warnings.push(Diagnostic::warning("design-clients-unused"));
         } else if table.child("dns").is_some() && !entrances.iter().any(is_dns) {
@@ -43,7 +48,7 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
     }
     warnings.dedup();
     let services = scenario.services.iter();
-    warnings.extend(services.filter_map(|one| late_second_host(scenario, one)));
+    warnings.extend(services.filter_map(|spec| late_second_host(scenario, spec)));
     warnings
 }
 

@@ -36,7 +36,7 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
             warnings.extend(
                 services
                     .iter()
-                    .find_map(|one| late_retries(protocol, pool, one)),
+                    .find_map(|service| late_retries(protocol, pool, service)),
             );
         }
         let mut read = read.clone();
@@ -50,17 +50,20 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
             warnings.push(Diagnostic::warning("design-coverage-unused").value("name", name));
         }
     }
-    for one in &scenario.dependencies {
-        let is_of_data = scenario.data_sets.iter().any(|data| data.name == one.name);
-        if !is_of_data && !read.contains(one.signal().as_str()) {
-            let warning = match one.is_component {
+    for spec in &scenario.dependencies {
+        let is_of_data = scenario.data_sets.iter().any(|data| data.name == spec.name);
+        if !is_of_data && !read.contains(spec.signal().as_str()) {
+            let warning = match spec.is_component {
                 true => Diagnostic::warning("design-storage-unused"),
                 false => Diagnostic::warning("design-dependency-unused"),
             };
-            warnings.push(warning.value("name", &one.name));
+            warnings.push(warning.value("name", &spec.name));
         }
     }
-    let has_demand = scenario.services.iter().any(|s| s.demand.is_some());
+    let has_demand = scenario
+        .services
+        .iter()
+        .any(|service| service.demand.is_some());
     if document.child("load").is_some() && !has_demand && scenario.load.base.is_empty() {
         warnings.push(Diagnostic::warning("design-load-unused"));
     }
@@ -112,7 +115,7 @@ fn placed_on<'a>(
         };
         let first = demand.on.as_ref().map(|on| &on.expression);
         let behaviour = scenario.traffic.demands.get(&service.name);
-        let further = behaviour.into_iter().flat_map(|one| &one.further);
+        let further = behaviour.into_iter().flat_map(|demand| &demand.further);
         let mut sets = further
             .map(|tier| &tier.on.expression)
             .chain(first.or(service.up.single_set()));
@@ -139,16 +142,16 @@ fn late_retries(protocol: &ProtocolSpec, pool: &Pool, service: &ServiceSpec) -> 
 }
 
 /// The words of all texts that may be expressions.
-pub(super) fn collect_words<'a>(item: &'a Item, found: &mut BTreeSet<&'a str>) {
+pub(super) fn collect_words<'a>(item: &'a Item, out: &mut BTreeSet<&'a str>) {
     const NO_EXPRESSION: [&str; 4] = ["name", "description", "claim", "kind"];
     match &item.value {
-        Value::Text(text) => found.extend(words(text).map(|span| &text[span])),
-        Value::Array(items) => items.iter().for_each(|item| collect_words(item, found)),
+        Value::Text(text) => out.extend(words(text).map(|span| &text[span])),
+        Value::Array(items) => items.iter().for_each(|item| collect_words(item, out)),
         Value::Table(table) => {
             for entry in &table.entries {
                 let is_target = entry.key == "protocol" && table.get("action").is_some();
                 if !NO_EXPRESSION.contains(&entry.key.as_str()) && !is_target {
-                    collect_words(&entry.item, found);
+                    collect_words(&entry.item, out);
                 }
             }
         }
@@ -165,14 +168,23 @@ fn parameters(protocol: &ProtocolSpec, read: &BTreeSet<&str>) -> Vec<Diagnostic>
     for rule in &Vec::from_iter(rules.flat_map(|rule| for_each_name(rule, protocol))) {
         let has_value = |(path, value): (&String, &toml::Value)| {
             let parameter = protocol.parameters.get(path);
-            parameter.is_some_and(|one| one.item.toml() == value.to_string())
+            parameter.is_some_and(|param| param.item.toml() == value.to_string())
         };
-        let signals: Vec<String> = rule.unread.iter().map(|s| format!("{name}.{s}")).collect();
-        if !rule.values.iter().all(has_value) || signals.iter().any(|s| read.contains(s.as_str())) {
+        let signals: Vec<String> = rule
+            .unread
+            .iter()
+            .map(|signal| format!("{name}.{signal}"))
+            .collect();
+        if !rule.values.iter().all(has_value)
+            || signals.iter().any(|signal| read.contains(signal.as_str()))
+        {
             continue;
         }
-        let own = protocol.parameters.iter().filter(|(_, one)| one.overridden);
-        let paths: Vec<&str> = (own.map(|(path, _)| path))
+        let stated = protocol
+            .parameters
+            .iter()
+            .filter(|(_, param)| param.overridden);
+        let paths: Vec<&str> = (stated.map(|(path, _)| path))
             .filter(|path| covers(rule, path) && !reported.contains(path))
             .collect();
         if paths.is_empty() {
@@ -203,7 +215,7 @@ fn for_each_name(rule: &Unused, protocol: &ProtocolSpec) -> Vec<Unused> {
         Unused {
             parameters: rule.parameters.iter().map(named).collect(),
             values: values
-                .map(|(path, one)| (named(path), one.clone()))
+                .map(|(path, value)| (named(path), value.clone()))
                 .collect(),
             unread: rule.unread.clone(),
         }
@@ -219,7 +231,7 @@ fn for_each_name(rule: &Unused, protocol: &ProtocolSpec) -> Vec<Unused> {
 }
 
 fn covers(rule: &Unused, path: &str) -> bool {
-    let names = |known: &String| known == path || known.ends_with('.') && path.starts_with(known);
+    let names = |key: &String| key == path || key.ends_with('.') && path.starts_with(key);
     rule.parameters.iter().any(names) && !rule.values.contains_key(path)
 }
 
@@ -230,7 +242,7 @@ fn outside_of_sites(scenario: &Scenario) -> Vec<Diagnostic> {
     for site in scenario
         .components
         .iter()
-        .filter(|c| c.kind == ComponentKind::Site)
+        .filter(|part| part.kind == ComponentKind::Site)
     {
         site.nodes.iter().for_each(|node| is_placed[*node] = true);
     }
@@ -263,7 +275,7 @@ fn outside_of_sites(scenario: &Scenario) -> Vec<Diagnostic> {
 }
 
 fn vms_in_other_sites(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
-    let sites = (scenario.components.iter()).filter(|one| one.kind == ComponentKind::Site);
+    let sites = (scenario.components.iter()).filter(|part| part.kind == ComponentKind::Site);
     sites.filter_map(|site| {
         let is_apart = |vm: &&usize| {
             **vm >= scenario.machines() && !site.nodes.contains(&scenario.vms.homes[**vm])

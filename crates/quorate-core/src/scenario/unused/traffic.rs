@@ -40,8 +40,8 @@ pub(super) fn warnings(
     for (name, behaviour) in scenario.behaviours() {
         let service = document.child("service").and_then(|all| all.child(name));
         if let Some(demand) = service.and_then(|service| service.child("demand")) {
-            let own = of_demand(scenario, demand, behaviour).into_iter();
-            warnings.extend(own.map(|warning| warning.service(name)));
+            let raised = of_demand(scenario, demand, behaviour).into_iter();
+            warnings.extend(raised.map(|warning| warning.service(name)));
         }
     }
     warnings
@@ -145,10 +145,10 @@ fn servers(scenario: &Scenario, on: Option<&Item>) -> Option<usize> {
     for word in words(text).map(|span| &text[span]) {
         let group = scenario.groups.iter().find(|group| group.name == word);
         let process =
-            (scenario.processes.iter()).find(|one| word.strip_prefix("proc.") == Some(&one.name));
+            (scenario.processes.iter()).find(|spec| word.strip_prefix("proc.") == Some(&spec.name));
         match group
-            .map(|one| &one.members)
-            .or(process.map(|one| &one.nodes))
+            .map(|group| &group.members)
+            .or(process.map(|spec| &spec.nodes))
         {
             Some(members) => nodes.retain(|node| members.contains(node)),
             None if ["node.up", "node.running", "net.clients"].contains(&word) => {}

@@ -132,11 +132,12 @@ impl Vms {
     /// without the largest. `None` for a resource that is no limit.
     pub fn allocated(&self) -> [Option<[f64; 2]>; 2] {
         [0, 1].map(|resource| {
-            let of_group = |one: &VmGroup| one.size.amounts()[resource] * one.nodes.len() as u64;
+            let of_group =
+                |group: &VmGroup| group.size.amounts()[resource] * group.nodes.len() as u64;
             let needed = self.groups.iter().map(of_group).sum::<u64>() as f64;
             let hosts = (0..self.capacity.len()).filter(|node| self.is_host(*node));
             let offered = hosts.map(|host| self.capacity[host].amounts()[resource]);
-            let largest = (offered.clone().max()).filter(|most| *most != Resources::UNLIMITED)?;
+            let largest = (offered.clone().max()).filter(|max| *max != Resources::UNLIMITED)?;
             let all = offered.sum::<u64>();
             (needed > 0.0 && all > largest)
                 .then(|| [all, all - largest].map(|of| needed / of as f64))

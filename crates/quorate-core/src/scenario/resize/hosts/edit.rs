@@ -316,8 +316,8 @@ impl Edit<'_> {
             .zip(&hosts)
             .filter(|(_, host)| self.is_member(host));
         let added = self.continued(&Vec::from_iter(of_members.map(|(item, _)| item)), path);
-        for (place, item) in (self.end_of_members(&hosts)..).zip(added) {
-            items.insert(place, item);
+        for (index, item) in (self.end_of_members(&hosts)..).zip(added) {
+            items.insert(index, item);
         }
         items.remove(hosts.iter().position(|host| host == self.removed)?);
         Some(())
