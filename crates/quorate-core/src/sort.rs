@@ -48,14 +48,14 @@ fn sorted_indices(count: usize, compare: &mut dyn FnMut(usize, usize) -> Orderin
 #[inline(never)]
 fn permute(mut sources: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
     for start in 0..sources.len() {
-        let mut place = start;
+        let mut index = start;
         loop {
-            let source = std::mem::replace(&mut sources[place], place);
+            let source = std::mem::replace(&mut sources[index], index);
             if source == start {
                 break;
             }
-            swap(place, source);
-            place = source;
+            swap(index, source);
+            index = source;
         }
     }
 }

@@ -7,13 +7,13 @@ pub const LATEST: u32 = 6;
 /// The revision in which forecasts, incident sampling or `[environment]` were last corrected.
 pub(crate) const OF_ESTIMATORS: u32 = 6;
 
-/// The same for virtual machines.
+/// The revision in which virtual machines were last corrected.
 pub(crate) const OF_VMS: u32 = 6;
 
-/// The same for demands whose service time comes near their timeout.
+/// The revision that last corrected demands whose service time is near their timeout.
 pub(crate) const OF_TIMEOUTS: u32 = 6;
 
-/// The same for the RPO of data that a system replicates.
+/// The revision in which the RPO of replicated data was last corrected.
 pub(crate) const OF_RECOVERY: u32 = 6;
 
 /// The last revision that fingerprints and saved results do not record, so that those of commit

@@ -33,7 +33,7 @@ impl Text {
             let mut text = parts.next().unwrap_or_default().to_owned();
             for part in parts {
                 let (name, rest) = part.split_once('}').unwrap_or_default();
-                match values.iter().find(|(known, _)| *known == name) {
+                match values.iter().find(|(key, _)| *key == name) {
                     Some((_, value)) => text.extend([language(value), rest]),
                     None => text.extend(["{", part]),
                 }
@@ -253,7 +253,8 @@ mod tests {
             let texts = tables.into_iter().flatten().chain(waits);
             let texts = texts.map(|(key, text)| (key, &text.en, &text.ko));
             let labels = words.signals.iter();
-            for (key, en, ko) in texts.chain(labels.map(|(key, one)| (key, &one.en, &one.ko))) {
+            for (key, en, ko) in texts.chain(labels.map(|(key, label)| (key, &label.en, &label.ko)))
+            {
                 assert!(!en.is_empty() && !ko.is_empty(), "{folder}: {key}");
                 assert_eq!(placeholders(en), placeholders(ko), "{folder}: {key}");
                 count += 1;

@@ -11,7 +11,7 @@ static FOLDER: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/assets/diagnostics");
 pub(super) static AREAS: LazyLock<Vec<Area>> = LazyLock::new(|| {
     let files = FOLDER.files();
     files
-        .filter(|file| file.path().extension().is_some_and(|e| e == "toml"))
+        .filter(|file| file.path().extension().is_some_and(|ext| ext == "toml"))
         .filter_map(|file| file.contents_utf8())
         .map(|text| Area {
             text,

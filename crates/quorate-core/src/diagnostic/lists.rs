@@ -22,10 +22,13 @@ pub trait Diagnosed {
     /// Appends the diagnostics that the result does not have yet.
     fn diagnose(&mut self, more: impl IntoIterator<Item = Diagnostic>) {
         self.edit_diagnostics(|all| {
-            for one in more {
-                debug_assert!(template::is_complete(&one), "incomplete: {one:?}");
-                if !all.contains(&one) {
-                    all.push(one);
+            for diagnostic in more {
+                debug_assert!(
+                    template::is_complete(&diagnostic),
+                    "incomplete: {diagnostic:?}"
+                );
+                if !all.contains(&diagnostic) {
+                    all.push(diagnostic);
                 }
             }
         });
@@ -48,12 +51,15 @@ pub trait Diagnosed {
         let (diagnostics, notes, mut warnings) = self.diagnostic_fields();
         notes.clear();
         warnings.iter_mut().for_each(|list| list.clear());
-        for one in diagnostics.iter().filter(|one| Self::is_listed(one)) {
+        for diagnostic in diagnostics
+            .iter()
+            .filter(|diagnostic| Self::is_listed(diagnostic))
+        {
             match &mut warnings {
-                Some(warnings) if one.severity != Severity::Note => {
-                    warnings.push(one.text(wording));
+                Some(warnings) if diagnostic.severity != Severity::Note => {
+                    warnings.push(diagnostic.text(wording));
                 }
-                _ => notes.push(one.text(wording)),
+                _ => notes.push(diagnostic.text(wording)),
             }
         }
     }

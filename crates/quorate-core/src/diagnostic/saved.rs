@@ -18,7 +18,7 @@ const DECLARED_STATIC_MODEL: &str =
 /// for, as far as any behaviour depends on them.
 pub fn diagnostics(result: &Value) -> Vec<Diagnostic> {
     if let Some(saved) = result["diagnostics"].as_array() {
-        let read = |one| Diagnostic::deserialize(one).ok();
+        let read = |json| Diagnostic::deserialize(json).ok();
         return saved.iter().filter_map(read).collect();
     }
     let notes = result["notes"].as_array().into_iter().flatten();

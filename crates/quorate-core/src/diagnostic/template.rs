@@ -124,11 +124,11 @@ fn look_up(diagnostic: &Diagnostic, name: &str) -> Option<Value> {
 
 /// A value in a format; none if there is no such format for it.
 pub(super) fn formatted(value: &Value, format: &str, wording: Wording) -> Option<String> {
-    if let Some((one, many)) = format.split_once('|') {
+    if let Some((singular, plural)) = format.split_once('|') {
         let length = value.as_array().map(|list| list.len() as f64);
         let count = length.or(value.as_f64());
         let is_one = count.map(|count| count == 1.0).or(value.as_bool())?;
-        let chosen = if is_one { one } else { many };
+        let chosen = if is_one { singular } else { plural };
         return Some(chosen.replace('#', &count.unwrap_or_default().to_string()));
     }
     if format == "prefix" {

@@ -35,7 +35,7 @@ impl Language {
             .flatten()
             .unwrap_or_else(|| name.to_owned())
     }
-    /// The same for a service of a shipped design, where its label is not at hand.
+    /// The name of a shipped design's service in this language, for callers without its label.
     pub(super) fn service(self, name: &str) -> String {
         let label = words::common()
             .services

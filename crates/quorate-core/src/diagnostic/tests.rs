@@ -7,7 +7,7 @@ use std::path::Path;
 
 /// The values and options that a template shows. Panics on a format that does not exist.
 fn placeholders(code: &str, template: &str) -> BTreeSet<String> {
-    let mut found = BTreeSet::new();
+    let mut shown = BTreeSet::new();
     for piece in pieces(template) {
         match piece {
             Piece::Text(_) => {}
@@ -17,15 +17,15 @@ fn placeholders(code: &str, template: &str) -> BTreeSet<String> {
                 let fits = |value| formatted(&value, format, Wording::NEUTRAL).is_some();
                 let is_known = format.is_empty() || fits(json!(1)) || fits(json!([1]));
                 assert!(is_known, "{code}: no format `{format}`");
-                found.insert(name.to_owned());
+                shown.insert(name.to_owned());
             }
             Piece::Option { name, value } => {
                 assert!(!name.contains('-'), "{code}: options are in snake_case");
-                found.insert(format!("option {name} {value:?}"));
+                shown.insert(format!("option {name} {value:?}"));
             }
         }
     }
-    found
+    shown
 }
 
 /// All Rust source below `folder`, without white space and without this file.
@@ -191,6 +191,6 @@ fn notes_and_warnings_follow_the_diagnostics() {
     assert_eq!(report.warnings, [stopped.to_string()]);
     report.reword(Wording::neutral(Language::Korean));
     assert!(!report.warnings[0].is_ascii());
-    report.edit_diagnostics(|all| all.retain(|one| one.severity == Severity::Note));
+    report.edit_diagnostics(|all| all.retain(|entry| entry.severity == Severity::Note));
     assert!(report.warnings.is_empty());
 }

@@ -10,18 +10,17 @@ pub fn display_width(text: &str) -> usize {
     UnicodeWidthStr::width(text)
 }
 
-/// One line, broken where it would be longer than a table: `begun` characters stand before it, and
-/// `indent` before what is continued.
-pub fn wrapped(line: &str, begun: usize, indent: usize) -> String {
-    wrapped_to(WIDTH.into(), line, begun, indent)
+/// Wraps a line at [`WIDTH`]. It starts at column `offset`, and continues at column `indent`.
+pub fn wrapped(line: &str, offset: usize, indent: usize) -> String {
+    wrapped_to(WIDTH.into(), line, offset, indent)
 }
 
 /// [`wrapped`] for lines of another length.
-pub fn wrapped_to(width: usize, line: &str, begun: usize, indent: usize) -> String {
+pub fn wrapped_to(width: usize, line: &str, offset: usize, indent: usize) -> String {
     let mut out = String::new();
-    let mut length = begun;
-    for (place, word) in line.split(' ').enumerate() {
-        let is_first = place == 0 || length == 0;
+    let mut length = offset;
+    for (index, word) in line.split(' ').enumerate() {
+        let is_first = index == 0 || length == 0;
         if !is_first && length + 1 + display_width(word) > width {
             out.push('\n');
             out.push_str(&" ".repeat(indent));
