@@ -10,7 +10,7 @@ use super::special::{
 };
 
 /// Iteration limit for inverting a hazard that has no closed-form inverse.
-const HALVINGS: usize = 200;
+const MAX_BISECTIONS: usize = 200;
 
 impl Distribution {
     /// Whether it can be sampled from any age, which excludes atoms and mixtures. A residual
@@ -117,7 +117,7 @@ impl Distribution {
             low = high;
             high *= 2.0;
         }
-        for _ in 0..HALVINGS {
+        for _ in 0..MAX_BISECTIONS {
             let middle = 0.5 * (low + high);
             if middle <= low || middle >= high {
                 break;

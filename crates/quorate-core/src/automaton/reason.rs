@@ -8,7 +8,7 @@ use crate::data::words;
 use std::fmt;
 
 /// The maximum number of values in one sentence.
-const NUMBERS: usize = 4;
+const MAX_NUMBERS: usize = 4;
 
 /// Where the sentence of a reason comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ enum Sentence {
 pub struct Reason<'a, const W: usize> {
     /// The sentence. `{}` stands for a number, `{about}` for the thing that it is about.
     says: Sentence,
-    numbers: [u64; NUMBERS],
+    numbers: [u64; MAX_NUMBERS],
     about: &'a str,
     /// Whether it only follows from another automaton's problem, such as lost quorum.
     pub is_consequence: bool,
@@ -39,7 +39,7 @@ pub struct Reason<'a, const W: usize> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Saying {
     says: Sentence,
-    numbers: [u64; NUMBERS],
+    numbers: [u64; MAX_NUMBERS],
     about: String,
 }
 
@@ -105,7 +105,7 @@ impl<'a, const W: usize> Reason<'a, W> {
     pub fn new(sentence: &'static str, nodes: NodeSet<W>) -> Self {
         Reason {
             says: Sentence::Literal(sentence),
-            numbers: [0; NUMBERS],
+            numbers: [0; MAX_NUMBERS],
             about: "",
             is_consequence: false,
             needs_somebody: false,

@@ -88,7 +88,7 @@ const FAULT: u64 = 1 << 32;
 const PLANNED: u64 = FAULT << 1;
 const RUNAWAY: u64 = FAULT << 2;
 const BY_ITSELF: u64 = FAULT << 3;
-const AUTOMATON: u32 = 48;
+const AUTOMATON_SHIFT: u32 = 48;
 
 impl Disturbance {
     /// The number of returns, see [`Mark::Return`].
@@ -118,7 +118,7 @@ impl Disturbance {
     /// The automaton that was still reacting when the limit was reached.
     #[inline]
     pub fn runaway(&self) -> Option<u8> {
-        (self.marks & RUNAWAY != 0).then_some((self.marks >> AUTOMATON) as u8)
+        (self.marks & RUNAWAY != 0).then_some((self.marks >> AUTOMATON_SHIFT) as u8)
     }
 
     /// Adds the effects of a later call within the same step.
@@ -157,7 +157,7 @@ impl Disturbance {
 
     #[doc(hidden)]
     pub fn run_away(&mut self, automaton: u8) {
-        self.marks |= RUNAWAY | u64::from(automaton) << AUTOMATON;
+        self.marks |= RUNAWAY | u64::from(automaton) << AUTOMATON_SHIFT;
     }
 
     #[inline]

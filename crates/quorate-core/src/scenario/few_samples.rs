@@ -8,7 +8,7 @@ use crate::automaton::Distribution;
 use crate::diagnostic::Diagnostic;
 
 /// With fewer samples, the standard error of the mean of exponential times is above 18%.
-const ENOUGH: usize = 30;
+const MIN_SAMPLES: usize = 30;
 
 pub(super) fn warnings(scenario: &Scenario) -> Vec<Diagnostic> {
     let nodes =
@@ -25,7 +25,7 @@ pub(super) fn warnings(scenario: &Scenario) -> Vec<Diagnostic> {
     let all = nodes.chain(components).chain(processes).chain(dependencies);
     let mut warnings = Vec::new();
     for (name, time) in all.chain(shocks).chain(partitions).chain(gray) {
-        if let Some(samples) = fewest_samples(time).filter(|&samples| samples < ENOUGH) {
+        if let Some(samples) = fewest_samples(time).filter(|&samples| samples < MIN_SAMPLES) {
             let warning = Diagnostic::warning("design-few-failure-samples")
                 .value("name", name)
                 .value("samples", samples);

@@ -11,7 +11,7 @@ use crate::diagnostic::Language;
 pub(super) const KEY: &str = "label";
 
 /// The most characters of a label, which has to fit a column of a table.
-const LONGEST: usize = 40;
+const MAX_CHARS: usize = 40;
 
 impl Text {
     /// The name of a part, which is translated if the environment has generated it.
@@ -109,11 +109,11 @@ pub(super) fn check_distinct(
 
 fn one_line(item: &Item) -> Result<&str> {
     let text = reader::text(item)?.trim();
-    if text.is_empty() || text.chars().count() > LONGEST || text.chars().any(char::is_control) {
+    if text.is_empty() || text.chars().count() > MAX_CHARS || text.chars().any(char::is_control) {
         return Err(ScenarioError::at(
             &item.origin,
             "a label must be short and on one line",
-            format!("1 to {LONGEST} characters"),
+            format!("1 to {MAX_CHARS} characters"),
         ));
     }
     Ok(text)

@@ -12,9 +12,9 @@ const DELIMITERS: [u8; 4] = *b",;\t|";
 /// The prefix of Excel's first line that declares the separator.
 const DECLARED: &str = "sep=";
 /// The header is searched for in about this many rows.
-const HEADINGS: usize = 100;
+const MAX_HEADER_ROWS: usize = 100;
 /// Cell texts that mean a missing value.
-const NOTHING: [&str; 8] = ["", "-", "–", "n/a", "#n/a", "na", "nan", "null"];
+const MISSING_VALUES: [&str; 8] = ["", "-", "–", "n/a", "#n/a", "na", "nan", "null"];
 
 /// What is wrong, and what to do.
 pub type Refused = (String, Option<String>);
@@ -154,7 +154,7 @@ impl Column<'_> {
                 if row.len() > widest.len() {
                     widest = row;
                 }
-                if header.is_none() && number >= HEADINGS {
+                if header.is_none() && number >= MAX_HEADER_ROWS {
                     break;
                 }
                 continue;
@@ -188,7 +188,8 @@ impl Column<'_> {
 
     fn times(&self, column: &FoundColumn) -> Result<Vec<f64>, Refused> {
         let values = column.cells.iter();
-        let values = values.filter(|cell| !NOTHING.contains(&cell.text.to_lowercase().as_str()));
+        let values =
+            values.filter(|cell| !MISSING_VALUES.contains(&cell.text.to_lowercase().as_str()));
         let ends_in_total = values.clone().next_back().is_some_and(|cell| cell.is_total);
         let values: Vec<(u64, &str)> = values.map(|cell| (cell.line, cell.text.as_str())).collect();
         if values.len() > MAX_VALUES {

@@ -11,7 +11,7 @@ const LISTS: [&str; 6] = ["node", "crew", "component", "shock", "partition", "cl
 /// The lists whose elements fail and are repaired.
 const FAILING: [&str; 2] = ["node", "component"];
 /// The two ways to say how often something fails.
-const LIFE: [&str; 2] = ["failure", "availability"];
+const FAILURE_KEYS: [&str; 2] = ["failure", "availability"];
 /// The two ways to say when a service is available.
 const AVAILABLE: [&str; 2] = ["up", "path"];
 /// The ways to give the scale of a distribution.
@@ -196,7 +196,7 @@ pub fn displace(table: &mut Table, key: &str) {
     let alternatives: &[&str] = match table.get("dist") {
         Some(_) => &SCALE,
         None if AVAILABLE.contains(&key) => &AVAILABLE,
-        None => &LIFE,
+        None => &FAILURE_KEYS,
     };
     if alternatives.contains(&key) {
         let other = |entry: &Entry| alternatives.contains(&entry.key.as_str()) && entry.key != key;

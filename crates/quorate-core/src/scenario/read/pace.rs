@@ -9,7 +9,7 @@ use crate::scenario::parameters::{in_expression, located_set};
 use crate::scenario::reader::{self, Reader};
 
 /// The largest constant rate multiplier.
-const MAX_TIMES: f64 = 1e6;
+const MAX_MULTIPLIER: f64 = 1e6;
 /// The maximum number of rules in one list.
 const MAX_RULES: usize = 100;
 
@@ -65,13 +65,13 @@ pub fn condition(item: &Item) -> Result<LocatedCondition> {
 pub fn times(item: &Item) -> Result<FactorSpec> {
     let Value::Text(text) = &item.value else {
         let number = reader::number(item)?;
-        if (0.0..=MAX_TIMES).contains(&number) {
+        if (0.0..=MAX_MULTIPLIER).contains(&number) {
             return Ok(FactorSpec::Number(number));
         }
         return Err(ScenarioError::at(
             &item.origin,
             format!("a rate multiplier of {number} is out of range"),
-            format!("must be between 0 and {MAX_TIMES:e}"),
+            format!("must be between 0 and {MAX_MULTIPLIER:e}"),
         ));
     };
     let count = |part: &str, offset: usize| {

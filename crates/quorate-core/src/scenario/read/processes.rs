@@ -14,7 +14,7 @@ use crate::scenario::{ProcessSpec, ProtocolSpec, RestartRule, delay};
 use std::collections::BTreeMap;
 
 /// Nodes times processes: each pair has timers of its own.
-const MAX_PLACES: usize = 100_000;
+const MAX_INSTANCES: usize = 100_000;
 
 /// Reads all `[process.NAME]` tables.
 pub fn processes(
@@ -23,7 +23,7 @@ pub fn processes(
     context: &Surroundings<'_>,
 ) -> Result<Vec<ProcessSpec>> {
     let tables = named_tables(reader, "process")?;
-    if let Some((_, origin, _)) = tables.get(MAX_PLACES / resolver.nodes.len()) {
+    if let Some((_, origin, _)) = tables.get(MAX_INSTANCES / resolver.nodes.len()) {
         return Err(ScenarioError::at(
             origin,
             format!(
@@ -31,7 +31,7 @@ pub fn processes(
                 tables.len(),
                 resolver.nodes.len()
             ),
-            format!("nodes times processes may be at most {MAX_PLACES}"),
+            format!("nodes times processes may be at most {MAX_INSTANCES}"),
         ));
     }
     let mut processes = Vec::new();
@@ -122,14 +122,14 @@ fn process(
 const DEFAULT_TIMEOUT: Nanos = Nanos(90 * Nanos::SECOND.0);
 
 /// A start or stop with at least this median, in seconds, is taken to model a repair.
-const REPAIR: f64 = 600.0;
+const MIN_REPAIR_S: f64 = 600.0;
 
 /// systemd's default timeout, if the unit could exceed it. Units that notify readiness ship their
 /// own limit, e.g. 15 minutes for MariaDB. Textbook models write repairs as exponential or very
 /// long starts, which must not time out.
 fn by_default(time: &Distribution, notifies: bool) -> Option<Nanos> {
     let is_repair =
-        matches!(time, Distribution::Exponential { .. }) || time.quantile(0.5) >= REPAIR;
+        matches!(time, Distribution::Exponential { .. }) || time.quantile(0.5) >= MIN_REPAIR_S;
     let longest = time.constant().unwrap_or_else(|| time.quantile(0.999));
     (!notifies && !is_repair && longest > DEFAULT_TIMEOUT.seconds()).then_some(DEFAULT_TIMEOUT)
 }

@@ -16,7 +16,7 @@ use crate::scenario::{Files, delay, document, range, units};
 pub const LOAD_SCALE: &str = "load.scale";
 /// Top-level keys that are not searched for settings. Most say how a scenario is run and judged. A
 /// dependency is run by another party, so no analysis may improve it.
-const NO_PART: [&str; 10] = [
+const SKIPPED_KEYS: [&str; 10] = [
     CLIENTS,
     "dependency",
     "run",
@@ -34,7 +34,7 @@ const OF_NODES: [&str; 3] = ["failure", "repair", "boot"];
 const OF_PROFILE: [&str; 5] = ["component", "shock", "partition", "coverage", "maintenance"];
 
 /// The numbers of a demand that are whole. Others may only be written without a fraction.
-const WHOLE: [&str; 5] = ["workers", "cores", "queue", "attempts", "max"];
+const INTEGER_KEYS: [&str; 5] = ["workers", "cores", "queue", "attempts", "max"];
 
 /// The keys of a distribution that stay when it is scaled, and those that are scaled.
 const SHAPES: [&str; 3] = ["dist", "shape", "sigma"];
@@ -280,7 +280,7 @@ pub fn settings(
         let parts = table.entries.iter();
         let is_part = |part: &&Entry| {
             let is_group = matches!(part.item.value, Value::Table(_) | Value::Array(_));
-            is_group && !NO_PART.contains(&part.key.as_str())
+            is_group && !SKIPPED_KEYS.contains(&part.key.as_str())
         };
         for part in parts.filter(is_part) {
             collected.walk(&part.key, &part.item, None, files);
@@ -362,7 +362,7 @@ pub fn of_load(document: &Item, scenario: &Scenario, files: &dyn Files) -> Vec<S
         });
     }
     for setting in &mut collected.list {
-        let is_whole = WHOLE
+        let is_whole = INTEGER_KEYS
             .iter()
             .any(|key| setting.path.ends_with(&format!(".{key}")));
         if setting.count().is_some_and(|count| count > 0) && !is_whole {

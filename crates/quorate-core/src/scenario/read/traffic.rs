@@ -16,7 +16,7 @@ const MAX_PEAKS: usize = 100;
 /// The largest factor of a peak, a day of the week, or a year's growth.
 const MAX_FACTOR: f64 = 1e6;
 /// A recurring peak returns no sooner, in seconds.
-const SHORTEST_PERIOD_S: f64 = 60.0;
+const MIN_PERIOD_S: f64 = 60.0;
 
 /// Reads the keys of `[load]` that belong to the traffic.
 pub(super) fn traffic(table: &Reader<'_>) -> Result<Traffic> {
@@ -106,7 +106,7 @@ fn peak(item: &Item) -> Result<Peak> {
         returns: every.map_or(Returns::Never, Returns::Every),
     };
     if let Some((every, item)) = every.zip(table.item("every"))
-        && (every <= peak.lasts || every.seconds() < SHORTEST_PERIOD_S)
+        && (every <= peak.lasts || every.seconds() < MIN_PERIOD_S)
     {
         return Err(ScenarioError::at(
             &item.origin,

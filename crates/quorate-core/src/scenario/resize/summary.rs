@@ -7,7 +7,7 @@ use crate::scenario::expression::{Comparison, Condition, CountExpression};
 use crate::scenario::{Component, Group, ProtocolSpec, Scenario, Split, facts};
 
 /// Longer lists of nodes are given as a count.
-const MOST_NAMED: usize = 6;
+const MAX_NAMED: usize = 6;
 
 impl Resize {
     fn members(&self, scenario: &Scenario) -> Vec<usize> {
@@ -94,7 +94,7 @@ impl Resize {
                 count if count == self.to && count > 1 && !is_listed => {
                     Diagnostic::note("design-resized-has-all")
                 }
-                count if count > MOST_NAMED => {
+                count if count > MAX_NAMED => {
                     Diagnostic::note("design-resized-has-count").value("count", count)
                 }
                 _ => Diagnostic::note("design-resized-has-nodes").value("nodes", hosts),

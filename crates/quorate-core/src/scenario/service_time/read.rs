@@ -14,7 +14,7 @@ use std::sync::Arc;
 const MAX_VARIABILITY: f64 = 20.0;
 const MAX_PERCENTILES: usize = 32;
 /// The shortest time in a table of percentiles, in seconds.
-const SHORTEST_S: f64 = 1e-9;
+const MIN_TIME_S: f64 = 1e-9;
 const EXAMPLE: &str = "write e.g. time = { p50 = \"12ms\", p99 = \"90ms\", p999 = \"200ms\" }";
 const BALANCES: [(&str, Balance); 4] = [
     ("random", Balance::Random),
@@ -89,7 +89,7 @@ fn time_s(item: &Item) -> Result<f64> {
         );
     }
     match reader::duration_s(item)? {
-        seconds if seconds >= SHORTEST_S => Ok(seconds),
+        seconds if seconds >= MIN_TIME_S => Ok(seconds),
         _ => Err(ScenarioError::at(
             &item.origin,
             "a measured service time must be greater than zero",

@@ -13,7 +13,7 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 use std::collections::HashSet;
 
 /// Steps of a range unless the file says how many.
-const STEPS: i64 = 5;
+const DEFAULT_STEPS: i64 = 5;
 /// The length of a Sobol sequence; further points come from one with another seed.
 const SOBOL_POINTS: u32 = 1 << 16;
 
@@ -136,7 +136,7 @@ fn spread(item: &Item) -> Result<Spread> {
     let steps = reader.integer_if_any("steps", 2, MAX_POINTS as i64)?;
     let steps = steps.unwrap_or(match unit {
         Unit::Whole if !is_log => (high - low).min(MAX_POINTS as f64) as i64 + 1,
-        _ => STEPS,
+        _ => DEFAULT_STEPS,
     });
     reader.finish()?;
     Ok(Spread::Range(Range {

@@ -8,9 +8,9 @@ use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
 
 /// Lines in a panel, and panels or maps of a figure, that can be told apart.
-const MOST_GROUPS: usize = 12;
+const MAX_GROUPS: usize = 12;
 /// The decision maps that fit on a sheet.
-const MOST_MAPS: usize = 16;
+const MAX_MAPS: usize = 16;
 
 /// A figure of some of the points. Paths and values are given by their indices.
 #[derive(Clone, Debug, PartialEq)]
@@ -174,17 +174,17 @@ fn spec(reader: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
         },
         _ => FigureKind::Lines {
             x: path(reader.required("x")?)?,
-            panels: group("panels", MOST_GROUPS)?,
+            panels: group("panels", MAX_GROUPS)?,
         },
     };
     let by = match kind {
         FigureKind::Tornado => None,
         FigureKind::Heat { x, y } if measure == RECOMMENDED => {
-            let panels = group("panels", MOST_MAPS)?;
+            let panels = group("panels", MAX_MAPS)?;
             check_map(item, study, [Some(x), Some(y), panels])?;
             panels
         }
-        _ => group("by", MOST_GROUPS)?,
+        _ => group("by", MAX_GROUPS)?,
     };
     let mut at = reader
         .item("at")

@@ -15,7 +15,7 @@ use crate::scenario::{ProtocolSpec, delay};
 
 const NOW: Distribution = Distribution::Deterministic { value: 0.0 };
 /// A round is abandoned if the cluster is not healthy for this long, and retried after as long.
-const PATIENCE: Distribution = Distribution::Deterministic { value: 86_400.0 };
+const HEALTH_TIMEOUT: Distribution = Distribution::Deterministic { value: 86_400.0 };
 
 pub(super) fn patching(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool> {
     let every = delay::interval(table.required("every")?, env.files)?;
@@ -230,8 +230,8 @@ impl Expansion<'_> {
             begins_if: Some(check.clone()),
             check: Some(check),
             drain: None,
-            gives_up: PATIENCE,
-            postponed_for: PATIENCE,
+            gives_up: HEALTH_TIMEOUT,
+            postponed_for: HEALTH_TIMEOUT,
             bad: None,
             wrong_node: 0.0,
         }))
