@@ -16,7 +16,7 @@ type Content = Result<Vec<u8>, String>;
 impl Snapshot {
     /// Keeps all that `work` reads of these files.
     pub fn of(files: &dyn Files, work: &dyn Fn(&dyn Files)) -> Snapshot {
-        let recorder = Taking(files, RefCell::default());
+        let recorder = Recorder(files, RefCell::default());
         work(&recorder);
         recorder.1.into_inner()
     }
@@ -45,9 +45,9 @@ impl Files for Snapshot {
     }
 }
 
-struct Taking<'a>(&'a dyn Files, RefCell<Snapshot>);
+struct Recorder<'a>(&'a dyn Files, RefCell<Snapshot>);
 
-impl Files for Taking<'_> {
+impl Files for Recorder<'_> {
     fn read(&self, path: &str) -> Result<String, String> {
         encoding::text_of(path, self.bytes(path, false)?)
     }

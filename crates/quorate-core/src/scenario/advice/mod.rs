@@ -220,7 +220,7 @@ impl Catalogue {
             let mut causes = change.headline.iter().flat_map(|headline| &headline.causes);
             cause.is_none_or(|cause| causes.any(|other| other == cause))
         };
-        let inputs = Around {
+        let inputs = TemplateInputs {
             design: &Surroundings::of(design, files),
             central: &Surroundings::of(&ranges::central(design, "", files), files),
             macros: &self.macros,
@@ -349,7 +349,7 @@ fn amounts(item: &Item) -> Result<Vec<(String, Amount)>> {
 }
 
 /// The inputs for rendering the templates of a change.
-struct Around<'a> {
+struct TemplateInputs<'a> {
     /// With its ranges, which the fragment of a change has to keep.
     design: &'a Surroundings,
     /// At its central values, which decide whether a change applies and appear in its text.
@@ -368,7 +368,7 @@ impl Change {
     /// instance is given with its ranges and at its central values.
     fn propose(
         &self,
-        inputs: &Around<'_>,
+        inputs: &TemplateInputs<'_>,
         instance: Option<(&Instance, &Instance)>,
         suffix: Option<&str>,
     ) -> Result<Option<Proposal>> {

@@ -17,7 +17,7 @@ const MAX_TIERS: usize = 16;
 const KEYS_OF_WORK: [&str; 6] = ["on", "busy", "time", "per_server", "memory", "each"];
 
 /// A tier at the rate of its demand.
-struct Written {
+struct RawTier {
     on: Option<LocatedSet>,
     work: Work,
     each: Option<(LocatedSet, Work)>,
@@ -55,7 +55,7 @@ pub(super) fn demand(
     let has_timeout = timeout.is_some_and(|timeout| timeout.0 > 0);
     let clients = overload::clients(&table, load, has_timeout)?;
     table.finish()?;
-    for Written { work, serving, .. } in &mut tiers {
+    for RawTier { work, serving, .. } in &mut tiers {
         if work.cpu == 0.0 {
             serving.time.basis = Basis::NoWork;
         } else if !states_cores && serving.workers.or(serving.time.mean_s).is_none() {
@@ -82,7 +82,7 @@ pub(super) fn demand(
     Ok((demand.scaled(load.scale), behaviour))
 }
 
-impl Written {
+impl RawTier {
     fn per_request(self, rate_per_s: f64) -> Option<Tier> {
         let scale = if rate_per_s > 0.0 {
             1.0 / rate_per_s
@@ -118,7 +118,7 @@ fn places(table: &Reader<'_>) -> Result<Option<u32>> {
     Ok(limit.map(|limit| limit as u32))
 }
 
-fn tier(table: &Reader<'_>, name: &str, rate_per_s: f64, load: &LoadSettings) -> Result<Written> {
+fn tier(table: &Reader<'_>, name: &str, rate_per_s: f64, load: &LoadSettings) -> Result<RawTier> {
     let weights = [("size", true), ("equal", false)];
     let mut serving = Serving {
         name: name.to_owned(),
@@ -142,7 +142,7 @@ fn tier(table: &Reader<'_>, name: &str, rate_per_s: f64, load: &LoadSettings) ->
         let workers = serving.workers.unwrap_or(f64::from(load.cores));
         work.cpu = within_limit(item, calls_per_s * time_s / workers)?;
     }
-    Ok(Written {
+    Ok(RawTier {
         on: table.item("on").map(located_set).transpose()?,
         work,
         each: (table.item("each").map(|item| each(item, calls_per_s))).transpose()?,

@@ -75,7 +75,7 @@ pub(super) fn recorded_revision(scenario: &Scenario) -> Option<String> {
 }
 
 /// Reads each file once, and keeps it.
-pub(super) struct Witness<'a> {
+pub(super) struct RecordingFiles<'a> {
     files: &'a dyn Files,
     seen: RefCell<Vec<FileRead>>,
 }
@@ -87,9 +87,9 @@ struct FileRead {
     bytes: Vec<u8>,
 }
 
-impl<'a> Witness<'a> {
+impl<'a> RecordingFiles<'a> {
     pub fn new(files: &'a dyn Files) -> Self {
-        Witness {
+        RecordingFiles {
             files,
             seen: RefCell::default(),
         }
@@ -149,7 +149,7 @@ impl<'a> Witness<'a> {
     }
 }
 
-impl Files for Witness<'_> {
+impl Files for RecordingFiles<'_> {
     fn read(&self, path: &str) -> std::result::Result<String, String> {
         let read = || self.files.read(path).map(String::into_bytes);
         let bytes = self.once(path, false, read)?;

@@ -43,7 +43,7 @@ use super::resize::Cluster;
 use super::series;
 use super::{Files, Scenario, library, shorthand, unused};
 use crate::diagnostic::Diagnostic;
-use fingerprint::{Witness, fingerprint};
+use fingerprint::{RecordingFiles, fingerprint};
 pub use names::WORLD;
 use names::{Names, NodeNames};
 pub(super) use nodes::COMMON_CAUSE;
@@ -191,7 +191,7 @@ fn read_at(
     scores: Scores<'_>,
     mut inputs: Option<&mut Vec<Vec<u8>>>,
 ) -> Result<Scenario> {
-    let recorder = Witness::new(context.files);
+    let recorder = RecordingFiles::new(context.files);
     let context = &Surroundings {
         files: &recorder,
         ..*context
