@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_is_told_apart_once_stays_apart() {
+    fn split_classes_never_merge_again() {
         let mut alike = Alike::<1>::all(6);
         alike.tell_apart([0, 1, 2].map(Node).into_iter().collect());
         alike.tell_apart([2, 3].map(Node).into_iter().collect());

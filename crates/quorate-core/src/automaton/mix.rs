@@ -39,7 +39,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn every_word_counts_and_so_does_its_place() {
+    fn hash_depends_on_every_word_and_its_position() {
         for words in 0..10 {
             let indices: Vec<usize> = (0..words).collect();
             let mut seen = BTreeSet::from([mixed(&indices, |_| [0])]);

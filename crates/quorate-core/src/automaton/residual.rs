@@ -383,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn the_rest_can_be_continued_where_later_lives_can() {
+    fn residual_has_a_hazard_if_the_full_lifetime_has() {
         let weibull = Distribution::weibull_with_mean(3.0, 5.0);
         let uniform = Distribution::Uniform {
             low: 1.0,
@@ -395,7 +395,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_memory_the_rest_is_a_whole_life() {
+    fn memoryless_lifetimes_have_no_separate_residual() {
         for life in [
             Distribution::Never,
             Distribution::Exponential { mean: 5.0 },

@@ -600,7 +600,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_system_gives_back_itself_is_no_return() {
+    fn undoing_its_own_action_is_not_a_return() {
         let mut disturbance = Disturbance::default();
         disturbance.act_by_itself();
         disturbance.mark(Mark::Return);
@@ -632,7 +632,7 @@ mod tests {
     }
 
     #[test]
-    fn what_planned_work_takes_away_is_no_fault() {
+    fn planned_work_is_not_a_fault() {
         let mut disturbance = Disturbance::default();
         disturbance.plan();
         disturbance.mark(Mark::Fault);

@@ -436,7 +436,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn slips_of_word_processors_are_named() {
+    fn typographic_mistakes_get_help() {
         for (line, help) in [
             ("name = “web”  # our “site”", "name = \"web\""),
             ("schema =\u{a0}1", "U+00A0"),

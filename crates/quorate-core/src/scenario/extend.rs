@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn a_circle_is_refused() {
+    fn a_cycle_is_refused() {
         let scenario = document::parse("own.toml", "extends = \"own.toml\"\n").expect("parses");
         let error = whole(scenario, &Base("extends = \"own.toml\"\n")).expect_err("a circle");
         assert!(error.to_string().contains("extend each other"));

@@ -221,7 +221,7 @@ mod tests {
     use super::of_text;
 
     #[test]
-    fn the_label_of_a_service_has_no_meaning() {
+    fn service_labels_do_not_change_the_hash() {
         let plain = "[service.web]\nup = \"any(node.up)\"\n";
         assert_eq!(of_text(plain), of_text(&format!("{plain}label = \"Shop\"")));
         assert_ne!(of_text(plain), of_text(&format!("{plain}claimed = 0.9")));

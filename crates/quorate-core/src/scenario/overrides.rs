@@ -435,7 +435,7 @@ mod tests {
     }
 
     #[test]
-    fn paths_that_lead_nowhere() {
+    fn invalid_paths_are_refused() {
         for path in [
             "",
             ".",

@@ -373,7 +373,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_mean_two_things_is_refused_with_its_line() {
+    fn ambiguous_values_are_refused_with_their_line() {
         for (text, first_with) in [
             (
                 "room;hours\n\na;1.000\nb;2\n",

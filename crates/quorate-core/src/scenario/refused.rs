@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_software_refuses_is_said_in_its_words_at_the_culprit() {
+    fn refusals_quote_the_software_and_point_at_the_value() {
         assert_eq!(refusals(""), [""; 0]);
         assert_eq!(refusals("evs.suspect = \"3s\""), [""; 0]);
         assert_eq!(

@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn what_says_nothing_is_refused() {
+    fn invalid_availabilities_are_refused() {
         for wrong in [
             "availability = 0\nrepair = \"4h\"",
             "availability = \"99%\"\nrepair = \"never\"",

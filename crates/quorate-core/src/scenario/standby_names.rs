@@ -80,7 +80,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_read_is_written_so_that_it_reads_the_same(text in "(ANY|first|[ (),*a가12]){0,9}") {
+        fn parse_and_display_round_trip(text in "(ANY|first|[ (),*a가12]){0,9}") {
             if let Some(read) = StandbyNames::parse(&text) {
                 prop_assert_eq!(StandbyNames::parse(&read.to_string()), Some(read));
             }

@@ -149,7 +149,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_paid_once_is_spread_over_the_years() {
+    fn one_time_costs_are_amortised() {
         let costs = Costs::built_in().expect("sound");
         let of = |name: &str| {
             costs

@@ -474,7 +474,7 @@ mod tests {
     }
 
     #[test]
-    fn what_suits_a_design_is_proposed_for_it() {
+    fn applicable_changes_are_proposed() {
         let proposals = proposals(DESIGN);
         let ids: Vec<&str> = proposals
             .iter()
@@ -525,7 +525,7 @@ mod tests {
     }
 
     #[test]
-    fn every_piece_is_toml() {
+    fn every_fragment_is_valid_toml() {
         for proposal in proposals(DESIGN) {
             let read = document::parse(&proposal.id, &proposal.over);
             assert!(read.is_ok(), "{}: {}", proposal.id, proposal.over);
@@ -598,7 +598,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_quick_already_is_left_alone() {
+    fn fast_operators_get_no_proposal() {
         let quick = DESIGN.replace("\"1h\"", "\"1min\"");
         assert!(
             !proposals(&quick)

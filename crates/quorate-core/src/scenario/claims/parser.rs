@@ -604,7 +604,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn statements_are_read_as_they_are_said() {
+    fn valid_statements_parse() {
         for text in [
             "survives(database_write, any 2 at once)",
             "survives(web, any 1 down) and not survives(web, {server1, server2} in sequence)",
@@ -632,7 +632,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_said_where_it_is() {
+    fn errors_point_at_their_span() {
         let wrong = |text: &str| parse(text).expect_err(text);
         assert!(
             wrong("availabilty(a) > 1")

@@ -217,7 +217,7 @@ mod tests {
     use crate::scenario::faults;
 
     #[test]
-    fn what_is_written_is_read_as_it_was() {
+    fn scripts_round_trip() {
         let text = r#"
             name = "a \"quoted\" name \\ with\nlines"
             until = "1h"

@@ -440,7 +440,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_name_can_have_is_refused() {
+    fn invalid_family_members_are_refused() {
         for stated in [
             "[resource.web]\nstrat = \"3s\"",
             "[resource.\"a b\"]",

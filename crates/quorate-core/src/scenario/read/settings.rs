@@ -505,7 +505,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_scaled_can_be_written_as_people_do() {
+    fn scaled_values_are_rounded_for_display() {
         let written = |value: &str, kind, factor| {
             let setting = Setting {
                 path: String::new(),
@@ -527,7 +527,7 @@ mod tests {
     }
 
     #[test]
-    fn every_time_and_option_can_be_turned_and_read_again() {
+    fn every_setting_can_be_overridden_and_read_again() {
         let read = |set: &[(String, String)]| {
             let context = Surroundings {
                 files: &NoFiles,

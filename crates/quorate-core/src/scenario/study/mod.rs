@@ -434,7 +434,7 @@ mod tests {
     }
 
     #[test]
-    fn what_makes_no_sense_is_refused_where_it_stands() {
+    fn invalid_studies_are_refused_with_a_location() {
         for (text, says) in [
             ("[vary]\na = []\n", "empty"),
             ("[vary]\na = [1, 1]\n", "duplicate"),
