@@ -148,7 +148,7 @@ pub struct Blueprint<const W: usize> {
     extra_streams: Vec<StreamInfo>,
     distributions: Vec<Distribution>,
     /// The distributions that are residual lifetimes.
-    rests: Vec<DistributionId>,
+    residuals: Vec<DistributionId>,
     ages: Option<Ages>,
     /// Pairs of a signal and the set that clients see of it.
     for_clients: Vec<(SetId, SetId)>,
@@ -223,7 +223,7 @@ impl<const W: usize> Blueprint<W> {
             timer_streams: Vec::new(),
             extra_streams: Vec::new(),
             distributions: Vec::new(),
-            rests: Vec::new(),
+            residuals: Vec::new(),
             ages: None,
             for_clients: Vec::new(),
             external: Vec::new(),
@@ -542,7 +542,7 @@ impl<const W: usize> Blueprint<W> {
             _ => distribution.clone(),
         };
         let first = match ages {
-            Some(Ages::Mixed) => self.rest_of(&life),
+            Some(Ages::Mixed) => self.residual_of(&life),
             _ => None,
         };
         Life {
@@ -552,17 +552,18 @@ impl<const W: usize> Blueprint<W> {
     }
 
     /// Equal residual distributions are registered once: an empirical one can be large.
-    fn rest_of(&mut self, life: &Distribution) -> Option<DistributionId> {
-        let existing = (self.rests.iter()).find(|id| match &self.distributions[id.0 as usize] {
-            Distribution::Residual(residual) => residual.life() == life,
-            _ => false,
-        });
+    fn residual_of(&mut self, life: &Distribution) -> Option<DistributionId> {
+        let existing =
+            (self.residuals.iter()).find(|id| match &self.distributions[id.0 as usize] {
+                Distribution::Residual(residual) => residual.life() == life,
+                _ => false,
+            });
         if let Some(id) = existing {
             return Some(*id);
         }
         let residual = Residual::of(life)?;
         let id = self.distribution(Distribution::Residual(Arc::new(residual)));
-        self.rests.push(id);
+        self.residuals.push(id);
         Some(id)
     }
 

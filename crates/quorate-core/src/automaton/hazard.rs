@@ -99,7 +99,7 @@ impl Distribution {
                 };
                 median * exp(sigma * z)
             }
-            Distribution::Gamma { mean, .. } => self.halve(hazard, *mean),
+            Distribution::Gamma { mean, .. } => self.bisect(hazard, *mean),
             Distribution::Scaled { factor, base } => factor * base.age_at_hazard(hazard),
             Distribution::Residual(residual) => residual.age_at_hazard(hazard),
             Distribution::Exponential { mean } => mean * hazard,
@@ -111,7 +111,7 @@ impl Distribution {
     }
 
     /// Inverts the hazard by bisection, from an age of the right order of magnitude.
-    fn halve(&self, hazard: f64, about_s: f64) -> f64 {
+    fn bisect(&self, hazard: f64, about_s: f64) -> f64 {
         let (mut low, mut high) = (0.0, about_s);
         while self.cumulative_hazard(high) < hazard && high < 1e300 {
             low = high;

@@ -280,7 +280,7 @@ impl<'a, const W: usize> Step<'a, W> {
 
     /// Checks an access of the running automaton, in debug builds.
     #[inline]
-    fn look(&self, _check: impl FnOnce(&Rights, usize)) {
+    fn check_access(&self, _check: impl FnOnce(&Rights, usize)) {
         #[cfg(debug_assertions)]
         if let Some((automaton, rights)) = self.running {
             _check(rights, automaton);
@@ -289,22 +289,26 @@ impl<'a, const W: usize> Step<'a, W> {
 
     #[inline]
     fn reads(&self, id: SetId) {
-        self.look(|rights, automaton| rights.check(automaton, id));
+        self.check_access(|rights, automaton| rights.check(automaton, id));
     }
 
     #[inline]
     fn writes(&self, id: SetId) {
-        self.look(|rights, automaton| rights.check_write(automaton, id));
+        self.check_access(|rights, automaton| rights.check_write(automaton, id));
     }
 
     #[inline]
-    fn counts(&self, id: Counter) {
-        self.look(|rights, automaton| rights.check_owner(automaton, &rights.counters, id.0));
+    fn check_counter(&self, id: Counter) {
+        self.check_access(|rights, automaton| {
+            rights.check_owner(automaton, &rights.counters, id.0)
+        });
     }
 
     #[inline]
-    fn times(&self, timer: Timer) {
-        self.look(|rights, automaton| rights.check_owner(automaton, &rights.timers, timer.0));
+    fn check_timer(&self, timer: Timer) {
+        self.check_access(|rights, automaton| {
+            rights.check_owner(automaton, &rights.timers, timer.0)
+        });
     }
 
     #[inline]
@@ -459,14 +463,14 @@ impl<'a, const W: usize> Step<'a, W> {
     /// The value of a counter.
     #[inline]
     pub fn count(&self, id: Counter) -> u64 {
-        self.counts(id);
+        self.check_counter(id);
         self.state.counter(id)
     }
 
     /// Writes a counter. Counters are private, so no reader is scheduled.
     #[inline]
     pub fn set_count(&mut self, id: Counter, value: u64) {
-        self.counts(id);
+        self.check_counter(id);
         self.state.counters[id.0 as usize] = value;
     }
 
@@ -491,7 +495,7 @@ impl<'a, const W: usize> Step<'a, W> {
     /// Whether the timer is running.
     #[inline]
     pub fn is_armed(&self, timer: Timer) -> bool {
-        self.times(timer);
+        self.check_timer(timer);
         self.driver.is_armed(timer)
     }
 
@@ -505,7 +509,7 @@ impl<'a, const W: usize> Step<'a, W> {
     #[inline]
     // By reference, because copying the delay would cost as much as the call.
     pub fn arm_from(&mut self, timer: Timer, delay: &Delay, stream: StreamId) {
-        self.times(timer);
+        self.check_timer(timer);
         match delay {
             Delay::Drawn(id) => self.driver.arm_drawn(timer, *id, stream),
             other => self.driver.arm(timer, *other, stream),
@@ -515,14 +519,14 @@ impl<'a, const W: usize> Step<'a, W> {
     /// Stops a timer; does nothing where it is not running.
     #[inline]
     pub fn cancel(&mut self, timer: Timer) {
-        self.times(timer);
+        self.check_timer(timer);
         self.driver.cancel(timer);
     }
 
     /// Sets the rate multiplier (finite, not negative) of an armed timer, which keeps its age: 0
     /// suspends it, 1 is normal. Has no effect on a timer that is not armed. Arming resets it to 1.
     pub fn pace(&mut self, timer: Timer, factor: f64) {
-        self.times(timer);
+        self.check_timer(timer);
         self.driver.pace(timer, factor);
     }
 

@@ -28,7 +28,7 @@ impl Ages {
 impl Scenario {
     /// Fills in the ages of all parts that state none. A process that maintenance restarts is new:
     /// its age follows the maintenance calendar, which starts at time zero.
-    pub(super) fn settle_ages(&mut self) {
+    pub(super) fn resolve_ages(&mut self) {
         let default = self.ages;
         let processes: Vec<Ages> = (self.processes.iter().zip(self.renewed_by_plan()))
             .map(|(process, by_plan)| {

@@ -120,7 +120,7 @@ fn read_bytes(path: &Path) -> Result<Vec<u8>, String> {
     std::fs::File::open(path)
         .and_then(|file| file.take(MAX_BYTES + 1).read_to_end(&mut bytes))
         .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
-    fits(path, bytes)
+    check_size(path, bytes)
 }
 
 /// Reads standard input once and caches it, because a scenario may be read several times.
@@ -133,12 +133,12 @@ fn standard_input() -> Result<Vec<u8>, String> {
             .take(MAX_BYTES + 1)
             .read_to_end(&mut bytes);
         read.map_err(|error| format!("cannot read the standard input: {error}"))?;
-        fits(Path::new("the standard input"), bytes)
+        check_size(Path::new("the standard input"), bytes)
     };
     READ.get_or_init(read).clone()
 }
 
-fn fits(path: &Path, bytes: Vec<u8>) -> Result<Vec<u8>, String> {
+fn check_size(path: &Path, bytes: Vec<u8>) -> Result<Vec<u8>, String> {
     if bytes.len() as u64 > MAX_BYTES {
         let limit = MAX_BYTES >> 20;
         return Err(format!(

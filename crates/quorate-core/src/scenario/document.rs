@@ -248,7 +248,7 @@ fn parse_from(source: &Arc<SourceText>, text: &str) -> Result<Table> {
             source: source.clone(),
             span,
         };
-        let help = slip(line_at(text, origin.span.start))
+        let help = typography_help(line_at(text, origin.span.start))
             .or_else(|| help_for(error.message(), text, &origin.span));
         ScenarioError::at(
             &origin,
@@ -268,7 +268,7 @@ fn line_at(text: &str, at: usize) -> &str {
 }
 
 /// Help for a line with typographic quotes, an invisible character or a decimal comma.
-fn slip(line: &str) -> Option<String> {
+fn typography_help(line: &str) -> Option<String> {
     const QUOTES: [char; 10] = ['“', '”', '„', '‟', '«', '»', '‘', '’', '‚', '＂'];
     let mut quote = None;
     let mut outside = String::new();
@@ -447,6 +447,6 @@ mod tests {
             let told = told.split_whitespace().collect::<Vec<_>>().join(" ");
             assert!(told.contains(help), "{told}");
         }
-        assert_eq!(slip("name = \"it’s\" # “quoted”, 1,5"), None);
+        assert_eq!(typography_help("name = \"it’s\" # “quoted”, 1,5"), None);
     }
 }

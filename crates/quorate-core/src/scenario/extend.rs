@@ -13,20 +13,20 @@ const MAX_CHAIN: usize = 8;
 
 /// The scenario as if it had been written in one file.
 pub fn whole(scenario: Item, files: &dyn Files) -> Result<Item> {
-    laid_over(scenario, files, 0, "")
+    resolve(scenario, files, 0, "")
 }
 
 /// Merges a fragment into a scenario, as if the fragment extended it.
 pub(crate) fn merge(scenario: &mut Item, mut fragment: Item, files: &dyn Files) -> Result<()> {
     shorthand::scenario(&mut fragment, files)?;
     if let (Value::Table(below), Value::Table(over)) = (&mut scenario.value, &fragment.value) {
-        lay(below, over, files);
+        merge_tables(below, over, files);
     }
     Ok(())
 }
 
 /// `family` is the folder of `scenario` if that is a shipped design, such as `@stores/`.
-fn laid_over(mut scenario: Item, files: &dyn Files, depth: usize, family: &str) -> Result<Item> {
+fn resolve(mut scenario: Item, files: &dyn Files, depth: usize, family: &str) -> Result<Item> {
     shorthand::scenario(&mut scenario, files)?;
     let Value::Table(table) = &mut scenario.value else {
         return Ok(scenario);
@@ -60,16 +60,16 @@ fn laid_over(mut scenario: Item, files: &dyn Files, depth: usize, family: &str) 
                 .ok_or(why)
         })
         .map_err(|why| refuse(format!("cannot read the scenario `{path}`"), &why))?;
-    let below = laid_over(document::parse(path, &text)?, files, depth + 1, family)?;
+    let below = resolve(document::parse(path, &text)?, files, depth + 1, family)?;
     let Value::Table(mut merged) = below.value else {
         return Ok(scenario);
     };
-    lay(&mut merged, table, files);
+    merge_tables(&mut merged, table, files);
     scenario.value = Value::Table(merged);
     Ok(scenario)
 }
 
-pub(super) fn lay(below: &mut Table, over: &Table, files: &dyn Files) {
+pub(super) fn merge_tables(below: &mut Table, over: &Table, files: &dyn Files) {
     for entry in &over.entries {
         shorthand::displace(below, &entry.key);
         let Some(item) = below.get_mut(&entry.key) else {
@@ -81,10 +81,10 @@ pub(super) fn lay(below: &mut Table, over: &Table, files: &dyn Files) {
             (Value::Table(below), Value::Table(over))
                 if !is_whole && !is_distribution(&entry.item, files) =>
             {
-                lay(below, over, files);
+                merge_tables(below, over, files);
             }
             (Value::Array(below), Value::Array(over)) if named(below) && named(over) => {
-                lay_named(below, over, files);
+                merge_named(below, over, files);
             }
             _ => *item = entry.item.clone(),
         }
@@ -110,7 +110,7 @@ fn named(items: &[Item]) -> bool {
     !items.is_empty() && items.iter().all(|item| name(item).is_some())
 }
 
-fn lay_named(below: &mut Vec<Item>, over: &[Item], files: &dyn Files) {
+fn merge_named(below: &mut Vec<Item>, over: &[Item], files: &dyn Files) {
     for item in over {
         let same = below.iter_mut().find(|old| name(old) == name(item));
         match (same, &item.value) {
@@ -120,7 +120,7 @@ fn lay_named(below: &mut Vec<Item>, over: &[Item], files: &dyn Files) {
                     ..
                 }),
                 Value::Table(new),
-            ) => lay(old, new, files),
+            ) => merge_tables(old, new, files),
             _ => below.push(item.clone()),
         }
     }

@@ -25,7 +25,7 @@ pub(super) fn warnings(scenario: &Scenario) -> Vec<Diagnostic> {
     let all = nodes.chain(components).chain(processes).chain(dependencies);
     let mut warnings = Vec::new();
     for (name, time) in all.chain(shocks).chain(partitions).chain(gray) {
-        if let Some(samples) = fewest_samples(time).filter(|&samples| samples < MIN_SAMPLES) {
+        if let Some(samples) = min_sample_count(time).filter(|&samples| samples < MIN_SAMPLES) {
             let warning = Diagnostic::warning("design-few-failure-samples")
                 .value("name", name)
                 .value("samples", samples);
@@ -37,12 +37,12 @@ pub(super) fn warnings(scenario: &Scenario) -> Vec<Diagnostic> {
     warnings
 }
 
-fn fewest_samples(time: &Distribution) -> Option<usize> {
+fn min_sample_count(time: &Distribution) -> Option<usize> {
     match time {
         Distribution::Empirical { sorted } => Some(sorted.len()),
-        Distribution::Scaled { base, .. } => fewest_samples(base),
+        Distribution::Scaled { base, .. } => min_sample_count(base),
         Distribution::Mixture { parts } => {
-            (parts.iter().filter_map(|(_, part)| fewest_samples(part))).min()
+            (parts.iter().filter_map(|(_, part)| min_sample_count(part))).min()
         }
         _ => None,
     }

@@ -134,7 +134,10 @@ impl Limit {
         }
         let beyond = |bound: &Option<Bound>, word: &str, sign: f64, margin: f64| {
             let bound = bound.as_ref()?;
-            let other = bound.other.as_ref().map(|other| full(other, path, look_up));
+            let other = bound
+                .other
+                .as_ref()
+                .map(|other| full_path(other, path, look_up));
             let limit = bound.value(other.as_deref(), look_up)?;
             // The margin absorbs rounding in bounds such as `timeout / 3`.
             let excess = (value.amount - limit.amount) * sign;
@@ -238,7 +241,7 @@ impl Bound {
 }
 
 /// The full name of another parameter: it stands beside `path`, or is named from the top.
-fn full<'a>(other: &str, path: &str, look_up: &dyn Fn(&str) -> Option<&'a Item>) -> String {
+fn full_path<'a>(other: &str, path: &str, look_up: &dyn Fn(&str) -> Option<&'a Item>) -> String {
     let beside = path
         .rsplit_once('.')
         .map(|(family, _)| format!("{family}.{other}"));

@@ -39,7 +39,7 @@ pub(super) fn is_near(written: &str, candidate: &str) -> bool {
 }
 
 fn best_match<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
-    nearest(written, names).or_else(|| holding(written, names))
+    nearest(written, names).or_else(|| containing_word(written, names))
 }
 
 /// The non-generic part of [`suggestion`], so that it is compiled only once.
@@ -89,7 +89,7 @@ fn nearest<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
 }
 
 /// The only name that has what was written as a part of it: `drbd` in `pacemaker-drbd`.
-fn holding<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
+fn containing_word<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
     let lower = written.to_lowercase();
     let mut matches = (names.iter()).filter(|name| {
         let mut words = name.split(|c: char| !c.is_alphanumeric());

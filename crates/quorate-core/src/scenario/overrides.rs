@@ -41,7 +41,7 @@ pub fn apply(scenario: &mut Item, path: &str, value: &str) -> Result<()> {
         )
         .advising(Diagnostic::note("help-override-path")));
     }
-    place(scenario, &segments, item, &argument)?;
+    set_at(scenario, &segments, item, &argument)?;
     // The value may be a whole table, with mean times of its own.
     mean_times::expand(scenario)
 }
@@ -305,7 +305,7 @@ fn full_path(scenario: &Item, path: &str) -> Vec<String> {
     segments
 }
 
-fn place(at: &mut Item, segments: &[String], value: Item, argument: &Origin) -> Result<()> {
+fn set_at(at: &mut Item, segments: &[String], value: Item, argument: &Origin) -> Result<()> {
     let Some((first, rest)) = segments.split_first() else {
         *at = value;
         return Ok(());
@@ -315,7 +315,7 @@ fn place(at: &mut Item, segments: &[String], value: Item, argument: &Origin) -> 
             items.push(value);
             Ok(())
         }
-        Value::Array(items) => place(element(items, first, argument)?, rest, value, argument),
+        Value::Array(items) => set_at(element(items, first, argument)?, rest, value, argument),
         Value::Table(table) => {
             shorthand::displace(table, first);
             in_table(table, (first, rest), value, argument)
@@ -341,13 +341,13 @@ fn in_table(
 ) -> Result<()> {
     match table.get_mut(first) {
         Some(item) if rest.is_empty() => *item = value,
-        Some(item) => place(item, rest, value, argument)?,
+        Some(item) => set_at(item, rest, value, argument)?,
         None => {
             let mut item = Item {
                 value: Value::Table(Table::default()),
                 origin: argument.clone(),
             };
-            place(&mut item, rest, value, argument)?;
+            set_at(&mut item, rest, value, argument)?;
             table.entries.push(Entry {
                 key: first.to_owned(),
                 key_origin: argument.clone(),
@@ -399,7 +399,7 @@ mod tests {
         Ok(item)
     }
 
-    fn found(item: &Item, path: &[&str]) -> Value {
+    fn value_at(item: &Item, path: &[&str]) -> Value {
         path.iter()
             .fold(item, |item, key| match &item.value {
                 Value::Table(table) => table.get(key).unwrap(),
@@ -412,22 +412,22 @@ mod tests {
 
     #[test]
     fn short_and_long_paths() {
-        let value = found(&changed("nodes", "3").unwrap(), &["node", "0", "count"]);
+        let value = value_at(&changed("nodes", "3").unwrap(), &["node", "0", "count"]);
         assert!(matches!(value, Value::Integer(3)));
-        let value = found(
+        let value = value_at(
             &changed("node.server.count", "4").unwrap(),
             &["node", "0", "count"],
         );
         assert!(matches!(value, Value::Integer(4)));
         let path = ["protocol", "galera", "evs", "suspect_timeout"];
-        let value = found(&changed("galera.evs.suspect_timeout", "2s").unwrap(), &path);
+        let value = value_at(&changed("galera.evs.suspect_timeout", "2s").unwrap(), &path);
         assert!(matches!(value, Value::Text(text) if text == "2s"));
-        let value = found(
+        let value = value_at(
             &changed("run.horizon", "\"1y\"").unwrap(),
             &["run", "horizon"],
         );
         assert!(matches!(value, Value::Text(text) if text == "1y"));
-        let value = found(
+        let value = value_at(
             &changed("claim.c1.text", "no").unwrap(),
             &["claim", "0", "text"],
         );

@@ -13,7 +13,7 @@ pub struct Reader<'a> {
     table: &'a Table,
     origin: &'a Origin,
     what: String,
-    asked: RefCell<Vec<String>>,
+    requested: RefCell<Vec<String>>,
 }
 
 impl<'a> Reader<'a> {
@@ -24,7 +24,7 @@ impl<'a> Reader<'a> {
                 table,
                 origin: &item.origin,
                 what: what.to_owned(),
-                asked: RefCell::default(),
+                requested: RefCell::default(),
             }),
             other => Err(wrong_kind(item, what, "a table", other)),
         }
@@ -37,7 +37,7 @@ impl<'a> Reader<'a> {
 
     /// The value under a key, if there is one.
     pub fn item(&self, key: &str) -> Option<&'a Item> {
-        self.asked.borrow_mut().push(key.to_owned());
+        self.requested.borrow_mut().push(key.to_owned());
         self.table.get(key)
     }
 
@@ -65,7 +65,7 @@ impl<'a> Reader<'a> {
 
     /// A missing key is most often there under a misspelling or a synonym.
     fn misspelt(&self, key: &str) -> Option<Box<ScenarioError>> {
-        let requested = self.asked.borrow();
+        let requested = self.requested.borrow();
         let mut unread =
             (self.table.entries.iter()).filter(|entry| !requested.contains(&entry.key));
         unread.find_map(|entry| {
@@ -124,7 +124,7 @@ impl<'a> Reader<'a> {
     /// All entries, each of which then counts as asked for.
     pub fn entries(&self) -> impl Iterator<Item = (&'a str, &'a Origin, &'a Item)> {
         self.table.entries.iter().map(|entry| {
-            self.asked.borrow_mut().push(entry.key.clone());
+            self.requested.borrow_mut().push(entry.key.clone());
             (entry.key.as_str(), &entry.key_origin, &entry.item)
         })
     }
@@ -146,7 +146,7 @@ impl<'a> Reader<'a> {
 
     /// Ends the reading; any key that was never requested is an error.
     pub fn finish(self) -> Result<()> {
-        let requested = self.asked.into_inner();
+        let requested = self.requested.into_inner();
         for entry in &self.table.entries {
             if !requested.contains(&entry.key) {
                 let synonym = synonyms::hint(&entry.key, &requested);

@@ -25,7 +25,7 @@ pub fn scenario(item: &mut Item, files: &dyn Files) -> Result<()> {
     range::name_all(item, "");
     mean_times::expand(item)?;
     for key in FAILING {
-        lives(item, key, files)?;
+        expand_availabilities(item, key, files)?;
     }
     Ok(())
 }
@@ -35,12 +35,12 @@ pub fn profile(item: &mut Item, files: &dyn Files) -> Result<()> {
     lists(item, &LISTS[1..]);
     range::name_all(item, "");
     mean_times::expand(item)?;
-    lives(item, "component", files)?;
+    expand_availabilities(item, "component", files)?;
     match entry(item, "node") {
         Some(Item {
             value: Value::Table(node),
             ..
-        }) => life(node, files),
+        }) => expand_availability(node, files),
         _ => Ok(()),
     }
 }
@@ -68,7 +68,7 @@ fn entry<'i>(item: &'i mut Item, key: &str) -> Option<&'i mut Item> {
     }
 }
 
-fn lives(item: &mut Item, key: &str, files: &dyn Files) -> Result<()> {
+fn expand_availabilities(item: &mut Item, key: &str, files: &dyn Files) -> Result<()> {
     let Some(Item {
         value: Value::Array(items),
         ..
@@ -79,14 +79,14 @@ fn lives(item: &mut Item, key: &str, files: &dyn Files) -> Result<()> {
     items
         .iter_mut()
         .try_for_each(|element| match &mut element.value {
-            Value::Table(table) => life(table, files),
+            Value::Table(table) => expand_availability(table, files),
             _ => Ok(()),
         })
 }
 
 /// Converts `availability` and the repair time beside it to a time between failures. This happens
 /// before merging, so overriding the repair time changes the availability, not the failure rate.
-fn life(table: &mut Table, files: &dyn Files) -> Result<()> {
+fn expand_availability(table: &mut Table, files: &dyn Files) -> Result<()> {
     let Some(availability) = table.get("availability") else {
         return Ok(());
     };

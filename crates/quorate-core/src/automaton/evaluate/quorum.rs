@@ -117,10 +117,10 @@ fn at_least<const W: usize>(needed: usize, tests: Vec<Test<W>>) -> Test<W> {
 /// or quorums of both sides, which is two of the three.
 pub(super) fn tree<const W: usize>(set: &Set<W>, nodes: NodeSet<W>) -> Test<W> {
     let nodes: Vec<Node> = nodes.iter().collect();
-    below(set, &nodes, 0)
+    subtree_quorum(set, &nodes, 0)
 }
 
-fn below<const W: usize>(set: &Set<W>, nodes: &[Node], index: usize) -> Test<W> {
+fn subtree_quorum<const W: usize>(set: &Set<W>, nodes: &[Node], index: usize) -> Test<W> {
     let root = Test::Any(among(set, NodeSet::single(nodes[index])));
     let (left, right) = (2 * index + 1, 2 * index + 2);
     if left >= nodes.len() {
@@ -128,8 +128,8 @@ fn below<const W: usize>(set: &Set<W>, nodes: &[Node], index: usize) -> Test<W> 
     }
     if right >= nodes.len() {
         // A single subtree counts as both, so it decides alone.
-        return below(set, nodes, left);
+        return subtree_quorum(set, nodes, left);
     }
-    let sides = [left, right].map(|side| below(set, nodes, side));
+    let sides = [left, right].map(|side| subtree_quorum(set, nodes, side));
     at_least(2, std::iter::once(root).chain(sides).collect())
 }

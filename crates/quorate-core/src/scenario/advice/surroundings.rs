@@ -186,7 +186,7 @@ impl Surroundings {
                 ..instance((&path::instance_name(name), &settings))
             })
         }));
-        let referenced = asked(root);
+        let referenced = referenced_names(root);
         let is_used = |what: &str| referenced.iter().any(|word| *word == what);
         for process in &mut processes {
             let runs =
@@ -311,7 +311,7 @@ fn witnesses_in<'a>(key: &str, settings: &'a Json, names: &mut Vec<&'a str>) {
 }
 
 /// The words in the expressions of services and signals.
-fn asked(root: &Table) -> Vec<String> {
+fn referenced_names(root: &Table) -> Vec<String> {
     let services = entries(root, "service").map(|(_, item)| json(item));
     let signals = entries(root, "signals").map(|(_, item)| json(item));
     let texts = services

@@ -23,7 +23,7 @@ pub struct Variant<'a> {
 }
 
 impl<'a> Variant<'a> {
-    fn around(&self) -> Surroundings<'_> {
+    fn context(&self) -> Surroundings<'_> {
         Surroundings {
             files: self.files,
             catalogue: self.catalogue,
@@ -34,22 +34,22 @@ impl<'a> Variant<'a> {
 
     /// The document tree after `extends` and the overrides.
     pub fn document(&self) -> Result<Item> {
-        Ok(read::merged(self.name, self.text, &self.around())?.item)
+        Ok(read::merged(self.name, self.text, &self.context())?.item)
     }
 
     /// The tree from which changes are derived. Nodes state a repair time that they take from a
     /// range of the profile, so that a change scales that range instead of replacing it.
     pub fn document_to_change(&self) -> Result<Item> {
-        settings::with_uncertain_repairs(self.name, self.text, &self.around())
+        settings::with_uncertain_repairs(self.name, self.text, &self.context())
     }
 
     pub fn scenario(&self) -> Result<Scenario> {
-        read::scenario(self.name, self.text, &self.around())
+        read::scenario(self.name, self.text, &self.context())
     }
 
     /// Every value that `--set` reaches; `scenario` is this variant.
     pub fn settings(&self, scenario: &Scenario) -> Result<Vec<Setting>> {
-        Ok(settings::settings(self.name, self.text, &self.around(), scenario)?.list)
+        Ok(settings::settings(self.name, self.text, &self.context(), scenario)?.list)
     }
 
     /// This variant with more overrides.

@@ -83,7 +83,7 @@ impl Catalogue {
                 continue;
             }
             for (path, value) in &entry.set {
-                let paths = places(protocol, path).into_iter();
+                let paths = expand_path(protocol, path).into_iter();
                 let assign = |key| (format!("protocol.{}.{key}", protocol.name), value.clone());
                 circumstance.set.extend(paths.map(assign));
             }
@@ -104,7 +104,7 @@ impl Entry {
 }
 
 /// The parameters that a path stands for.
-fn places(protocol: &ProtocolSpec, path: &str) -> Vec<String> {
+fn expand_path(protocol: &ProtocolSpec, path: &str) -> Vec<String> {
     match path.split_once(ANY_NAME) {
         None => vec![path.to_owned()],
         Some((family, rest)) => {

@@ -234,14 +234,14 @@ fn change(item: &Item) -> Result<(String, String)> {
 
 fn claim(item: &Item, source: &str, designs: &[DesignSpec]) -> Result<ClaimSpec> {
     let reader = Reader::new(item, "a claim")?;
-    let id = short(reader.required("id")?)?;
+    let id = claim_id(reader.required("id")?)?;
     let text = reader.text("text")?.to_owned();
     let source = reader.text_if_any("source")?.unwrap_or(source).to_owned();
     let section = reader
         .text_if_any("section")?
         .unwrap_or_default()
         .to_owned();
-    let targets = meant(&reader, designs)?;
+    let targets = target_designs(&reader, designs)?;
     let holds = reader.item("holds");
     let unbound = reader.text_if_any("unbound")?;
     let excludes = reader.list_if_any("excludes")?.iter();
@@ -272,7 +272,7 @@ fn claim(item: &Item, source: &str, designs: &[DesignSpec]) -> Result<ClaimSpec>
     })
 }
 
-fn short(item: &Item) -> Result<String> {
+fn claim_id(item: &Item) -> Result<String> {
     let text = reader::text(item)?;
     if text.is_empty() || text.len() > MAX_NAME || text.contains(['\n', '/', '\\']) {
         let message = "a claim id must be one short line without slashes";
@@ -283,7 +283,7 @@ fn short(item: &Item) -> Result<String> {
 }
 
 /// The designs that a claim speaks of.
-fn meant(reader: &Reader<'_>, designs: &[DesignSpec]) -> Result<Vec<usize>> {
+fn target_designs(reader: &Reader<'_>, designs: &[DesignSpec]) -> Result<Vec<usize>> {
     let single = reader.item("design");
     let several = reader.item("designs");
     let items = match (single, several) {

@@ -193,10 +193,10 @@ impl Parser<'_> {
         let Token::Word(word) = self.peek().clone() else {
             return self.comparison();
         };
-        if let Some(property) = known(&LOSS_TESTS, &word) {
+        if let Some(property) = look_up(&LOSS_TESTS, &word) {
             return self.loss_test(property);
         }
-        if let Some(when) = known(&COURSE_TESTS, &word) {
+        if let Some(when) = look_up(&COURSE_TESTS, &word) {
             return self.course_test(when);
         }
         self.comparison()
@@ -393,7 +393,7 @@ impl Parser<'_> {
             };
         }
         let unit = match self.peek() {
-            Token::Word(word) => known(&UNITS, word),
+            Token::Word(word) => look_up(&UNITS, word),
             _ => None,
         };
         if unit.is_some() {
@@ -409,9 +409,9 @@ impl Parser<'_> {
     fn measure(&mut self, word: &str) -> Parsed<Measure> {
         let span = self.span();
         let start = span.start;
-        let what = if let Some(of) = known(&OF_SERVICE, word) {
+        let what = if let Some(of) = look_up(&OF_SERVICE, word) {
             Quantity::OfService(of, self.argument("the name of a service")?)
-        } else if let Some(lengths) = known(&LENGTHS, word) {
+        } else if let Some(lengths) = look_up(&LENGTHS, word) {
             let service = self.argument("the name of a service")?;
             let part = self
                 .part()?
@@ -419,9 +419,9 @@ impl Parser<'_> {
             Quantity::Lengths(lengths, service, part)
         } else if word == TALLY {
             Quantity::Tally(self.argument("the name of a tally")?)
-        } else if let Some(load) = known(&LOAD, word) {
+        } else if let Some(load) = look_up(&LOAD, word) {
             Quantity::Load(load, self.lost()?)
-        } else if let Some(course) = known(&COURSE_TIMES, word) {
+        } else if let Some(course) = look_up(&COURSE_TIMES, word) {
             self.course_time(course)?
         } else {
             return Err(unknown_word(word, span));
@@ -489,7 +489,7 @@ impl Parser<'_> {
             return Ok(None);
         }
         let statistic = match self.peek() {
-            Token::Word(word) => known(&Part::WORDS, word),
+            Token::Word(word) => look_up(&Part::WORDS, word),
             _ => None,
         };
         let part = statistic.ok_or_else(|| self.unexpected("min, p50, p95, p99, max or mean"))?;
@@ -537,7 +537,7 @@ impl Parser<'_> {
     }
 }
 
-fn known<T: Copy>(words: &[(&str, T)], word: &str) -> Option<T> {
+fn look_up<T: Copy>(words: &[(&str, T)], word: &str) -> Option<T> {
     let mut matches = words.iter().filter(|(name, _)| *name == word);
     matches.next().map(|(_, value)| *value)
 }

@@ -124,7 +124,7 @@ impl Parameters {
         parameters.add_release()?;
         let defaults = parameters.defaults_of_options();
         if let Value::Table(table) = &stated.value {
-            parameters.lay_over("", table)?;
+            parameters.apply_overrides("", table)?;
         }
         parameters.follow_release(&defaults)?;
         Ok(parameters)

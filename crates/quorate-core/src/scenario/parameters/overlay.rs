@@ -36,7 +36,7 @@ fn with_unit(item: &Item, unit: &str) -> Item {
 }
 
 impl Parameters {
-    pub(super) fn lay_over(&mut self, prefix: &str, table: &Table) -> Result<()> {
+    pub(super) fn apply_overrides(&mut self, prefix: &str, table: &Table) -> Result<()> {
         for entry in &table.entries {
             if prefix.is_empty() && STRUCTURE.contains(&entry.key.as_str()) {
                 continue;
@@ -48,16 +48,16 @@ impl Parameters {
             };
             let family = format!("{path}.{ANY_NAME}.");
             let branch = format!("{path}.");
-            match (inner, self.known_name(&path)) {
+            match (inner, self.canonical_name(&path)) {
                 (Some(inner), _) if self.continues_a_name(&path, inner) => {
-                    self.lay_over(&path, inner)?;
+                    self.apply_overrides(&path, inner)?;
                 }
-                (_, Some(name)) => self.set_own(name.to_owned(), entry),
+                (_, Some(name)) => self.override_value(name.to_owned(), entry),
                 (Some(members), _) if self.templates.keys().any(|key| key.starts_with(&family)) => {
                     self.add_members(&path, &family, members)?;
                 }
                 (Some(inner), _) if self.all_names().any(|name| name.starts_with(&branch)) => {
-                    self.lay_over(&path, inner)?;
+                    self.apply_overrides(&path, inner)?;
                 }
                 _ => {
                     let names = self.values.keys().cloned();
@@ -74,7 +74,7 @@ impl Parameters {
         Ok(())
     }
 
-    fn set_own(&mut self, path: String, entry: &Entry) {
+    fn override_value(&mut self, path: String, entry: &Entry) {
         let item = match self.unit(&path) {
             Some(unit) => with_unit(&entry.item, unit),
             None => entry.item.clone(),
@@ -93,7 +93,7 @@ impl Parameters {
     }
 
     /// The name under which a parameter is kept.
-    fn known_name(&self, path: &str) -> Option<&str> {
+    fn canonical_name(&self, path: &str) -> Option<&str> {
         let is_same = |name: &String| letters(name).eq(letters(path));
         let entry = self.values.get_key_value(path).or_else(|| {
             let mut all = self.values.iter();
@@ -106,7 +106,7 @@ impl Parameters {
     fn continues_a_name(&self, path: &str, table: &Table) -> bool {
         let is_name = |entry: &Entry| {
             let path = join(path, &entry.key);
-            self.known_name(&path).is_some()
+            self.canonical_name(&path).is_some()
                 || matches!(&entry.item.value, Value::Table(inner) if self.continues_a_name(&path, inner))
         };
         !table.entries.is_empty() && table.entries.iter().all(is_name)
@@ -138,7 +138,7 @@ impl Parameters {
                 .entry(path.to_owned())
                 .or_default()
                 .push(member.key.clone());
-            self.lay_over(&prefix, table)?;
+            self.apply_overrides(&prefix, table)?;
         }
         Ok(())
     }

@@ -110,7 +110,7 @@ impl<'a> Conditions<'a> {
     /// Only the last part is needed. The others let an outage be attributed to one step.
     pub fn up(&self) -> Vec<Condition> {
         let mut parts = self.ending_at(None);
-        parts.push(Condition::Any(self.own("served")));
+        parts.push(Condition::Any(self.instance_signal("served")));
         parts
     }
 
@@ -126,7 +126,7 @@ impl<'a> Conditions<'a> {
                 };
             }
             (None, Entrance::Address { receiver, .. }) => reached(&receiver.expression),
-            (None, Entrance::Dns | Entrance::Hosts) => self.own("target"),
+            (None, Entrance::Dns | Entrance::Hosts) => self.instance_signal("target"),
             (None, Entrance::Any) => signal("net.clients"),
         };
         LocatedSet {
@@ -152,9 +152,9 @@ impl<'a> Conditions<'a> {
         }
         if let Some((spec, balancer)) = first.balancer {
             let instances = signal(&format!("{}.{}", spec.name, balancer.instances));
-            sets.push(both(self.own("entry"), instances));
+            sets.push(both(self.instance_signal("entry"), instances));
         }
-        sets.push(both(self.own("target"), servers.remove(0)));
+        sets.push(both(self.instance_signal("target"), servers.remove(0)));
         for (leg, servers) in calls.iter().zip(servers) {
             sets.push(match routed(leg) {
                 Some(pool) => both(pool, servers),
@@ -164,7 +164,7 @@ impl<'a> Conditions<'a> {
         sets.into_iter().map(Condition::Any).collect()
     }
 
-    fn own(&self, name: &str) -> SetExpression {
+    fn instance_signal(&self, name: &str) -> SetExpression {
         signal(&format!("{}.{name}", self.instance))
     }
 }

@@ -43,7 +43,7 @@ pub(super) fn demand(
     if named.is_empty() || KEYS_OF_WORK.iter().any(|key| table.item(key).is_some()) {
         tiers.push(tier(&table, "", rate_per_s, load)?);
     }
-    let default_limit = places(&table)?;
+    let default_limit = queue_limit(&table)?;
     for (name, _, item) in named {
         let tier_table = Reader::new(item, "a tier")?;
         tier_table.required("on")?;
@@ -113,7 +113,7 @@ fn mean_rate(table: &Reader<'_>, load: &LoadSettings) -> Result<f64> {
     }
 }
 
-fn places(table: &Reader<'_>) -> Result<Option<u32>> {
+fn queue_limit(table: &Reader<'_>) -> Result<Option<u32>> {
     let limit = table.integer_if_any("queue", 0, i64::from(MAX_QUEUE))?;
     Ok(limit.map(|limit| limit as u32))
 }
@@ -146,7 +146,7 @@ fn tier(table: &Reader<'_>, name: &str, rate_per_s: f64, load: &LoadSettings) ->
         on: table.item("on").map(located_set).transpose()?,
         work,
         each: (table.item("each").map(|item| each(item, calls_per_s))).transpose()?,
-        places: places(table)?,
+        places: queue_limit(table)?,
         serving,
     })
 }

@@ -356,7 +356,7 @@ fn read_at(
     people::check_number_of_parts(&reader, number_of_parts(&scenario))?;
     let unused_sections = pending.settle(&mut scenario, &mut ranges);
     scenario.uncertainty = uncertainty(ranges, name, text, context);
-    scenario.settle_ages();
+    scenario.resolve_ages();
     let mut warnings = [super::guess::warnings(&reader)?, warnings].concat();
     reader.finish()?;
     warnings.extend(overlaps.warnings());
@@ -405,7 +405,7 @@ fn gray_failures(
         faults.push(fault);
     }
     let warnings = gray::warnings::all(&Vec::from_iter(&faults), scenario);
-    environment::gray::settle(&faults, scenario, (names, overlaps), reader.origin())?;
+    environment::gray::resolve_overlaps(&faults, scenario, (names, overlaps), reader.origin())?;
     scenario.gray.faults.extend(faults);
     Ok(warnings)
 }

@@ -161,7 +161,7 @@ impl NodeNames<'_> {
         let mut members = Vec::new();
         let mut seen = vec![false; self.nodes.len()];
         for (name, origin) in reader::texts(item)? {
-            for member in self.one(name, origin)? {
+            for member in self.members_of(name, origin)? {
                 if seen[member] {
                     return Err(ScenarioError::at(
                         origin,
@@ -184,7 +184,7 @@ impl NodeNames<'_> {
         Ok(members)
     }
 
-    fn one(&self, name: &str, origin: &Origin) -> Result<Vec<usize>> {
+    fn members_of(&self, name: &str, origin: &Origin) -> Result<Vec<usize>> {
         if let Some(group) = self.groups.iter().find(|group| group.name == name) {
             return Ok(group.members.clone());
         }

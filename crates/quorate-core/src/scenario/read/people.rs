@@ -2,7 +2,7 @@
 
 use super::Surroundings;
 use super::names::{NodeNames, named_tables};
-use super::services::{changing_condition, last_place};
+use super::services::{changing_condition, last_origin};
 use crate::scenario::coverage::CoverageSpec;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
@@ -122,7 +122,7 @@ pub fn check_number_of_parts(reader: &Reader<'_>, total: usize) -> Result<()> {
         "dependency",
     ]
     .iter()
-    .find_map(|key| last_place(reader, key));
+    .find_map(|key| last_origin(reader, key));
     Err(ScenarioError::at(
         origin.unwrap_or(reader.origin()),
         format!(

@@ -82,7 +82,7 @@ fn process(
         after: words("after")?,
         stop_timeout: match table.item("stop_timeout") {
             Some(item) => time_limit(item)?,
-            None => by_default(&stop, false),
+            None => default_timeout(&stop, false),
         },
         watchdog: table.item("watchdog").map_or(Ok(None), time_limit)?,
         restart: table
@@ -107,7 +107,7 @@ fn process(
         failure_pace: pace::rules(table, "failure_pace")?,
         start_timeout: match table.item("start_timeout") {
             Some(item) => time_limit(item)?,
-            None => by_default(&start, table.item("ready").is_some()),
+            None => default_timeout(&start, table.item("ready").is_some()),
         },
         origin: (table.item("start"))
             .map_or_else(|| table.origin().clone(), |item| item.origin.clone()),
@@ -127,7 +127,7 @@ const MIN_REPAIR_S: f64 = 600.0;
 /// systemd's default timeout, if the unit could exceed it. Units that notify readiness ship their
 /// own limit, e.g. 15 minutes for MariaDB. Textbook models write repairs as exponential or very
 /// long starts, which must not time out.
-fn by_default(time: &Distribution, notifies: bool) -> Option<Nanos> {
+fn default_timeout(time: &Distribution, notifies: bool) -> Option<Nanos> {
     let is_repair =
         matches!(time, Distribution::Exponential { .. }) || time.quantile(0.5) >= MIN_REPAIR_S;
     let longest = time.constant().unwrap_or_else(|| time.quantile(0.999));

@@ -83,7 +83,7 @@ impl Profile {
             let kind = |name: &str| stated.get(GRAY)?.child(name)?.child("do");
             faults.entries.retain(|entry| kind(&entry.key).is_none());
         }
-        extend::lay(&mut merged, &stated, files);
+        extend::merge_tables(&mut merged, &stated, files);
         top.entries.extend(merged.entries);
     }
 
@@ -382,7 +382,7 @@ fn load(
     let (below, base_texts) = load(&path, &base.origin, is_typed, context, depth + 1)?;
     if let Value::Table(mut merged) = below.value {
         environment::keep_inherited(table, &merged);
-        extend::lay(&mut merged, table, context.files);
+        extend::merge_tables(&mut merged, table, context.files);
         *table = merged;
     }
     Ok((item, [vec![text], base_texts].concat()))

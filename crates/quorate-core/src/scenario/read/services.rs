@@ -78,7 +78,7 @@ pub fn services_and_tallies(
     if total > MAX_MEASURES {
         let origin = ["tally", "service"]
             .iter()
-            .find_map(|key| last_place(reader, key));
+            .find_map(|key| last_origin(reader, key));
         return Err(ScenarioError::at(
             origin.unwrap_or(reader.origin()),
             format!("too many services and tallies: {total}"),
@@ -151,7 +151,7 @@ pub(super) fn targets(reader: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
 }
 
 /// Where the last entry of a table is written, if there is one.
-pub fn last_place<'a>(reader: &Reader<'a>, key: &str) -> Option<&'a Origin> {
+pub fn last_origin<'a>(reader: &Reader<'a>, key: &str) -> Option<&'a Origin> {
     match &reader.item(key)?.value {
         Value::Table(table) => table.entries.last().map(|entry| &entry.key_origin),
         _ => None,

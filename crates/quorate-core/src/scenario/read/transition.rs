@@ -63,7 +63,7 @@ fn outcomes(table: &Reader<'_>, counters: &[CounterSpec]) -> Result<Vec<OutcomeS
             weight: 1.0,
             changes: changes(item, counters)?,
         }]),
-        (None, Some(item)) => several(item, counters),
+        (None, Some(item)) => weighted_outcomes(item, counters),
         (Some(_), Some(item)) => Err(ScenarioError::at(
             &item.origin,
             "a transition has `changes` or `outcomes`, not both",
@@ -78,7 +78,7 @@ fn outcomes(table: &Reader<'_>, counters: &[CounterSpec]) -> Result<Vec<OutcomeS
     }
 }
 
-fn several(item: &Item, counters: &[CounterSpec]) -> Result<Vec<OutcomeSpec>> {
+fn weighted_outcomes(item: &Item, counters: &[CounterSpec]) -> Result<Vec<OutcomeSpec>> {
     let mut specs = Vec::new();
     for part in reader::list_up_to(item, MAX_OUTCOMES)? {
         let table = Reader::new(part, "an outcome")?;

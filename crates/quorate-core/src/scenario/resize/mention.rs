@@ -60,16 +60,16 @@ pub(super) fn find(scenario: &Item, resize: &Resize) -> Vec<Mention> {
     let mut search = Search {
         resize,
         position: Vec::new(),
-        found: Vec::new(),
+        mentions: Vec::new(),
     };
     search.visit(scenario, "", &Role::Other, false);
-    search.found
+    search.mentions
 }
 
 struct Search<'a> {
     resize: &'a Resize,
     position: Vec<usize>,
-    found: Vec<Mention>,
+    mentions: Vec<Mention>,
 }
 
 impl Search<'_> {
@@ -168,7 +168,7 @@ impl Search<'_> {
             }
         }
         if !members.is_empty() {
-            self.found.push(Mention {
+            self.mentions.push(Mention {
                 path: path.to_owned(),
                 position: self.position.clone(),
                 item: item.clone(),

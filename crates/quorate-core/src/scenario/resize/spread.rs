@@ -18,7 +18,7 @@ pub(super) struct Spread<'a> {
     /// The kinds of domains that divide the whole group, the coarsest first.
     kinds: Vec<Kind<'a>>,
     /// For each member, the first member that shares all its domains.
-    place: Vec<usize>,
+    representative: Vec<usize>,
 }
 
 struct Kind<'a> {
@@ -87,7 +87,7 @@ impl<'a> Spread<'a> {
             mentions,
             size,
             period,
-            place: (0..size).map(first_beside).collect(),
+            representative: (0..size).map(first_beside).collect(),
             kinds,
         }
     }
@@ -102,11 +102,13 @@ impl<'a> Spread<'a> {
         let mut together = vec![0; self.size];
         among
             .iter()
-            .for_each(|node| together[self.place[*node]] += 1);
+            .for_each(|node| together[self.representative[*node]] += 1);
         let of = |node: &usize| {
             let kinds = self.kinds.iter().zip(&counts);
             let by_kind = kinds.map(|(kind, of)| of[kind.class[*node]]);
-            by_kind.chain([together[self.place[*node]]]).collect()
+            by_kind
+                .chain([together[self.representative[*node]]])
+                .collect()
         };
         nodes.iter().map(of).collect()
     }
@@ -159,7 +161,9 @@ impl<'a> Spread<'a> {
                 special[*member] = true;
             }
             let is_alone = |node: &usize| {
-                let mut peers = members.iter().filter(|peer| self.together(*node, **peer));
+                let mut peers = members
+                    .iter()
+                    .filter(|peer| self.are_colocated(*node, **peer));
                 peers.all(|peer| special[*peer])
             };
             let alone = mention.members.iter().find(|node| is_alone(node));
@@ -203,8 +207,8 @@ impl<'a> Spread<'a> {
         Ok(())
     }
 
-    fn together(&self, node: usize, other: usize) -> bool {
-        self.place[node] == self.place[other]
+    fn are_colocated(&self, node: usize, other: usize) -> bool {
+        self.representative[node] == self.representative[other]
     }
 
     /// Whether a new node joins this value if the node that it copies is in it. That holds if the
@@ -219,6 +223,6 @@ impl<'a> Spread<'a> {
         let mut others = (0..self.size).filter(|node| !named.contains(node));
         is_set
             && !is_role
-            && others.all(|other| !named.iter().any(|node| self.together(*node, other)))
+            && others.all(|other| !named.iter().any(|node| self.are_colocated(*node, other)))
     }
 }

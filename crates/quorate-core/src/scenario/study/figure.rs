@@ -115,7 +115,7 @@ fn check_map(item: &Item, study: &Study, axes: [Option<usize>; 3]) -> Result<()>
 }
 
 fn spec(reader: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
-    let path = |item: &Item| place_of(reader::text(item)?, &item.origin, study);
+    let path = |item: &Item| index_of(reader::text(item)?, &item.origin, study);
     let group = |key: &str, max: usize| {
         reader
             .item(key)
@@ -222,7 +222,7 @@ fn spec(reader: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
     })
 }
 
-fn place_of(path: &str, origin: &Origin, study: &Study) -> Result<usize> {
+fn index_of(path: &str, origin: &Origin, study: &Study) -> Result<usize> {
     study
         .paths()
         .position(|other| other == path)
@@ -240,7 +240,7 @@ fn place_of(path: &str, origin: &Origin, study: &Study) -> Result<usize> {
 fn fixed(item: &Item, study: &Study) -> Result<Vec<(usize, u32)>> {
     let mut at = Vec::new();
     for (name, origin, item) in Reader::new(item, "`at`")?.entries() {
-        let (path, wanted) = (place_of(name, origin, study)?, value(item));
+        let (path, wanted) = (index_of(name, origin, study)?, value(item));
         let values = &study.dimensions[path].values;
         let matches = |other: &String| {
             *other == wanted || amount(other).is_some_and(|n| Some(n) == amount(&wanted))

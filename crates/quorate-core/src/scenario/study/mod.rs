@@ -335,7 +335,7 @@ mod tests {
         Study::read("s", &format!("schema = 1\nscenarios = [\"a\"]\n{more}"))
     }
 
-    fn told(study: &Study, index: usize) -> Vec<String> {
+    fn describe(study: &Study, index: usize) -> Vec<String> {
         study
             .point(index)
             .map(|(path, value)| format!("{path}={value}"))
@@ -350,9 +350,9 @@ mod tests {
         )
         .expect("a study");
         assert_eq!(study.count(), 9);
-        assert_eq!(told(&study, 0), ["nodes=2", "node.a.repair=60min"]);
-        assert_eq!(told(&study, 1), ["nodes=2", "node.a.repair=10h"]);
-        assert_eq!(told(&study, 8), ["nodes=4", "node.a.repair=4.167d"]);
+        assert_eq!(describe(&study, 0), ["nodes=2", "node.a.repair=60min"]);
+        assert_eq!(describe(&study, 1), ["nodes=2", "node.a.repair=10h"]);
+        assert_eq!(describe(&study, 8), ["nodes=4", "node.a.repair=4.167d"]);
     }
 
     #[test]
@@ -363,7 +363,7 @@ mod tests {
         )
         .expect("a study");
         assert_eq!(study.count(), 3);
-        assert_eq!(told(&study, 2), ["nodes=4", "node.a.repair=1h"]);
+        assert_eq!(describe(&study, 2), ["nodes=4", "node.a.repair=1h"]);
         let wrong = super::Study::read(
             "s",
             "schema = 1\nscenarios = [\"a\"]\nwhere = \"nods > 2\"\n[vary]\nnodes = [2, 4]\n",
@@ -381,7 +381,7 @@ mod tests {
             let dim = study(&text).expect("a study");
             assert_eq!(dim.count(), 64);
             let again = study(&text).expect("a study");
-            assert!((0..64).all(|index| told(&dim, index) == told(&again, index)));
+            assert!((0..64).all(|index| describe(&dim, index) == describe(&again, index)));
             // Each eighth of both ranges has its eighth of the points.
             for path in ["x", "y"] {
                 let mut eighths = [0; 8];
@@ -414,7 +414,7 @@ mod tests {
             close.values(),
             [["99.99%", "99.993%", "99.996%", "99.999%"]]
         );
-        assert_eq!(told(&close, 0), ["a.b=99.99%"]);
+        assert_eq!(describe(&close, 0), ["a.b=99.99%"]);
         let many = study("[vary]\na = { from = '500h', to = '1500h', steps = 50000 }\n");
         assert_eq!(many.unwrap().count(), 50_000);
     }
@@ -430,7 +430,7 @@ mod tests {
         let text = "schema = 1\nscenarios = [\"a\", \"b\"]\nprofiles = [\"p\", \"q\"]\n[vary]\nnodes = [1]\n";
         let study = Study::read("s", text).expect("a study");
         assert_eq!(study.count(), 4);
-        assert_eq!(told(&study, 1), ["scenario=a", "profile=q", "nodes=1"]);
+        assert_eq!(describe(&study, 1), ["scenario=a", "profile=q", "nodes=1"]);
     }
 
     #[test]

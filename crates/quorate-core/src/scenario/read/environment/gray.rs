@@ -90,7 +90,7 @@ impl Expansion<'_> {
 
 /// Removes from the sections' faults what the scenario's `stated` faults replace. Those are read
 /// later, because they may name zones.
-pub(in crate::scenario::read) fn settle(
+pub(in crate::scenario::read) fn resolve_overlaps(
     stated: &[GrayFault],
     scenario: &mut Scenario,
     (names, overlaps): (&mut Names, &mut Overlaps),

@@ -103,7 +103,7 @@ impl Pending {
             .get(KEY)
             .is_some_and(|stated| stated.at("zones.count").is_some());
         keep_inherited(&mut stated, &merged);
-        extend::lay(&mut merged, &stated, files);
+        extend::merge_tables(&mut merged, &stated, files);
         merged.entries.retain(|entry| !is_flag(entry, false));
         if let Some(Value::Table(sections)) = merged.get_mut(KEY).map(|item| &mut item.value) {
             sections.entries.retain(|entry| !is_flag(entry, false));

@@ -16,7 +16,7 @@ pub(in crate::scenario::read) fn localise(
     let mut areas = [scenario.zones(), scenario.regions()].concat();
     areas.order_by_key(|area| area.members.len());
     for (index, shock) in std::mem::take(&mut scenario.shocks).into_iter().enumerate() {
-        let by_area = places(&shock.nodes, &areas);
+        let by_area = nodes_by_area(&shock.nodes, &areas);
         if by_area.len() < 2 || !is_of_profile(index) {
             scenario.shocks.push(shock);
             continue;
@@ -37,7 +37,7 @@ pub(in crate::scenario::read) fn localise(
 }
 
 /// The nodes by the first of `areas` that holds them.
-fn places<'a>(nodes: &[usize], areas: &'a [Group]) -> Vec<(Option<&'a str>, Vec<usize>)> {
+fn nodes_by_area<'a>(nodes: &[usize], areas: &'a [Group]) -> Vec<(Option<&'a str>, Vec<usize>)> {
     let mut by_area: BTreeMap<Option<usize>, Vec<usize>> = BTreeMap::new();
     for node in nodes {
         let area = areas.iter().position(|area| area.members.contains(node));
