@@ -173,9 +173,9 @@ mod tests {
 
     #[test]
     fn a_whole_distribution_takes_the_place_of_another() {
-        let repair = |scenario: &str| {
+        let repair = |value: &str| {
             let base = "repair = { dist = \"lognormal\", median = \"1h\", sigma = 1.2 }\n";
-            let table = extended(base, &format!("extends = \"a\"\nrepair = {scenario}\n"));
+            let table = extended(base, &format!("extends = \"a\"\nrepair = {value}\n"));
             delay::distribution(table.get("repair").expect("there"), &Base("")).expect("sound")
         };
         let whole = repair("{ dist = \"exponential\", mean = \"4h\" }");

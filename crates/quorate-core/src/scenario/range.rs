@@ -513,8 +513,8 @@ mod tests {
             ),
         ] {
             let range = read(key, ends).expect(ends);
-            let ranges = [-UPPER_SCORE, 0.0, UPPER_SCORE].map(|score| range.text(score));
-            assert_eq!(ranges, texts);
+            let actual = [-UPPER_SCORE, 0.0, UPPER_SCORE].map(|score| range.text(score));
+            assert_eq!(actual, texts);
         }
         let busy = read("busy", "'50% of one node', '200% of one node'").unwrap();
         assert_eq!(busy.text(0.0), "100% of one node");

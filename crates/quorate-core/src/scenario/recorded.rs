@@ -374,7 +374,7 @@ mod tests {
 
     #[test]
     fn ambiguous_values_are_refused_with_their_line() {
-        for (text, first_with) in [
+        for (text, expected) in [
             (
                 "room;hours\n\na;1.000\nb;2\n",
                 "line 3: `1.000` in column `hours` is ambiguous",
@@ -391,7 +391,7 @@ mod tests {
             ("room,hours\na,\n", "no values"),
         ] {
             let (message, help) = hours(text).expect_err(text);
-            assert!(message.contains(first_with), "{text}: {message}; {help:?}");
+            assert!(message.contains(expected), "{text}: {message}; {help:?}");
         }
         assert_eq!(hours("hours\n1.000\n2.125\n"), Ok(vec![1.0, 2.125]));
     }

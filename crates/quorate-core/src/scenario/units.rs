@@ -421,8 +421,8 @@ mod tests {
             ("3 months", "write days"),
             ("5M", "write `min` for minutes"),
         ] {
-            let seconds = duration_s(text).expect_err(text).help;
-            assert!(seconds.contains(help), "{text}: {seconds}");
+            let actual = duration_s(text).expect_err(text).help;
+            assert!(actual.contains(help), "{text}: {actual}");
         }
     }
 

@@ -577,18 +577,18 @@ mod tests {
             "{ dist = \"scaled\", factor = 2.0, of = \"1h\" }",
             "{ dist = \"mixture\", components = [{ weight = 1.0, of = \"2h\" }] }",
         ] {
-            let proposals = quicker(written);
+            let delay = quicker(written);
             assert!(
-                (proposals.mean() / 300.0 - 1.0).abs() < 1e-9,
-                "{written}: {proposals:?}"
+                (delay.mean() / 300.0 - 1.0).abs() < 1e-9,
+                "{written}: {delay:?}"
             );
             // Its shape is that of before.
             let spread = |of: &Distribution| of.quantile(0.9) / of.quantile(0.3);
-            let Distribution::Scaled { base, .. } = &proposals else {
-                panic!("{written}: {proposals:?}");
+            let Distribution::Scaled { base, .. } = &delay else {
+                panic!("{written}: {delay:?}");
             };
             assert!(
-                (spread(&proposals) / spread(base) - 1.0).abs() < 1e-9,
+                (spread(&delay) / spread(base) - 1.0).abs() < 1e-9,
                 "{written}"
             );
         }

@@ -519,8 +519,8 @@ mod tests {
         assert_eq!(written("4h", Kind::Time, 0.3333), "1.33h");
         assert_eq!(written("1s", Kind::Time, 0.01), "10ms");
         assert_eq!(written("5%", Kind::Quantity, 0.5), "2.5%");
-        let fields = "{ dist = \"lognormal\", mean = \"2h\", sigma = 1.5 }";
-        let shorter = written(fields, Kind::Distribution, 0.25);
+        let lognormal = "{ dist = \"lognormal\", mean = \"2h\", sigma = 1.5 }";
+        let shorter = written(lognormal, Kind::Distribution, 0.25);
         assert!(shorter.contains("mean = \"30min\"") && shorter.contains("sigma = 1.5"));
         let recorded = "{ dist = \"empirical\", file = \"repairs.csv\" }";
         assert!(written(recorded, Kind::Distribution, 0.5).contains("factor = 0.5"));

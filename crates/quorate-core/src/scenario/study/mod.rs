@@ -378,15 +378,15 @@ mod tests {
                 "[vary]\n\"x\" = {{ from = 0.0, to = 1.0 }}\n\"y\" = {{ from = 1.0, to = 100.0, scale = \"log\" }}\n\
                  [sample]\npoints = 64\nmethod = \"{method}\"\n"
             );
-            let dim = study(&text).expect("a study");
-            assert_eq!(dim.count(), 64);
+            let sample = study(&text).expect("a study");
+            assert_eq!(sample.count(), 64);
             let again = study(&text).expect("a study");
-            assert!((0..64).all(|index| describe(&dim, index) == describe(&again, index)));
+            assert!((0..64).all(|index| describe(&sample, index) == describe(&again, index)));
             // Each eighth of both ranges has its eighth of the points.
             for path in ["x", "y"] {
                 let mut eighths = [0; 8];
                 for index in 0..64 {
-                    let value: f64 = dim
+                    let value: f64 = sample
                         .value(index, path)
                         .expect("value")
                         .parse()
