@@ -47,9 +47,9 @@ pub(super) fn depths<const W: usize>(
     automata: &[Box<dyn Automaton<W>>],
 ) -> Vec<u32> {
     let mut writers = vec![0u128; blueprint.set_count()];
-    for (place, automaton) in automata.iter().enumerate() {
+    for (index, automaton) in automata.iter().enumerate() {
         for set in automaton.writes() {
-            writers[set.0 as usize] |= 1 << place;
+            writers[set.0 as usize] |= 1 << index;
         }
     }
     for (set, writers) in writers.iter_mut().enumerate() {
@@ -58,15 +58,16 @@ pub(super) fn depths<const W: usize>(
         }
     }
     let mut upstream: Vec<u128> = (automata.iter().enumerate())
-        .map(|(place, automaton)| {
+        .map(|(index, automaton)| {
             let reads = automaton.reads().into_iter();
-            reads.fold(1 << place, |all, set| all | writers[set.0 as usize])
+            reads.fold(1 << index, |all, set| all | writers[set.0 as usize])
         })
         .collect();
-    for by in 0..upstream.len() {
-        for place in 0..upstream.len() {
-            if upstream[place] >> by & 1 == 1 {
-                upstream[place] |= upstream[by];
+    // Transitive closure (Warshall).
+    for via in 0..upstream.len() {
+        for index in 0..upstream.len() {
+            if upstream[index] >> via & 1 == 1 {
+                upstream[index] |= upstream[via];
             }
         }
     }
@@ -80,7 +81,7 @@ impl<const W: usize> Blame<W> {
         Blame::upstream_first(test, blueprint, alive, &[])
     }
 
-    /// The same with the [`depths`] of all sets.
+    /// Like [`Blame::new`], but orders the causes by the [`depths`] of all sets.
     pub(super) fn upstream_first(
         test: &Test<W>,
         blueprint: &Blueprint<W>,
@@ -155,7 +156,7 @@ impl<const W: usize> Blame<W> {
 
     /// The false part that is furthest upstream, and its cause; none where every node is down.
     fn culprit(&self, state: &State<W>) -> Option<(&Part<W>, usize)> {
-        // What is no set of nodes, such as a level, has none that could be down.
+        // A condition on levels alone has no nodes that could be down.
         let has_nodes = !self.members.is_empty();
         if has_nodes && !state.set(self.alive).intersects(self.members) {
             return None;
@@ -171,32 +172,32 @@ impl<const W: usize> Blame<W> {
     /// The signals of the part that is to blame, in a state in which the service is down; of
     /// all parts where every node is.
     pub fn missing(&self, state: &State<W>) -> Vec<SetId> {
-        let mut found = Vec::new();
+        let mut signals = Vec::new();
         match self.culprit(state).map(|(part, _)| (part, &part.rule)) {
-            None => (self.parts.iter()).for_each(|part| part.test.signals(&mut found)),
-            Some((part, Rule::Whole(_))) => part.test.signals(&mut found),
+            None => (self.parts.iter()).for_each(|part| part.test.signals(&mut signals)),
+            Some((part, Rule::Whole(_))) => part.test.signals(&mut signals),
             Some((_, Rule::Meet(operands, needed))) => {
                 let (smallest, blamed) = narrow(operands, *needed, state);
                 // The candidates had come through the operands before the one that removed them.
                 let first = if smallest == blamed { blamed } else { 0 };
-                for place in (first..=blamed).chain([smallest]) {
-                    operands[place].0.signals(&mut found);
+                for index in (first..=blamed).chain([smallest]) {
+                    operands[index].0.signals(&mut signals);
                 }
             }
         }
-        found.order();
-        found.dedup();
-        found
+        signals.order();
+        signals.dedup();
+        signals
     }
 
     /// The nodes that could count towards the part that is to blame, in a state in which the
     /// service is down; towards any part where every node is.
     #[doc(hidden)]
     pub fn candidates(&self, state: &State<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
-        let of = |part: &Part<W>| counted_by(&part.test, blueprint);
+        let counted = |part: &Part<W>| counted_by(&part.test, blueprint);
         match self.culprit(state) {
-            Some((part, _)) => of(part),
-            None => union(self.parts.iter().map(of)),
+            Some((part, _)) => counted(part),
+            None => union(self.parts.iter().map(counted)),
         }
     }
 
@@ -215,16 +216,16 @@ fn narrow<const W: usize>(
     state: &State<W>,
 ) -> (usize, usize) {
     let mut smallest = (0, usize::MAX);
-    for (place, (set, _)) in operands.iter().enumerate() {
+    for (index, (set, _)) in operands.iter().enumerate() {
         if matches!(set, Set::Fixed(_)) {
             continue;
         }
         let size = set.value(state).len();
         if size < needed {
-            return (place, place);
+            return (index, index);
         }
         if size <= smallest.1 {
-            smallest = (place, size);
+            smallest = (index, size);
         }
     }
     let mut candidates = operands[smallest.0].0.value(state);
@@ -284,7 +285,7 @@ pub fn describe<const W: usize>(set: &Set<W>, blueprint: &Blueprint<W>) -> Strin
     match set {
         Set::Signal(id) => blueprint.set_info(*id).name.clone(),
         Set::Fixed(nodes) => {
-            let names: Vec<_> = nodes.iter().map(|n| blueprint.node_name(n)).collect();
+            let names: Vec<_> = nodes.iter().map(|node| blueprint.node_name(node)).collect();
             format!("{{{}}}", names.join(", "))
         }
         Set::Meet(parts) => describe_all(parts, " & ", blueprint),

@@ -1,4 +1,4 @@
-//! Makes a model of a scenario: world, processes, protocols, signals, services.
+//! Builds a model from a scenario: world, processes, protocols, signals, services.
 
 mod environment;
 mod gray;
@@ -85,7 +85,7 @@ struct Builder<'a, const W: usize> {
     process_signals: Vec<ProcessSignals>,
 }
 
-/// Stands in the list until its owner can be linked.
+/// Reserves an automaton's position until the automaton can be linked.
 struct Placeholder;
 
 impl<const W: usize> Automaton<W> for Placeholder {
@@ -102,8 +102,8 @@ impl<const W: usize> Automaton<W> for Placeholder {
 
 impl<'a, const W: usize> Builder<'a, W> {
     fn new(scenario: &'a Scenario) -> Self {
-        let names = scenario.nodes.iter().map(|n| n.name.clone()).collect();
-        let mut blueprint = Blueprint::new(names);
+        let names = scenario.nodes.iter().map(|node| node.name.clone());
+        let mut blueprint = Blueprint::new(names.collect());
         blueprint.set_ages(scenario.ages);
         blueprint.vms = blueprint.all_nodes() - NodeSet::first_n(scenario.machines());
         let sites = scenario.zones().into_iter().chain(scenario.regions());
@@ -133,7 +133,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             blueprint,
             groups: Groups {
                 groups,
-                votes: scenario.nodes.iter().map(|n| n.votes).collect(),
+                votes: scenario.nodes.iter().map(|node| node.votes).collect(),
                 for_clients: false,
             },
             automata: Vec::new(),
@@ -200,12 +200,12 @@ impl<'a, const W: usize> Builder<'a, W> {
             self.add(calendars);
         }
         self.claim_owner();
-        let weather = (
+        let partition_sets = (
             self.blueprint.private_sets("net.weather"),
             self.blueprint.private_set("net.weather_clients"),
         );
         let wired = self.wired_network();
-        let mut network = Network::new(&mut self.blueprint, &wired, connected, weather);
+        let mut network = Network::new(&mut self.blueprint, &wired, connected, partition_sets);
         self.guests = (!scenario.vms.is_empty())
             .then(|| Guests::register(&scenario.vms, &mut self.blueprint));
         let listed = (self.guests).map(|guests| network.carry(guests, &mut self.blueprint));
@@ -228,7 +228,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         }
         if !scenario.partitions.is_empty() {
             self.claim_owner();
-            let (sides, clients) = weather;
+            let (sides, clients) = partition_sets;
             let partitions =
                 Partitions::new(&mut self.blueprint, sides, clients, &scenario.partitions);
             self.add(partitions.within(scenario, listed));
@@ -237,11 +237,11 @@ impl<'a, const W: usize> Builder<'a, W> {
             self.process_signals = scenario
                 .processes
                 .iter()
-                .map(|p| {
+                .map(|process| {
                     ProcessSignals::register(
                         &mut self.blueprint,
-                        &p.name,
-                        NodeSet::of_indices(&p.nodes),
+                        &process.name,
+                        NodeSet::of_indices(&process.nodes),
                     )
                 })
                 .collect();
@@ -281,12 +281,12 @@ impl<'a, const W: usize> Builder<'a, W> {
                 missing: &missing,
             };
             let built = match protocol::build(&spec.kind, &site, &mut self.blueprint) {
-                // Nothing else counts before the processes are there.
+                // Missing processes are reported first, all together.
                 Err(_) if !missing.borrow().is_empty() => continue,
                 Err(error) => return Err(error),
                 Ok(built) => built,
             };
-            memberships.extend(built.membership().map(|m| (spec.name.as_str(), m)));
+            memberships.extend(built.membership().map(|sets| (spec.name.as_str(), sets)));
             self.protocols.push((owner, built));
             self.add(Placeholder);
         }
@@ -304,7 +304,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         Err(ScenarioError::at(origin, message, "here"))
     }
 
-    /// Gives the scenario's own signals their numbers, so that expressions can name them.
+    /// Registers the scenario's derived signals, so that expressions can name them.
     fn name_derived(&mut self) -> Result<()> {
         let all = self.blueprint.all_nodes();
         for spec in &self.scenario.signals {
@@ -321,7 +321,8 @@ impl<'a, const W: usize> Builder<'a, W> {
         expression: &crate::scenario::expression::SetExpression,
         origin: &Origin,
     ) -> Result<Set<W>> {
-        Set::compile(expression, &self.blueprint, &self.groups).map_err(|e| place(e, origin))
+        Set::compile(expression, &self.blueprint, &self.groups)
+            .map_err(|error| place(error, origin))
     }
 
     /// Looks up the names in all set expressions, now that every signal exists.
@@ -331,7 +332,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         for (index, id) in self.derived.clone().into_iter().enumerate() {
             let spec = &self.scenario.signals[index];
             let set = Set::compile(&spec.expression, &self.blueprint, &self.for_clients())
-                .map_err(|e| place(e, &spec.origin))?;
+                .map_err(|error| place(error, &spec.origin))?;
             let mut reads = Vec::new();
             set.signals(&mut reads);
             if reads
@@ -403,7 +404,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             self.check_operator(spec)?;
             self.claim_owner();
             let when = Test::compile(&spec.when, &self.blueprint, &self.groups)
-                .map_err(|e| place(e, &spec.when_origin))?;
+                .map_err(|error| place(error, &spec.when_origin))?;
             let Some(task) = self.task(spec) else {
                 continue;
             };
@@ -414,14 +415,15 @@ impl<'a, const W: usize> Builder<'a, W> {
     }
 
     fn check_operator(&self, spec: &OperatorSpec) -> Result<()> {
+        let scenario = self.scenario;
         let names = || {
-            let protocols = self.scenario.protocols.iter().map(|p| p.name.as_str());
-            protocols.chain(self.scenario.coverages.iter().map(|c| c.name.as_str()))
+            let protocols = scenario.protocols.iter().map(|spec| spec.name.as_str());
+            protocols.chain(scenario.coverages.iter().map(|spec| spec.name.as_str()))
         };
         let Target::Protocol(protocol) = &spec.target else {
             return Ok(());
         };
-        let Some(target) = self.automata.iter().find(|a| a.name() == protocol) else {
+        let Some(target) = self.automata.iter().find(|other| other.name() == protocol) else {
             return Err(ScenarioError::at(
                 &spec.action_origin,
                 format!(
@@ -449,7 +451,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         )))
     }
 
-    /// The names in expressions that say what clients get.
+    /// The groups for expressions that are evaluated from the clients' point of view.
     fn for_clients(&self) -> Groups<W> {
         Groups {
             for_clients: true,
@@ -462,7 +464,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         let depths = blame::depths(&self.blueprint, &self.automata);
         let groups = self.for_clients();
         let compile = |test: &crate::scenario::expression::Condition, origin: &Origin| {
-            Test::compile(test, &self.blueprint, &groups).map_err(|e| place(e, origin))
+            Test::compile(test, &self.blueprint, &groups).map_err(|error| place(error, origin))
         };
         self.scenario
             .services
@@ -483,7 +485,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                     .as_ref()
                     .map(|(share, origin)| {
                         Share::compile(share, &self.blueprint, &groups)
-                            .map_err(|e| place(e, origin))
+                            .map_err(|error| place(error, origin))
                     })
                     .transpose()?;
                 let success = success.or_else(|| {
@@ -507,7 +509,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             .iter()
             .map(|spec| {
                 let of = Count::compile(&spec.of, &self.blueprint, &self.groups)
-                    .map_err(|e| place(e, &spec.origin))?;
+                    .map_err(|error| place(error, &spec.origin))?;
                 let mut signals = Vec::new();
                 of.signals(&mut signals);
                 if signals.is_empty() {
@@ -568,7 +570,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         if let Some(load) = &load {
             let mut signals = Vec::new();
             load.signals(&mut signals);
-            signals.extend(followed.as_ref().map(|one| one.running));
+            signals.extend(followed.as_ref().map(|queues| queues.running));
             for demand in &load.demands {
                 services[demand.service].signals(&mut signals);
             }
@@ -577,8 +579,8 @@ impl<'a, const W: usize> Builder<'a, W> {
         let mut replicated = Vec::new();
         let systems = self.automata.iter().enumerate();
         let systems = systems.filter(|_| self.scenario.counts_data_loss);
-        let systems =
-            systems.filter_map(|(place, one)| Some((place, one.name(), one.replication()?)));
+        let systems = systems
+            .filter_map(|(index, system)| Some((index, system.name(), system.replication()?)));
         for ((automaton, name, system), bit) in systems.zip((measures..MAX_MEASURES).cycle()) {
             watch([system.watched(), vec![self.signals.clients]].concat(), bit);
             watch(self.pools.receivers_of(name), bit);
@@ -601,21 +603,21 @@ impl<'a, const W: usize> Builder<'a, W> {
                 (automaton, stream)
             })
             .collect();
-        let slowest = self
-            .scenario
+        let scenario = self.scenario;
+        let slowest = scenario
             .nodes
             .iter()
-            .map(|n| n.repair.mean())
-            .chain(self.scenario.components.iter().map(|c| c.repair.mean()))
-            .chain(self.scenario.partitions.iter().map(|p| p.lasts.mean()))
-            .chain(self.scenario.dependencies.iter().map(|d| d.repair.mean()))
-            .chain(self.scenario.gray.random().map(|one| one.lasts.mean()))
-            .chain(upkeep::times(self.scenario))
+            .map(|node| node.repair.mean())
+            .chain(scenario.components.iter().map(|spec| spec.repair.mean()))
+            .chain(scenario.partitions.iter().map(|spec| spec.lasts.mean()))
+            .chain(scenario.dependencies.iter().map(|spec| spec.repair.mean()))
+            .chain(scenario.gray.random().map(|fault| fault.lasts.mean()))
+            .chain(upkeep::times(scenario))
             .chain(
-                self.scenario
+                scenario
                     .operators
                     .iter()
-                    .map(|o| o.notices.mean() + o.acts.mean()),
+                    .map(|spec| spec.notices.mean() + spec.acts.mean()),
             )
             .filter(|mean| mean.is_finite())
             .fold(0.0, f64::max);
@@ -651,19 +653,14 @@ impl<'a, const W: usize> Builder<'a, W> {
     }
 
     fn check_limits(&self, measures: usize) -> Result<()> {
-        let origin = self
-            .scenario
+        let scenario = self.scenario;
+        let origin = scenario
             .services
             .first()
-            .map(|s| s.up_origin.clone())
-            .or_else(|| {
-                self.scenario
-                    .protocols
-                    .first()
-                    .map(|p| p.parameters.origin().clone())
-            })
-            .or_else(|| self.scenario.signals.first().map(|s| s.origin.clone()))
-            .or_else(|| self.scenario.tallies.first().map(|t| t.origin.clone()));
+            .map(|spec| spec.up_origin.clone())
+            .or_else(|| Some(scenario.protocols.first()?.parameters.origin().clone()))
+            .or_else(|| scenario.signals.first().map(|spec| spec.origin.clone()))
+            .or_else(|| scenario.tallies.first().map(|spec| spec.origin.clone()));
         let limits = [
             (
                 measures,

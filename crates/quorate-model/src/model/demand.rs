@@ -1,4 +1,4 @@
-//! Looks up where the demands of a scenario land.
+//! Resolves the servers of each demand of a scenario.
 
 use crate::automaton::evaluate::{Groups, Set};
 use crate::automaton::{Blueprint, SetId};

@@ -56,7 +56,7 @@ pub struct Reading {
 }
 
 impl Reading {
-    /// Is it not up?
+    /// Whether the service is down or read-only.
     #[inline]
     pub fn is_down(&self) -> bool {
         matches!(self.condition, Condition::ReadOnly | Condition::Down)
@@ -92,7 +92,7 @@ impl<const W: usize> Service<W> {
         }
     }
 
-    /// Tells apart the nodes that it names.
+    /// Breaks the symmetry of the nodes that the service names.
     pub fn tell_apart(&self, alike: &mut Alike<W>) {
         self.up.tell_apart(alike);
         if let Some(test) = &self.read_only {
@@ -101,18 +101,18 @@ impl<const W: usize> Service<W> {
         if let Some(share) = &self.success {
             share.tell_apart(alike);
         }
-        // Who is to blame is read off the parts of `up`, and off whether any of these is up.
+        // Cause attribution depends on the parts of `up`, and on whether any member is up.
         alike.tell_apart(self.blame.members);
     }
 
     /// Adds the signals that its reading depends on.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        self.up.signals(found);
+    pub fn signals(&self, signals: &mut Vec<SetId>) {
+        self.up.signals(signals);
         if let Some(test) = &self.read_only {
-            test.signals(found);
+            test.signals(signals);
         }
         if let Some(share) = &self.success {
-            share.signals(found);
+            share.signals(signals);
         }
     }
 }
@@ -133,7 +133,7 @@ pub struct Tally<const W: usize> {
 pub struct Replicated {
     /// Its name in the scenario.
     pub name: String,
-    /// Its place among the automata.
+    /// The index of its automaton.
     pub automaton: usize,
     /// Its bit among the measures of a step, which several may share.
     pub bit: u64,

@@ -1,8 +1,7 @@
 //! The one transition function: automata, signals and services, composed.
 //!
-//! [`Model::step`] takes a state and a cause, changes the state, and asks a
-//! [`Driver`] for what belongs to time and chance. Everything else (simulation,
-//! replay, and later solving and exploring) only reads this function.
+//! [`Model::step`] takes a state and a cause, changes the state, and leaves timers and random
+//! choices to a [`Driver`]. Simulation, replay, solving and exploration all use this function.
 
 mod blame;
 pub mod build;
@@ -31,17 +30,17 @@ pub const MAX_MEASURES: usize = 64;
 pub const MAX_TALLY: u64 = 100_000;
 /// At most this many timers in one model; engines number them in 24 bits.
 pub const MAX_TIMERS: usize = 1 << 24;
-/// At most this many reactions at one instant before the model counts as running in circles.
+/// The number of reactions at one instant beyond which the model counts as livelocked.
 pub const MAX_REACTIONS: u32 = 10_000;
 
 /// Why the state changes.
 #[derive(Clone, Copy, Debug)]
 pub enum Cause<'a, const W: usize> {
-    /// The initial state is laid out.
+    /// The state is initialised.
     Begin,
-    /// A timer has run out.
+    /// A timer has expired.
     Fire(Timer),
-    /// Somebody gives an order.
+    /// A command is issued.
     Obey(&'a Command<W>),
 }
 
@@ -80,7 +79,7 @@ pub struct Runaway {
 /// What the engine needs to follow the queues of a model through time.
 pub struct Followed<const W: usize> {
     pub feedback: Feedback,
-    /// The services as they are apart from overload.
+    /// The services, ignoring overload.
     pub services: Vec<Service<W>>,
     /// The nodes that can serve each demand.
     pub servers: Vec<NodeSet<W>>,
@@ -114,8 +113,7 @@ pub struct Model<const W: usize> {
     planned: Option<SetId>,
     /// The rounds of each maintenance.
     rounds: Vec<(String, RoundCounters)>,
-    /// The largest mean time that anything takes to be put right, for bounds where
-    /// no outage was seen.
+    /// See [`Model::slowest_repair`].
     slowest_repair: Nanos,
 }
 
@@ -156,14 +154,14 @@ impl<const W: usize> Model<W> {
     #[doc(hidden)]
     pub fn call(
         &self,
-        place: usize,
+        index: usize,
         call: Call<'_, W>,
         state: &mut State<W>,
         driver: &mut dyn Driver,
     ) -> Called<W> {
         let mut step = Step::new(state, &self.interest, driver);
-        let (automaton, stream) = &self.automata[place];
-        step.run(place, *stream, &self.rights);
+        let (automaton, stream) = &self.automata[index];
+        step.run(index, *stream, &self.rights);
         match call {
             Call::Fire(timer) => automaton.fire(timer, &mut step),
             Call::React => automaton.react(&mut step),
@@ -176,7 +174,7 @@ impl<const W: usize> Model<W> {
         }
     }
 
-    /// The place of the automaton that a timer belongs to.
+    /// The index of the automaton that owns a timer.
     #[inline]
     #[doc(hidden)]
     pub fn owner(&self, timer: Timer) -> usize {
@@ -188,8 +186,8 @@ impl<const W: usize> Model<W> {
         step: &mut Step<'a, W>,
         act: impl Fn(&dyn Automaton<W>, &mut Step<'a, W>),
     ) {
-        for (place, (automaton, stream)) in self.automata.iter().enumerate() {
-            step.run(place, *stream, &self.rights);
+        for (index, (automaton, stream)) in self.automata.iter().enumerate() {
+            step.run(index, *stream, &self.rights);
             act(automaton.as_ref(), step);
         }
     }
@@ -202,25 +200,27 @@ impl<const W: usize> Model<W> {
         let Command::Nodes(NodeCommand::Stop, nodes) = *command else {
             return None;
         };
-        let delays = || self.automata().map(|one| one.delays_shutdown(nodes, state));
-        let delayed = delays().fold(NodeSet::EMPTY, |all, own| all | own);
-        let with = |own| Command::Nodes(NodeCommand::Stop, (nodes - delayed) | own);
+        let delays = || {
+            self.automata()
+                .map(|automaton| automaton.delays_shutdown(nodes, state))
+        };
+        let delayed = delays().fold(NodeSet::EMPTY, |all, held| all | held);
+        let with = |held| Command::Nodes(NodeCommand::Stop, (nodes - delayed) | held);
         (!delayed.is_empty()).then(|| delays().map(with).collect())
     }
 
     fn order<'a>(&'a self, command: &Command<W>, step: &mut Step<'a, W>) {
         let delayed = self.delayed(command, step.state());
-        for (place, (automaton, stream)) in self.automata.iter().enumerate() {
-            let command = delayed.as_ref().map_or(command, |each| &each[place]);
-            step.run(place, *stream, &self.rights);
+        for (index, (automaton, stream)) in self.automata.iter().enumerate() {
+            let command = delayed.as_ref().map_or(command, |each| &each[index]);
+            step.run(index, *stream, &self.rights);
             if automaton.hears(command) {
                 automaton.obey(command, step);
             }
         }
     }
 
-    /// Lets the automata react until none has anything more to say, always the
-    /// first in the model's order.
+    /// Delivers commands and runs pending automata, lowest index first, until none is pending.
     fn settle<'a>(
         &'a self,
         step: &mut Step<'a, W>,
@@ -250,14 +250,14 @@ impl<const W: usize> Model<W> {
         }
     }
 
-    /// What is to be said of a step that did not come to rest.
+    /// The error for a step that exceeded [`MAX_REACTIONS`].
     pub fn runaway(&self, automaton: u8) -> Runaway {
         Runaway {
             automaton: self.automata[usize::from(automaton)].0.name().to_owned(),
         }
     }
 
-    /// Names and natures of variables, timers and streams.
+    /// The registry of variables, timers and streams.
     pub fn blueprint(&self) -> &Blueprint<W> {
         &self.blueprint
     }
@@ -291,7 +291,7 @@ impl<const W: usize> Model<W> {
         }
     }
 
-    /// Does a service, its blame or the load depend on a set?
+    /// Whether a service, its cause attribution or the load depends on a set.
     #[doc(hidden)]
     pub fn is_served_by(&self, set: SetId) -> bool {
         let interest = &self.interest[set.0 as usize];
@@ -322,11 +322,11 @@ impl<const W: usize> Model<W> {
     /// The sets of the nodes to which paths lead the writes of a replicated system; empty without a path.
     #[doc(hidden)]
     pub fn receivers(&self, system: &Replicated) -> &[SetId] {
-        let found = self
+        let entry = self
             .receivers
             .iter()
             .find(|(automaton, _)| *automaton == system.automaton);
-        found.map_or(&[], |(_, sets)| sets)
+        entry.map_or(&[], |(_, sets)| sets)
     }
 
     /// The automata in the order in which they react.
@@ -351,7 +351,7 @@ impl<const W: usize> Model<W> {
         self.clients
     }
 
-    /// Is what happens now planned? See [`crate::world::planned`].
+    /// Whether downtime in this state is planned. See [`crate::world::planned`].
     #[inline]
     pub fn is_planned(&self, state: &State<W>) -> bool {
         self.planned.is_some_and(|id| !state.set(id).is_empty())
@@ -362,8 +362,8 @@ impl<const W: usize> Model<W> {
         &self.rounds
     }
 
-    /// The largest mean time that anything takes to be put right (a repair, a
-    /// partition, an operator), for bounds where no outage was seen.
+    /// The largest mean recovery time (of a repair, a partition, an operator), for bounds where no
+    /// outage was seen.
     pub fn slowest_repair(&self) -> Nanos {
         self.slowest_repair
     }

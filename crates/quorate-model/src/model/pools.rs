@@ -27,7 +27,7 @@ struct Visit<const W: usize> {
 }
 
 impl<const W: usize> Pools<W> {
-    /// Notes the tiers of all demands.
+    /// Records the tiers of all demands.
     pub fn place(&mut self, scenario: &Scenario, load: &Load<W>) {
         for (demand, stream) in load.demands.iter().zip(&load.workload().streams) {
             self.visits.extend(stream.stages.iter().map(|stage| Visit {
@@ -145,7 +145,10 @@ impl<const W: usize> Pools<W> {
                 false => share,
             })
         };
-        let visits = self.visits.iter().filter(|one| one.service == service.name);
+        let visits = self
+            .visits
+            .iter()
+            .filter(|visit| visit.service == service.name);
         visits.filter_map(of_visit).reduce(product)
     }
 
@@ -188,12 +191,12 @@ impl<const W: usize> Pools<W> {
     /// The nodes that a set can take from one of these signals, if it takes any.
     fn drawn(&self, set: &Set<W>, signals: &[SetId]) -> Option<NodeSet<W>> {
         let all = Source::Drawn(NodeSet::first_n(64 * W));
-        let mut known = Vec::from_iter(signals.iter().map(|id| (*id, all)));
+        let mut sources = Vec::from_iter(signals.iter().map(|id| (*id, all)));
         // A named signal only reads those before it.
         for (id, definition) in &self.named {
-            known.push((*id, Source::of(definition, &known)));
+            sources.push((*id, Source::of(definition, &sources)));
         }
-        match Source::of(set, &known) {
+        match Source::of(set, &sources) {
             Source::Drawn(nodes) => Some(nodes),
             _ => None,
         }
@@ -229,9 +232,9 @@ enum Source<const W: usize> {
 }
 
 impl<const W: usize> Source<W> {
-    fn of(set: &Set<W>, known: &[(SetId, Source<W>)]) -> Source<W> {
+    fn of(set: &Set<W>, sources: &[(SetId, Source<W>)]) -> Source<W> {
         use Source::{Drawn, Fixed, Other};
-        let of = |part: &Set<W>| Source::of(part, known);
+        let of = |part: &Set<W>| Source::of(part, sources);
         let meet = |a, b| match (a, b) {
             (Fixed(a), Fixed(b)) => Fixed(a & b),
             (Drawn(a) | Fixed(a), Drawn(b) | Fixed(b)) => Drawn(a & b),
@@ -247,8 +250,8 @@ impl<const W: usize> Source<W> {
         match set {
             Set::Fixed(nodes) => Fixed(*nodes),
             Set::Signal(id) => {
-                let found = known.iter().find(|(signal, _)| signal == id);
-                found.map_or(Other, |(_, source)| *source)
+                let entry = sources.iter().find(|(signal, _)| signal == id);
+                entry.map_or(Other, |(_, source)| *source)
             }
             Set::Meet(parts) => {
                 // Drawn parts first, so that a fixed one is not lost to a part of neither kind.

@@ -1,12 +1,12 @@
-//! The rules that hold in a state, in words, and who depends on whom: for engines that tell why
-//! a service is down.
+//! The rules that block each automaton in a state, and the dependencies between automata. Engines
+//! use them to explain why a service is down.
 
 use super::Model;
 use crate::automaton::{
     Counter, Delay, Driver, Reason, Rights, SetId, State, Step, StreamId, Timer,
 };
 
-/// Rules are told from the state alone: nobody answers for time and chance.
+/// A driver that does nothing: reasons depend on the state alone, not on timers or randomness.
 struct Silent;
 
 impl Driver for Silent {
@@ -23,11 +23,10 @@ impl Driver for Silent {
 }
 
 impl<const W: usize> Model<W> {
-    /// The rules that keep an automaton, by its place, from working in this state. The state
-    /// stays as it is.
+    /// The rules that keep the automaton with this index from working. Leaves the state unchanged.
     pub fn reasons(&self, automaton: usize, state: &mut State<W>) -> Vec<Reason<'_, W>> {
-        let mut silent = Silent;
-        let step = Step::new(state, &self.interest, &mut silent);
+        let mut driver = Silent;
+        let step = Step::new(state, &self.interest, &mut driver);
         self.automata[automaton].0.reasons(&step)
     }
 
@@ -47,16 +46,18 @@ impl<const W: usize> Model<W> {
     /// The automata that write each set, one bit each.
     pub fn authors(&self) -> Vec<u128> {
         let owner = |set: usize| self.blueprint.set_info(SetId(set as u32)).owner.0;
-        let mut authors: Vec<u128> = (0..self.interest.len()).map(|s| 1 << owner(s)).collect();
-        for (place, automaton) in self.automata().enumerate() {
+        let mut authors: Vec<u128> = (0..self.interest.len())
+            .map(|set| 1 << owner(set))
+            .collect();
+        for (index, automaton) in self.automata().enumerate() {
             for set in automaton.writes() {
-                authors[set.0 as usize] |= 1 << place;
+                authors[set.0 as usize] |= 1 << index;
             }
         }
         authors
     }
 
-    /// Who may read what: those that write a set, and those that hear of its changes.
+    /// The access rights: a set may be read by its writers and its subscribers.
     pub(super) fn rights(&self) -> Rights {
         let authors = self.authors();
         let both = authors.iter().zip(&self.interest);
@@ -72,7 +73,10 @@ impl<const W: usize> Model<W> {
             sets: (0..self.interest.len())
                 .map(|id| info(id).name.clone())
                 .collect(),
-            automata: self.automata().map(|a| a.name().to_owned()).collect(),
+            automata: self
+                .automata()
+                .map(|automaton| automaton.name().to_owned())
+                .collect(),
         }
     }
 }

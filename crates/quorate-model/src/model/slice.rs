@@ -1,14 +1,13 @@
 //! The part of a model that a measure depends on.
 //!
-//! An engine that lists states should not list those of things that nobody asks
-//! about. What a service needs is found from its signals backwards: who writes
-//! them, what those read, who gives them orders. Everything else can be taken out
-//! without changing the service, because automata speak to each other in no other way.
+//! An engine that enumerates states should omit automata that cannot affect the measure. The slice
+//! is computed backwards from a service's signals: their writers, the inputs of those, and the
+//! automata that command them. The rest can be removed, because automata interact in no other way.
 
 use super::Model;
 use crate::automaton::{Alike, Automaton, Blueprint, Command, Interest, SetId, Step, Timer};
 
-/// Stands in the place of an automaton that has been taken out.
+/// Replaces an automaton that has been sliced away.
 struct Absent;
 
 impl<const W: usize> Automaton<W> for Absent {
@@ -37,8 +36,8 @@ impl<const W: usize> Model<W> {
         self.behind(measure, |name| self.commanders_of(name))
     }
 
-    /// Those whose signals a measure depends on, without the automata that only give orders to
-    /// them: those may be about other nodes.
+    /// Like [`Model::needed_by`], but without the automata that only send commands, which may
+    /// concern other nodes.
     pub fn read_by(&self, measure: usize) -> u128 {
         self.behind(measure, |_| 0)
     }
@@ -82,7 +81,7 @@ impl<const W: usize> Model<W> {
         needed
     }
 
-    /// Which nodes can change places; `None` where some automaton knows them by name.
+    /// The symmetry classes of the nodes; `None` if an automaton does not support symmetry.
     pub fn alike(&self) -> Option<Alike<W>> {
         let mut alike = Alike::all(self.blueprint.nodes());
         for service in &self.services {
@@ -105,7 +104,7 @@ impl<const W: usize> Model<W> {
             .fold(0, |all, (index, _)| all | 1 << index)
     }
 
-    /// This model for those who look at its measures alone: other signals may no longer mean anything.
+    /// This model reduced to its measures: other signals may no longer be maintained.
     pub fn for_measures(mut self) -> Model<W> {
         let is_read = |id: SetId| self.interest[id.0 as usize] != Interest::default();
         for (automaton, _) in &mut self.automata {
@@ -114,8 +113,8 @@ impl<const W: usize> Model<W> {
         self
     }
 
-    /// This model for those who do not ask what becomes of requests. Levels of load remain signals,
-    /// and queues that are followed through time remain, since they cause downtime.
+    /// This model without the load measure. Levels of load remain signals, and queues that are
+    /// followed through time remain, since they cause downtime.
     #[doc(hidden)]
     pub fn without_load(mut self) -> Model<W> {
         if self.followed.is_some() {
@@ -138,7 +137,7 @@ impl<const W: usize> Model<W> {
             }
         }
         self.replicated
-            .retain(|one| needed >> one.automaton & 1 == 1);
+            .retain(|system| needed >> system.automaton & 1 == 1);
         for interest in &mut self.interest {
             interest.automata &= needed;
         }

@@ -1,4 +1,4 @@
-//! What surrounds a design: its dependencies, and the hangs and failed failovers of `[environment]`.
+//! Adds external dependencies, and the hangs and failed failovers of `[environment]`.
 
 use super::{Builder, Set, Test, place};
 use crate::automaton::{NodeSet, SetId};
@@ -24,8 +24,8 @@ impl<const W: usize> Builder<'_, W> {
             return;
         };
         let processes = self.scenario.processes.iter();
-        let hanging = processes.filter(|one| spec.processes.contains(&one.name));
-        let hanging = hanging.map(|one| (one.name.clone(), NodeSet::of_indices(&one.nodes)));
+        let hanging = processes.filter(|process| spec.processes.contains(&process.name));
+        let hanging = hanging.map(|spec| (spec.name.clone(), NodeSet::of_indices(&spec.nodes)));
         self.claim_owner();
         let every = self.blueprint.delay(&spec.every);
         let hangs = Hangs::new(&mut self.blueprint, every, hanging.collect());
@@ -38,7 +38,7 @@ impl<const W: usize> Builder<'_, W> {
             return Ok(());
         };
         self.claim_owner();
-        let planned = self.maintenances.iter().map(|one| one.at_work).collect();
+        let planned = self.maintenances.iter().map(|task| task.at_work).collect();
         let healthy = self.healthy_nodes();
         let mut failovers = Failovers::new(&mut self.blueprint, spec, healthy, planned);
         let groups = self.for_clients();
@@ -73,7 +73,7 @@ impl<const W: usize> Builder<'_, W> {
         intact.fold(up, |up, signal| and(up, Test::Any(Set::Signal(signal))))
     }
 
-    /// Where the process hangs that this operator kills before starting it.
+    /// The `frozen` signal of the process that this operator kills before starting it.
     pub(super) fn killed_by(&self, operator: &OperatorSpec) -> Option<SetId> {
         let Target::Process(name) = &operator.target else {
             return None;
@@ -91,11 +91,11 @@ impl<const W: usize> Builder<'_, W> {
     /// The nodes that run any software of a restart task, if that changes because it is hosted.
     pub(super) fn occupied(&self, task: &MaintenanceSpec) -> Option<Set<W>> {
         let all = self.scenario.processes.iter();
-        let restarted = all.filter(|one| task.processes.contains(&one.name));
-        let nodes = |one: &ProcessSpec| {
-            let part = self.blueprint.signal_named(&one.name);
-            (part.filter(|_| one.is_hosted()))
-                .map_or(Set::Fixed(NodeSet::of_indices(&one.nodes)), Set::Signal)
+        let restarted = all.filter(|spec| task.processes.contains(&spec.name));
+        let nodes = |spec: &ProcessSpec| {
+            let part = self.blueprint.signal_named(&spec.name);
+            (part.filter(|_| spec.is_hosted()))
+                .map_or(Set::Fixed(NodeSet::of_indices(&spec.nodes)), Set::Signal)
         };
         let varies = task.work == Work::Restart && restarted.clone().any(ProcessSpec::is_hosted);
         varies.then(|| Set::Join(restarted.map(nodes).collect()))

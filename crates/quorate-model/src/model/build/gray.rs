@@ -10,13 +10,14 @@ use crate::world::gray::faults::Faults;
 use crate::world::gray::paths::Paths;
 use crate::world::gray::symptoms::{Affected, Causes, Symptoms};
 
-/// What is known before the protocols are built.
+/// The parts that are registered before the protocols are built.
 #[derive(Default)]
 pub(super) struct GrayParts {
     /// The signals of the network below its gray failures, if it has any.
     wired: Option<WorldSignals>,
     in_effect: Vec<SetId>,
     pub calm: Option<SetId>,
+    /// The index of the placeholder that `link_gray_failures` replaces with `Symptoms`.
     symptoms: Option<usize>,
 }
 
@@ -25,7 +26,7 @@ impl<const W: usize> Builder<'_, W> {
     pub(super) fn wired_network(&mut self) -> WorldSignals {
         let mut faults = self.scenario.gray.faults.iter();
         self.gray.wired = faults
-            .any(|one| one.effect.is_of_network())
+            .any(|fault| fault.effect.is_of_network())
             .then(|| WorldSignals {
                 carrier: self.blueprint.private_set("net.wired_carrier"),
                 clients: self.blueprint.private_set("net.wired_clients"),
@@ -56,12 +57,18 @@ impl<const W: usize> Builder<'_, W> {
             self.gray.calm = Some(faults.calm);
             self.add(faults);
         }
+        // Automata react in list order, so reserve positions ahead of the protocols.
         if let Some(WorldSignals { reach, clients, .. }) = self.gray.wired {
             self.blueprint.gray.wired = Some(Wired { reach, clients });
             self.blueprint.subscriptions.paths = Some(Owner(self.claim_owner() as u32));
             self.add(Placeholder);
         }
-        if spec.has_signals || spec.faults.iter().any(|one| !one.effect.is_of_network()) {
+        if spec.has_signals
+            || spec
+                .faults
+                .iter()
+                .any(|fault| !fault.effect.is_of_network())
+        {
             self.gray.symptoms = Some(self.claim_owner());
             self.add(Placeholder);
             self.name_refusals();
@@ -158,16 +165,17 @@ impl<const W: usize> Builder<'_, W> {
         if let Some((owner, wired)) = self.blueprint.subscriptions.paths.zip(self.gray.wired) {
             self.blueprint.set_owner(owner);
             let unplugged =
-                self.in_effect(|one| matches!(one, Effect::Flap { carrier: false, .. }));
+                self.in_effect(|effect| matches!(effect, Effect::Flap { carrier: false, .. }));
             let paths = Paths::new((wired, self.signals), unplugged, &mut self.blueprint);
             self.automata[owner.0 as usize] = Box::new(paths);
         }
         if let Some(owner) = self.gray.symptoms {
             self.blueprint.set_owner(Owner(owner as u32));
             let affected =
-                (0..self.scenario.processes.len()).filter_map(|one| self.impaired_process(one));
+                (0..self.scenario.processes.len()).filter_map(|index| self.impaired_process(index));
             let affected = affected.collect();
-            let pauses = self.in_effect(|one| matches!(one, Effect::Pause { process: None, .. }));
+            let pauses =
+                self.in_effect(|effect| matches!(effect, Effect::Pause { process: None, .. }));
             let symptoms = Symptoms::new(self.signals, pauses, affected, &mut self.blueprint);
             self.automata[owner] = Box::new(symptoms);
         }

@@ -15,12 +15,12 @@ fn failing(service: &ServiceSpec) -> String {
 }
 
 impl<const W: usize> Builder<'_, W> {
-    /// Gives the signals `load.*` their numbers, so that expressions can name them.
+    /// Registers the signals `load.*`, so that expressions can name them.
     pub(super) fn name_load(&mut self) {
         let scenario = self.scenario;
         let levels = scenario.load.levels.iter().enumerate();
         let levels =
-            levels.map(|(index, one)| (Meaning::Level(index), format!("load.{}", one.name)));
+            levels.map(|(index, level)| (Meaning::Level(index), format!("load.{}", level.name)));
         let mut signals: Vec<(Meaning, String)> = levels.collect();
         if scenario.traffic.unresponsive_s.is_some() {
             signals.push((Meaning::Unresponsive, "load.unresponsive".to_owned()));
@@ -28,17 +28,17 @@ impl<const W: usize> Builder<'_, W> {
         let is_followed = scenario.follows_queues();
         let services = scenario.services.iter();
         for (index, spec) in
-            (services.filter(|one| is_followed && one.demand.is_some())).enumerate()
+            (services.filter(|spec| is_followed && spec.demand.is_some())).enumerate()
         {
             signals.push((Meaning::Failing(index), failing(spec)));
             let behaviour = scenario.traffic.demands.get(&spec.name);
-            if behaviour.is_some_and(|one| one.clients.wastes_work) {
+            if behaviour.is_some_and(|demand| demand.clients.wastes_work) {
                 signals.push((
                     Meaning::Stalled(index),
                     format!("load.{}.stalled", spec.name),
                 ));
             }
-            if behaviour.is_some_and(|one| one.clients.operator.is_some()) {
+            if behaviour.is_some_and(|demand| demand.clients.operator.is_some()) {
                 signals.push((
                     Meaning::Shedding(index),
                     format!("load.{}.shedding", spec.name),
@@ -59,7 +59,7 @@ impl<const W: usize> Builder<'_, W> {
         failing.map(|(_, signal)| *signal).collect()
     }
 
-    /// Looks up where work lands. Unless queues are followed, an automaton keeps the levels.
+    /// Places the demands. Unless queues are followed, an automaton maintains the load levels.
     pub(super) fn link_load(&mut self) -> Result<()> {
         let ids: Vec<SetId> = self.load_signals.iter().map(|(_, id)| *id).collect();
         let (scenario, running) = (self.scenario, self.signals.running);
@@ -94,7 +94,7 @@ impl<const W: usize> Builder<'_, W> {
         (load.demands.iter()).for_each(|demand| services[demand.service].signals(&mut inputs));
         let demands = 0..load.demands.len();
         let servers = demands
-            .map(|one| load.servers(one, &self.blueprint))
+            .map(|demand| load.servers(demand, &self.blueprint))
             .collect();
         self.claim_owner();
         let feedback = Feedback::new(&mut self.blueprint, self.load_signals.clone(), inputs);

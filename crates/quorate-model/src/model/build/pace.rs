@@ -1,4 +1,4 @@
-//! Paces that depend on the situation, counters and transitions.
+//! Adds state-dependent rate multipliers (paces), counters and transitions.
 
 use super::{Builder, Count, Set, Test, place};
 use crate::scenario::error::{Origin, Result};
@@ -12,12 +12,13 @@ use crate::world::transition::{Place, Transitions};
 impl<const W: usize> Builder<'_, W> {
     fn located_test(&self, located: &LocatedCondition) -> Result<Test<W>> {
         Test::compile(&located.expression, &self.blueprint, &self.groups)
-            .map_err(|e| place(e, &located.origin))
+            .map_err(|error| place(error, &located.origin))
     }
 
     fn times(&self, spec: &FactorSpec) -> Result<Factor<W>> {
         let count = |count: &CountExpression, origin: &Origin| {
-            Count::compile(count, &self.blueprint, &self.groups).map_err(|e| place(e, origin))
+            Count::compile(count, &self.blueprint, &self.groups)
+                .map_err(|error| place(error, origin))
         };
         Ok(match spec {
             FactorSpec::Number(number) => Factor::Number(*number),
@@ -34,7 +35,7 @@ impl<const W: usize> Builder<'_, W> {
                 AppliesSpec::Always => Applies::Always,
                 AppliesSpec::In(set) => {
                     let compiled = Set::compile(&set.expression, &self.blueprint, &self.groups);
-                    Applies::In(compiled.map_err(|e| place(e, &set.origin))?)
+                    Applies::In(compiled.map_err(|error| place(error, &set.origin))?)
                 }
                 AppliesSpec::If(test) => Applies::If(self.located_test(test)?),
             };
@@ -43,7 +44,7 @@ impl<const W: usize> Builder<'_, W> {
         Ok(Pace::new(rules.collect::<Result<_>>()?))
     }
 
-    /// The nodes take their place, with how fast they age and are repaired.
+    /// Installs the nodes' automaton, with its failure and repair rate multipliers.
     pub(super) fn link_paces(&mut self) -> Result<()> {
         let Some(mut nodes) = self.nodes.take() else {
             return Ok(());
@@ -66,7 +67,7 @@ impl<const W: usize> Builder<'_, W> {
         Ok(())
     }
 
-    /// Gives the counters their levels, so that expressions can name them.
+    /// Registers the counters, so that expressions can name them.
     pub(super) fn name_counters(&mut self) {
         if self.scenario.counters.is_empty() {
             return;

@@ -25,20 +25,19 @@ impl<const W: usize> Builder<'_, W> {
                 .filter(|(_, is_stopped)| *is_stopped)
                 .map(|(process, _)| process.name.as_str()),
         );
-        let (mut roles, mut balancers, mut patience_s) = (Vec::new(), Vec::new(), 0.0);
+        let (mut roles, mut balancers, mut timeout_s) = (Vec::new(), Vec::new(), 0.0);
         for system in &self.scenario.protocols {
-            let known = operations::of(&system.kind);
+            let ops = operations::of(&system.kind);
             let signal = |name: &str| {
                 self.blueprint
                     .signal_named(&format!("{}.{name}", system.name))
             };
             let stops_backends = task.work == Work::Reboot || self.stops_backends(&stopped, system);
-            if let Some((actions, pool)) = known.disables.as_ref().zip(
-                known
-                    .balancer
-                    .as_ref()
-                    .and_then(|pool| signal(&pool.servers)),
-            ) && stops_backends
+            if let Some((actions, pool)) = ops
+                .disables
+                .as_ref()
+                .zip(ops.balancer.as_ref().and_then(|pool| signal(&pool.servers)))
+                && stops_backends
             {
                 balancers.push(Balancer {
                     protocol: system.name.clone(),
@@ -46,12 +45,12 @@ impl<const W: usize> Builder<'_, W> {
                     actions,
                 });
             }
-            if let Some(switchover) = &known.switchover
+            if let Some(switchover) = &ops.switchover
                 && let Some((active, ready)) =
                     signal(&switchover.active).zip(signal(&switchover.ready))
                 && (stops_backends || stops(&stopped, system))
             {
-                patience_s = switchover.patience_s.max(patience_s);
+                timeout_s = switchover.patience_s.max(timeout_s);
                 roles.push(Role {
                     protocol: system.name.clone(),
                     action: &switchover.action,
@@ -63,9 +62,9 @@ impl<const W: usize> Builder<'_, W> {
                 });
             }
         }
-        let patience = Delay::Fixed(Nanos::from_seconds(patience_s));
+        let timeout = Delay::Fixed(Nanos::from_seconds(timeout_s));
         (roles.len() + balancers.len() > 0)
-            .then(|| Runbook::new(&name, roles, balancers, patience, &mut self.blueprint))
+            .then(|| Runbook::new(&name, roles, balancers, timeout, &mut self.blueprint))
     }
 
     /// Whether the `stopped` processes include the software to which a system sends requests.
@@ -91,7 +90,7 @@ impl<const W: usize> Builder<'_, W> {
     }
 }
 
-/// Whether they include a daemon of a system.
+/// Whether the `stopped` processes include a daemon of a system.
 fn stops(stopped: &[&str], system: &ProtocolSpec) -> bool {
     let listener = operations::of(&system.kind).listener.as_deref();
     let keys = listener

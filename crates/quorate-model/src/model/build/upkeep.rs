@@ -1,5 +1,4 @@
-//! Coverages and maintenance: what people do about machines, and what goes wrong
-//! when machines stand in for each other.
+//! Adds failover coverage, maintenance, human errors and operators' tasks.
 
 use super::{Builder, Set, Test, place};
 use crate::automaton::{NodeSet, ProcessCommand, SetId};
@@ -15,33 +14,33 @@ use crate::world::maintenance::{Maintenance, RoundCounters, Surroundings};
 use crate::world::operator::Task;
 use crate::world::planned::{FaultSigns, MaintenanceSignals, Watch};
 
-/// Mean times until something is put right, in seconds.
+/// Mean durations of interventions, rollbacks and maintenance, in seconds.
 pub(super) fn times(scenario: &Scenario) -> impl Iterator<Item = f64> {
-    let coverages = scenario.coverages.iter().map(|c| c.intervenes.mean());
+    let coverages = scenario.coverages.iter().map(|spec| spec.intervenes.mean());
     let maintenances = scenario.maintenances.iter();
-    let rollbacks = maintenances.clone().filter_map(|m| m.bad.as_ref());
+    let rollbacks = maintenances.clone().filter_map(|task| task.bad.as_ref());
     coverages
         .chain(rollbacks.map(|bad| bad.rollback.mean()))
-        .chain(maintenances.map(|m| m.takes.mean()))
+        .chain(maintenances.map(|task| task.takes.mean()))
 }
 
 /// Working hours, each with the nodes that keep them, as indices.
 pub(super) fn calendars(scenario: &Scenario) -> Vec<(Hours, Vec<usize>)> {
-    let mut found: Vec<(Hours, Vec<usize>)> = Vec::new();
+    let mut calendars: Vec<(Hours, Vec<usize>)> = Vec::new();
     for (index, node) in scenario.nodes.iter().enumerate() {
         let Some(hours) = &node.repair_hours else {
             continue;
         };
-        match found.iter_mut().find(|(known, _)| known == hours) {
+        match calendars.iter_mut().find(|(existing, _)| existing == hours) {
             Some((_, nodes)) => nodes.push(index),
-            None => found.push((hours.clone(), vec![index])),
+            None => calendars.push((hours.clone(), vec![index])),
         }
     }
-    found
+    calendars
 }
 
 impl<const W: usize> Builder<'_, W> {
-    /// Gives the coverages' signals their numbers.
+    /// Registers the coverages' signals.
     pub(super) fn name_coverages(&mut self) -> Result<()> {
         for spec in &self.scenario.coverages {
             self.check_new_name(&spec.name, &spec.origin)?;
@@ -51,7 +50,7 @@ impl<const W: usize> Builder<'_, W> {
         Ok(())
     }
 
-    /// Nobody can serve who is not in the set that is covered.
+    /// Restricts the domain of each `serving` signal to that of the covered set.
     pub(super) fn narrow_coverages(&mut self) -> Result<()> {
         for (spec, signals) in self.scenario.coverages.iter().zip(self.coverages.clone()) {
             let of = self.compile_set(&spec.of.expression, &spec.of.origin)?;
@@ -80,14 +79,14 @@ impl<const W: usize> Builder<'_, W> {
             }
             self.claim_owner();
             let sets = (of, healthy);
-            let planned = self.maintenances.iter().map(|m| m.at_work).collect();
+            let planned = self.maintenances.iter().map(|task| task.at_work).collect();
             let coverage = Coverage::new(&mut self.blueprint, spec, sets, signals, planned);
             self.add(coverage);
         }
         Ok(())
     }
 
-    /// Gives the signals of all maintenances their numbers.
+    /// Registers the signals of all maintenance tasks.
     pub(super) fn name_maintenances(&mut self) {
         for spec in &self.scenario.maintenances {
             let signals = MaintenanceSignals::register(&mut self.blueprint, spec);
@@ -98,37 +97,37 @@ impl<const W: usize> Builder<'_, W> {
         }
     }
 
-    /// Can a version of this process be rolled out that does not work?
+    /// Whether a bad release of this process can be rolled out.
     pub(super) fn may_be_spoilt(&self, process: &str) -> bool {
         let mut versions = self
             .scenario
             .maintenances
             .iter()
-            .filter_map(|m| m.bad.as_ref());
+            .filter_map(|task| task.bad.as_ref());
         versions.any(|bad| bad.processes.iter().any(|name| name == process))
     }
 
     pub(super) fn link_maintenances(&mut self) -> Result<()> {
-        let (Some(planned), Some(trouble)) = (self.planned, self.trouble()) else {
+        let (Some(planned), Some(signs)) = (self.planned, self.trouble()) else {
             return Ok(());
         };
         self.claim_owner();
-        self.add(Watch::new(trouble.clone(), planned).with_overloads(self.overload_signals()));
+        self.add(Watch::new(signs.clone(), planned).with_overloads(self.overload_signals()));
         for (index, spec) in self.scenario.maintenances.iter().enumerate() {
             let check = self.compile_test(spec.check.as_ref())?;
             let begins_if = self.compile_test(spec.begins_if.as_ref())?;
             self.claim_owner();
             let rounds = RoundCounters::register(&mut self.blueprint);
             self.rounds.push((spec.name.clone(), rounds));
-            let around = Surroundings {
+            let context = Surroundings {
                 own: self.maintenances[index],
                 rounds,
                 planned,
-                trouble: trouble.clone(),
+                trouble: signs.clone(),
                 affected: self.affected(spec),
             };
             let tests = (check, begins_if);
-            let mut maintenance = Maintenance::new(&mut self.blueprint, spec, tests, around);
+            let mut maintenance = Maintenance::new(&mut self.blueprint, spec, tests, context);
             maintenance.follow_runbook(self.runbook(spec));
             maintenance.skip_all_but(self.occupied(spec));
             maintenance.wait_for(self.guests.filter(|_| spec.work == Work::Reboot));
@@ -161,12 +160,12 @@ impl<const W: usize> Builder<'_, W> {
     /// disruption budget of CloudNativePG's primary holds up a drain until then.
     fn following_drains(&self, protocol: &str) -> Vec<(NodeSet<W>, SetId)> {
         let cordoned = format!("{protocol}.cordoned");
-        let drained = |one: &ProtocolSpec| {
-            let text = one.parameters.text_if_any("cordoned")?;
+        let drained = |spec: &ProtocolSpec| {
+            let text = spec.parameters.text_if_any("cordoned")?;
             words(text).find(|span| text[span.clone()] == cordoned)?;
             let signal = self
                 .blueprint
-                .signal_named(&format!("{}.drained", one.name))?;
+                .signal_named(&format!("{}.drained", spec.name))?;
             let nodes = self.blueprint.set_info(signal).domain;
             (nodes.len() > 1).then_some((nodes, signal))
         };
@@ -185,8 +184,7 @@ impl<const W: usize> Builder<'_, W> {
         }
     }
 
-    /// What an operator does; the reader of scenarios has made sure that a process
-    /// which is to be started exists.
+    /// The task of an operator. The scenario reader has checked that a target process exists.
     pub(super) fn task(&self, spec: &OperatorSpec) -> Option<Task<W>> {
         let name = match &spec.target {
             Target::Protocol(name) => {
@@ -211,7 +209,7 @@ impl<const W: usize> Builder<'_, W> {
     fn compile_test(&self, located: Option<&LocatedCondition>) -> Result<Option<Test<W>>> {
         let compile = |located: &LocatedCondition| {
             Test::compile(&located.expression, &self.blueprint, &self.groups)
-                .map_err(|e| place(e, &located.origin))
+                .map_err(|error| place(error, &located.origin))
         };
         located.map(compile).transpose()
     }
@@ -221,7 +219,7 @@ impl<const W: usize> Builder<'_, W> {
         let all = self.blueprint.all_nodes();
         // An outage of a dependency, or a gray failure, is like a process missing on every node.
         let dependencies = (self.scenario.dependencies.iter())
-            .filter_map(|one| Some((all, self.blueprint.signal_named(&one.signal())?)));
+            .filter_map(|spec| Some((all, self.blueprint.signal_named(&spec.signal())?)));
         Some(FaultSigns {
             all,
             healthy: self.healthy?,
@@ -243,7 +241,7 @@ impl<const W: usize> Builder<'_, W> {
     fn is_affected(&self, spec: &MaintenanceSpec) -> Vec<bool> {
         let processes = self.scenario.processes.iter();
         (processes.zip(self.scenario.stopped_by(spec)))
-            .map(|(p, hit)| hit && (spec.work == Work::Restart || !self.is_unused(p)))
+            .map(|(process, hit)| hit && (spec.work == Work::Restart || !self.is_unused(process)))
             .collect()
     }
 
@@ -252,10 +250,10 @@ impl<const W: usize> Builder<'_, W> {
         let specs = self.scenario.processes.iter().zip(&self.process_signals);
         (specs.zip(self.is_affected(spec)))
             .filter(|(_, is_affected)| *is_affected)
-            .map(|((p, signals), _)| {
+            .map(|((process, signals), _)| {
                 (
-                    p.name.clone(),
-                    NodeSet::of_indices(&p.nodes),
+                    process.name.clone(),
+                    NodeSet::of_indices(&process.nodes),
                     signals.active,
                 )
             })

@@ -40,7 +40,7 @@ macro_rules! with_width {
 }
 pub use with_width;
 
-/// Builds the model of a scenario. Names that mean nothing are found here.
+/// Builds the model of a scenario. Unknown names are reported here.
 pub fn model<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Result<Model<W>> {
     // Generic code is compiled in the crate that calls it. Going through two plain functions
     // compiles the protocols here, once, for the widths that `with_width!` chooses.
