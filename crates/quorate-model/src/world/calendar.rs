@@ -1,4 +1,4 @@
-//! Working hours: when somebody is there to repair.
+//! Working hours, outside which repairs pause.
 //!
 //! A replication begins on a Monday at 00:00. The time of the week is kept by one
 //! timer for each calendar, which runs from one change to the next; scenarios without
@@ -10,8 +10,7 @@ use crate::automaton::{
 };
 use crate::scenario::hours::{Hours, WEEK_S};
 
-/// The automaton of all calendars. It keeps the set of nodes that somebody may
-/// work on now.
+/// The automaton of all calendars. It maintains the set of nodes that are within working hours.
 pub struct Calendars<const W: usize> {
     all: NodeSet<W>,
     attended: SetId,
@@ -20,9 +19,9 @@ pub struct Calendars<const W: usize> {
 
 struct Calendar<const W: usize> {
     nodes: NodeSet<W>,
-    /// Seconds of the week at which somebody comes or goes, and which of the two.
+    /// The seconds of the week at which working hours begin (true) or end (false).
     changes: Vec<(u64, bool)>,
-    /// The next change.
+    /// An index into `changes`.
     place: Counter,
     timer: Timer,
 }
@@ -77,19 +76,23 @@ impl<const W: usize> Automaton<W> for Calendars<W> {
 
     fn begin(&self, step: &mut Step<'_, W>) {
         let mut attended = self.all;
-        for calendar in self.calendars.iter().filter(|c| !c.changes.is_empty()) {
+        for calendar in self
+            .calendars
+            .iter()
+            .filter(|entry| !entry.changes.is_empty())
+        {
             // What holds on Monday at 00:00 is what the last change has left, unless
             // one falls on that very instant.
             let first = calendar.changes[0];
             let last = calendar.changes[calendar.changes.len() - 1];
-            let (open, place) = match first {
+            let (open, index) = match first {
                 (0, open) => (open, 1 % calendar.changes.len()),
                 _ => (last.1, 0),
             };
             if !open {
                 attended -= calendar.nodes;
             }
-            step.set_count(calendar.place, place as u64);
+            step.set_count(calendar.place, index as u64);
             self.wait(calendar, 0, step);
         }
         step.put(self.attended, attended);
@@ -98,16 +101,16 @@ impl<const W: usize> Automaton<W> for Calendars<W> {
     fn react(&self, _step: &mut Step<'_, W>) {}
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        for calendar in self.calendars.iter().filter(|c| c.timer == timer) {
-            let place = step.count(calendar.place) as usize;
-            let (now_s, open) = calendar.changes[place];
+        for calendar in self.calendars.iter().filter(|entry| entry.timer == timer) {
+            let index = step.count(calendar.place) as usize;
+            let (now_s, open) = calendar.changes[index];
             let attended = step.get(self.attended);
             let attended = match open {
                 true => attended | calendar.nodes,
                 false => attended - calendar.nodes,
             };
             step.put(self.attended, attended);
-            let next = (place + 1) % calendar.changes.len();
+            let next = (index + 1) % calendar.changes.len();
             step.set_count(calendar.place, next as u64);
             self.wait(calendar, now_s, step);
         }

@@ -23,9 +23,9 @@ pub struct Components<const W: usize> {
 struct Part<const W: usize> {
     nodes: NodeSet<W>,
     kind: ComponentKind,
-    /// `component.NAME`: its nodes while it works, else nobody.
+    /// `component.NAME`: its nodes while it works, else empty.
     works: SetId,
-    /// Not empty while its nodes get what it gives (a battery may still last).
+    /// Not empty while it supplies its nodes, possibly from a battery.
     gives: SetId,
     /// Failure while it works, repair while not.
     fate: Timer,
@@ -33,7 +33,7 @@ struct Part<const W: usize> {
     repair: Delay,
     repair_stream: StreamId,
     battery: Option<(Battery, Timer)>,
-    /// The first of the components that stand in for this one; itself if none does.
+    /// The index of the first component in its redundancy group; its own if it has no group.
     leader: usize,
 }
 

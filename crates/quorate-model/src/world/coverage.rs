@@ -1,14 +1,12 @@
 //! Coverage: the probability that a take-over works (Bouricius, Carter and
 //! Schneider 1969; Trivedi's multiprocessor with reconfiguration and reboot).
 //!
-//! A coverage watches a set whose members serve, `of`: the holder of an address,
-//! the members of a quorum, the nodes of a pair. When a member is lost by a fault
-//! and somebody well is left to go on, chance decides whether the cluster gets over
-//! it. If it does, nobody serves during `switching` and then those serve whom `of`
-//! names. If it does not, nobody serves until somebody intervenes, or, with
-//! [`Ends::Return`], until a lost node is in `of` again. A member that leaves `of`
-//! and is still well, or that maintenance has taken away, has moved on purpose:
-//! that needs no luck.
+//! A coverage watches a set `of` whose members serve: the holder of an address, the members of a
+//! quorum, the nodes of a pair. When a fault removes a member and a healthy node remains, a random
+//! draw decides whether the takeover works. If so, no node serves during `switching`, and then the
+//! members of `of` do. If not, none serves until an operator intervenes or, with [`Ends::Return`],
+//! a lost node is in `of` again. A member that leaves `of` while healthy, or for maintenance, makes
+//! a switchover, which always succeeds.
 //!
 //! Signals: `NAME` (those who serve), `NAME.switching` and `NAME.uncovered` (the lost
 //! nodes, while a take-over goes on, and after one that did not work).
@@ -24,7 +22,7 @@ use crate::scenario::coverage::{CoverageSpec, Ends};
 /// The signals of one coverage.
 #[derive(Clone, Copy, Debug)]
 pub struct CoverageSignals {
-    /// Those who really serve.
+    /// The nodes that actually serve.
     pub serving: SetId,
     /// Lost nodes that are being replaced.
     pub switching: SetId,
@@ -57,13 +55,13 @@ pub struct Coverage<const W: usize> {
     switching: Delay,
     intervenes: Delay,
     signals: CoverageSignals,
-    /// The value of `of` when it was looked at last.
+    /// The value of `of` at the last reaction.
     seen: SetId,
     /// Not empty if the next take-over is to fail.
     rigged: SetId,
     switch: Timer,
     help: Timer,
-    /// Never runs out: it tells whether chance has a say at all.
+    /// Never expires: it tells whether random events are enabled.
     luck: Timer,
     all: NodeSet<W>,
 }
@@ -97,7 +95,7 @@ impl<const W: usize> Coverage<W> {
         }
     }
 
-    /// Members have been lost by a fault, and somebody could go on without them.
+    /// Draws the outcome of a takeover from the `lost` members.
     fn take_over(&self, lost: NodeSet<W>, step: &mut Step<'_, W>) {
         let mut fails = !step.get(self.rigged).is_empty();
         step.put_private(self.rigged, NodeSet::EMPTY);
@@ -112,8 +110,8 @@ impl<const W: usize> Coverage<W> {
             step.put(self.signals.uncovered, lost);
             step.arm(self.help, self.intervenes);
         } else if self.switching != Delay::Fixed(Nanos::ZERO) {
-            let going_on = step.get(self.signals.switching) | lost;
-            step.put(self.signals.switching, going_on);
+            let switching = step.get(self.signals.switching) | lost;
+            step.put(self.signals.switching, switching);
             step.arm(self.switch, self.switching);
         }
     }
@@ -122,15 +120,15 @@ impl<const W: usize> Coverage<W> {
         if !step.get(self.signals.uncovered).is_empty() {
             step.cancel(self.help);
             step.put(self.signals.uncovered, NodeSet::EMPTY);
-            // What a person has mended is no failover.
+            // A recovery by an operator is not counted as a failover.
             step.mark(Mark::Return);
             self.serve(step);
         }
     }
 
     fn serve(&self, step: &mut Step<'_, W>) {
-        let trouble = step.get(self.signals.uncovered) | step.get(self.signals.switching);
-        let serving = if trouble.is_empty() {
+        let lost = step.get(self.signals.uncovered) | step.get(self.signals.switching);
+        let serving = if lost.is_empty() {
             step.value(&self.of)
         } else {
             NodeSet::EMPTY
@@ -164,13 +162,13 @@ impl<const W: usize> Automaton<W> for Coverage<W> {
 
     fn react(&self, step: &mut Step<'_, W>) {
         let now = step.value(&self.of);
-        let well = step.value(&self.healthy);
+        let healthy = step.value(&self.healthy);
         let planned = (self.planned.iter()).fold(NodeSet::EMPTY, |all, id| all | step.get(*id));
-        let lost = step.get(self.seen) - now - well - planned;
+        let lost = step.get(self.seen) - now - healthy - planned;
         step.put_private(self.seen, now);
         let uncovered = step.get(self.signals.uncovered);
         if uncovered.is_empty() {
-            if !lost.is_empty() && !well.is_empty() {
+            if !lost.is_empty() && !healthy.is_empty() {
                 self.take_over(lost, step);
             }
         } else if self.ends == Ends::Return && now.intersects(uncovered) {

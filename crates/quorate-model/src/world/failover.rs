@@ -17,7 +17,7 @@ use crate::automaton::{
 use crate::scenario::environment::Failover;
 use crate::sort::Sort;
 
-/// With this prefix its timers have the words of a coverage.
+/// The prefix makes its timers share the messages of a coverage.
 const NAME: &str = "coverage.failover";
 
 /// A set of nodes that replace each other.
@@ -106,13 +106,19 @@ impl<const W: usize> Failovers<W> {
             return;
         }
         step.put_private(self.must_fail, NodeSet::EMPTY);
+        // Each draw is conditional on the one before, so a pool fails with exactly its own risk.
         let mut above = 1.0;
         for level in levels {
             if !must_fail && !step.chance(level / above) {
                 return;
             }
             above = level;
-            for (pool, _) in self.pools.iter().zip(&risks).filter(|(_, r)| **r == level) {
+            for (pool, _) in self
+                .pools
+                .iter()
+                .zip(&risks)
+                .filter(|(_, risk)| **risk == level)
+            {
                 let failed = step.get(pool.failed) | (step.get(pool.seen) & lost);
                 step.put_private(pool.failed, failed);
             }

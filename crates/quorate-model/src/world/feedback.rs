@@ -87,14 +87,14 @@ impl<const W: usize> Automaton<W> for Feedback {
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let value = |meaning: Meaning| {
-            let output = self.outputs.iter().find(|one| one.meaning == meaning);
-            output.map_or(NodeSet::EMPTY, |one| step.get(one.pending))
+            let output = self.outputs.iter().find(|output| output.meaning == meaning);
+            output.map_or(NodeSet::EMPTY, |output| step.get(output.pending))
         };
         let mut reasons = Vec::new();
         for output in self
             .outputs
             .iter()
-            .filter(|one| !value(one.meaning).is_empty())
+            .filter(|output| !value(output.meaning).is_empty())
         {
             let reason = match output.meaning {
                 Meaning::Failing(demand) if !value(Meaning::Stalled(demand)).is_empty() => {

@@ -1,5 +1,5 @@
-//! Human error during repair: somebody who comes to mend one machine takes another
-//! one down (the wrong plug, the wrong host name), or leaves the same one broken.
+//! Human error during repair: a technician takes another machine down (the wrong plug, the wrong
+//! host name), or leaves the same one broken.
 //!
 //! Each failure of a node is followed by such an error with a probability. An error
 //! that hits another node comes a while after the failure, if the repair has not
@@ -23,7 +23,7 @@ pub struct HumanError<const W: usize> {
     lasts: Option<Delay>,
     healthy: SetId,
     up: SetId,
-    /// Healthy nodes when it was looked last.
+    /// Healthy nodes at the last reaction.
     seen: SetId,
     /// Broken nodes whose repair will have been for nothing.
     botched: SetId,
@@ -60,8 +60,8 @@ impl<const W: usize> HumanError<W> {
         }
     }
 
-    /// A node has broken: will somebody make things worse? Under a fault script
-    /// nobody does: a spontaneous timer does not even start there.
+    /// Draws whether the repair of a failed node goes wrong. It never does under a fault script,
+    /// where random timers are not armed.
     fn broken(&self, node: Node, step: &mut Step<'_, W>) {
         step.arm(self.slip.at(node), self.after);
         if !step.is_armed(self.slip.at(node)) {

@@ -7,8 +7,7 @@
 //! request is the base load. Work counts in whole nodes, and grows in proportion
 //! to the demand; the base load does not.
 //!
-//! Requests that fail later make work all the same, as long as somebody is there
-//! to whom they come.
+//! Requests that fail later still cause work, as long as a server receives them.
 
 use super::workload::{Members, Stage, Stream, Workload};
 use crate::automaton::evaluate::Set;
@@ -75,7 +74,7 @@ pub struct Load<const W: usize> {
     bearers: NodeSet<W>,
 }
 
-/// What every node bears, in one state.
+/// The load on every node in one state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Burden {
     /// Work that does not depend on the demand, by node.
@@ -218,9 +217,9 @@ impl<const W: usize> Load<W> {
         self.bearers
     }
 
-    /// Adds the signals on which it depends where work lands.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        self.sets.iter().for_each(|set| set.signals(found));
+    /// Adds the signals on which the placement of work depends.
+    pub fn signals(&self, reads: &mut Vec<SetId>) {
+        self.sets.iter().for_each(|set| set.signals(reads));
     }
 
     /// Where work lands in a state: the values of all sets, always in the same order.
@@ -230,7 +229,7 @@ impl<const W: usize> Load<W> {
         into.extend(self.sets.iter().map(|set| set.value(state)));
     }
 
-    /// What every node bears where work lands in these [`Load::places`].
+    /// The load on every node, given the result of [`Load::places`].
     pub fn burden(&self, places: &[NodeSet<W>]) -> Burden {
         Burden::at_rest(&self.workload, &Load::members(places))
     }
@@ -348,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn a_holder_bears_all_and_a_pool_a_part_each() {
+    fn work_is_split_evenly_among_servers() {
         let (_, holder) = load(4, &[1], &[0, 1, 2, 3]);
         assert_eq!(holder.utilisation(1, Resource::Cpu, 1.0), 1.1);
         assert_eq!(holder.utilisation(0, Resource::Cpu, 1.0), 0.1);

@@ -1,12 +1,10 @@
 //! Planned work on nodes: a round goes from node to node in the order of the plan, or in that of its
 //! runbook.
 //!
-//! A round: the node (or a batch of them, or all) is stopped and after a while
-//! started again; then there may be a pause, and then, if the plan has a check, the
-//! next node is touched as soon as the check holds. If it does not hold in time the
-//! round is abandoned. A round does not begin while its condition does not hold
-//! (somebody puts it off) or while another round is under way. Nodes that are not up
-//! when their turn comes are left out: nobody can log in.
+//! In a round, a node (or a batch, or all) is stopped and later started again. After an optional
+//! pause, the next node follows as soon as the plan's check holds. If it does not hold in time, the
+//! round is abandoned. A round is postponed while its condition is false or another round is under
+//! way. Nodes that are down when their turn comes are skipped.
 //!
 //! A node that breaks meanwhile is a fault like any other; the round goes on as its
 //! check says. The version that a round installs may not work: then it does not work
@@ -30,7 +28,7 @@ use crate::automaton::{
 };
 use crate::scenario::maintenance::{MaintenanceSpec, Shows, Work};
 
-/// How many rounds came to which end; counters of the model's state.
+/// State counters for the outcomes of rounds.
 #[derive(Clone, Copy, Debug)]
 pub struct RoundCounters {
     /// Rounds that began.
@@ -62,7 +60,7 @@ impl RoundCounters {
     }
 }
 
-/// Where a round is.
+/// The phases of a round.
 const IDLE: u64 = 0;
 const STOPPED: u64 = 1;
 const PAUSE: u64 = 2;
@@ -72,7 +70,7 @@ const HANDOVER: u64 = 5;
 
 /// The version of the round does not work.
 const BAD: u64 = 1;
-/// A fault script has begun the round: chance has no say.
+/// A fault script has begun the round, so nothing in it is random.
 const SCRIPTED: u64 = 2;
 
 /// A new version that may not work.
@@ -87,9 +85,9 @@ struct Bad {
 /// A protocol that moves its work out of the way.
 struct Drain<const W: usize> {
     protocol: String,
-    /// Its nodes and those that it has emptied; then the same for each protocol that follows it.
+    /// The nodes and the `drained` signal of this protocol, then of each that follows it.
     drained: Vec<(NodeSet<W>, SetId)>,
-    /// Those whose turn it is, and all that it has been asked to keep empty.
+    /// The nodes being drained, and all that the protocol has been asked to keep empty.
     next: SetId,
     cordoned: SetId,
 }
@@ -101,7 +99,7 @@ pub struct Maintenance<const W: usize> {
     batch: usize,
     work: Work,
     processes: Vec<String>,
-    /// Those, and all that require them: where each runs, and where it is active.
+    /// `processes` and all that require them: name, nodes and `active` signal.
     affected: Vec<(String, NodeSet<W>, SetId)>,
     check: Option<Test<W>>,
     begins_if: Option<Test<W>>,
@@ -128,12 +126,12 @@ pub struct Maintenance<const W: usize> {
     again: Timer,
     /// The end of the stop, then of the pause.
     job: Timer,
-    /// The end of patience.
+    /// The timeout of a check or a drain.
     limit: Timer,
     phase: Counter,
     /// How many nodes of the order have had their turn.
     place: Counter,
-    /// What is known of this round: [`BAD`], [`SCRIPTED`].
+    /// The bits [`BAD`] and [`SCRIPTED`] of this round.
     nature: Counter,
     /// Nodes that are stopped now.
     stopped: SetId,
@@ -163,7 +161,7 @@ impl<const W: usize> Maintenance<W> {
         blueprint: &mut Blueprint<W>,
         spec: &MaintenanceSpec,
         (check, begins_if): (Option<Test<W>>, Option<Test<W>>),
-        around: Surroundings<W>,
+        context: Surroundings<W>,
     ) -> Self {
         let name = format!("maintenance.{}", spec.name);
         let mut timer = |what: &str, class| blueprint.timer(&name, what, class);
@@ -187,7 +185,7 @@ impl<const W: usize> Maintenance<W> {
             batch: spec.batch,
             work: spec.work,
             processes: spec.processes.clone(),
-            affected: around.affected,
+            affected: context.affected,
             check,
             begins_if,
             drain: None,
@@ -213,10 +211,10 @@ impl<const W: usize> Maintenance<W> {
             place: blueprint.counter(),
             nature: blueprint.counter(),
             stopped: blueprint.private_set(&format!("{name}.stopped")),
-            rounds: around.rounds,
-            own: around.own,
-            planned: around.planned,
-            trouble: around.trouble,
+            rounds: context.rounds,
+            own: context.own,
+            planned: context.planned,
+            trouble: context.trouble,
             name,
         }
     }
@@ -278,7 +276,7 @@ impl<const W: usize> Maintenance<W> {
         step.set_count(counter, step.count(counter) + 1);
     }
 
-    /// A round is due: it begins, or somebody puts it off.
+    /// Begins a round that is due, or postpones it.
     fn due(&self, step: &mut Step<'_, W>) {
         if step.count(self.phase) != IDLE {
             return;
@@ -304,12 +302,12 @@ impl<const W: usize> Maintenance<W> {
         self.next_batch(step);
     }
 
-    fn end_round(&self, how: Counter, step: &mut Step<'_, W>) {
+    fn end_round(&self, outcome: Counter, step: &mut Step<'_, W>) {
         step.set_count(self.phase, IDLE);
         step.put(self.own.under_way, NodeSet::EMPTY);
         step.cancel(self.limit);
         step.cancel(self.job);
-        self.add_one(how, step);
+        self.add_one(outcome, step);
         self.follow_drain(step);
         if let Some(runbook) = &self.runbook {
             runbook.end_round(step);
@@ -385,14 +383,14 @@ impl<const W: usize> Maintenance<W> {
         self.stop(nodes | wrong, step);
     }
 
-    /// The work hits a node besides those whose turn it is.
-    fn slip(&self, right: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
+    /// Draws the node, if any, that the operator stops by mistake.
+    fn slip(&self, intended: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
         let up = step.get(self.trouble.up);
         let others: Vec<Node> = self
             .order
             .iter()
             .copied()
-            .filter(|node| up.contains(*node) && !right.contains(*node))
+            .filter(|node| up.contains(*node) && !intended.contains(*node))
             .collect();
         let scripted = step.count(self.nature) & SCRIPTED != 0;
         if others.is_empty() || scripted || !step.chance(self.wrong_node) {
@@ -401,7 +399,7 @@ impl<const W: usize> Maintenance<W> {
         NodeSet::single(others[step.choose(&vec![1.0; others.len()])])
     }
 
-    /// An act of maintenance: what follows is planned unless a fault is at work.
+    /// Marks what follows as planned, unless a fault is active.
     fn act(&self, step: &mut Step<'_, W>) {
         if !self.trouble.at_work(step) {
             step.plan();
@@ -484,7 +482,6 @@ impl<const W: usize> Maintenance<W> {
         }
     }
 
-    /// The work on these nodes is over; now the pause.
     fn rest(&self, step: &mut Step<'_, W>) {
         step.put_private(self.stopped, NodeSet::EMPTY);
         step.set_count(self.phase, PAUSE);
@@ -521,7 +518,7 @@ impl<const W: usize> Maintenance<W> {
         }
     }
 
-    /// Takes the nodes off the list that are back at work, or broken.
+    /// Removes from `at_work` the nodes that are back in service, or have failed.
     fn follow(&self, step: &mut Step<'_, W>) {
         let at_work = step.get(self.own.at_work);
         if at_work.is_empty() {
@@ -598,8 +595,14 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
     }
 
     fn writes(&self) -> Vec<SetId> {
-        let own = &self.own;
-        vec![own.at_work, own.bad, own.wrong, own.under_way, self.planned]
+        let signals = &self.own;
+        vec![
+            signals.at_work,
+            signals.bad,
+            signals.wrong,
+            signals.under_way,
+            self.planned,
+        ]
     }
 
     fn commands(&self) -> Vec<&str> {

@@ -1,5 +1,5 @@
-//! The truth: nodes, what they share, the network between them, the processes
-//! on them, and the people who look after them. Protocols only see signals.
+//! The environment of the protocols: nodes, shared components, the network, processes and
+//! operators. Protocols see it only through signals.
 
 pub mod calendar;
 pub mod component;
@@ -35,7 +35,7 @@ use crate::automaton::SetId;
 pub struct WorldSignals {
     /// `node.up`: nodes whose kernel runs (a frozen one counts as up).
     pub up: SetId,
-    /// `node.frozen`: nodes that stand still.
+    /// `node.frozen`: nodes that hang.
     pub frozen: SetId,
     /// `node.running`: up and not frozen.
     pub running: SetId,

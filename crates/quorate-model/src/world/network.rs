@@ -1,4 +1,4 @@
-//! Who can exchange packets with whom.
+//! Reachability between nodes, and from clients.
 //!
 //! The network knows paths, not whether the machines at their ends run: that is
 //! `node.running`. So nothing here happens when a node fails, and a model pays
@@ -22,8 +22,7 @@ pub struct Network<const W: usize> {
     clients: SetId,
     /// Nodes behind a working switch; kept by the shared components.
     connected: SetId,
-    /// The sides of spontaneous partitions, for each node and for the clients; kept
-    /// by those.
+    /// The sides of random partitions, for each node and for the clients; written by `Partitions`.
     weather: (Sets, SetId),
     /// Nodes whose cable is pulled.
     unplugged: SetId,
@@ -50,12 +49,12 @@ struct Hosting<const W: usize> {
 
 impl<const W: usize> Network<W> {
     /// The network of a scenario. `connected` is kept by the shared components,
-    /// `weather` by the spontaneous partitions.
+    /// `random_sides` by the random partitions.
     pub fn new(
         blueprint: &mut Blueprint<W>,
         signals: &WorldSignals,
         connected: SetId,
-        weather: (Sets, SetId),
+        random_sides: (Sets, SetId),
     ) -> Self {
         Network {
             all: blueprint.all_nodes(),
@@ -64,7 +63,7 @@ impl<const W: usize> Network<W> {
             carrier: signals.carrier,
             clients: signals.clients,
             connected,
-            weather,
+            weather: random_sides,
             unplugged: blueprint.private_set("net.unplugged"),
             filtered: blueprint.private_set("net.filtered"),
             side: blueprint.private_sets("net.side"),
@@ -87,16 +86,16 @@ impl<const W: usize> Network<W> {
 
     fn update_with_vms(&self, hosting: &Hosting<W>, open: NodeSet<W>, step: &mut Step<'_, W>) {
         let (guests, machines) = (hosting.guests, self.all - hosting.guests.vms);
-        // A set in which every VM that is not among `own` is where its host is.
-        let followed = |set: NodeSet<W>, own: NodeSet<W>, step: &Step<'_, W>| {
-            (set & own) | (guests.on(set, step) - own)
+        // `set`, with each VM outside `anchored` included exactly if its host is.
+        let followed = |set: NodeSet<W>, anchored: NodeSet<W>, step: &Step<'_, W>| {
+            (set & anchored) | (guests.on(set, step) - anchored)
         };
         let listed = [hosting.listed, hosting.listed_by_weather].map(|id| step.get(id) | machines);
         let side = |node: Node, host: Node, step: &Step<'_, W>| {
             let layers = [self.side, self.weather.0].into_iter().zip(listed);
-            layers.fold(open, |both, (sides, own)| {
-                let anchor = if own.contains(node) { node } else { host };
-                both & followed(step.get(sides.at(anchor)), own, step)
+            layers.fold(open, |both, (sides, anchored)| {
+                let anchor = if anchored.contains(node) { node } else { host };
+                both & followed(step.get(sides.at(anchor)), anchored, step)
             })
         };
         for machine in machines {
@@ -105,7 +104,9 @@ impl<const W: usize> Network<W> {
             let wired = local | followed(peers, machines, step);
             let usual_side = side(machine, machine, step);
             for node in local {
-                let side = match node != machine && listed.iter().any(|own| own.contains(node)) {
+                let side = match node != machine
+                    && listed.iter().any(|anchored| anchored.contains(node))
+                {
                     true => side(node, machine, step),
                     false => usual_side,
                 };
@@ -115,9 +116,10 @@ impl<const W: usize> Network<W> {
         }
         let open = open - step.get(self.client_blocked);
         let layers = [self.client_side, self.weather.1].into_iter().zip(listed);
-        let clients = layers.fold(open & followed(open, machines, step), |all, (side, own)| {
-            all & followed(step.get(side), own, step)
-        });
+        let clients = layers.fold(
+            open & followed(open, machines, step),
+            |all, (side, anchored)| all & followed(step.get(side), anchored, step),
+        );
         step.put(self.clients, clients);
     }
 
@@ -209,7 +211,7 @@ impl<const W: usize> Network<W> {
     }
 }
 
-/// Groups without the nodes that an earlier one has: every path goes both ways.
+/// Makes groups disjoint, keeping each node in its first, so that paths are symmetric.
 pub fn apart<const W: usize>(groups: impl Iterator<Item = NodeSet<W>>) -> Vec<NodeSet<W>> {
     let mut named = NodeSet::EMPTY;
     let without = groups.map(|group| {
@@ -228,7 +230,8 @@ impl<const W: usize> Automaton<W> for Network<W> {
     fn reads(&self) -> Vec<SetId> {
         let sides = self.all.iter().map(|node| self.weather.0.at(node));
         let hosting = self.hosting.iter();
-        let of_vms = hosting.flat_map(|one| one.guests.sets().chain([one.listed_by_weather]));
+        let of_vms =
+            hosting.flat_map(|hosting| hosting.guests.sets().chain([hosting.listed_by_weather]));
         (sides.chain([self.connected, self.weather.1]).chain(of_vms)).collect()
     }
 

@@ -1,4 +1,4 @@
-//! Life and death of nodes.
+//! Failure, repair and boot of nodes.
 //!
 //! A node is healthy, or broken and waiting for a repair crew, or under repair;
 //! when it is healthy and has power it boots and is then up. The life time of a
@@ -27,8 +27,7 @@ pub struct Nodes<const W: usize> {
     healthy: SetId,
     /// Nodes that are kept off on purpose.
     held: SetId,
-    /// Nodes on which somebody may work now, and as it was last; absent where
-    /// somebody always may.
+    /// The nodes within working hours, now and at the last reaction; `None` without calendars.
     attended: Option<(SetId, SetId)>,
     /// Healthy nodes with power that have not finished booting.
     booting: SetId,
@@ -37,25 +36,25 @@ pub struct Nodes<const W: usize> {
     unplugged: SetId,
     /// Failure while healthy, end of the repair while not: a node never waits for both.
     fate: Timers,
-    /// End of the boot; absent where nobody takes any time for it.
+    /// End of the boot; `None` if all nodes boot instantly.
     boot: Option<Timers>,
-    /// How long each node lives, and the stream for it.
+    /// Each node's time to failure, and its random stream.
     failure: Vec<(Delay, StreamId)>,
-    /// How long it lives from the beginning on.
+    /// Each node's time to its first failure.
     first_failure: Vec<Delay>,
     repair: Vec<(Delay, StreamId)>,
     boot_delay: Vec<Delay>,
     crew_of: Vec<Option<usize>>,
     crews: Vec<CrewQueue>,
-    /// How fast lives and repairs go on, where that depends on anything.
+    /// State-dependent rate multipliers, if there are any.
     paces: Option<Box<Paces<W>>>,
 }
 
-/// How fast things go on for each node.
+/// The rate multipliers of each node.
 pub struct Paces<const W: usize> {
-    /// Its life.
+    /// For the time to failure.
     pub failure: Vec<Pace<W>>,
-    /// Its repair.
+    /// For the repair.
     pub repair: Vec<Pace<W>>,
 }
 
@@ -63,9 +62,8 @@ pub struct Paces<const W: usize> {
 struct CrewQueue {
     size: u64,
     order: CrewOrder,
-    /// Busy members, queue length, then the waiting nodes, the first one first and
-    /// zeros behind the last: one meaning has one value, or there would be many states
-    /// for one situation.
+    /// Busy members, queue length, then the waiting nodes in order. Unused slots are zero, so that
+    /// equal queues give equal states.
     row: Counters,
 }
 
@@ -83,16 +81,16 @@ impl<const W: usize> Nodes<W> {
         crews: &[Crew],
     ) -> Self {
         let fate = blueprint.timers_per_node("fate", TimerClass::Chance);
-        let instant_boot = nodes.iter().all(|n| n.boot.mean() == 0.0);
+        let instant_boot = nodes.iter().all(|spec| spec.boot.mean() == 0.0);
         let boot = (!instant_boot).then(|| blueprint.timers_per_node("boot", TimerClass::Reaction));
         let streams = ["failure", "repair"].map(|purpose| blueprint.streams_per_node(purpose));
         let [life_streams, repair_streams] = streams;
         let lives: Vec<Life> = (nodes.iter())
-            .map(|n| blueprint.life(&n.failure, n.ages))
+            .map(|spec| blueprint.life(&spec.failure, spec.ages))
             .collect();
         let failure = lives.iter().map(|life| life.next);
         let failure = failure.zip(life_streams).collect();
-        let repair = nodes.iter().map(|n| blueprint.delay(&n.repair));
+        let repair = nodes.iter().map(|spec| blueprint.delay(&spec.repair));
         let repair = repair.zip(repair_streams).collect();
         Nodes {
             all: blueprint.all_nodes(),
@@ -110,8 +108,11 @@ impl<const W: usize> Nodes<W> {
             failure,
             first_failure: lives.iter().map(|life| life.first).collect(),
             repair,
-            boot_delay: nodes.iter().map(|n| blueprint.delay(&n.boot)).collect(),
-            crew_of: nodes.iter().map(|n| n.crew).collect(),
+            boot_delay: nodes
+                .iter()
+                .map(|spec| blueprint.delay(&spec.boot))
+                .collect(),
+            crew_of: nodes.iter().map(|spec| spec.crew).collect(),
             crews: crews
                 .iter()
                 .map(|crew| CrewQueue {
@@ -124,7 +125,7 @@ impl<const W: usize> Nodes<W> {
         }
     }
 
-    /// Lives and repairs that go on faster or slower than normal.
+    /// Sets the rate multipliers of failures and repairs.
     pub fn set_paces(&mut self, paces: Paces<W>) {
         self.paces = Some(Box::new(paces));
     }
@@ -152,7 +153,7 @@ impl<const W: usize> Nodes<W> {
         }
     }
 
-    /// Lets the life or the repair of a node go on as fast as it now should.
+    /// Applies the current rate multiplier to a node's failure or repair timer.
     // Never inlined: most models have neither hours nor paces, and events are hot.
     #[cold]
     #[inline(never)]
@@ -168,7 +169,7 @@ impl<const W: usize> Nodes<W> {
         step.pace(self.fate.at(node), pace);
     }
 
-    /// Somebody comes to work, or goes home: repairs go on, or stand still.
+    /// Pauses or resumes repairs when working hours end or begin.
     fn follow_hours(&self, step: &mut Step<'_, W>) {
         let Some((now, seen)) = self.attended else {
             return;
@@ -198,7 +199,7 @@ impl<const W: usize> Nodes<W> {
             step.remove(self.booting, node);
             step.cancel(boot.at(node));
         }
-        // What is frozen is up and does not run.
+        // A node that is up is either running or frozen.
         if step.has(self.running, node) {
             step.remove(self.running, node);
         } else {
@@ -218,15 +219,15 @@ impl<const W: usize> Nodes<W> {
         step.cancel(self.fate.at(node));
         let length = step.count(row.nth(LENGTH)) as usize;
         let listed_later = |k: &usize| step.count(row.nth(QUEUE + k)) > u64::from(node.0);
-        let place = match order {
+        let position = match order {
             CrewOrder::FirstCome => length,
             CrewOrder::Listed => (0..length).find(listed_later).unwrap_or(length),
         };
-        for k in (place..length).rev() {
+        for k in (position..length).rev() {
             let moved = step.count(row.nth(QUEUE + k));
             step.set_count(row.nth(QUEUE + k + 1), moved);
         }
-        step.set_count(row.nth(QUEUE + place), u64::from(node.0));
+        step.set_count(row.nth(QUEUE + position), u64::from(node.0));
         step.set_count(row.nth(LENGTH), length as u64 + 1);
     }
 
@@ -243,10 +244,10 @@ impl<const W: usize> Nodes<W> {
         self.arm_repair(step, node);
     }
 
-    /// Those behind `place` move up.
-    fn leave_queue(step: &mut Step<'_, W>, row: Counters, place: usize) {
+    /// Removes the entry at `position`, and closes the gap.
+    fn leave_queue(step: &mut Step<'_, W>, row: Counters, position: usize) {
         let last = step.count(row.nth(LENGTH)) as usize - 1;
-        for k in place..last {
+        for k in position..last {
             let next = step.count(row.nth(QUEUE + k + 1));
             step.set_count(row.nth(QUEUE + k), next);
         }
@@ -268,7 +269,7 @@ impl<const W: usize> Nodes<W> {
         }
     }
 
-    /// Whoever repairs or starts a machine sees to its power as well.
+    /// A repair or a start also restores a machine's own power.
     #[inline(always)]
     fn plug_in(&self, step: &mut Step<'_, W>, node: Node) {
         if !step.get(self.unplugged).is_empty() {
@@ -302,7 +303,7 @@ impl<const W: usize> Nodes<W> {
         step.insert(self.running, node);
     }
 
-    /// Takes a node out of a queue or off the bench, as an operator's start does.
+    /// Cancels a queued or running repair, as an operator's start does.
     fn forget_repair(&self, step: &mut Step<'_, W>, node: Node) {
         let Some(crew) = self.crew_of[node.index()] else {
             return;
@@ -314,8 +315,8 @@ impl<const W: usize> Nodes<W> {
         let row = self.crews[crew].row;
         let length = step.count(row.nth(LENGTH)) as usize;
         let waits = |k: &usize| step.count(row.nth(QUEUE + k)) == u64::from(node.0);
-        if let Some(place) = (0..length).find(waits) {
-            Self::leave_queue(step, row, place);
+        if let Some(position) = (0..length).find(waits) {
+            Self::leave_queue(step, row, position);
         }
     }
 
@@ -393,7 +394,7 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
             step.put(id, self.all);
         }
         if let Some((now, seen)) = self.attended {
-            // The calendar lays itself out after the nodes.
+            // The calendar is initialised after the nodes.
             step.put(now, self.all);
             step.put_private(seen, self.all);
         }
@@ -414,8 +415,8 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
             }
         }
         let powered = step.get(self.powered);
-        let dark = (step.get(self.up) | step.get(self.booting)) - powered;
-        for node in dark {
+        let unpowered = (step.get(self.up) | step.get(self.booting)) - powered;
+        for node in unpowered {
             step.mark(Mark::Fault);
             self.go_down(step, node);
         }
@@ -452,36 +453,34 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
     }
 
     fn treats_alike(&self, alike: &mut Alike<W>, blueprint: &Blueprint<W>) -> bool {
-        // A pace is a rule about others, and may name them.
+        // A rate multiplier may name particular nodes.
         if self.paces.is_some() {
             return false;
         }
-        let mut known = Vec::new();
+        let mut distinct = Vec::new();
         for delays in [
             &self.first_failure,
             &self.failure.iter().map(|(delay, _)| *delay).collect(),
             &self.repair.iter().map(|(delay, _)| *delay).collect(),
             &self.boot_delay,
         ] {
-            known.clear();
+            distinct.clear();
             let marks: Vec<usize> = (delays.iter())
-                .map(|delay| blueprint.number_of_equal(*delay, &mut known))
+                .map(|delay| blueprint.number_of_equal(*delay, &mut distinct))
                 .collect();
             alike.tell_apart_by(|node| marks[node.index()]);
         }
         alike.tell_apart_by(|node| self.crew_of[node.index()].map_or(0, |crew| crew + 1));
         for (number, crew) in self.crews.iter().enumerate() {
-            // Who comes first in the list is served first: each is another one.
+            // Repair in list order distinguishes all nodes of the crew.
             if crew.order == CrewOrder::Listed {
                 alike.tell_apart_by(|node| match self.crew_of[node.index()] == Some(number) {
                     true => node.index() + 1,
                     false => 0,
                 });
             }
-            let places = crew.row.nth(QUEUE);
-            alike
-                .queues
-                .push((crew.row.nth(LENGTH), Counters(places.0)));
+            let slots = crew.row.nth(QUEUE);
+            alike.queues.push((crew.row.nth(LENGTH), Counters(slots.0)));
         }
         alike.timers.push(self.fate);
         alike.timers.extend(self.boot);

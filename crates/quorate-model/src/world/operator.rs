@@ -1,7 +1,6 @@
-//! People: somebody notices that a condition holds, and after a while does
-//! something about it. If the condition goes away by itself they do nothing.
-//! Somebody who only looks now and then (a monthly check) gets to know at the next
-//! look, whether or not the trouble is new.
+//! Operators: one notices that a condition holds, and acts after a delay, unless the condition
+//! clears first. An operator who only inspects periodically (a monthly check) notices it at the
+//! next inspection, however long it has held.
 
 use crate::automaton::evaluate::Test;
 use crate::automaton::{
@@ -17,7 +16,7 @@ pub struct Operator<const W: usize> {
     /// Noticing, then acting.
     timer: Timer,
     notices: Delay,
-    /// The next look, for somebody who does not notice by himself.
+    /// The next inspection, for an operator who is not alerted.
     look: Option<Timer>,
     acts: Delay,
     acts_stream: StreamId,
@@ -101,7 +100,7 @@ impl<const W: usize> Operator<W> {
 }
 
 impl<const W: usize> Operator<W> {
-    /// The same operator, who first kills the process on the nodes of `hung`: it may ignore SIGTERM.
+    /// Makes the operator first kill the process on the nodes of `hung`: it may ignore SIGTERM.
     pub(crate) fn killing(self, hung: Option<SetId>) -> Self {
         Operator { hung, ..self }
     }
@@ -162,7 +161,7 @@ impl<const W: usize> Automaton<W> for Operator<W> {
             return;
         }
         step.put(self.knows, NodeSet::EMPTY);
-        // What a person has mended is no failover.
+        // A recovery by an operator is not counted as a failover.
         step.mark(Mark::Return);
         if let (Some(hung), Task::Process { name, .. }) = (self.hung, &self.task) {
             let kill = ProcessCommand::Kill(KillTarget::All);
@@ -170,7 +169,7 @@ impl<const W: usize> Automaton<W> for Operator<W> {
         }
         step.order(self.task.order(step));
         if self.look.is_none() {
-            // If that did not help, somebody looks again.
+            // The operator tries again if the condition persists.
             step.arm(self.timer, self.notices);
         }
     }

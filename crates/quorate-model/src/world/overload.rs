@@ -44,10 +44,10 @@ impl<const W: usize> Overload<W> {
     fn update(&self, step: &mut Step<'_, W>) {
         let mut places = Vec::new();
         self.load.places(step.state(), &mut places);
-        let burden = self.load.burden(&places);
+        let node_load = self.load.burden(&places);
         let factor = self.factor(step);
         for (signal, level) in &self.levels {
-            let is_above = |node: &Node| burden.is_above(node.index(), factor, *level);
+            let is_above = |node: &Node| node_load.is_above(node.index(), factor, *level);
             let above: NodeSet<W> = self.load.bearers().iter().filter(is_above).collect();
             step.put(*signal, above);
         }

@@ -1,4 +1,4 @@
-//! How fast something goes on that depends on the situation.
+//! Paces: state-dependent rate multipliers for timers.
 
 use crate::automaton::evaluate::{Count, Set, Test};
 use crate::automaton::{Node, SetId, State};
@@ -6,20 +6,20 @@ use crate::automaton::{Node, SetId, State};
 /// A number that may follow the state.
 #[derive(Clone, Debug)]
 pub enum Factor<const W: usize> {
-    /// Always the same.
+    /// A constant.
     Number(f64),
-    /// A count, or a count over another; 0 where that is 0.
+    /// A count, or a ratio of counts; 0 if the divisor is 0.
     Counts(Count<W>, Option<Count<W>>),
 }
 
-/// Whom a rule applies to, and when.
+/// The nodes and states to which a rule applies.
 #[derive(Clone, Debug)]
 pub enum Applies<const W: usize> {
-    /// Always, to everybody.
+    /// Always, to all nodes.
     Always,
     /// To the nodes in a set.
     In(Set<W>),
-    /// To everybody while a condition holds.
+    /// To all nodes while a condition holds.
     If(Test<W>),
 }
 
@@ -35,19 +35,19 @@ impl<const W: usize> Factor<W> {
         match self {
             Factor::Number(number) => *number,
             Factor::Counts(count, None) => count.value(state) as f64,
-            Factor::Counts(count, Some(of)) => match of.value(state) {
+            Factor::Counts(count, Some(divisor)) => match divisor.value(state) {
                 0 => 0.0,
-                of => count.value(state) as f64 / of as f64,
+                divisor => count.value(state) as f64 / divisor as f64,
             },
         }
     }
 
     /// Adds the signals that it depends on.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        if let Factor::Counts(count, of) = self {
-            count.signals(found);
-            if let Some(of) = of {
-                of.signals(found);
+    pub fn signals(&self, reads: &mut Vec<SetId>) {
+        if let Factor::Counts(count, divisor) = self {
+            count.signals(reads);
+            if let Some(divisor) = divisor {
+                divisor.signals(reads);
             }
         }
     }
@@ -59,12 +59,12 @@ impl<const W: usize> Pace<W> {
         Pace { rules }
     }
 
-    /// Is it the normal pace, whatever happens?
+    /// Whether there are no rules, so that the multiplier is always 1.
     pub fn is_normal(&self) -> bool {
         self.rules.is_empty()
     }
 
-    /// How many times as fast as normal something goes on for this node.
+    /// The rate multiplier for this node.
     pub fn of(&self, node: Node, state: &State<W>) -> f64 {
         self.rules
             .iter()
@@ -73,19 +73,19 @@ impl<const W: usize> Pace<W> {
                 Applies::In(set) => set.value(state).contains(node),
                 Applies::If(test) => test.holds(state),
             })
-            .map(|(_, times)| times.value(state))
+            .map(|(_, factor)| factor.value(state))
             .product()
     }
 
     /// Adds the signals that it depends on.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        for (applies, times) in &self.rules {
+    pub fn signals(&self, reads: &mut Vec<SetId>) {
+        for (applies, factor) in &self.rules {
             match applies {
                 Applies::Always => {}
-                Applies::In(set) => set.signals(found),
-                Applies::If(test) => test.signals(found),
+                Applies::In(set) => set.signals(reads),
+                Applies::If(test) => test.signals(reads),
             }
-            times.signals(found);
+            factor.signals(reads);
         }
     }
 }

@@ -1,14 +1,12 @@
-//! Planned or not: whose work a service's downtime is.
+//! Classifies downtime as planned or unplanned.
 //!
-//! The rule: **what happens is planned from an act of maintenance on, as long as no
-//! unplanned fault is at work.** An act of maintenance stops a node or a process on
-//! purpose, or lets it run again. It makes nothing planned while a fault is at work,
-//! and the first fault after it ends what was planned, until the next act. So the
-//! way back after the work (an address that goes home, a quorum that has to be
-//! formed again) is planned as well, and an outage that a fault had a hand in is
-//! not: without the fault the plan would have held, or the plan was at fault.
+//! **Downtime is planned from a maintenance action on, as long as no unplanned fault is active.**
+//! Such an action stops a node or a process, or starts it again. It marks nothing as planned during
+//! a fault, and the first fault after it ends the planned period until the next action. So recovery
+//! after the work (an address that fails back, a quorum that forms again) is planned too, while an
+//! outage to which a fault contributed is not.
 //!
-//! An unplanned fault is at work while a node is broken, stands still, is without
+//! An unplanned fault is active while a node is broken, frozen, without
 //! power or out of the users' reach, while a process that should run does not work
 //! on a node that runs and is not under maintenance, while a version that does not work
 //! is installed, while an operator works on the wrong node, while a dependency is down, and
@@ -25,7 +23,7 @@ pub struct MaintenanceSignals {
     pub at_work: SetId,
     /// `maintenance.NAME.bad`: nodes with a version that does not work.
     pub bad: SetId,
-    /// Of those at work, the ones whose turn it is not.
+    /// The nodes in `at_work` that were stopped by mistake.
     pub wrong: SetId,
     /// Not empty while a round is under way.
     pub under_way: SetId,
@@ -45,7 +43,7 @@ impl MaintenanceSignals {
     }
 }
 
-/// What has to be looked at to know whether an unplanned fault is at work.
+/// The signals that show whether an unplanned fault is active.
 #[derive(Clone, Debug)]
 pub struct FaultSigns<const W: usize> {
     /// All nodes.
@@ -54,7 +52,7 @@ pub struct FaultSigns<const W: usize> {
     pub healthy: SetId,
     /// Nodes that have power.
     pub powered: SetId,
-    /// Nodes that stand still.
+    /// Nodes that hang.
     pub frozen: SetId,
     /// Nodes that users can reach.
     pub clients: SetId,
@@ -67,29 +65,30 @@ pub struct FaultSigns<const W: usize> {
 }
 
 impl<const W: usize> FaultSigns<W> {
-    /// Nodes that somebody works on.
+    /// Nodes under maintenance.
     pub fn touched(&self, step: &Step<'_, W>) -> NodeSet<W> {
         self.maintenances
             .iter()
-            .fold(NodeSet::EMPTY, |all, m| all | step.get(m.at_work))
+            .fold(NodeSet::EMPTY, |all, task| all | step.get(task.at_work))
     }
 
-    /// Is a round of any maintenance under way?
+    /// Whether a round of any maintenance is under way.
     pub fn round_under_way(&self, step: &Step<'_, W>) -> bool {
         let mut rounds = self.maintenances.iter();
-        rounds.any(|m| !step.get(m.under_way).is_empty())
+        rounds.any(|task| !step.get(task.under_way).is_empty())
     }
 
-    /// Is an unplanned fault at work?
+    /// Whether an unplanned fault is active.
     pub fn at_work(&self, step: &Step<'_, W>) -> bool {
         let sound = step.get(self.healthy) & step.get(self.powered) & step.get(self.clients);
         if sound != self.all || !step.get(self.frozen).is_empty() {
             return true;
         }
-        let slips = |m: &MaintenanceSignals| {
-            !step.get(m.bad).is_empty() || step.get(m.wrong).intersects(step.get(m.at_work))
+        let went_wrong = |task: &MaintenanceSignals| {
+            !step.get(task.bad).is_empty()
+                || step.get(task.wrong).intersects(step.get(task.at_work))
         };
-        if self.maintenances.iter().any(slips) {
+        if self.maintenances.iter().any(went_wrong) {
             return true;
         }
         let untouched = self.all - self.touched(step);
@@ -109,14 +108,14 @@ impl<const W: usize> FaultSigns<W> {
             self.up,
         ];
         reads.extend(self.processes.iter().map(|(_, active)| *active));
-        for m in &self.maintenances {
-            reads.extend([m.at_work, m.bad, m.wrong, m.under_way]);
+        for task in &self.maintenances {
+            reads.extend([task.at_work, task.bad, task.wrong, task.under_way]);
         }
         reads
     }
 }
 
-/// Ends what was planned when a fault comes between.
+/// Ends the planned period when a fault occurs.
 pub struct Watch<const W: usize> {
     trouble: FaultSigns<W>,
     planned: SetId,

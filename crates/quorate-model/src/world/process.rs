@@ -1,4 +1,4 @@
-//! Processes on nodes, as systemd looks after them.
+//! Processes on nodes, supervised by systemd.
 //!
 //! Rules (systemd.service(5), systemd.unit(5), systemd 252):
 //! * a unit in `requires` is started first; a unit whose requirement cannot be
@@ -69,20 +69,20 @@ struct Process<const W: usize> {
     /// To be started again once it has stopped.
     again: SetId,
     spoilt: Option<Spoilt>,
-    /// The same from gray failures, which a release does not end.
+    /// Defects from gray failures, which a release does not end.
     impaired: Option<Spoilt>,
     requires: Vec<usize>,
     after: Vec<usize>,
     required_by: Vec<usize>,
-    /// Those that end with it.
+    /// The units that end with it (`BindsTo=`).
     bound: Vec<usize>,
-    /// The end of a start, a stop or a rest.
+    /// The end of a start, a stop or the restart delay.
     job: Timers,
     timeout: Option<(Timers, Nanos)>,
     stop_timeout: Option<(Timers, Nanos)>,
     watchdog: Option<(Timers, Nanos)>,
     crash: Option<(Timers, Life)>,
-    /// How fast it comes to a crash of its own, where that depends on anything.
+    /// The state-dependent multiplier of its crash rate, if any.
     failure_pace: Option<Pace<W>>,
     start_limit: StartLimit,
     start: Delay,
@@ -113,7 +113,7 @@ impl<const W: usize> Processes<W> {
         specs: &[ProcessSpec],
         signals: &[ProcessSignals],
     ) -> Self {
-        let find = |name: &String| specs.iter().position(|p| p.name == *name);
+        let find = |name: &String| specs.iter().position(|spec| spec.name == *name);
         let boot = BootWindow::new(blueprint, specs);
         let vms = blueprint.vms;
         let is_on_vms = |spec: &ProcessSpec| vms.intersects(NodeSet::of_indices(&spec.nodes));
@@ -186,18 +186,18 @@ impl<const W: usize> Processes<W> {
     }
 
     fn ran_out(&self, timer: Timer, step: &mut Step<'_, W>) {
-        for (index, p) in self.processes.iter().enumerate() {
-            if let Some(node) = p.job.node(timer) {
+        for (index, unit) in self.processes.iter().enumerate() {
+            if let Some(node) = unit.job.node(timer) {
                 return self.fire_job(index, node, step);
             }
-            p.start_limit.fire(timer, step);
-            let crashed = p.crash.and_then(|(timers, _)| timers.node(timer));
-            let of =
+            unit.start_limit.fire(timer, step);
+            let crashed = unit.crash.and_then(|(timers, _)| timers.node(timer));
+            let expired =
                 |limit: Option<(Timers, Nanos)>| limit.and_then(|(timers, _)| timers.node(timer));
-            if let Some(node) = crashed.or(of(p.timeout)).or(of(p.watchdog)) {
+            if let Some(node) = crashed.or(expired(unit.timeout)).or(expired(unit.watchdog)) {
                 return self.end(index, node, End::Abnormal, step);
             }
-            if let Some(node) = of(p.stop_timeout) {
+            if let Some(node) = expired(unit.stop_timeout) {
                 return self.stopped(index, node, step);
             }
         }
@@ -208,16 +208,16 @@ impl<const W: usize> Processes<W> {
         self.processes[index].heeds_stop = Some(heeds);
     }
 
-    /// Tells a process how fast it comes to its crashes.
+    /// Sets the multiplier of a process's crash rate.
     pub fn set_failure_pace(&mut self, index: usize, pace: Pace<W>) {
         self.processes[index].failure_pace = Some(pace);
     }
 
-    /// Versions of a process may be installed that do not work.
+    /// Registers the sets that a process needs for bad releases.
     pub fn may_be_spoilt(&mut self, index: usize, blueprint: &mut Blueprint<W>) {
-        let p = &mut self.processes[index];
-        let mut set = |what: &str| blueprint.private_set(&format!("proc.{}.{what}", p.name));
-        p.spoilt.get_or_insert(Spoilt {
+        let unit = &mut self.processes[index];
+        let mut set = |what: &str| blueprint.private_set(&format!("proc.{}.{what}", unit.name));
+        unit.spoilt.get_or_insert(Spoilt {
             useless: set("useless"),
             crashes: set("crashes"),
         });
@@ -232,35 +232,39 @@ impl<const W: usize> Processes<W> {
         self.processes[index].ready = Some(ready);
     }
 
-    /// Lets crashes come as fast as they now should.
-    fn follow_pace(&self, p: &Process<W>, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        if let (Some(pace), Some((timers, _))) = (&p.failure_pace, p.crash) {
+    /// Applies the current rate multiplier to the crash timers.
+    fn follow_pace(&self, unit: &Process<W>, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+        if let (Some(pace), Some((timers, _))) = (&unit.failure_pace, unit.crash) {
             for node in nodes {
                 step.pace(timers.at(node), pace.of(node, step.state()));
             }
         }
     }
 
-    /// A unit is to be started: what it requires first.
+    /// Starts a unit, after those that it requires.
     fn request_start(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let mut jobs = Vec::new();
         self.enqueue(index, node, &mut jobs, step);
         self.work_off(&jobs, node, step);
     }
 
-    /// Queues a unit and all that it requires. Each is queued before any starts:
-    /// who starts at once would else find the others missing, and units that
-    /// several others require are visited once.
+    /// Queues a unit and all that it requires, each once. All are queued before any starts, or a
+    /// unit that starts instantly would find the others missing.
     fn enqueue(&self, index: usize, node: Node, jobs: &mut Vec<usize>, step: &mut Step<'_, W>) {
-        let p = &self.processes[index];
-        let busy = [p.signals.present, p.starting, p.stopping, p.queued];
-        if !p.nodes.contains(node) || busy.iter().any(|id| step.has(*id, node)) {
+        let unit = &self.processes[index];
+        let busy = [
+            unit.signals.present,
+            unit.starting,
+            unit.stopping,
+            unit.queued,
+        ];
+        if !unit.nodes.contains(node) || busy.iter().any(|id| step.has(*id, node)) {
             return;
         }
-        step.insert(p.queued, node);
-        step.remove(p.resting, node);
-        step.cancel(p.job.at(node));
-        for &required in &p.requires {
+        step.insert(unit.queued, node);
+        step.remove(unit.resting, node);
+        step.cancel(unit.job.at(node));
+        for &required in &unit.requires {
             self.enqueue(required, node, jobs, step);
         }
         jobs.push(index);
@@ -274,8 +278,8 @@ impl<const W: usize> Processes<W> {
 
     /// Starts a queued unit if nothing that it waits for is still on its way.
     fn start_if_possible(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        let p = &self.processes[index];
-        if !step.has(p.queued, node) {
+        let unit = &self.processes[index];
+        if !step.has(unit.queued, node) {
             return;
         }
         let on_its_way = |other: &Process<W>, step: &Step<'_, W>| {
@@ -284,7 +288,7 @@ impl<const W: usize> Processes<W> {
                 .any(|id| step.has(*id, node))
         };
         let mut failed = false;
-        for &required in &p.requires {
+        for &required in &unit.requires {
             let other = &self.processes[required];
             if step.has(other.signals.active, node) || !other.nodes.contains(node) {
                 continue;
@@ -295,68 +299,69 @@ impl<const W: usize> Processes<W> {
             failed = true;
         }
         if failed {
-            step.remove(p.queued, node);
+            step.remove(unit.queued, node);
             self.tell_waiting(index, node, step);
             return;
         }
-        if p.after
+        if unit
+            .after
             .iter()
             .any(|&other| on_its_way(&self.processes[other], step))
         {
             return;
         }
-        step.remove(p.queued, node);
+        step.remove(unit.queued, node);
         self.launch(index, node, step);
     }
 
     fn launch(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        let p = &self.processes[index];
+        let unit = &self.processes[index];
         let at_boot = !step.has(self.seen_up, node);
-        if !p.start_limit.admits(node, at_boot, step) {
+        if !unit.start_limit.admits(node, at_boot, step) {
             return self.tell_waiting(index, node, step);
         }
-        step.insert(p.starting, node);
-        step.insert(p.signals.present, node);
-        step.remove(p.signals.stopped, node);
-        if let Some((timers, limit)) = p.timeout {
+        step.insert(unit.starting, node);
+        step.insert(unit.signals.present, node);
+        step.remove(unit.signals.stopped, node);
+        if let Some((timers, limit)) = unit.timeout {
             step.arm(timers.at(node), Delay::Fixed(limit));
         }
-        if p.start == Delay::Fixed(Nanos::ZERO) {
+        if unit.start == Delay::Fixed(Nanos::ZERO) {
             self.launched(index, node, step);
         } else {
-            step.arm(p.job.at(node), p.start);
+            step.arm(unit.job.at(node), unit.start);
         }
     }
 
     /// The program runs; it is active at once unless it has to wait for `ready`.
     fn launched(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        let p = &self.processes[index];
+        let unit = &self.processes[index];
         let crashes = |bad: Spoilt| step.has(bad.crashes, node);
-        if p.spoilt.is_some_and(crashes) || p.impaired.is_some_and(crashes) {
+        if unit.spoilt.is_some_and(crashes) || unit.impaired.is_some_and(crashes) {
             self.end(index, node, End::Failure, step);
             return;
         }
-        step.insert(p.launched, node);
-        if let Some((timers, life)) = p.crash {
+        step.insert(unit.launched, node);
+        if let Some((timers, life)) = unit.crash {
             step.arm(timers.at(node), life.next);
-            self.follow_pace(p, NodeSet::single(node), step);
+            self.follow_pace(unit, NodeSet::single(node), step);
         }
-        self.update_works(p, step);
+        self.update_works(unit, step);
         // A VM that starts its software on another host is failing over, not being repaired.
-        match p.booted.filter(|booted| step.has(*booted, node)) {
+        match unit.booted.filter(|booted| step.has(*booted, node)) {
             Some(booted) => step.remove_private(booted, node),
             None => step.mark(Mark::Return),
         }
-        if (p.ready.as_ref()).is_none_or(|ready| step.value(ready).contains(node)) {
+        if (unit.ready.as_ref()).is_none_or(|ready| step.value(ready).contains(node)) {
             self.become_active(index, node, step);
         }
     }
 
     fn become_active(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        let p = &self.processes[index];
-        step.remove(p.starting, node);
-        step.insert(p.signals.active, node);
-        if let Some((timers, _)) = p.timeout {
+        let unit = &self.processes[index];
+        step.remove(unit.starting, node);
+        step.insert(unit.signals.active, node);
+        if let Some((timers, _)) = unit.timeout {
             step.cancel(timers.at(node));
         }
         self.tell_waiting(index, node, step);
@@ -364,8 +369,8 @@ impl<const W: usize> Processes<W> {
 
     /// A unit has finished its start, one way or the other: others may wait for that.
     fn tell_waiting(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        for (other, p) in self.processes.iter().enumerate() {
-            if p.requires.contains(&index) || p.after.contains(&index) {
+        for (other, unit) in self.processes.iter().enumerate() {
+            if unit.requires.contains(&index) || unit.after.contains(&index) {
                 self.start_if_possible(other, node, step);
             }
         }
@@ -373,62 +378,62 @@ impl<const W: usize> Processes<W> {
 
     /// An orderly stop, of the units that require this one first.
     fn request_stop(&self, index: usize, node: Node, again: bool, step: &mut Step<'_, W>) {
-        let p = &self.processes[index];
-        for &dependent in &p.required_by {
+        let unit = &self.processes[index];
+        for &dependent in &unit.required_by {
             let other = &self.processes[dependent];
             let alive = [other.signals.present, other.queued, other.resting];
             if alive.iter().any(|id| step.has(*id, node)) {
                 self.request_stop(dependent, node, again, step);
             }
         }
-        step.assign(p.again, node, again);
-        step.remove(p.resting, node);
-        step.remove(p.queued, node);
-        if !step.has(p.signals.present, node) {
-            step.cancel(p.job.at(node));
+        step.assign(unit.again, node, again);
+        step.remove(unit.resting, node);
+        step.remove(unit.queued, node);
+        if !step.has(unit.signals.present, node) {
+            step.cancel(unit.job.at(node));
             self.stopped(index, node, step);
             return;
         }
-        let deaf = p
+        let ignores_stop = unit
             .heeds_stop
             .as_ref()
             .is_some_and(|heeds| !step.value(heeds).contains(node));
-        if let Some((timers, limit)) = p.stop_timeout
+        if let Some((timers, limit)) = unit.stop_timeout
             && !step.is_armed(timers.at(node))
         {
             step.arm(timers.at(node), Delay::Fixed(limit));
         }
-        if step.has(p.stopping, node) || deaf {
+        if step.has(unit.stopping, node) || ignores_stop {
             return;
         }
-        step.remove(p.starting, node);
-        step.remove(p.signals.active, node);
-        step.insert(p.signals.stopped, node);
-        step.insert(p.stopping, node);
+        step.remove(unit.starting, node);
+        step.remove(unit.signals.active, node);
+        step.insert(unit.signals.stopped, node);
+        step.insert(unit.stopping, node);
         step.mark(Mark::Fault);
-        self.update_works(p, step);
-        if p.stop == Delay::Fixed(Nanos::ZERO) {
+        self.update_works(unit, step);
+        if unit.stop == Delay::Fixed(Nanos::ZERO) {
             self.stopped(index, node, step);
         } else {
-            step.arm(p.job.at(node), p.stop);
+            step.arm(unit.job.at(node), unit.stop);
         }
     }
 
     fn stopped(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         self.end(index, node, End::Stopped, step);
-        let p = &self.processes[index];
-        if step.has(p.again, node) {
-            step.remove(p.again, node);
-            step.insert(p.resting, node);
-            step.arm(p.job.at(node), Delay::Fixed(Nanos::ZERO));
+        let unit = &self.processes[index];
+        if step.has(unit.again, node) {
+            step.remove(unit.again, node);
+            step.insert(unit.resting, node);
+            step.arm(unit.job.at(node), Delay::Fixed(Nanos::ZERO));
         }
     }
 
     /// The process is gone; the restart rule decides what follows.
     fn end(&self, index: usize, node: Node, how: End, step: &mut Step<'_, W>) {
-        let p = &self.processes[index];
-        self.clear(p, NodeSet::single(node), step);
-        let again = match (how, p.restart) {
+        let unit = &self.processes[index];
+        self.clear(unit, NodeSet::single(node), step);
+        let again = match (how, unit.restart) {
             (End::Stopped, _) | (_, RestartRule::No) => false,
             (End::Abnormal, _) => true,
             (End::Failure, rule) => rule != RestartRule::OnAbnormal,
@@ -437,10 +442,10 @@ impl<const W: usize> Processes<W> {
             step.mark(Mark::Fault);
         }
         if again {
-            step.insert(p.resting, node);
-            step.arm(p.job.at(node), Delay::Fixed(p.restart_delay));
+            step.insert(unit.resting, node);
+            step.arm(unit.job.at(node), Delay::Fixed(unit.restart_delay));
         }
-        for &bound in &p.bound {
+        for &bound in &unit.bound {
             if step.has(self.processes[bound].signals.present, node) {
                 self.request_stop(bound, node, false, step);
             }
@@ -449,52 +454,53 @@ impl<const W: usize> Processes<W> {
     }
 
     /// Forgets everything about a process on these nodes.
-    fn clear(&self, p: &Process<W>, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn clear(&self, unit: &Process<W>, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for id in [
-            p.signals.present,
-            p.signals.active,
-            p.signals.frozen,
-            p.starting,
-            p.launched,
-            p.stopping,
-            p.resting,
-            p.queued,
+            unit.signals.present,
+            unit.signals.active,
+            unit.signals.frozen,
+            unit.starting,
+            unit.launched,
+            unit.stopping,
+            unit.resting,
+            unit.queued,
         ] {
             step.put(id, step.get(id) - nodes);
         }
         for node in nodes {
-            step.cancel(p.job.at(node));
-            for (timers, _) in [p.timeout, p.stop_timeout, p.watchdog]
+            step.cancel(unit.job.at(node));
+            for (timers, _) in [unit.timeout, unit.stop_timeout, unit.watchdog]
                 .into_iter()
                 .flatten()
             {
                 step.cancel(timers.at(node));
             }
-            if let Some((timers, _)) = p.crash {
+            if let Some((timers, _)) = unit.crash {
                 step.cancel(timers.at(node));
             }
         }
-        self.update_works(p, step);
+        self.update_works(unit, step);
     }
 
-    fn update_works(&self, p: &Process<W>, step: &mut Step<'_, W>) {
-        let able = step.get(p.launched) & step.get(p.signals.present) & step.get(self.running);
-        let mut works = able - step.get(p.signals.frozen) - step.get(p.stopping);
-        if let Some(bad) = p.spoilt {
+    fn update_works(&self, unit: &Process<W>, step: &mut Step<'_, W>) {
+        let alive =
+            step.get(unit.launched) & step.get(unit.signals.present) & step.get(self.running);
+        let mut works = alive - step.get(unit.signals.frozen) - step.get(unit.stopping);
+        if let Some(bad) = unit.spoilt {
             works -= step.get(bad.useless);
         }
-        if let Some(bad) = p.impaired {
+        if let Some(bad) = unit.impaired {
             works -= step.get(bad.useless);
         }
-        step.put(p.signals.works, works);
+        step.put(unit.signals.works, works);
     }
 
     /// The restart delay is over. systemd restarts the unit and, with it, the
     /// running units that require it.
     fn rested(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        let p = &self.processes[index];
-        step.remove(p.resting, node);
-        for &dependent in &p.required_by {
+        let unit = &self.processes[index];
+        step.remove(unit.resting, node);
+        for &dependent in &unit.required_by {
             if step.has(self.processes[dependent].signals.present, node) {
                 self.request_stop(dependent, node, true, step);
             }
@@ -503,12 +509,12 @@ impl<const W: usize> Processes<W> {
     }
 
     fn fire_job(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        let p = &self.processes[index];
-        if step.has(p.stopping, node) {
+        let unit = &self.processes[index];
+        if step.has(unit.stopping, node) {
             self.stopped(index, node, step);
-        } else if step.has(p.resting, node) {
+        } else if step.has(unit.resting, node) {
             self.rested(index, node, step);
-        } else if step.has(p.starting, node) {
+        } else if step.has(unit.starting, node) {
             self.launched(index, node, step);
         }
     }
@@ -520,46 +526,46 @@ impl<const W: usize> Processes<W> {
         nodes: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) {
-        let p = &self.processes[index];
-        if let Some(bad) = p.spoilt {
-            install(order, bad, nodes & p.nodes, step);
+        let unit = &self.processes[index];
+        if let Some(bad) = unit.spoilt {
+            install(order, bad, nodes & unit.nodes, step);
         }
-        for node in nodes & step.get(self.up) & p.nodes {
-            let present = step.has(p.signals.present, node);
+        for node in nodes & step.get(self.up) & unit.nodes {
+            let present = step.has(unit.signals.present, node);
             match order {
                 ProcessCommand::Kill(crate::automaton::KillTarget::Child) => {}
                 ProcessCommand::Kill(_) if present => self.end(index, node, End::Abnormal, step),
                 ProcessCommand::Exit if present => {
-                    step.insert(p.signals.stopped, node);
+                    step.insert(unit.signals.stopped, node);
                     self.end(index, node, End::Failure, step);
                 }
                 ProcessCommand::Stop => self.request_stop(index, node, false, step),
                 ProcessCommand::Restart => self.request_stop(index, node, true, step),
                 // The job waits until the unit has stopped.
-                ProcessCommand::Start if step.has(p.stopping, node) => {
-                    step.insert(p.again, node);
+                ProcessCommand::Start if step.has(unit.stopping, node) => {
+                    step.insert(unit.again, node);
                 }
                 ProcessCommand::Start => self.request_start(index, node, step),
                 ProcessCommand::Freeze if present => {
-                    step.insert(p.signals.frozen, node);
+                    step.insert(unit.signals.frozen, node);
                     step.mark(Mark::Fault);
-                    if let Some((timers, limit)) = p.watchdog {
-                        // It has told that it lives once in half of that time.
+                    if let Some((timers, limit)) = unit.watchdog {
+                        // The unit pings its watchdog at half the timeout.
                         let low = Nanos(limit.0 / 2);
                         step.arm(timers.at(node), Delay::Uniform { low, high: limit });
                     }
                 }
-                ProcessCommand::Thaw if step.has(p.signals.frozen, node) => {
-                    step.remove(p.signals.frozen, node);
+                ProcessCommand::Thaw if step.has(unit.signals.frozen, node) => {
+                    step.remove(unit.signals.frozen, node);
                     step.mark(Mark::Return);
-                    if let Some((timers, _)) = p.watchdog {
+                    if let Some((timers, _)) = unit.watchdog {
                         step.cancel(timers.at(node));
                     }
                 }
                 _ => {}
             }
         }
-        self.update_works(p, step);
+        self.update_works(unit, step);
     }
 }
 
@@ -570,12 +576,16 @@ impl<const W: usize> Automaton<W> for Processes<W> {
 
     fn reads(&self) -> Vec<SetId> {
         let mut reads = vec![self.up, self.running];
-        for p in &self.processes {
-            reads.extend(p.impaired.iter().flat_map(|bad| [bad.useless, bad.crashes]));
-            for set in p.ready.iter().chain(&p.heeds_stop) {
+        for unit in &self.processes {
+            reads.extend(
+                unit.impaired
+                    .iter()
+                    .flat_map(|bad| [bad.useless, bad.crashes]),
+            );
+            for set in unit.ready.iter().chain(&unit.heeds_stop) {
                 set.signals(&mut reads);
             }
-            if let Some(pace) = &p.failure_pace {
+            if let Some(pace) = &unit.failure_pace {
                 pace.signals(&mut reads);
             }
         }
@@ -583,48 +593,51 @@ impl<const W: usize> Automaton<W> for Processes<W> {
     }
 
     fn writes(&self) -> Vec<SetId> {
-        let signals = |p: &Process<W>| {
-            let s = p.signals;
-            let spoilt = p.spoilt.iter().flat_map(|bad| [bad.useless, bad.crashes]);
-            let own = [s.works, s.present, s.active, s.frozen, s.stopped];
-            own.into_iter().chain(spoilt).collect::<Vec<_>>()
+        let sets_of = |unit: &Process<W>| {
+            let ids = unit.signals;
+            let spoilt = unit
+                .spoilt
+                .iter()
+                .flat_map(|bad| [bad.useless, bad.crashes]);
+            let sets = [ids.works, ids.present, ids.active, ids.frozen, ids.stopped];
+            sets.into_iter().chain(spoilt).collect::<Vec<_>>()
         };
-        let all = self.processes.iter().flat_map(signals);
-        all.chain(self.dead.iter().map(|one| one.0)).collect()
+        let all = self.processes.iter().flat_map(sets_of);
+        all.chain(self.dead.iter().map(|watch| watch.0)).collect()
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
         let up = step.get(self.up);
         step.put(self.seen_up, up);
-        for p in self.processes.iter().filter(|p| p.enabled) {
-            let nodes = p.nodes & up;
-            for id in [p.signals.present, p.signals.active, p.launched] {
+        for unit in self.processes.iter().filter(|unit| unit.enabled) {
+            let nodes = unit.nodes & up;
+            for id in [unit.signals.present, unit.signals.active, unit.launched] {
                 step.put(id, nodes);
             }
             for node in nodes {
-                if let Some((timers, life)) = p.crash {
+                if let Some((timers, life)) = unit.crash {
                     step.arm(timers.at(node), life.first);
                 }
             }
-            self.follow_pace(p, nodes, step);
-            self.update_works(p, step);
+            self.follow_pace(unit, nodes, step);
+            self.update_works(unit, step);
         }
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
         let (up, seen) = (step.get(self.up), step.get(self.seen_up));
         if up != seen {
-            let (lost, found) = (seen - up, up - seen);
-            for p in &self.processes {
-                self.clear(p, lost & p.nodes, step);
-                if let Some(booted) = p.booted {
-                    step.insert_all(booted, lost & p.nodes & self.vms);
+            let (lost, new_up) = (seen - up, up - seen);
+            for unit in &self.processes {
+                self.clear(unit, lost & unit.nodes, step);
+                if let Some(booted) = unit.booted {
+                    step.insert_all(booted, lost & unit.nodes & self.vms);
                 }
-                for node in lost & p.nodes {
-                    p.start_limit.forget(node, step);
+                for node in lost & unit.nodes {
+                    unit.start_limit.forget(node, step);
                 }
             }
-            for node in found {
+            for node in new_up {
                 // One transaction: `after` also waits for units that are listed later.
                 let mut jobs = Vec::with_capacity(self.processes.len());
                 for index in 0..self.processes.len() {
@@ -636,11 +649,11 @@ impl<const W: usize> Automaton<W> for Processes<W> {
             }
             step.put(self.seen_up, up);
         }
-        for (index, p) in self.processes.iter().enumerate() {
-            self.update_works(p, step);
-            self.follow_pace(p, step.get(p.launched), step);
-            if let Some(ready) = &p.ready {
-                let waiting = step.get(p.starting) & step.get(p.launched);
+        for (index, unit) in self.processes.iter().enumerate() {
+            self.update_works(unit, step);
+            self.follow_pace(unit, step.get(unit.launched), step);
+            if let Some(ready) = &unit.ready {
+                let waiting = step.get(unit.starting) & step.get(unit.launched);
                 for node in waiting & step.value(ready) {
                     self.become_active(index, node, step);
                 }
@@ -661,8 +674,8 @@ impl<const W: usize> Automaton<W> for Processes<W> {
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         match command {
             Command::Process(order, name, nodes) => {
-                for (index, p) in self.processes.iter().enumerate() {
-                    if p.name == *name {
+                for (index, unit) in self.processes.iter().enumerate() {
+                    if unit.name == *name {
                         self.ordered(*order, index, *nodes, step);
                     }
                 }
@@ -670,9 +683,12 @@ impl<const W: usize> Automaton<W> for Processes<W> {
             // An orderly shutdown of the machine stops every unit on it first; the
             // nodes themselves have heard the order before and are already down.
             Command::Nodes(NodeCommand::Stop | NodeCommand::Hold, nodes) => {
-                for p in &self.processes {
-                    let running = *nodes & step.get(p.signals.present);
-                    step.put(p.signals.stopped, step.get(p.signals.stopped) | running);
+                for unit in &self.processes {
+                    let running = *nodes & step.get(unit.signals.present);
+                    step.put(
+                        unit.signals.stopped,
+                        step.get(unit.signals.stopped) | running,
+                    );
                 }
             }
             _ => {}

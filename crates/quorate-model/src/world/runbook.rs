@@ -20,7 +20,7 @@ pub(crate) struct Role<const W: usize> {
 pub(crate) struct Balancer<const W: usize> {
     pub protocol: String,
     pub servers: NodeSet<W>,
-    /// Those that disable and enable a server.
+    /// The actions that disable and enable a server.
     pub actions: &'static [String; 2],
 }
 
@@ -28,7 +28,7 @@ variables! {
     struct Progress {
         /// The nodes that have had their turn in this round.
         done: SetId,
-        /// Those that are handing over their roles.
+        /// The nodes that are handing over their roles.
         leaving: SetId,
         disabled: SetId,
         switchover: Timer,

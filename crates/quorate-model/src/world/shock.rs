@@ -1,9 +1,7 @@
-//! Trouble that comes from outside: shocks that hit several nodes at one
-//! instant, and networks that split for a while.
+//! Shocks (common-cause failures of several nodes at one instant) and random network partitions.
 //!
-//! Shocks only give orders; what an order does to a node is the business of the
-//! nodes, as it is in a fault script. Partitions keep their own sides, which the
-//! network combines with everything else that is cut.
+//! Shocks only send commands to the nodes, as a fault script does. Partitions keep their own sides,
+//! which the network combines with all other cuts.
 
 use super::network::apart;
 use crate::automaton::{
@@ -45,7 +43,7 @@ impl<const W: usize> Shocks<W> {
                 let weights: Vec<f64> = sizes.iter().map(|(_, weight)| *weight).collect();
                 let size = sizes[step.choose(&weights)].0;
                 let taken = step.choose_some(nodes.len(), size).into_iter();
-                taken.map(|place| nodes[place]).collect()
+                taken.map(|index| nodes[index]).collect()
             }
         }
     }
@@ -114,7 +112,7 @@ struct Weather<const W: usize> {
     every: Delay,
     lasts: Delay,
     lasts_stream: StreamId,
-    /// Not empty while the network is split; the lonely node, if there is one.
+    /// Not empty while the network is split; the isolated node, if there is one.
     split_now: SetId,
     split: Split,
     groups: Vec<NodeSet<W>>,
@@ -168,22 +166,21 @@ impl<const W: usize> Partitions<W> {
         }
     }
 
-    /// These partitions of a scenario with its links between sites, and with its VMs if there is a
-    /// set for the `listed` nodes.
+    /// Adds a scenario's links between sites, and its VMs if there is a set for the `listed` nodes.
     pub(crate) fn within(mut self, scenario: &Scenario, listed: Option<SetId>) -> Self {
         (self.machines, self.listed) = (NodeSet::first_n(scenario.machines()), listed);
-        for (weather, spec) in self.partitions.iter_mut().zip(&scenario.partitions) {
-            weather.is_link = scenario.environment.site_links.contains(&spec.name);
+        for (partition, spec) in self.partitions.iter_mut().zip(&scenario.partitions) {
+            partition.is_link = scenario.environment.site_links.contains(&spec.name);
             if spec.split == Split::Halves {
-                weather.groups = halves(self.machines);
+                partition.groups = halves(self.machines);
             }
         }
         self
     }
 
-    fn begin_split(&self, weather: &Weather<W>, step: &mut Step<'_, W>) {
-        step.arm_from(weather.timer, &weather.lasts, weather.lasts_stream);
-        let mark = match weather.split {
+    fn begin_split(&self, partition: &Weather<W>, step: &mut Step<'_, W>) {
+        step.arm_from(partition.timer, &partition.lasts, partition.lasts_stream);
+        let mark = match partition.split {
             Split::OneNode => {
                 let nodes: Vec<Node> = self.machines.iter().collect();
                 let even = vec![1.0; nodes.len()];
@@ -191,25 +188,30 @@ impl<const W: usize> Partitions<W> {
             }
             _ => self.all,
         };
-        step.put(weather.split_now, mark);
+        step.put(partition.split_now, mark);
         step.mark(Mark::Fault);
     }
 
-    /// Who is on whose side, with all splits of this moment.
+    /// Computes the side of each node under all active partitions.
     fn update(&self, step: &mut Step<'_, W>) {
         let (mut clients, mut listed) = (self.all, NodeSet::EMPTY);
         let mut sides = vec![self.all; self.all.len()];
-        for weather in &self.partitions {
-            let mark = step.get(weather.split_now);
-            let groups = match weather.split {
+        for partition in &self.partitions {
+            let mark = step.get(partition.split_now);
+            let groups = match partition.split {
                 _ if mark.is_empty() => continue,
                 Split::OneNode => vec![self.machines - mark, mark],
-                _ => weather.groups.clone(),
+                _ => partition.groups.clone(),
             };
-            let named = groups.iter().fold(NodeSet::EMPTY, |all, g| all | *g);
+            let named = groups
+                .iter()
+                .fold(NodeSet::EMPTY, |all, group| all | *group);
             listed |= named | self.machines;
-            if weather.is_link {
-                for (group, node) in groups.iter().flat_map(|g| g.iter().map(move |n| (g, n))) {
+            if partition.is_link {
+                for (group, node) in groups
+                    .iter()
+                    .flat_map(|group| group.iter().map(move |node| (group, node)))
+                {
                     sides[node.index()] -= named - *group;
                 }
                 continue;
@@ -245,20 +247,20 @@ impl<const W: usize> Automaton<W> for Partitions<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        for weather in &self.partitions {
-            step.arm(weather.timer, weather.every);
+        for partition in &self.partitions {
+            step.arm(partition.timer, partition.every);
         }
     }
 
     fn react(&self, _step: &mut Step<'_, W>) {}
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        for weather in self.partitions.iter().filter(|w| w.timer == timer) {
-            if step.get(weather.split_now).is_empty() {
-                self.begin_split(weather, step);
+        for partition in self.partitions.iter().filter(|other| other.timer == timer) {
+            if step.get(partition.split_now).is_empty() {
+                self.begin_split(partition, step);
             } else {
-                step.put(weather.split_now, NodeSet::EMPTY);
-                step.arm(weather.timer, weather.every);
+                step.put(partition.split_now, NodeSet::EMPTY);
+                step.arm(partition.timer, partition.every);
                 step.mark(Mark::Return);
             }
         }

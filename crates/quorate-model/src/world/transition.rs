@@ -1,10 +1,9 @@
 //! Counters and transitions: a stochastic Petri net beside the nodes, for what has no
 //! system of its own here: queues of customers, models of coverage, software that ages.
 //!
-//! A transition goes on as long as its condition holds, its pace is above 0, and none of
-//! its outcomes would take a counter below 0 or above its limit; then its time runs, as
-//! fast as its pace says, and at the end chance picks an outcome. What cannot go on any
-//! more begins anew the next time, or keeps its age.
+//! A transition is enabled while its condition holds, its pace is above 0, and no outcome would
+//! take a counter below 0 or above its limit. Its timer then runs at that pace, and on expiry an
+//! outcome is drawn. A disabled transition either restarts its timer later, or keeps its age.
 //!
 //! Sources: Ajmone Marsan, Balbo and Conte 1984 (generalised stochastic Petri nets;
 //! enabling and age memory); Meyer, Movaghar and Sanders 1985 (activities with cases).
@@ -69,8 +68,12 @@ impl<const W: usize> Transitions<W> {
                 when,
                 pace,
                 keeps_age: spec.keeps_age,
-                weights: spec.outcomes.iter().map(|o| o.weight).collect(),
-                changes: spec.outcomes.iter().map(|o| o.changes.clone()).collect(),
+                weights: spec.outcomes.iter().map(|case| case.weight).collect(),
+                changes: spec
+                    .outcomes
+                    .iter()
+                    .map(|case| case.changes.clone())
+                    .collect(),
             })
             .collect();
         Transitions {
@@ -85,7 +88,7 @@ impl<const W: usize> Transitions<W> {
         (value <= place.limit).then_some(value)
     }
 
-    /// How fast a transition goes on; 0 where it cannot.
+    /// The rate multiplier of a transition; 0 while it is disabled.
     fn pace(&self, transition: &Transition<W>, step: &Step<'_, W>) -> f64 {
         let allowed = transition.when.as_ref().is_none_or(|test| step.holds(test));
         let mut changes = transition.changes.iter().flatten();
@@ -93,7 +96,7 @@ impl<const W: usize> Transitions<W> {
             return 0.0;
         }
         let pace = transition.pace.as_ref();
-        pace.map_or(1.0, |times| times.value(step.state()))
+        pace.map_or(1.0, |factor| factor.value(step.state()))
     }
 
     fn settle(&self, step: &mut Step<'_, W>) {
@@ -114,7 +117,7 @@ impl<const W: usize> Transitions<W> {
     }
 }
 
-/// A random time is the world's chance, a fixed one the machinery's.
+/// Fixed and uniform delays count as reactions of the system, and all others as random events.
 fn class(after: &Distribution) -> TimerClass {
     match after {
         Distribution::Deterministic { .. } | Distribution::Uniform { .. } => TimerClass::Reaction,
@@ -128,20 +131,27 @@ impl<const W: usize> Automaton<W> for Transitions<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let mut reads: Vec<SetId> = self.counters.iter().map(|c| c.level.changed).collect();
+        let mut reads: Vec<SetId> = self
+            .counters
+            .iter()
+            .map(|place| place.level.changed)
+            .collect();
         for transition in &self.transitions {
             if let Some(test) = &transition.when {
                 test.signals(&mut reads);
             }
-            if let Some(times) = &transition.pace {
-                times.signals(&mut reads);
+            if let Some(factor) = &transition.pace {
+                factor.signals(&mut reads);
             }
         }
         reads
     }
 
     fn writes(&self) -> Vec<SetId> {
-        self.counters.iter().map(|c| c.level.changed).collect()
+        self.counters
+            .iter()
+            .map(|place| place.level.changed)
+            .collect()
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
@@ -156,7 +166,7 @@ impl<const W: usize> Automaton<W> for Transitions<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let fired = self.transitions.iter().find(|t| t.timer == timer);
+        let fired = self.transitions.iter().find(|other| other.timer == timer);
         if let Some(transition) = fired {
             let outcome = match transition.weights[..] {
                 [_] => 0,

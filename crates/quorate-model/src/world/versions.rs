@@ -1,4 +1,4 @@
-//! Versions of a process that do not work, which roll-outs and people install.
+//! Bad releases: installed versions of a process that do not work.
 
 use crate::automaton::{NodeSet, ProcessCommand, SetId, Step};
 
@@ -12,7 +12,7 @@ pub(crate) struct Spoilt {
     pub crashes: SetId,
 }
 
-/// Another version lies on the disks of these nodes, whether they are up or not.
+/// Installs or removes a bad release on these nodes, whether they are up or not.
 pub(super) fn install<const W: usize>(
     order: ProcessCommand,
     bad: Spoilt,

@@ -76,7 +76,7 @@ pub struct StreamRegime {
 pub struct StageRegime {
     /// Servers that autoscaling has added, where queues are followed; see [`Stage::added`].
     pub added: u32,
-    /// Those of them that are not stalled although a node of the tier is.
+    /// The added servers that are not stalled although a node of the tier is.
     pub fresh: u32,
     /// The nodes whose cache is not warm, each with the steps that remain.
     pub cold: Vec<(usize, u8)>,
@@ -139,7 +139,7 @@ impl Stage {
         let missing = match self.cache.map(|cache| members[cache].len()) {
             Some(0) => 1.0,
             Some(caches) => regime.cold.iter().map(share).sum::<f64>() / caches as f64,
-            None => (regime.cold.iter().find(|one| one.0 == node)).map_or(0.0, share),
+            None => (regime.cold.iter().find(|entry| entry.0 == node)).map_or(0.0, share),
         };
         1.0 + (cold.factor - 1.0) * missing
     }

@@ -14,7 +14,7 @@ pub fn begin<const W: usize>(index: usize) -> Command<W> {
     end(index, NodeSet::EMPTY)
 }
 
-/// Ends it on these nodes, of which there must be some.
+/// Ends the fault with this index on `nodes`, which must not be empty.
 pub fn end<const W: usize>(index: usize, nodes: NodeSet<W>) -> Command<W> {
     Command::Operator {
         protocol: GRAY_FAULTS.to_owned(),
@@ -30,7 +30,7 @@ struct Fault<const W: usize> {
     is_per_node: bool,
     /// The nodes with an episode.
     begun: SetId,
-    /// Those of them on which it is in effect at the moment.
+    /// The subset of `begun` on which the fault is in effect now.
     in_effect: SetId,
     /// The start of the next episode, or the end of this one.
     episode: Timers,
@@ -59,7 +59,10 @@ impl<const W: usize> Fault<W> {
             Some(_) => (spec.name.as_str(), TimerClass::Chance),
             None => ("script", TimerClass::Reaction),
         };
-        let is_per_node = spec.arrival.as_ref().is_some_and(|one| !one.together);
+        let is_per_node = spec
+            .arrival
+            .as_ref()
+            .is_some_and(|arrival| !arrival.together);
         let mut row = |what: &str, class| match is_per_node {
             true => blueprint.timers_per_node(&format!("{name}.{what}"), class),
             false => Timers::single(blueprint.timer(name, what, class)),
@@ -77,7 +80,10 @@ impl<const W: usize> Fault<W> {
             is_per_node,
             begun: blueprint.private_set(&format!("gray.{name}.begun")),
             in_effect: blueprint.private_set(&format!("gray.{name}")),
-            every: spec.arrival.as_ref().map(|one| blueprint.delay(&one.every)),
+            every: spec
+                .arrival
+                .as_ref()
+                .map(|arrival| blueprint.delay(&arrival.every)),
             lasts: (!spec.lasts.is_never()).then(|| blueprint.delay(&spec.lasts)),
             stops: match spec.effect {
                 Effect::Process {
@@ -256,7 +262,10 @@ impl<const W: usize> Faults<W> {
     }
 
     fn update_calm(&self, step: &mut Step<'_, W>) {
-        let is_calm = self.list.iter().all(|one| step.get(one.begun).is_empty());
+        let is_calm = self
+            .list
+            .iter()
+            .all(|fault| step.get(fault.begun).is_empty());
         step.put(self.calm, self.all.when(is_calm));
     }
 

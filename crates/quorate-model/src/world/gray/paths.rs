@@ -28,7 +28,7 @@ struct Watched<const W: usize> {
     heartbeats: Vec<Heartbeat>,
     blocked: Sets,
     silent: Sets,
-    /// Those whose delay has already opened its gap.
+    /// The senders whose delay has already caused a gap in their heartbeats.
     late: Sets,
 }
 
@@ -86,7 +86,7 @@ impl<const W: usize> Watched<W> {
             self.fall_silent(beat, gap, step);
         }
         let silences = is_impaired.then(|| detector.silences(path)).flatten();
-        let rate = silences.map(|all| all.rate);
+        let rate = silences.map(|silences| silences.rate);
         if step.has(self.silent.at(to), from) && (rate.is_some() || gap.is_some()) {
             return;
         }
@@ -114,7 +114,9 @@ impl<const W: usize> Paths<W> {
             wired,
             world,
             unplugged,
-            watched: monitors.map(|one| Watched::new(one, blueprint)).collect(),
+            watched: monitors
+                .map(|monitor| Watched::new(monitor, blueprint))
+                .collect(),
             unit: blueprint.delay(&Distribution::Exponential { mean: 1.0 }),
         }
     }

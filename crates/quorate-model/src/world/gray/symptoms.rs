@@ -16,7 +16,7 @@ variables! {
     /// Pauses end by themselves, but must not end a hang that has another cause.
     struct Pauses {
         paused: SetId,
-        /// Its own command to freeze is on its way.
+        /// Nodes for which this automaton's own freeze command is pending.
         pausing: SetId,
     }
 }
@@ -255,7 +255,9 @@ impl<const W: usize> Automaton<W> for Symptoms<W> {
                 }
             }
         }
-        self.processes.iter().for_each(|one| one.update(step));
+        self.processes
+            .iter()
+            .for_each(|process| process.update(step));
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
@@ -276,7 +278,11 @@ impl<const W: usize> Automaton<W> for Symptoms<W> {
         match command {
             Command::Nodes(NodeCommand::Freeze, nodes) => self.pauses.hear_freeze(*nodes, step),
             Command::Process(ProcessCommand::Freeze, name, nodes) => {
-                for process in self.processes.iter().filter(|one| one.name == *name) {
+                for process in self
+                    .processes
+                    .iter()
+                    .filter(|process| process.name == *name)
+                {
                     process.pauses.hear_freeze(*nodes, step);
                 }
             }

@@ -14,9 +14,9 @@ impl<const W: usize> Processes<W> {
     pub(super) fn update_dead(&self, step: &mut Step<'_, W>) {
         for (dead, indices) in &self.dead {
             let mut nodes = NodeSet::EMPTY;
-            for p in indices.iter().map(|&index| &self.processes[index]) {
-                let coming = step.get(p.resting) | step.get(p.queued);
-                nodes |= p.nodes - step.get(p.signals.present) - coming;
+            for unit in indices.iter().map(|&index| &self.processes[index]) {
+                let coming = step.get(unit.resting) | step.get(unit.queued);
+                nodes |= unit.nodes - step.get(unit.signals.present) - coming;
             }
             step.put(*dead, nodes & step.get(self.seen_up));
         }

@@ -11,14 +11,14 @@ pub struct ProcessSignals {
     pub present: SetId,
     /// Nodes where systemd calls it active.
     pub active: SetId,
-    /// Nodes where it stands still.
+    /// Nodes where it hangs.
     pub frozen: SetId,
     /// Nodes where its last end was an orderly stop.
     pub stopped: SetId,
 }
 
 impl ProcessSignals {
-    /// Can it finish what it has begun: does it work, or was it stopped in good order?
+    /// Whether the process can finish pending work: it works, or was stopped gracefully.
     pub fn has_time<const W: usize>(&self, node: Node, state: &State<W>) -> bool {
         state.has(self.works, node) || state.has(self.stopped, node)
     }

@@ -23,7 +23,7 @@ use quorate_core::variables;
 /// Assumed: a manager checks its VMs as often as Proxmox VE does.
 const MONITOR_INTERVAL: Nanos = Nanos(10 * Nanos::SECOND.0);
 
-/// Which VMs are on which host. One without a place counts to its last host.
+/// The VMs on each host. An unplaced VM stays listed under its last host.
 #[derive(Clone, Copy)]
 pub(crate) struct Guests<const W: usize> {
     pub vms: NodeSet<W>,
@@ -49,7 +49,7 @@ impl<const W: usize> Guests<W> {
         each.fold(NodeSet::EMPTY, |all, guests| all | step.get(guests))
     }
 
-    /// The hosts `among` these that have one of these VMs.
+    /// The hosts in `among` that have any of `vms`.
     fn hosts_of(&self, vms: NodeSet<W>, among: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
         (among.when(!vms.is_empty()))
             .filter(|host| state.set(self.of_host.at(host)).intersects(vms))
@@ -98,11 +98,11 @@ variables! {
         /// VMs that have power from their host, and those of them that were frozen here.
         started: SetId,
         stalled: SetId,
-        /// Those with power whose host hangs or lacks their storage.
+        /// Started VMs whose host hangs or lacks their storage.
         hanging: SetId,
         /// VMs that were given up on their host, and have no other yet.
         unplaced: SetId,
-        /// Those of them whose restart has failed, and the hosts that they came from.
+        /// Unplaced VMs whose restart has failed, and the hosts that they came from.
         abandoned: SetId,
         abandoned_on: SetId,
         /// VMs that are not on their usual host, and those that left it for a shutdown.
@@ -178,14 +178,16 @@ impl<const W: usize> Group<W> {
 
     /// Its hosts on which its storage does not work.
     fn without_storage(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.storage.as_ref()).map_or(NodeSet::EMPTY, |one| self.hosts - step.value(&one.works))
+        (self.storage.as_ref()).map_or(NodeSet::EMPTY, |storage| {
+            self.hosts - step.value(&storage.works)
+        })
     }
 }
 
 /// The sets of a manager, which all its groups share.
 fn manager<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> ManagedVms {
-    if let Some((_, known)) = blueprint.vm_managers.iter().find(|one| one.0 == name) {
-        return *known;
+    if let Some((_, sets)) = blueprint.vm_managers.iter().find(|entry| entry.0 == name) {
+        return *sets;
     }
     let mut set = |what: &str| blueprint.private_set(&format!("{name}.vms.{what}"));
     let sets = ManagedVms {
@@ -213,11 +215,14 @@ impl<const W: usize> VirtualMachines<W> {
         let specs = &scenario.vms.groups;
         let groups = Vec::from_iter(specs.iter().map(|spec| Group::new(spec, blueprint)));
         let with_vms = |(name, sets): &(String, ManagedVms)| {
-            let own = specs.iter().filter(|one| one.manager() == Some(name));
-            (*sets, NodeSet::of_indices(own.flat_map(|one| &one.nodes)))
+            let managed = specs.iter().filter(|group| group.manager() == Some(name));
+            (
+                *sets,
+                NodeSet::of_indices(managed.flat_map(|group| &group.nodes)),
+            )
         };
         let managers = Vec::from_iter(blueprint.vm_managers.iter().map(with_vms));
-        let decisions = Vec::from_iter(managers.iter().flat_map(|one| one.0.decisions()));
+        let decisions = Vec::from_iter(managers.iter().flat_map(|entry| entry.0.decisions()));
         let failover = scenario.environment.failover.as_ref();
         let mut vms = VirtualMachines {
             spec: scenario.vms.clone(),
@@ -275,9 +280,9 @@ impl<const W: usize> VirtualMachines<W> {
     fn is_outdated(&self, step: &Step<'_, W>) -> bool {
         let has_other_storage = |group: &Group<W>| {
             (group.storage.as_ref())
-                .is_some_and(|one| group.without_storage(step) != step.get(one.seen))
+                .is_some_and(|storage| group.without_storage(step) != step.get(storage.seen))
         };
-        (self.inputs.iter()).any(|one| one.value(step) != step.get(one.seen))
+        (self.inputs.iter()).any(|input| input.value(step) != step.get(input.seen))
             || self.groups.iter().any(has_other_storage)
     }
 
@@ -402,11 +407,12 @@ impl<const W: usize> VirtualMachines<W> {
                     .hosts_of(*vms & started & migrating, occupied, step.state()),
             );
             let mut waiting = NodeSet::EMPTY;
-            for group in (self.groups.iter()).filter(|one| one.nodes.intersects(*vms & stopped)) {
-                let able = self.able(group, step);
+            for group in (self.groups.iter()).filter(|group| group.nodes.intersects(*vms & stopped))
+            {
+                let hosts = self.able(group, step);
                 waiting |= self
                     .guests
-                    .hosts_of(group.nodes & stopped, able, step.state());
+                    .hosts_of(group.nodes & stopped, hosts, step.state());
             }
             step.put(manager.waiting, waiting);
         }
@@ -471,7 +477,7 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
 
     fn reads(&self) -> Vec<SetId> {
         let mut reads = vec![self.world.frozen];
-        reads.extend(self.inputs.iter().map(|one| one.set));
+        reads.extend(self.inputs.iter().map(|input| input.set));
         let storages = self.groups.iter().flat_map(|group| &group.storage);
         storages.for_each(|storage| storage.works.signals(&mut reads));
         reads
@@ -480,7 +486,7 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
     fn writes(&self) -> Vec<SetId> {
         let impaired = self.impaired.iter().map(|(_, wider)| *wider);
         let power = [self.world.powered, self.supplied];
-        let seen = self.inputs.iter().map(|one| one.seen);
+        let seen = self.inputs.iter().map(|input| input.seen);
         Vec::from_iter(self.guests.sets().chain(impaired).chain(power).chain(seen))
     }
 
@@ -502,7 +508,7 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
         }
     }
 
-    // Storage and managers are still finding their state.
+    // Storage and managers are still initialising.
     fn begin_again(&self, _: &mut Step<'_, W>) {}
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -522,7 +528,10 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
             if let Some(host) = lacking.and_then(|waits| waits.over(timer, step)) {
                 let vms = group.nodes & step.get(self.guests.of_host.at(host));
                 step.remove_all(self.own.started, vms);
-            } else if let Some(host) = group.restart.and_then(|one| one.0.over(timer, step)) {
+            } else if let Some(host) = group
+                .restart
+                .and_then(|restart| restart.0.over(timer, step))
+            {
                 self.release(group.nodes, NodeSet::single(host), step);
             } else if timer == group.failback.0 {
                 let returning = self.returning(self.all, step).into_iter();
@@ -536,7 +545,7 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
             step.act_by_itself();
             step.order(Command::Nodes(NodeCommand::Start, vms));
         }
-        if (self.failures.as_ref()).is_some_and(|one| one.intervention == timer) {
+        if (self.failures.as_ref()).is_some_and(|failures| failures.intervention == timer) {
             step.mark(Mark::Return);
             step.put_private(self.own.abandoned, NodeSet::EMPTY);
         }
@@ -574,6 +583,8 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let groups = self.groups.iter();
-        groups.flat_map(|one| self.reasons_of(one, step)).collect()
+        groups
+            .flat_map(|group| self.reasons_of(group, step))
+            .collect()
     }
 }

@@ -12,7 +12,9 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// The hosts to which VMs of a group can move.
     pub(super) fn targets(&self, group: &Group<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let eligible = group.manager.map_or(self.world.clients, |one| one.eligible);
+        let eligible = group
+            .manager
+            .map_or(self.world.clients, |sets| sets.eligible);
         self.able(group, step) & step.get(eligible)
     }
 
@@ -50,7 +52,7 @@ impl<const W: usize> VirtualMachines<W> {
         (among.iter()).find(|host| step.has(self.guests.of_host.at(*host), vm))
     }
 
-    /// Moves a VM that counts to one of the hosts `from`.
+    /// Moves a VM that is listed under one of the hosts `from`.
     fn assign(&self, vm: Node, from: NodeSet<W>, host: Node, step: &mut Step<'_, W>) {
         let from = self.host_of(vm, from, step);
         step.remove(self.guests.of_host.at(from.expect("it counts to one")), vm);
@@ -200,7 +202,7 @@ impl<const W: usize> VirtualMachines<W> {
         self.power_off(staying & step.get(self.world.up), NodeCommand::Hold, step);
     }
 
-    /// Moves those of `vms` off these hosts that can migrate.
+    /// Migrates `vms` off these hosts, as far as possible.
     pub(super) fn migrate(&self, vms: NodeSet<W>, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
         let leaving = vms & self.guests.on(hosts, step) & step.get(self.own.started);
         if leaving.is_empty() {
@@ -218,19 +220,22 @@ impl<const W: usize> VirtualMachines<W> {
         }
     }
 
-    /// Those of `vms` that can migrate to their usual host now, each with its present host.
+    /// The `vms` that can migrate to their usual host now, each with its present host.
     pub(super) fn returning(&self, vms: NodeSet<W>, step: &Step<'_, W>) -> Vec<(Node, Node)> {
         let away = vms & step.get(self.own.away) & step.get(self.own.started);
         let mut waiting = Vec::new();
         for (index, group) in self.groups.iter().enumerate() {
-            let own = away & group.nodes;
-            if own.is_empty() {
+            let displaced = away & group.nodes;
+            if displaced.is_empty() {
                 continue;
             }
             let targets = self.targets(group, step);
-            let own = own.iter().filter(|vm| targets.contains(self.home(*vm)));
-            waiting
-                .extend(own.filter_map(|vm| Some((index, vm, self.host_of(vm, targets, step)?))));
+            let displaced = displaced
+                .iter()
+                .filter(|vm| targets.contains(self.home(*vm)));
+            waiting.extend(
+                displaced.filter_map(|vm| Some((index, vm, self.host_of(vm, targets, step)?))),
+            );
         }
         let mut returning = Vec::new();
         if waiting.is_empty() {

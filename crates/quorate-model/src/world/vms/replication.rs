@@ -6,7 +6,7 @@ use super::VirtualMachines;
 use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State};
 
 impl<const W: usize> VirtualMachines<W> {
-    /// The hosts to which some of these VMs count.
+    /// The hosts under which any of these VMs is listed.
     fn hosting(&self, vms: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
         self.guests.hosts_of(vms, self.guests.hosts, state)
     }
@@ -21,7 +21,7 @@ impl<const W: usize> Replication<W> for VirtualMachines<W> {
         self.guests.sets().chain([self.world.running]).collect()
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
         let hosts = self.guests.hosts & self.connected(state);
         // Writes count as interrupted until the last VM that has a host is back.
         let placed = self.replicated - state.set(self.own.unplaced);
@@ -29,7 +29,7 @@ impl<const W: usize> Replication<W> for VirtualMachines<W> {
             .hosting(placed, state)
             .when(placed.is_subset(state.set(self.world.running)));
         let sources = hosts & self.hosting(self.replicated, state);
-        found.extend(sources.iter().map(|host| Flow::of(host, hosts, writers)));
+        flows.extend(sources.iter().map(|host| Flow::of(host, hosts, writers)));
     }
 
     fn period(&self) -> Option<Nanos> {
