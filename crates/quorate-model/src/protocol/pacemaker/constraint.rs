@@ -152,9 +152,9 @@ pub fn colocation(text: &str) -> Result<Colocation, String> {
     let (before, mut after) = (&words[..middle], &words[middle + 1..]);
     let mut value = INFINITY;
     if let [rest @ .., last] = after
-        && let (false, Ok(found)) = (rest.is_empty(), score(last))
+        && let (false, Ok(parsed)) = (rest.is_empty(), score(last))
     {
-        value = found;
+        value = parsed;
         after = rest;
     }
     let (mut dependent, mut with) = (term(before)?, term(after)?);
@@ -186,25 +186,25 @@ mod tests {
     }
 
     #[test]
-    fn the_constraints_of_the_document() {
-        let found = location("WebServer prefers node1=100").expect("valid");
-        assert_eq!(found.scores, [("node1".to_owned(), 100)]);
-        let found = location("WebServer avoids node2").expect("valid");
-        assert_eq!(found.scores, [("node2".to_owned(), -INFINITY)]);
-        let found = order("WebFS then VirtualIP then WebServer").expect("valid");
-        assert_eq!(found, ["WebFS", "VirtualIP", "WebServer"].map(started));
-        let found = order("promote DRBD-clone then start WebFS").expect("valid");
-        assert_eq!(found, [promoted("DRBD"), started("WebFS")]);
-        let found =
+    fn pcs_constraints_are_parsed() {
+        let parsed = location("WebServer prefers node1=100").expect("valid");
+        assert_eq!(parsed.scores, [("node1".to_owned(), 100)]);
+        let parsed = location("WebServer avoids node2").expect("valid");
+        assert_eq!(parsed.scores, [("node2".to_owned(), -INFINITY)]);
+        let parsed = order("WebFS then VirtualIP then WebServer").expect("valid");
+        assert_eq!(parsed, ["WebFS", "VirtualIP", "WebServer"].map(started));
+        let parsed = order("promote DRBD-clone then start WebFS").expect("valid");
+        assert_eq!(parsed, [promoted("DRBD"), started("WebFS")]);
+        let parsed =
             colocation("WebFS with DRBD-clone INFINITY with-rsc-role=Master").expect("valid");
-        assert_eq!(found.with, promoted("DRBD"));
-        assert_eq!(found.score, INFINITY);
-        let found = colocation("WebServer with Promoted DRBD -20").expect("valid");
-        assert_eq!((found.with, found.score), (promoted("DRBD"), -20));
+        assert_eq!(parsed.with, promoted("DRBD"));
+        assert_eq!(parsed.score, INFINITY);
+        let parsed = colocation("WebServer with Promoted DRBD -20").expect("valid");
+        assert_eq!((parsed.with, parsed.score), (promoted("DRBD"), -20));
     }
 
     #[test]
-    fn what_is_no_constraint_is_said() {
+    fn invalid_constraints_are_reported() {
         for text in [
             "WebServer",
             "WebServer likes node1",

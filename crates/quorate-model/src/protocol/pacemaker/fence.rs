@@ -1,12 +1,12 @@
-//! Fencing: a node that may still run something is shot before it is replaced.
+//! Fencing: a node that may still run resources is fenced before they are recovered elsewhere.
 //!
-//! One shot at a time in each partition, or all at once with `concurrent_fencing` (PM). The
+//! One action at a time in each partition, or all at once with `concurrent_fencing` (PM). The
 //! device is asked after `pcmk_delay_base` and a random part of whole seconds below
 //! `pcmk_delay_max` less that base (PS `rand() % (max - base)`: two equal draws are likely).
 //! **A request that has been sent is carried out even if its sender dies meanwhile**: two nodes
-//! that shoot each other are both off, unless one has lost its power before its own delay is over
+//! that fence each other are both off, unless one has lost its power before its own delay is over
 //! (M 5 double kills in 10 with a maximum of 5 s and an agent of 2 s). `priority_fencing_delay`
-//! lets the side with the more important resources shoot first (PM). The power is gone before the
+//! lets the side with the more important resources fence first (PM). The power is gone before the
 //! device reports it: Corosync notices meanwhile (M 7.3 to 8.5 s after a failed stop).
 //!
 //! A device that fails is tried `pcmk_reboot_retries` times, then the next one that has the target
@@ -33,9 +33,9 @@ use quorate_core::variables;
 pub struct Fencing<const W: usize> {
     pub devices: Vec<Device<W>>,
     concurrent: bool,
-    /// After so long a controller tries again what it has given up.
+    /// The interval after which a controller retries the targets that it gave up.
     recheck: Delay,
-    /// How much longer the node with the more important resources is left alone.
+    /// The extra delay before fencing the node with the highest resource priority.
     priority_delay: Nanos,
     powered: SetId,
     unplugged: SetId,
@@ -45,12 +45,12 @@ pub struct Fencing<const W: usize> {
 
 variables! {
     struct Known {
-        /// For each target: the nodes that wait for the report of its shot.
+        /// Per target: the nodes that wait for the fencing result.
         waiting: Sets = "waits_for_shot",
-        /// For each node: targets that it has tried to shoot in vain.
+        /// Per controller: the targets that it has failed to fence.
         given_up: Sets,
-        /// Of each target: the controller that is about to shoot it, plus one, the tries so far,
-        /// and the device that did it.
+        /// Per target: the requesting controller's index plus one (0: none), the tries so far, and
+        /// the device that succeeded.
         by: Counters,
         tries: Counters,
         device: Counters,
@@ -59,12 +59,11 @@ variables! {
 
 variables! {
     struct FenceTimers {
-        /// Of each target: until its device is asked (again), until it is off, and until that is
-        /// reported.
+        /// Per target: until the next call of a device, until power-off, and until the report.
         aim: Timers,
         shot: Timers,
         report: Timers,
-        /// Of each controller: until it tries again.
+        /// Per controller: until it retries.
         recheck: Timers,
     }
 }
@@ -80,17 +79,17 @@ pub(super) struct CarriedOut<const W: usize> {
 
 impl<const W: usize> Fencing<W> {
     pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (name, p) = (site.name, site.parameters);
-        let devices = p
+        let (name, params) = (site.name, site.parameters);
+        let devices = params
             .names("stonith")
             .iter()
             .map(|device| Device::read(device, site, blueprint))
             .collect::<Result<Vec<_>>>()?;
         Ok(Fencing {
             devices,
-            concurrent: p.flag("concurrent_fencing")?,
-            recheck: Delay::Fixed(p.positive_duration("cluster_recheck_interval")?),
-            priority_delay: p.duration("priority_fencing_delay")?,
+            concurrent: params.flag("concurrent_fencing")?,
+            recheck: Delay::Fixed(params.positive_duration("cluster_recheck_interval")?),
+            priority_delay: params.duration("priority_fencing_delay")?,
             powered: site.signals.powered,
             unplugged: site.signals.unplugged,
             known: Known::register(name, blueprint),
@@ -104,13 +103,13 @@ impl<const W: usize> Fencing<W> {
             .try_for_each(|device| device.works.link(resolve))
     }
 
-    pub fn signals(&self, found: &mut Vec<SetId>) {
+    pub fn signals(&self, reads: &mut Vec<SetId>) {
         for device in &self.devices {
-            device.works.signals(found);
+            device.works.signals(reads);
         }
     }
 
-    /// Nodes that are being shot.
+    /// Nodes that are being fenced.
     pub fn targets(&self, members: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let underway = |node: &Node| {
             step.is_armed(self.timers.shot.at(*node)) || step.is_armed(self.timers.report.at(*node))
@@ -130,7 +129,7 @@ impl<const W: usize> Fencing<W> {
         })
     }
 
-    /// A node that shoots no more; what it has sent is carried out.
+    /// Cancels a node's pending requests. Those already sent to a device are carried out.
     pub fn forget(&self, node: Node, members: NodeSet<W>, step: &mut Step<'_, W>) {
         for target in members {
             if step.count(self.known.by.at(target)) == u64::from(node.0) + 1 {
@@ -140,7 +139,6 @@ impl<const W: usize> Fencing<W> {
         self.try_again(node, step);
     }
 
-    /// Nobody is about to shoot this one any more.
     fn let_go(&self, target: Node, step: &mut Step<'_, W>) {
         step.cancel(self.timers.aim.at(target));
         step.set_count(self.known.by.at(target), 0);
@@ -163,7 +161,7 @@ impl<const W: usize> Fencing<W> {
         }
     }
 
-    /// Why a controller cannot have a node shot, as long as nothing changes.
+    /// The key of the reason why a controller cannot fence a target in this state.
     pub fn hindrance(
         &self,
         controller: Node,
@@ -188,13 +186,13 @@ impl<const W: usize> Fencing<W> {
         })
     }
 
-    /// The devices that can shoot a node, by their places, in the order in which they are tried.
+    /// The devices that can fence a node, with their indices, in the order in which they are tried.
     fn devices_for(&self, target: Node) -> impl Iterator<Item = (usize, &Device<W>)> {
         let has = move |(_, device): &(usize, &Device<W>)| device.targets.contains(target);
         self.devices.iter().enumerate().filter(has)
     }
 
-    /// Does a device do what this controller asks of it?
+    /// Whether a device can carry out this controller's request.
     fn answers(
         &self,
         device: &Device<W>,
@@ -214,12 +212,12 @@ impl<const W: usize> Fencing<W> {
 }
 
 impl<const W: usize> Pacemaker<W> {
-    /// Can a node be shot at all?
+    /// Whether the cluster has a fence device or watchdog fencing.
     pub(super) fn can_fence(&self) -> bool {
         !self.fencing.devices.is_empty() || self.watchdog.believed.is_some()
     }
 
-    /// A controller goes about the nodes that have to be shot.
+    /// Lets a controller request fencing of the nodes that need it.
     pub(super) fn fence(&self, controller: Node, step: &mut Step<'_, W>) {
         if !self.settings.stonith {
             return;
@@ -231,27 +229,27 @@ impl<const W: usize> Pacemaker<W> {
         let targets = match self.without_quorum(controller, step) {
             None => unclean,
             Some(NoQuorum::Suicide) => partition,
-            // One's own members can be shot without quorum.
+            // A partition can fence its own members without quorum.
             Some(_) => unclean & partition,
         };
         let targets = targets - given_up;
-        let own = u64::from(controller.0) + 1;
+        let requester = u64::from(controller.0) + 1;
         let known = &self.fencing.known;
         let busy = |target: &Node, step: &Step<'_, W>| {
-            step.count(known.by.at(*target)) == own
+            step.count(known.by.at(*target)) == requester
                 || step.has(known.waiting.at(*target), controller)
         };
-        let alone = !self.fencing.concurrent;
-        if alone && self.members.iter().any(|target| busy(&target, step)) {
+        let is_serial = !self.fencing.concurrent;
+        if is_serial && self.members.iter().any(|target| busy(&target, step)) {
             return;
         }
-        // Others first.
+        // The controller fences itself last.
         let order = targets.without(controller).iter();
         for target in order.chain((targets & NodeSet::single(controller)).iter()) {
             let taken = step.count(known.by.at(target)) != 0;
             if !taken && !busy(&target, step) {
                 self.aim(controller, target, step);
-                if alone && step.count(known.by.at(target)) != 0 {
+                if is_serial && step.count(known.by.at(target)) != 0 {
                     return;
                 }
             }
@@ -262,7 +260,7 @@ impl<const W: usize> Pacemaker<W> {
         let fencing = &self.fencing;
         let Some((_, device)) = fencing.devices_for(target).next() else {
             if let Some(wait) = self.watchdog.believed {
-                // Its own watchdog has ended it by then.
+                // The target's watchdog is assumed to have reset it by then.
                 let partition = self.partition(controller, step).with(controller);
                 let waiting = fencing.known.waiting.at(target);
                 step.put_private(waiting, step.get(waiting) | partition);
@@ -286,7 +284,7 @@ impl<const W: usize> Pacemaker<W> {
         step.arm(fencing.timers.aim.at(target), Delay::Fixed(delay));
     }
 
-    /// Without a majority, the node with the most important resources is shot later than others.
+    /// Without a majority, the node with the highest resource priority is fenced later than others.
     fn priority_delay(&self, controller: Node, target: Node, step: &Step<'_, W>) -> Nanos {
         let delay = self.fencing.priority_delay;
         let majority = 2 * self.partition(controller, step).len() > self.members.len();
@@ -294,24 +292,24 @@ impl<const W: usize> Pacemaker<W> {
             return Nanos::ZERO;
         }
         let weight = |node: Node| -> i64 {
-            let on = |resource: &&Resource<W>| step.has(resource.cells.located, node);
-            let of = |resource: &Resource<W>| {
+            let is_here = |resource: &&Resource<W>| step.has(resource.cells.located, node);
+            let priority = |resource: &Resource<W>| {
                 let promoted =
                     resource.believed_promoted(step).contains(node) && resource.priority != 0;
                 resource.priority + i64::from(promoted)
             };
-            self.resources.iter().filter(on).map(of).sum()
+            self.resources.iter().filter(is_here).map(priority).sum()
         };
         let all: Vec<i64> = self.members.iter().map(weight).collect();
-        let (least, most) = (all.iter().min(), all.iter().max());
-        if least != most && Some(&weight(target)) == most {
+        let (min, max) = (all.iter().min(), all.iter().max());
+        if min != max && Some(&weight(target)) == max {
             delay
         } else {
             Nanos::ZERO
         }
     }
 
-    /// The device is asked.
+    /// Makes one try. Each attempt uses up the tries of every device in turn.
     fn pull(&self, target: Node, step: &mut Step<'_, W>) {
         let fencing = &self.fencing;
         let Some(number) = step.count(fencing.known.by.at(target)).checked_sub(1) else {
@@ -333,7 +331,7 @@ impl<const W: usize> Pacemaker<W> {
             turn = turn.saturating_sub(device.tries);
             now
         });
-        let Some((place, device)) = next else {
+        let Some((index, device)) = next else {
             return fencing.give_up(controller, target, step);
         };
         if fencing.answers(device, controller, target, step) && !step.chance(device.failure) {
@@ -344,7 +342,7 @@ impl<const W: usize> Pacemaker<W> {
             let underway = [fencing.timers.shot, fencing.timers.report]
                 .map(|timers| step.is_armed(timers.at(target)));
             if underway == [false, false] {
-                step.set_count(fencing.known.device.at(target), place as u64);
+                step.set_count(fencing.known.device.at(target), index as u64);
                 step.arm(fencing.timers.shot.at(target), device.power_off);
             }
             return;
@@ -357,7 +355,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// A timer of a device has run out.
+    /// Handles a fencing timer. Returns false for any other timer.
     pub(super) fn fence_timer(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
         let fencing = &self.fencing;
         if let Some(target) = fencing.timers.aim.node(timer) {
@@ -382,7 +380,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// The power of a node is gone.
+    /// Cuts the power of a node.
     pub(super) fn switch_off(&self, target: Node, step: &mut Step<'_, W>) {
         step.insert(self.signals.off, target);
         step.order(Command::Nodes(
@@ -407,7 +405,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// The partition of a node knows that one is down.
+    /// Tells the partition of `node` that `target` is down.
     fn is_fenced(&self, node: Node, target: Node, step: &mut Step<'_, W>) {
         let partition = self.partition(node, step);
         for other in partition {
@@ -426,7 +424,7 @@ impl<const W: usize> Pacemaker<W> {
         self.call(node, self.settings.fenced, step);
     }
 
-    /// Somebody says that these nodes are down.
+    /// An operator confirms that these nodes are down.
     pub(super) fn confirm(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for controller in self.controllers(step) {
             for target in nodes & step.get(self.own.unclean.at(controller)) {
@@ -435,7 +433,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// Nodes that were shot are switched on.
+    /// Powers fenced nodes on.
     pub(super) fn power_on(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         if nodes.is_empty() {
             return;

@@ -15,8 +15,8 @@
 //! **Quorum** comes from Corosync. Without it: `stop` stops everything, `freeze` keeps
 //! what runs and starts nothing, `ignore` goes on as if there were quorum (which also
 //! cancels wait_for_all, M), `demote` keeps promotable clones without a promoted instance,
-//! `suicide` (`fence` since 2.1.9) shoots its own nodes once it has had a quorum (PM). One's
-//! own members can be shot without quorum (PS pe_can_fence).
+//! `suicide` (`fence` since 2.1.9) fences its own nodes once it has had a quorum (PM). A partition
+//! can fence its own members without quorum (PS pe_can_fence).
 //!
 //! **Where** things run: see `schedule.rs`. **How**: one operation for each resource and
 //! node at a time, in the order of the constraints; a resource that has to stop first
@@ -28,13 +28,13 @@
 //! what follows: the resource is restarted where it was, with all that comes after it (M), until
 //! `migration_threshold`. Stop and start are one transition: the scheduler counts it as running. A
 //! start that fails bans the node (PM start-failure-is-fatal; M 5 of 5). A stop that fails, or
-//! outlasts its time-out, gets the node shot, or without fencing blocks the resource for ever (M).
+//! times out, gets the node fenced, or without fencing blocks the resource for ever (M).
 //!
-//! **A node that is lost**, not stopped in good order, is unclean under `stonith_enabled`:
-//! nothing at all is started or promoted until it has been shot, has come back, or
-//! somebody confirms that it is down (PS pcmk_sched_fencing.c). See `fence.rs`. Without fencing it
-//! counts as dead: a partition runs everything twice (M 16 of 16). With fencing enabled and no
-//! device at all, nothing is ever started (M).
+//! **A node that is lost**, not stopped cleanly, is unclean under `stonith_enabled`: nothing is
+//! started or promoted until it has been fenced, has come back, or an operator confirms that it is
+//! down (PS pcmk_sched_fencing.c). See `fence.rs`. Without fencing it counts as dead: a partition
+//! runs everything twice (M 16 of 16). With fencing enabled and no device, nothing is ever started
+//! (M).
 //!
 //! **Corosync killed** alone: its node is lost to the others while its resources go on
 //! (M 6 of 6, both copies stay). **Pacemaker killed** alone: nothing moves (M; its other
@@ -105,7 +105,7 @@ pub struct Pacemaker<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name, besides the resources.
+    /// The signals that scenarios can use, besides the resources.
     struct Signals {
         /// Nodes that are online in the cluster.
         online,
@@ -120,7 +120,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Pacemaker",
     version: "2.1.5",
@@ -158,36 +158,34 @@ pub const ABOUT: About = About {
 };
 
 variables! {
-    /// What the nodes know.
     struct Own {
         /// The hosts of the partitions that each run all VMs.
         vms_twice: SetId,
-        /// The ring of each node as it has been taken note of.
+        /// Each node's ring at the last reaction.
         ring: Sets,
         quorate: SetId,
-        /// Nodes that take part as far as their ring knows: one that has died does so until
-        /// its ring has changed.
+        /// Nodes that have joined. A dead node remains a member until its ring changes.
         members: SetId,
-        /// Stacks that run and do not take part yet.
+        /// Running stacks that have not joined yet.
         pending: SetId,
-        /// Being emptied before an orderly stop; stopped in good order.
+        /// Nodes being drained before a clean stop, and nodes that have stopped cleanly.
         leaving: SetId,
         away: SetId,
         standby: SetId,
-        /// Nodes whose resources nobody touches.
+        /// Nodes whose resources are unmanaged.
         maintenance: SetId,
         /// Nodes that have had a quorum since their stack started.
         had_quorum: SetId,
         /// For each node: those that it regards as unclean.
         unclean: Sets = "regarded_unclean",
-        /// Shot, and not yet gone from the ring or back.
+        /// Fenced nodes that have neither left the ring nor restarted yet.
         shot: SetId,
     }
 }
 
 variables! {
     struct ClusterTimers {
-        /// Of a DC: until the scheduler acts.
+        /// Per DC: until the scheduler acts.
         think: Timers,
         join: Timers,
         elect: Timers,
@@ -197,19 +195,25 @@ variables! {
 impl<const W: usize> Pacemaker<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name, members) = (site.parameters, site.name, site.members());
+        let (params, name, members) = (site.parameters, site.name, site.members());
         let signals = Signals::register(name, members, blueprint);
-        let names = p.names("resource");
+        let names = params.names("resource");
         let mut resources = Vec::new();
         for resource in names {
             if OWN_NAMES.contains(&resource.as_str()) {
                 let path = format!("resource.{resource}.start");
-                return Err(p.error(&path, format!("a resource cannot be called `{resource}`")));
+                return Err(
+                    params.error(&path, format!("a resource cannot be called `{resource}`"))
+                );
             }
-            if site.processes.iter().any(|(known, _)| known == resource) {
+            if site
+                .processes
+                .iter()
+                .any(|(process, _)| process == resource)
+            {
                 let message = format!("`{resource}` is a process and a resource");
                 let path = format!("resource.{resource}.start");
-                return Err(p
+                return Err(params
                     .error(&path, message)
                     .help("a resource that Pacemaker starts needs no [process] table"));
             }
@@ -217,14 +221,14 @@ impl<const W: usize> Pacemaker<W> {
         }
         let vms = site.vms(blueprint);
         if resources.is_empty() && vms.is_none() {
-            return Err(p
+            return Err(params
                 .error("resource_stickiness", format!("`{name}` has no resources"))
                 .help(format!("add [protocol.{name}.resource.NAME]")));
         }
         site.may_need_somebody(blueprint);
         let primitives = resources
             .iter()
-            .map(|r| r.primitive(blueprint.nodes()))
+            .map(|resource| resource.primitive(blueprint.nodes()))
             .collect();
         let policy = Names::new(site, blueprint, names)?.policy(primitives)?;
         let timers = ClusterTimers::register(name, blueprint);
@@ -258,7 +262,7 @@ impl<const W: usize> Pacemaker<W> {
         up - step.get(self.own.away)
     }
 
-    /// Those that take part in the partition of a node.
+    /// The members of a node's partition.
     fn partition(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         self.ring(node, step) & step.get(self.own.members)
     }
@@ -292,7 +296,7 @@ impl<const W: usize> Pacemaker<W> {
         );
     }
 
-    /// Do the orders of a controller arrive? Not if it hangs, or if its ring has gone on without it.
+    /// Whether a controller's commands arrive: not if it hangs, or if its ring has excluded it.
     fn is_heard(&self, controller: Node, step: &Step<'_, W>) -> bool {
         let has_left = |node: Node| {
             let ring = self.ring(node, step);
@@ -302,7 +306,7 @@ impl<const W: usize> Pacemaker<W> {
         step.has(self.world.running, controller) && !partition.any(has_left)
     }
 
-    /// Lets every partition that is not thinking act.
+    /// Lets every partition act whose scheduler is not still computing.
     fn settle(&self, step: &mut Step<'_, W>) {
         for controller in self.controllers(step) {
             if !step.is_armed(self.timers.think.at(controller)) && self.is_heard(controller, step) {
@@ -353,7 +357,12 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
         reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
         reads.extend(self.vms.map(|_| self.world.clients));
         for resource in &self.resources {
-            reads.extend(resource.software.iter().flat_map(|one| one.reads()));
+            reads.extend(
+                resource
+                    .software
+                    .iter()
+                    .flat_map(|software| software.reads()),
+            );
             resource.needs.signals(&mut reads);
             resource.promotable.signals(&mut reads);
             resource.preferred.signals(&mut reads);
@@ -367,8 +376,13 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
 
     fn commands(&self) -> Vec<&str> {
         let mut commands = vec!["node"];
-        commands
-            .extend((self.resources.iter().any(|one| one.software.is_some())).then_some("proc"));
+        commands.extend(
+            (self
+                .resources
+                .iter()
+                .any(|resource| resource.software.is_some()))
+            .then_some("proc"),
+        );
         commands
     }
 
@@ -377,7 +391,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
         self.publish(step);
     }
 
-    // Corosync and what the resources need may themselves still be finding their state.
+    // Corosync and what the resources need may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
         self.begin(step);
     }
@@ -406,12 +420,12 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let t = &self.timers;
-        if let Some(node) = t.join.node(timer) {
+        let timers = &self.timers;
+        if let Some(node) = timers.join.node(timer) {
             self.joined(node, step);
-        } else if let Some(node) = t.elect.node(timer) {
+        } else if let Some(node) = timers.elect.node(timer) {
             self.elected(node, step);
-        } else if t.think.node(timer).is_none()
+        } else if timers.think.node(timer).is_none()
             && !self.fence_timer(timer, step)
             && !self.bites(timer, step)
         {
@@ -427,14 +441,18 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         match command {
             Command::Process(order, name, nodes) => {
-                let Some(index) = self.resources.iter().position(|r| r.name == *name) else {
+                let Some(index) = self
+                    .resources
+                    .iter()
+                    .position(|resource| resource.name == *name)
+                else {
                     return;
                 };
                 if let ProcessCommand::Freeze | ProcessCommand::Thaw = order {
-                    let still = *order == ProcessCommand::Freeze;
-                    step.mark(if still { Mark::Fault } else { Mark::Return });
+                    let frozen = *order == ProcessCommand::Freeze;
+                    step.mark(if frozen { Mark::Fault } else { Mark::Return });
                     for node in *nodes & self.members {
-                        self.hangs(index, node, still, step);
+                        self.hangs(index, node, frozen, step);
                     }
                 }
                 let ends = matches!(
@@ -473,7 +491,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
     }
 
     fn processes(&self) -> Vec<(String, NodeSet<W>)> {
-        let names = self.resources.iter().map(|r| r.name.clone());
+        let names = self.resources.iter().map(|resource| resource.name.clone());
         names.map(|name| (name, self.members)).collect()
     }
 }

@@ -7,12 +7,12 @@ use crate::automaton::{NodeSet, State, Timer};
 impl<const W: usize> Narrator<W> for Pacemaker<W> {
     fn fencing(&self, timer: Timer, before: &State<W>, _: &State<W>) -> Option<Remark<'_, W>> {
         if let Some(node) = self.watchdog.node(timer) {
-            let own = NodeSet::single(node);
+            let target = NodeSet::single(node);
             let code = match before.has(self.world.running, node) {
                 true => "watchdog-fences-without-quorum",
                 false => "watchdog-fences-hung-node",
             };
-            return Some(Remark::new(code, own).by(own));
+            return Some(Remark::new(code, target).by(target));
         }
         let done = self.fencing.carried_out(timer, before)?;
         let target = NodeSet::single(done.target);

@@ -1,4 +1,4 @@
-//! What a partition does: starts, stops, promotions, and what becomes of failures.
+//! Resource operations: starts, stops, promotions, monitors and failure handling.
 
 use super::Pacemaker;
 use super::resource::{OnFail, Operation, Resource};
@@ -6,14 +6,14 @@ use super::schedule::{Known, Place, Sequence};
 use super::settings::NoQuorum;
 use crate::automaton::{Delay, Mark, Node, NodeSet, Step, Timer};
 
-/// What has to end before anything can begin.
+/// Per resource: the nodes on which it must be stopped or demoted.
 struct Ends<const W: usize> {
     stop: Vec<NodeSet<W>>,
     demote: Vec<NodeSet<W>>,
 }
 
 impl<const W: usize> Pacemaker<W> {
-    /// Where the controller of a partition wants everything.
+    /// The placement of each resource that a partition's controller wants.
     pub(super) fn places(&self, controller: Node, step: &Step<'_, W>) -> Vec<Place<W>> {
         let nowhere = || vec![Place::default(); self.resources.len()];
         if self.settings.stonith && !self.can_fence() {
@@ -28,7 +28,7 @@ impl<const W: usize> Pacemaker<W> {
         if matches!(policy, Some(NoQuorum::Stop | NoQuorum::Suicide)) {
             return nowhere();
         }
-        let known: Vec<Known<W>> = self
+        let statuses: Vec<Known<W>> = self
             .resources
             .iter()
             .map(|resource| {
@@ -51,40 +51,40 @@ impl<const W: usize> Pacemaker<W> {
             .collect();
         let usable = partition - barred;
         if policy == Some(NoQuorum::Demote) {
-            let demoted = |(resource, known): (&Resource<W>, &Known<W>)| Place {
+            let demoted = |(resource, status): (&Resource<W>, &Known<W>)| Place {
                 nodes: match resource.promoted_max {
                     0 => NodeSet::EMPTY,
-                    _ => known.located & usable,
+                    _ => status.located & usable,
                 },
                 promoted: NodeSet::EMPTY,
             };
-            return self.resources.iter().zip(&known).map(demoted).collect();
+            return self.resources.iter().zip(&statuses).map(demoted).collect();
         }
-        self.policy.places(usable, &known, policy.is_some())
+        self.policy.places(usable, &statuses, policy.is_some())
     }
 
-    /// Begins everything that can begin now.
+    /// Begins every operation that is runnable.
     pub(super) fn act(&self, controller: Node, step: &mut Step<'_, W>) {
         let partition = self.partition(controller, step);
         if partition.is_subset(step.get(self.own.maintenance)) {
             return;
         }
         self.fence(controller, step);
-        // One that was shot is still in the ring: the transition waits for Corosync.
+        // A fenced node is still in the ring: the transition waits for Corosync.
         if step.get(self.own.shot).intersects(partition) {
             return;
         }
-        let places = self.places(controller, step);
-        self.resolve_doubles(partition, &places, step);
-        let ends = self.what_ends(partition, &places, step);
+        let placements = self.places(controller, step);
+        self.resolve_doubles(partition, &placements, step);
+        let ends = self.what_ends(partition, &placements, step);
         let managed = partition - step.get(self.own.maintenance);
-        for (index, place) in places.iter().enumerate() {
-            self.stop_some(index, (partition, managed), (&ends, place), step);
+        for (index, placement) in placements.iter().enumerate() {
+            self.stop_some(index, (partition, managed), (&ends, placement), step);
         }
-        // Everything that starts waits for everybody who has to be shot.
+        // All starts wait for pending fencing.
         if step.get(self.own.unclean.at(controller)).is_empty() {
             for index in 0..self.resources.len() {
-                self.start_some(index, (partition, managed), &places, &ends, step);
+                self.start_some(index, (partition, managed), &placements, &ends, step);
             }
         }
         for node in step.get(self.own.leaving) & partition {
@@ -94,14 +94,19 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// What runs twice is stopped everywhere and started where the scheduler has decided
-    /// at the beginning, whatever stops first.
-    fn resolve_doubles(&self, partition: NodeSet<W>, places: &[Place<W>], step: &mut Step<'_, W>) {
-        for (resource, place) in self.resources.iter().zip(places) {
+    /// Marks all copies of a primitive that is active twice as failed, and pins its placement so
+    /// that it does not depend on which copy stops first.
+    fn resolve_doubles(
+        &self,
+        partition: NodeSet<W>,
+        placements: &[Place<W>],
+        step: &mut Step<'_, W>,
+    ) {
+        for (resource, placement) in self.resources.iter().zip(placements) {
             let (signals, cells) = (&resource.signals, &resource.cells);
             let located = step.get(cells.located) & partition;
             if !resource.is_clone && located.len() > 1 && step.get(cells.goal).is_empty() {
-                step.put_private(cells.goal, place.nodes);
+                step.put_private(cells.goal, placement.nodes);
                 for node in located {
                     step.insert(signals.failed, node);
                 }
@@ -114,48 +119,53 @@ impl<const W: usize> Pacemaker<W> {
             let cells = &resource.cells;
             [cells.located, cells.starting, cells.stopping]
                 .iter()
-                .any(|cell| step.has(*cell, node))
+                .any(|set| step.has(*set, node))
         })
     }
 
-    /// What runs where it should not, has failed, or comes after something like that.
-    fn what_ends(&self, partition: NodeSet<W>, places: &[Place<W>], step: &Step<'_, W>) -> Ends<W> {
+    /// Finds the instances that are misplaced, have failed, or are ordered after such an instance.
+    fn what_ends(
+        &self,
+        partition: NodeSet<W>,
+        placements: &[Place<W>],
+        step: &Step<'_, W>,
+    ) -> Ends<W> {
         let count = self.resources.len();
         let mut ends = Ends {
             stop: vec![NodeSet::EMPTY; count],
             demote: vec![NodeSet::EMPTY; count],
         };
-        for (index, (resource, place)) in self.resources.iter().zip(places).enumerate() {
+        for (index, (resource, placement)) in self.resources.iter().zip(placements).enumerate() {
             let (signals, cells) = (&resource.signals, &resource.cells);
             let located = step.get(cells.located) & partition;
-            let wrong = located - place.nodes;
+            let wrong = located - placement.nodes;
             ends.stop[index] = wrong | (step.get(signals.failed) & located);
             let promoted = resource.believed_promoted(step) & partition;
-            ends.demote[index] = promoted & ((promoted - place.promoted) | ends.stop[index]);
+            ends.demote[index] = promoted & ((promoted - placement.promoted) | ends.stop[index]);
         }
         self.spread_ends(partition, &mut ends, step);
         ends
     }
 
-    /// What was started after something that ends has to end before it.
+    /// Adds the resources that are ordered after a stopped or stopping one, up to a fixed point.
     fn spread_ends(&self, partition: NodeSet<W>, ends: &mut Ends<W>, step: &Step<'_, W>) {
         loop {
             let mut changed = false;
-            for (sequence, among) in self.scopes(partition) {
-                let first = (sequence.first, sequence.first_promoted);
+            for (ordering, among) in self.scopes(partition) {
+                let first = (ordering.first, ordering.first_promoted);
                 if self.runs(first, among, ends, step) {
                     continue;
                 }
-                let then = &self.resources[sequence.then];
+                let then = &self.resources[ordering.then];
                 let cells = &then.cells;
                 let located = step.get(cells.located) & among;
                 let promoted = then.believed_promoted(step) & among;
-                let (stop, demote) = (ends.stop[sequence.then], ends.demote[sequence.then]);
-                ends.demote[sequence.then] |= promoted;
-                if !sequence.then_promoted {
-                    ends.stop[sequence.then] |= located;
+                let (stop, demote) = (ends.stop[ordering.then], ends.demote[ordering.then]);
+                ends.demote[ordering.then] |= promoted;
+                if !ordering.then_promoted {
+                    ends.stop[ordering.then] |= located;
                 }
-                changed |= stop != ends.stop[sequence.then] || demote != ends.demote[sequence.then];
+                changed |= stop != ends.stop[ordering.then] || demote != ends.demote[ordering.then];
             }
             if !changed {
                 return;
@@ -163,20 +173,19 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// The sequences, each with the nodes among which it holds: a partition, or one node after the
-    /// other.
+    /// Each ordering with its scope: the partition, or each single node for interleaved clones.
     fn scopes(&self, partition: NodeSet<W>) -> impl Iterator<Item = (Sequence, NodeSet<W>)> {
-        self.policy.sequences.iter().flat_map(move |sequence| {
-            let apart = sequence
+        self.policy.sequences.iter().flat_map(move |ordering| {
+            let singles = ordering
                 .per_node
                 .then(|| partition.iter().map(NodeSet::single));
-            let together = (!sequence.per_node).then_some(partition);
-            let among = apart.into_iter().flatten().chain(together);
-            among.map(|among| (*sequence, among))
+            let whole = (!ordering.per_node).then_some(partition);
+            let among = singles.into_iter().flatten().chain(whole);
+            among.map(|among| (*ordering, among))
         })
     }
 
-    /// Does a resource run, or is it promoted, and stays so?
+    /// Whether a resource is active (or promoted) and not about to be stopped (or demoted).
     fn runs(
         &self,
         (index, promoted): (usize, bool),
@@ -198,7 +207,7 @@ impl<const W: usize> Pacemaker<W> {
         step.is_armed(self.resources[index].timers.operation.at(node))
     }
 
-    /// Does anything that was started after it, or after its promotion, still run?
+    /// Whether a resource that is ordered after `first` (index, promoted role) is still active.
     fn is_held(
         &self,
         first: (usize, bool),
@@ -206,25 +215,31 @@ impl<const W: usize> Pacemaker<W> {
         partition: NodeSet<W>,
         step: &Step<'_, W>,
     ) -> bool {
-        let of = |s: &&Sequence| (s.first, s.first_promoted) == first;
-        self.policy.sequences.iter().filter(of).any(|sequence| {
-            let then = &self.resources[sequence.then];
-            let cells = &then.cells;
-            let active = if sequence.then_promoted {
-                then.believed_promoted(step) | step.get(cells.promoting) | step.get(cells.demoting)
-            } else {
-                step.get(cells.located) | step.get(cells.starting) | step.get(cells.stopping)
-            };
-            active.intersects(among(sequence, node, partition))
-        })
+        let follows = |rule: &&Sequence| (rule.first, rule.first_promoted) == first;
+        self.policy
+            .sequences
+            .iter()
+            .filter(follows)
+            .any(|ordering| {
+                let then = &self.resources[ordering.then];
+                let cells = &then.cells;
+                let active = if ordering.then_promoted {
+                    then.believed_promoted(step)
+                        | step.get(cells.promoting)
+                        | step.get(cells.demoting)
+                } else {
+                    step.get(cells.located) | step.get(cells.starting) | step.get(cells.stopping)
+                };
+                active.intersects(among(ordering, node, partition))
+            })
     }
 
-    /// Ends what has to end and is not held by anything that came after it.
+    /// Begins the demotions and stops that no later resource holds up.
     fn stop_some(
         &self,
         index: usize,
         (partition, managed): (NodeSet<W>, NodeSet<W>),
-        (ends, place): (&Ends<W>, &Place<W>),
+        (ends, placement): (&Ends<W>, &Place<W>),
         step: &mut Step<'_, W>,
     ) {
         let resource = &self.resources[index];
@@ -240,7 +255,7 @@ impl<const W: usize> Pacemaker<W> {
         for node in (ends.stop[index] - stays - step.get(cells.stopping)) & managed {
             let held = self.is_held((index, false), node, partition, step);
             if !held && !self.is_busy(index, node, step) {
-                let restarts = place.nodes.contains(node);
+                let restarts = placement.nodes.contains(node);
                 let home = if restarts {
                     NodeSet::single(node)
                 } else {
@@ -264,7 +279,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// Does all that comes before it, or before its promotion, run and stay?
+    /// Whether everything ordered before `then` (index, promoted role) is active and stays so.
     fn is_due(
         &self,
         then: (usize, bool),
@@ -273,43 +288,43 @@ impl<const W: usize> Pacemaker<W> {
         ends: &Ends<W>,
         step: &Step<'_, W>,
     ) -> bool {
-        let before = |s: &&Sequence| (s.then, s.then_promoted) == then;
-        self.policy.sequences.iter().filter(before).all(|sequence| {
-            let first = (sequence.first, sequence.first_promoted);
-            self.runs(first, among(sequence, node, partition), ends, step)
+        let before = |rule: &&Sequence| (rule.then, rule.then_promoted) == then;
+        self.policy.sequences.iter().filter(before).all(|ordering| {
+            let first = (ordering.first, ordering.first_promoted);
+            self.runs(first, among(ordering, node, partition), ends, step)
         })
     }
 
-    /// Begins what should run, as soon as all that comes before it does.
+    /// Begins the starts and promotions whose orderings are satisfied.
     fn start_some(
         &self,
         index: usize,
         (partition, managed): (NodeSet<W>, NodeSet<W>),
-        places: &[Place<W>],
+        placements: &[Place<W>],
         ends: &Ends<W>,
         step: &mut Step<'_, W>,
     ) {
         let resource = &self.resources[index];
-        let (cells, place) = (&resource.cells, places[index]);
+        let (cells, placement) = (&resource.cells, placements[index]);
         let active =
             (step.get(cells.located) | step.get(cells.starting) | step.get(cells.stopping))
                 & partition;
         if resource.is_clone || active.is_empty() {
-            for node in (place.nodes - active) & managed {
+            for node in (placement.nodes - active) & managed {
                 if self.is_due((index, false), node, partition, ends, step) {
                     step.insert_private(cells.starting, node);
                     self.operate(index, node, resource.start, step);
                 }
             }
         }
-        let rises =
+        let promoted =
             resource.believed_promoted(step) | step.get(cells.promoting) | step.get(cells.demoting);
-        let room = (rises & partition) - place.promoted;
-        if !room.is_empty() {
+        let misplaced = (promoted & partition) - placement.promoted;
+        if !misplaced.is_empty() {
             return;
         }
-        let ready = (step.get(cells.located) & place.promoted) - ends.stop[index];
-        for node in (ready - rises) & managed {
+        let ready = (step.get(cells.located) & placement.promoted) - ends.stop[index];
+        for node in (ready - promoted) & managed {
             let due = self.is_due((index, true), node, partition, ends, step);
             if due && !self.is_busy(index, node, step) {
                 step.insert_private(cells.promoting, node);
@@ -318,7 +333,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// A timer of a resource has run out.
+    /// Handles a timer of a resource.
     pub(super) fn resource_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
         for (index, resource) in self.resources.iter().enumerate() {
             if let Some(node) = resource.timers.operation.node(timer) {
@@ -346,21 +361,20 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// An operation is over; with `late` because its time-out was.
-    fn done(&self, index: usize, node: Node, late: bool, step: &mut Step<'_, W>) {
+    fn done(&self, index: usize, node: Node, timed_out: bool, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         let (signals, cells) = (&resource.signals, &resource.cells);
         if step.has(cells.starting, node) {
             step.remove_private(cells.starting, node);
             let able = resource.needs.value(step).contains(node);
-            let fails = late || !able || step.chance(resource.start.failure);
+            let fails = timed_out || !able || step.chance(resource.start.failure);
             step.insert_private(cells.located, node);
             step.put_private(cells.goal, NodeSet::EMPTY);
             step.put_private(cells.home, NodeSet::EMPTY);
             self.started(index, node, !fails, step);
         } else if step.has(cells.stopping, node) {
             step.remove_private(cells.stopping, node);
-            let fails = late || step.chance(resource.stop.failure);
+            let fails = timed_out || step.chance(resource.stop.failure);
             self.stopped(index, node, !fails, step);
         } else if step.has(cells.promoting, node) {
             step.remove_private(cells.promoting, node);
@@ -376,9 +390,9 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    fn started(&self, index: usize, node: Node, well: bool, step: &mut Step<'_, W>) {
+    fn started(&self, index: usize, node: Node, succeeded: bool, step: &mut Step<'_, W>) {
         let (signals, cells) = (&self.resources[index].signals, &self.resources[index].cells);
-        if well {
+        if succeeded {
             step.insert(cells.running, node);
             return self.lives(index, node, step);
         }
@@ -390,10 +404,10 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    fn stopped(&self, index: usize, node: Node, well: bool, step: &mut Step<'_, W>) {
+    fn stopped(&self, index: usize, node: Node, succeeded: bool, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         let signals = &resource.signals;
-        if well {
+        if succeeded {
             if step.has(signals.failed, node) && !step.has(signals.banned, node) {
                 // It is restarted where it was, as systemd would do: no failover.
                 step.mark(Mark::Return);
@@ -406,7 +420,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// Nobody can stop what runs on a node but its fence device.
+    /// Makes a node's partition fence it.
     fn has_to_be_shot(&self, node: Node, step: &mut Step<'_, W>) {
         for other in self.partition(node, step) {
             let unclean = step.get(self.own.unclean.at(other)).with(node);
@@ -414,17 +428,17 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// A resource is known not to be active on a node.
+    /// Records that a resource is not active on a node.
     pub(super) fn is_not_there(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         let (signals, cells) = (&resource.signals, &resource.cells);
-        for cell in [
+        for set in [
             cells.running,
             signals.promoted,
             signals.failed,
             signals.blocked,
         ] {
-            step.remove(cell, node);
+            step.remove(set, node);
         }
         step.remove_private(cells.located, node);
         step.remove_private(cells.lost_promoted, node);
@@ -435,14 +449,14 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// A resource works: its next failure may come.
+    /// Schedules the next random failure of a working instance.
     pub(super) fn lives(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         if let Some((timers, life)) = &self.resources[index].life {
             step.arm(timers.at(node), life.next);
         }
     }
 
-    /// A resource works no more; nobody knows until its monitor has looked.
+    /// Fails an instance. The cluster learns of it at the next monitor.
     pub(super) fn dies(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         step.remove(resource.cells.running, node);
@@ -452,7 +466,7 @@ impl<const W: usize> Pacemaker<W> {
         self.watch(index, node, step);
     }
 
-    /// The next monitor will find that it does not work, if there is one for its role.
+    /// Schedules the detection of a failed instance, if its role has a monitor.
     fn watch(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         let managed = !step.has(self.own.maintenance, node);
@@ -493,14 +507,14 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// A resource stands still, or goes on.
-    pub(super) fn hangs(&self, index: usize, node: Node, still: bool, step: &mut Step<'_, W>) {
+    /// Freezes or thaws an instance.
+    pub(super) fn hangs(&self, index: usize, node: Node, frozen: bool, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         let hung = resource.cells.hung;
-        if still && step.has(resource.cells.running, node) {
+        if frozen && step.has(resource.cells.running, node) {
             step.insert_private(hung, node);
             self.dies(index, node, step);
-        } else if !still && step.has(hung, node) {
+        } else if !frozen && step.has(hung, node) {
             step.remove_private(hung, node);
             step.cancel(resource.timers.detect.at(node));
             step.insert(resource.cells.running, node);
@@ -613,21 +627,20 @@ impl<const W: usize> Pacemaker<W> {
         self.left_alone(index, node, step);
     }
 
-    /// Nobody starts, stops or watches a resource on this node any more. What was being
-    /// started may be active.
+    /// Cancels an instance's operations and monitor. An interrupted start counts as active.
     pub(super) fn left_alone(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         let cells = &resource.cells;
         if step.has(cells.starting, node) {
             step.insert_private(cells.located, node);
         }
-        for cell in [
+        for set in [
             cells.starting,
             cells.stopping,
             cells.promoting,
             cells.demoting,
         ] {
-            step.remove_private(cell, node);
+            step.remove_private(set, node);
         }
         for timers in [
             resource.timers.operation,
@@ -638,7 +651,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// What no longer has what it needs stops working.
+    /// Fails the instances whose `needs` no longer hold.
     pub(super) fn follow_needs(&self, step: &mut Step<'_, W>) {
         for (index, resource) in self.resources.iter().enumerate() {
             let needs = resource.needs.value(step);
@@ -649,9 +662,9 @@ impl<const W: usize> Pacemaker<W> {
     }
 }
 
-/// The nodes among which a sequence holds for an instance on this node.
-fn among<const W: usize>(sequence: &Sequence, node: Node, partition: NodeSet<W>) -> NodeSet<W> {
-    match sequence.per_node {
+/// The scope of an ordering for an instance on this node.
+fn among<const W: usize>(ordering: &Sequence, node: Node, partition: NodeSet<W>) -> NodeSet<W> {
+    match ordering.per_node {
         true => NodeSet::single(node),
         false => partition,
     }

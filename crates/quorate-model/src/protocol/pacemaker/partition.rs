@@ -1,4 +1,4 @@
-//! Who takes part: rings that change, stacks that start and stop, the controller.
+//! Cluster membership: ring changes, stacks that start and stop, and the election of a controller.
 
 use super::Pacemaker;
 use super::settings::NoQuorum;
@@ -18,35 +18,35 @@ impl<const W: usize> Pacemaker<W> {
             step.put_private(self.own.ring.at(node), self.ring(node, step));
         }
         for resource in &self.resources {
-            for cell in [resource.cells.running, resource.signals.promoted] {
-                step.put(cell, NodeSet::EMPTY);
+            for set in [resource.cells.running, resource.signals.promoted] {
+                step.put(set, NodeSet::EMPTY);
             }
             step.put_private(resource.cells.located, NodeSet::EMPTY);
         }
         for controller in self.controllers(step) {
             let places = self.places(controller, step);
-            for (resource, place) in self.resources.iter().zip(places) {
+            for (resource, placement) in self.resources.iter().zip(places) {
                 let (signals, cells) = (&resource.signals, &resource.cells);
-                step.put_private(cells.located, step.get(cells.located) | place.nodes);
-                step.put(cells.running, step.get(cells.running) | place.nodes);
+                step.put_private(cells.located, step.get(cells.located) | placement.nodes);
+                step.put(cells.running, step.get(cells.running) | placement.nodes);
                 step.put(
                     signals.promoted,
-                    step.get(signals.promoted) | place.promoted,
+                    step.get(signals.promoted) | placement.promoted,
                 );
             }
         }
     }
 
-    /// May a partition do what needs quorum?
+    /// Whether a partition has quorum or ignores its loss.
     pub(super) fn is_quorate(&self, controller: Node, step: &Step<'_, W>) -> bool {
         step.has(self.membership.quorate, controller) || self.settings.no_quorum == NoQuorum::Ignore
     }
 
-    /// What a partition does because it has no quorum; None where it has.
+    /// The no-quorum policy in force; `None` with quorum.
     pub(super) fn without_quorum(&self, controller: Node, step: &Step<'_, W>) -> Option<NoQuorum> {
         let policy = match self.settings.no_quorum {
             _ if self.is_quorate(controller, step) => return None,
-            // Who has never had a quorum ends nobody.
+            // A node that has never had quorum does not self-fence.
             NoQuorum::Suicide if !step.has(self.own.had_quorum, controller) => NoQuorum::Stop,
             policy => policy,
         };
@@ -79,7 +79,7 @@ impl<const W: usize> Pacemaker<W> {
         Delay::FixedThenDrawn(fixed, self.settings.overhead)
     }
 
-    /// What ends with its node.
+    /// Ends the resources of nodes that are down.
     pub(super) fn follow_nodes(&self, step: &mut Step<'_, W>) {
         let down = self.members - step.get(self.world.up);
         for index in 0..self.resources.len() {
@@ -129,13 +129,13 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// A node without a stack takes part no more once no ring has it.
+    /// Removes the members that are in no ring.
     fn forget_lost(&self, step: &mut Step<'_, W>) {
-        let mut known = NodeSet::EMPTY;
+        let mut in_rings = NodeSet::EMPTY;
         for node in self.members {
-            known |= self.ring(node, step);
+            in_rings |= self.ring(node, step);
         }
-        step.put_private(self.own.members, step.get(self.own.members) & known);
+        step.put_private(self.own.members, step.get(self.own.members) & in_rings);
     }
 
     fn stack_ended(&self, node: Node, step: &mut Step<'_, W>) {
@@ -159,7 +159,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// Nodes have left the ring of one that takes part, or have come into it.
+    /// Updates the nodes that a member regards as unclean after its ring has changed.
     fn ring_changed(
         &self,
         node: Node,
@@ -178,7 +178,7 @@ impl<const W: usize> Pacemaker<W> {
         step.put_private(self.own.unclean.at(node), unclean);
     }
 
-    /// A stack that does not take part joins a controller, or waits for one.
+    /// Lets a pending stack join a controller, or wait for an election.
     fn enlist(&self, node: Node, step: &mut Step<'_, W>) {
         let (join, elect) = (self.timers.join.at(node), self.timers.elect.at(node));
         if self.controller(node, step).is_some() {
@@ -195,8 +195,8 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// A stack takes part: it knows what its controller knows, and the controller learns
-    /// what runs on it.
+    /// Completes a join: the node copies its controller's unclean set, and its resources are
+    /// probed.
     pub(super) fn joined(&self, node: Node, step: &mut Step<'_, W>) {
         let Some(controller) = self.controller(node, step) else {
             return self.enlist(node, step);
@@ -217,8 +217,8 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// Nobody has been found: those in the ring that wait elect a controller. What they
-    /// have never seen may be running somewhere.
+    /// After `dc_deadtime`, the pending nodes of a ring elect a controller. Nodes that they have
+    /// never seen may run resources, hence startup fencing.
     pub(super) fn elected(&self, node: Node, step: &mut Step<'_, W>) {
         if self.controller(node, step).is_some() {
             return self.enlist(node, step);
@@ -233,7 +233,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// Pacemaker is being stopped in good order, or has been started again.
+    /// Handles clean stops and restarts of Pacemaker.
     pub(super) fn follow_process(&self, step: &mut Step<'_, W>) {
         let stopped = step.get(self.process.stopped) & self.members;
         let up = step.get(self.world.up);
@@ -258,7 +258,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// Nothing runs here any more: the node leaves in good order.
+    /// Lets a drained node leave cleanly.
     pub(super) fn goes_away(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove_private(self.own.leaving, node);
         step.insert_private(self.own.away, node);
@@ -270,13 +270,12 @@ impl<const W: usize> Pacemaker<W> {
         self.fencing.forget(node, self.members, step);
     }
 
-    /// What people do. False where nothing was to be done.
+    /// Carries out an operator's action. Returns false if it is unknown.
     pub(super) fn operator(&self, action: &str, nodes: NodeSet<W>, step: &mut Step<'_, W>) -> bool {
         match action {
-            // Pacemaker believes a person: a node that takes part would hear of its own fencing,
-            // end its stack for good and leave what it runs running, for others to start again.
-            // Whoever confirms here has looked first, so a list of all nodes means those that are
-            // lost.
+            // Pacemaker trusts a confirmation: an online node would hear of its own fencing, end
+            // its stack for good and leave its resources running while others start them again. The
+            // modelled operator checks first, and confirms only lost nodes.
             "confirm" => self.confirm(nodes - step.get(self.signals.online), step),
             "cleanup" => self.clean_up(nodes, step),
             "standby" => {

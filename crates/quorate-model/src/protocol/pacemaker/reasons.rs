@@ -1,4 +1,4 @@
-//! Why resources run nowhere, in words.
+//! Explains why resources run nowhere.
 
 use super::Pacemaker;
 use super::settings::NoQuorum;
@@ -6,23 +6,23 @@ use crate::automaton::{Node, NodeSet, Reason, Step};
 
 impl<const W: usize> Pacemaker<W> {
     pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let mut found = Vec::new();
+        let mut reasons = Vec::new();
         if self.settings.stonith && !self.can_fence() {
             return vec![Reason::keyed("pacemaker.no_fence_device", NodeSet::EMPTY)];
         }
         let controllers = self.controllers(step);
         for controller in controllers {
             match self.no_quorum(controller, step) {
-                Some(reason) => found.push(reason),
-                None => found.extend(self.not_shot(controller, step)),
+                Some(reason) => reasons.push(reason),
+                None => reasons.extend(self.not_shot(controller, step)),
             }
         }
-        self.not_stopped(&mut found, step);
-        if found.is_empty() {
+        self.not_stopped(&mut reasons, step);
+        if reasons.is_empty() {
             let held = |controller| self.no_place(controller, step);
-            found.extend(controllers.iter().filter_map(held));
+            reasons.extend(controllers.iter().filter_map(held));
         }
-        found
+        reasons
     }
 
     fn no_quorum(&self, controller: Node, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
@@ -36,7 +36,7 @@ impl<const W: usize> Pacemaker<W> {
         Some(Reason::keyed(key, self.partition(controller, step)).follows())
     }
 
-    /// Nodes that have to be shot before anything of theirs starts elsewhere, and cannot be.
+    /// A reason for each unclean node that cannot be fenced.
     fn not_shot(&self, controller: Node, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let unclean = step.get(self.own.unclean.at(controller));
         let why = |target: Node| {
@@ -47,21 +47,21 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Resources that block themselves: they could not be stopped, or have failed too often.
-    fn not_stopped<'a>(&'a self, found: &mut Vec<Reason<'a, W>>, step: &Step<'_, W>) {
+    fn not_stopped<'a>(&'a self, reasons: &mut Vec<Reason<'a, W>>, step: &Step<'_, W>) {
         for resource in &self.resources {
             let (signals, cells) = (&resource.signals, &resource.cells);
             let blocked = step.get(signals.blocked);
             if !blocked.is_empty() {
                 let reason =
                     Reason::keyed("pacemaker.resource_blocked", blocked).about(&resource.name);
-                found.push(reason.until_somebody_acts());
+                reasons.push(reason.until_somebody_acts());
             }
             let banned = step.get(signals.banned);
             let runs = step.get(cells.running) | step.get(cells.starting);
             if !banned.is_empty() && runs.is_empty() {
                 let reason =
                     Reason::keyed("pacemaker.resource_banned", banned).about(&resource.name);
-                found.push(match resource.failure_timeout.0 {
+                reasons.push(match resource.failure_timeout.0 {
                     0 => reason.until_somebody_acts(),
                     _ => reason,
                 });
@@ -69,18 +69,18 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// The first resource, of those that others are placed with, that has no place.
+    /// The first resource, in assignment order, that cannot be placed or promoted.
     fn no_place(&self, controller: Node, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let places = self.places(controller, step);
         let partition = self.partition(controller, step);
         self.policy.turn.iter().find_map(|&index| {
-            let (resource, place) = (&self.resources[index], &places[index]);
-            if place.nodes.is_empty() {
+            let (resource, placement) = (&self.resources[index], &places[index]);
+            if placement.nodes.is_empty() {
                 return Some(
                     Reason::keyed("pacemaker.no_allowed_node", partition).about(&resource.name),
                 );
             }
-            let unpromoted = resource.promoted_max > 0 && place.promoted.is_empty();
+            let unpromoted = resource.promoted_max > 0 && placement.promoted.is_empty();
             unpromoted.then(|| {
                 Reason::keyed("pacemaker.not_promotable", partition)
                     .about(&resource.name)

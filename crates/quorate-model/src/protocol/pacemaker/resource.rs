@@ -1,4 +1,4 @@
-//! One resource: its operations, its timers and what is known of it.
+//! One resource: its operations, timers and state.
 
 use super::constraint::{self, Score};
 use super::schedule::Primitive;
@@ -23,7 +23,7 @@ pub struct Operation {
 }
 
 impl Operation {
-    /// Can it take longer than its time-out?
+    /// Whether it can exceed its timeout.
     pub fn may_hang(&self) -> bool {
         match self.takes {
             Delay::Fixed(value) => value > self.timeout,
@@ -39,11 +39,11 @@ pub enum OnFail {
     Restart,
     /// Nothing: it counts as running.
     Ignore,
-    /// Nobody touches it until somebody cleans up.
+    /// It is unmanaged until a cleanup.
     Block,
     /// It is stopped, and started nowhere.
     Stop,
-    /// Its node is shot.
+    /// Its node is fenced.
     Fence,
     /// Everything leaves its node.
     Standby,
@@ -65,17 +65,16 @@ pub struct Resource<const W: usize> {
     pub stop: Operation,
     pub promote: Delay,
     pub demote: Delay,
-    /// How often somebody looks at an instance that is not promoted, and at one that is. Zero:
-    /// nobody does.
+    /// The monitor intervals of the unpromoted and the promoted role. Zero: no monitor.
     monitor: [Nanos; 2],
-    /// How long that takes, and how long it waits for one that hangs.
+    /// The duration of a monitor, and its timeout.
     monitor_run: Nanos,
     monitor_timeout: Nanos,
     pub on_fail: OnFail,
     pub life: Option<(Timers, Life)>,
-    /// So many failures drive it away; None: none do. At zero even a failed start is forgiven.
+    /// `migration-threshold`; `None` is INFINITY. At zero even a failed start bans no node.
     pub threshold: Option<u64>,
-    /// Whose node is shot last where two sides shoot each other.
+    /// The weight for `priority_fencing_delay`.
     pub priority: i64,
     pub failure_timeout: Nanos,
     pub is_clone: bool,
@@ -109,23 +108,23 @@ signals! {
 }
 
 variables! {
-    /// What else is known of a resource.
+    /// The private state of a resource.
     pub struct Cells {
         /// Nodes on which it has started and not ended. Without software, this is its signal.
         pub running: SetId,
-        /// Those of them on which its software is known to have crashed or to hang.
+        /// The subset of `running` whose software is known to have crashed or to hang.
         pub ailing: SetId,
         /// Nodes on which the cluster believes it active, working or not.
         pub located: SetId,
-        /// Those of them that went down while it was promoted there.
+        /// The subset of `located` that went down while promoted.
         pub lost_promoted: SetId,
         pub starting: SetId,
         pub stopping: SetId,
         pub promoting: SetId,
         pub demoting: SetId,
-        /// Where it was until it was stopped to be restarted there: to the scheduler it still is.
+        /// The node of a restart in progress, where the scheduler still counts it as active.
         pub home: SetId,
-        /// Nodes on which it stands still.
+        /// Nodes on which it is frozen.
         pub hung: SetId,
         /// Where it is to be started once the copies that ran twice have stopped.
         pub goal: SetId,
@@ -135,7 +134,7 @@ variables! {
 
 variables! {
     pub struct ResourceTimers {
-        /// The end of what is being done.
+        /// Until the current operation completes.
         pub operation: Timers,
         pub limit: Timers = "timeout",
         pub detect: Timers = "monitor",
@@ -156,21 +155,21 @@ impl<const W: usize> Resource<W> {
         members: NodeSet<W>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let path = |what: &str| format!("resource.{name}.{what}");
         let mut delay = |what: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(&path(what), site.files)?))
+            Ok(blueprint.delay(&params.distribution(&path(what), site.files)?))
         };
         let operation = |takes: Delay, what: &str| -> Result<Operation> {
             Ok(Operation {
                 takes,
-                timeout: p.positive_duration(&path(&format!("{what}_timeout")))?,
-                failure: p.share(&path(&format!("{what}_failure")))?,
+                timeout: params.positive_duration(&path(&format!("{what}_timeout")))?,
+                failure: params.share(&path(&format!("{what}_failure")))?,
             })
         };
         let (start, stop) = (delay("start")?, delay("stop")?);
         let (promote, demote) = (delay("promote")?, delay("demote")?);
-        let failure = p.distribution(&path("failure"), site.files)?;
+        let failure = params.distribution(&path("failure"), site.files)?;
         let full = format!("{}.{name}", site.name);
         let never = failure == crate::automaton::Distribution::Never;
         let life = (!never).then(|| {
@@ -179,10 +178,10 @@ impl<const W: usize> Resource<W> {
             // A cluster manager starts again what has failed.
             (timers, blueprint.life_of_part(&failure, true))
         });
-        let is_clone = p.flag(&path("clone"))?;
-        let promoted_max = p.integer(&path("promoted_max"), 0, 1024)? as usize;
+        let is_clone = params.flag(&path("clone"))?;
+        let promoted_max = params.integer(&path("promoted_max"), 0, 1024)? as usize;
         if promoted_max > 0 && !is_clone {
-            return Err(p
+            return Err(params
                 .error(&path("promoted_max"), format!("`{name}` is not a clone"))
                 .help("add clone = true"));
         }
@@ -201,20 +200,22 @@ impl<const W: usize> Resource<W> {
             demote,
             monitor: monitors(site, name)?,
             monitor_run: Nanos::from_seconds(
-                p.distribution(&path("monitor_run"), site.files)?.mean(),
+                params
+                    .distribution(&path("monitor_run"), site.files)?
+                    .mean(),
             ),
-            monitor_timeout: p.duration(&path("monitor_timeout"))?,
-            on_fail: p.word(&path("on_fail"), &ON_FAIL)?,
+            monitor_timeout: params.duration(&path("monitor_timeout"))?,
+            on_fail: params.word(&path("on_fail"), &ON_FAIL)?,
             life,
             threshold: threshold(site, name)?,
-            priority: p.integer(
+            priority: params.integer(
                 &path("priority"),
                 -constraint::INFINITY,
                 constraint::INFINITY,
             )?,
-            failure_timeout: p.duration(&path("failure_timeout"))?,
+            failure_timeout: params.duration(&path("failure_timeout"))?,
             is_clone,
-            interleave: p.flag(&path("interleave"))?,
+            interleave: params.flag(&path("interleave"))?,
             promoted_max,
             stickiness: stickiness(site, name, is_clone)?,
             needs: OptionalSet::read(site, &path("needs"), members)?,
@@ -240,10 +241,10 @@ impl<const W: usize> Resource<W> {
 
     pub fn is_hung(&self, node: Node, step: &Step<'_, W>) -> bool {
         let mut software = self.software.iter();
-        step.has(self.cells.hung, node) || software.any(|one| one.hung(step).contains(node))
+        step.has(self.cells.hung, node) || software.any(|daemon| daemon.hung(step).contains(node))
     }
 
-    /// Until somebody finds that it does not work on a node; None: nobody looks.
+    /// The time until a monitor detects a failure; `None` if the role has no monitor.
     pub fn noticed(&self, promoted: bool, hangs: bool) -> Option<Delay> {
         let interval = self.monitor[usize::from(promoted)];
         let takes = if hangs {
@@ -257,7 +258,7 @@ impl<const W: usize> Resource<W> {
         })
     }
 
-    /// As the scheduler sees it, before any constraint.
+    /// The scheduler's view of this resource, before any constraint.
     pub fn primitive(&self, nodes: usize) -> Primitive {
         Primitive {
             stickiness: self.stickiness,
@@ -269,19 +270,19 @@ impl<const W: usize> Resource<W> {
     }
 }
 
-/// A monitor without a role looks at instances that are not promoted. Agents come with one for
-/// each role, which pcs takes over unless somebody writes a monitor of his own.
+/// A monitor without a role checks unpromoted instances. Agents define one for each role, which pcs
+/// adopts unless the user specifies a monitor.
 fn monitors(site: &Site<'_>, name: &str) -> Result<[Nanos; 2]> {
-    let p = site.parameters;
+    let params = site.parameters;
     let (plain, promoted) = (
         format!("resource.{name}.monitor"),
         format!("resource.{name}.monitor_promoted"),
     );
-    let interval = p.duration(&plain)?;
-    let of_promoted = match p.text(&promoted) {
-        Ok("") if p.is_own(&plain) => Nanos::ZERO,
+    let interval = params.duration(&plain)?;
+    let of_promoted = match params.text(&promoted) {
+        Ok("") if params.is_own(&plain) => Nanos::ZERO,
         Ok("") => interval,
-        _ => p.duration(&promoted)?,
+        _ => params.duration(&promoted)?,
     };
     Ok([interval, of_promoted])
 }
@@ -299,8 +300,8 @@ fn threshold(site: &Site<'_>, name: &str) -> Result<Option<u64>> {
 }
 
 fn stickiness(site: &Site<'_>, name: &str, is_clone: bool) -> Result<Score> {
-    let p = site.parameters;
-    let item = p.item(&format!("resource.{name}.stickiness"));
+    let params = site.parameters;
+    let item = params.item(&format!("resource.{name}.stickiness"));
     let read = |item: &crate::scenario::document::Item| match &item.value {
         Value::Text(text) => constraint::score(text)
             .map_err(|message| ScenarioError::at(&item.origin, message, "stickiness")),
@@ -308,7 +309,7 @@ fn stickiness(site: &Site<'_>, name: &str, is_clone: bool) -> Result<Score> {
     };
     match &item.value {
         Value::Text(text) if text == "inherit" && is_clone => Ok(1),
-        Value::Text(text) if text == "inherit" => read(p.item("resource_stickiness")),
+        Value::Text(text) if text == "inherit" => read(params.item("resource_stickiness")),
         _ => read(item),
     }
 }

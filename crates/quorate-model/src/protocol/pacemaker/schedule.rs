@@ -1,30 +1,30 @@
-//! Where the scheduler wants everything to run: a function of scores and of what runs
-//! where, without any time.
+//! The scheduler's placement: a pure function of the constraints and of where resources run.
 //!
-//! Pacemaker assigns resources one by one, those that others are colocated with first
-//! (PS pcmk_sched_primitive.c, pcmk_sched_colocation.c). A node's score is the sum of location
-//! constraints, stickiness where the resource runs on one node alone, and colocations. What a
-//! dependent resource prefers counts as well, by the share that the score of its colocation has of
-//! INFINITY, at least one point, and so does where the dependent one is already drawn to by others
-//! that it is colocated with. A colocation that is optional and leaves no node at all is left
-//! out. The highest score of zero or more wins; among equals the node on which the resource runs if
-//! that score is positive, else the one with the fewest resources, then by name.
+//! Pacemaker assigns resources one by one, each after those that it is colocated with (PS
+//! pcmk_sched_primitive.c, pcmk_sched_colocation.c). A node's score is the sum of:
+//!
+//! - location constraints, and stickiness unless a primitive is active on several nodes;
+//! - the resource's colocations, except an optional one that would leave no node;
+//! - its dependents' scores, weighted by colocation score / INFINITY, at least one point.
+//!
+//! A dependent's scores include those of its other colocations that have been applied already. The
+//! highest score of zero or more wins. Ties go to the current node if that score is positive, else
+//! to the node with the fewest resources, then by name.
 //! `crates/quorate-model/tests/protocols/pacemaker/simulate.rs` holds this to the original.
 
 use super::constraint::{INFINITY, Score, add};
 use crate::automaton::{Node, NodeSet};
 
-/// What agents give an instance with current data, where others get next to nothing
-/// (ocf:linbit:drbd).
+/// The promotion score of an instance with current data (ocf:linbit:drbd); others get almost none.
 const PREFERRED: Score = 10_000;
 
-/// A resource, as far as its place is concerned.
+/// The properties of a resource that affect its placement.
 #[derive(Clone, Debug)]
 pub struct Primitive {
     pub stickiness: Score,
     /// An instance on every node that may have one.
     pub is_clone: bool,
-    /// Does an instance wait only for those on its own node?
+    /// Whether orderings between clones apply to each node separately.
     pub interleave: bool,
     /// How many instances are promoted.
     pub promoted_max: usize,
@@ -32,7 +32,7 @@ pub struct Primitive {
     pub location: Vec<Score>,
 }
 
-/// One resource should be where another one is, or not be there.
+/// A colocation: places `dependent` on the nodes of `with`, or elsewhere if the score is negative.
 #[derive(Clone, Copy, Debug)]
 pub struct Together {
     pub dependent: usize,
@@ -42,29 +42,29 @@ pub struct Together {
     pub score: Score,
 }
 
-/// One resource is started after another one, and stopped before it.
+/// An ordering: starts (or promotes) `then` after `first`, and stops it before.
 #[derive(Clone, Copy, Debug)]
 pub struct Sequence {
     pub first: usize,
     pub first_promoted: bool,
     pub then: usize,
     pub then_promoted: bool,
-    /// Each instance for itself.
+    /// Applies to each node separately (interleaved clones).
     pub per_node: bool,
 }
 
-/// All constraints.
+/// The resources, with their colocations (`together`) and orderings (`sequences`).
 #[derive(Clone, Debug, Default)]
 pub struct Policy {
     pub resources: Vec<Primitive>,
     pub together: Vec<Together>,
     pub sequences: Vec<Sequence>,
-    /// The order in which places are assigned.
+    /// Resource indices, each after the resources that it is colocated with.
     pub turn: Vec<usize>,
-    /// For each resource the colocations, by number, that have already had their say when its turn
-    /// comes: those of resources whose own turn waits for it.
+    /// Per resource: indices of the colocations that its waiting dependents have already applied.
+    /// With "A with B" and "A with C", C is assigned knowing that A is tied to B's node.
     pub heard: Vec<Vec<usize>>,
-    /// The place of each node in the order of the names; the order of the numbers where empty.
+    /// Each node's rank by name, to break ties. If empty, the node's index is used.
     pub rank: Vec<usize>,
 }
 
@@ -78,7 +78,7 @@ pub struct Known<const W: usize> {
     pub banned: NodeSet<W>,
     /// Which instances can be promoted.
     pub promotable: NodeSet<W>,
-    /// Those among them that are promoted before others.
+    /// The promotable instances that get `PREFERRED_SCORE`.
     pub preferred: NodeSet<W>,
     /// Where it could not be stopped; it stays there.
     pub blocked: NodeSet<W>,
@@ -93,11 +93,11 @@ pub struct Place<const W: usize> {
     pub promoted: NodeSet<W>,
 }
 
-/// What is known while places are assigned.
+/// The inputs of a scheduler run, and the placements so far.
 struct Around<'a, const W: usize> {
     usable: NodeSet<W>,
-    known: &'a [Known<W>],
-    places: &'a [Place<W>],
+    statuses: &'a [Known<W>],
+    placed: &'a [Place<W>],
 }
 
 impl Policy {
@@ -131,8 +131,7 @@ impl Policy {
         }
     }
 
-    /// Puts those that others are colocated with first. `Err` with a resource that is
-    /// colocated with itself in the end.
+    /// Sorts the resources topologically by colocation. `Err` holds a resource on a cycle.
     pub fn arrange(&mut self) -> Result<(), usize> {
         let mut seen = vec![false; self.resources.len()];
         self.turn.clear();
@@ -143,86 +142,88 @@ impl Policy {
         Ok(())
     }
 
+    /// Depth-first search. `path` holds the dependents that wait for `index`, and `resolved` their
+    /// colocations whose target is already assigned.
     fn arrange_one(
         &mut self,
         index: usize,
-        above: &mut Vec<usize>,
-        said: &mut Vec<usize>,
+        path: &mut Vec<usize>,
+        resolved: &mut Vec<usize>,
         seen: &mut [bool],
     ) -> Result<(), usize> {
-        if above.contains(&index) {
+        if path.contains(&index) {
             return Err(index);
         }
         if !seen[index] {
-            above.push(index);
-            let before = said.len();
+            path.push(index);
+            let before = resolved.len();
             for number in 0..self.together.len() {
                 let Together {
                     dependent, with, ..
                 } = self.together[number];
                 if dependent == index {
-                    self.arrange_one(with, above, said, seen)?;
-                    said.push(number);
+                    self.arrange_one(with, path, resolved, seen)?;
+                    resolved.push(number);
                 }
             }
-            said.truncate(before);
-            above.pop();
-            self.heard[index].clone_from(said);
+            resolved.truncate(before);
+            path.pop();
+            self.heard[index].clone_from(resolved);
             seen[index] = true;
             self.turn.push(index);
         }
         Ok(())
     }
 
-    /// Where everything should run on these nodes. Under `frozen` nothing is started
-    /// that does not run.
+    /// Places all resources on the `usable` nodes. If `frozen`, nothing new is started or promoted.
     pub fn places<const W: usize>(
         &self,
         usable: NodeSet<W>,
-        known: &[Known<W>],
+        statuses: &[Known<W>],
         frozen: bool,
     ) -> Vec<Place<W>> {
-        let mut places = vec![Place::default(); self.resources.len()];
+        let mut placed = vec![Place::default(); self.resources.len()];
         for &index in &self.turn {
-            let own = &known[index];
-            places[index] = if frozen {
-                let nodes = (own.located & usable) - own.banned;
-                let promoted = own.promoted & nodes;
+            let status = &statuses[index];
+            placed[index] = if frozen {
+                let nodes = (status.located & usable) - status.banned;
+                let promoted = status.promoted & nodes;
                 Place { nodes, promoted }
             } else {
-                self.place(index, usable, known, &places)
+                self.place(index, usable, statuses, &placed)
             };
         }
-        self.drop_unordered(&mut places);
-        places
+        self.drop_unordered(&mut placed);
+        placed
     }
 
     fn place<const W: usize>(
         &self,
         index: usize,
         usable: NodeSet<W>,
-        known: &[Known<W>],
-        places: &[Place<W>],
+        statuses: &[Known<W>],
+        placed: &[Place<W>],
     ) -> Place<W> {
-        let (resource, own) = (&self.resources[index], &known[index]);
-        if !own.blocked.is_empty() && !resource.is_clone {
+        let (resource, status) = (&self.resources[index], &statuses[index]);
+        if !status.blocked.is_empty() && !resource.is_clone {
             return Place {
-                nodes: own.blocked,
-                promoted: own.blocked & own.promoted,
+                nodes: status.blocked,
+                promoted: status.blocked & status.promoted,
             };
         }
-        let scores = self.scores(index, usable, known, places, false);
+        let scores = self.scores(index, usable, statuses, placed, false);
         if !resource.is_clone {
-            let goal = own.goal & usable;
+            let goal = status.goal & usable;
             let nodes = match goal.first() {
                 Some(node) if scores[node.index()] >= 0 => NodeSet::single(node),
-                _ => self.best(&scores, usable, own.located, places, 1),
+                _ => self.best(&scores, usable, status.located, placed, 1),
             };
             return Place {
                 nodes,
                 promoted: NodeSet::EMPTY,
             };
         }
+        // A clone runs on every allowed node; only its promotion is ranked.
         let allowed = |node: &Node| scores[node.index()] >= 0;
         let nodes: NodeSet<W> = usable.iter().filter(allowed).collect();
         if resource.promoted_max == 0 {
@@ -231,12 +232,18 @@ impl Policy {
                 promoted: NodeSet::EMPTY,
             };
         }
-        let mut scores = self.scores(index, usable, known, places, true);
-        for node in own.preferred & usable {
+        let mut scores = self.scores(index, usable, statuses, placed, true);
+        for node in status.preferred & usable {
             scores[node.index()] = add(scores[node.index()], PREFERRED);
         }
-        let able = nodes & own.promotable;
-        let promoted = self.best(&scores, able, own.promoted, places, resource.promoted_max);
+        let candidates = nodes & status.promotable;
+        let promoted = self.best(
+            &scores,
+            candidates,
+            status.promoted,
+            placed,
+            resource.promoted_max,
+        );
         Place { nodes, promoted }
     }
 
@@ -245,41 +252,42 @@ impl Policy {
         &self,
         index: usize,
         usable: NodeSet<W>,
-        known: &[Known<W>],
-        places: &[Place<W>],
+        statuses: &[Known<W>],
+        placed: &[Place<W>],
         promoted: bool,
     ) -> Vec<Score> {
-        let mut scores = self.own_scores(index, known, promoted);
-        let bound = |t: &&Together| t.dependent == index && t.dependent_promoted == promoted;
-        for together in self.together.iter().filter(bound) {
-            bind(&mut scores, together, places, usable);
+        let mut scores = self.own_scores(index, statuses, promoted);
+        let applies =
+            |rule: &&Together| rule.dependent == index && rule.dependent_promoted == promoted;
+        for colocation in self.together.iter().filter(applies) {
+            bind(&mut scores, colocation, placed, usable);
         }
-        let mut above = vec![index];
-        let around = Around {
+        let mut path = vec![index];
+        let context = Around {
             usable,
-            known,
-            places,
+            statuses,
+            placed,
         };
-        self.follow_dependents((index, promoted), 1.0, &around, &mut scores, &mut above);
+        self.follow_dependents((index, promoted), 1.0, &context, &mut scores, &mut path);
         scores
     }
 
-    /// The best nodes, so many, among those that are allowed.
+    /// The `count` best nodes with a score of zero or more.
     fn best<const W: usize>(
         &self,
         scores: &[Score],
         usable: NodeSet<W>,
         active: NodeSet<W>,
-        places: &[Place<W>],
+        placed: &[Place<W>],
         count: usize,
     ) -> NodeSet<W> {
-        let burden = |node: Node| {
-            let here = places.iter().filter(|place| place.nodes.contains(node));
+        let resource_count = |node: Node| {
+            let here = placed.iter().filter(|other| other.nodes.contains(node));
             here.count()
         };
         let rank = |node: Node| {
-            let place = self.rank.get(node.index()).copied();
-            place.unwrap_or(node.index()) as i64
+            let by_name = self.rank.get(node.index()).copied();
+            by_name.unwrap_or(node.index()) as i64
         };
         let mut nodes: Vec<Node> = usable
             .iter()
@@ -289,14 +297,15 @@ impl Policy {
         // trials of the lab.
         let several = active.len() > 1;
         nodes.sort_by_key(|node| {
-            let (score, place) = (scores[node.index()], rank(*node));
+            let (score, name_rank) = (scores[node.index()], rank(*node));
             let here = active.contains(*node);
+            // Ascending order, so `false` wins. The module header lists the tie-breaks.
             (
                 -score,
                 !(here && score > 0 && !several),
-                burden(*node),
+                resource_count(*node),
                 !here,
-                if several { -place } else { place },
+                if several { -name_rank } else { name_rank },
             )
         });
         nodes.into_iter().take(count).collect()
@@ -306,16 +315,20 @@ impl Policy {
     fn own_scores<const W: usize>(
         &self,
         index: usize,
-        known: &[Known<W>],
+        statuses: &[Known<W>],
         promoted: bool,
     ) -> Vec<Score> {
-        let (resource, own) = (&self.resources[index], &known[index]);
+        let (resource, status) = (&self.resources[index], &statuses[index]);
         let mut scores = resource.location.clone();
-        let active = if promoted { own.promoted } else { own.located };
+        let active = if promoted {
+            status.promoted
+        } else {
+            status.located
+        };
         let sticks = resource.is_clone || active.len() == 1;
         for (number, score) in scores.iter_mut().enumerate() {
             let node = Node(number as u16);
-            if own.banned.contains(node) {
+            if status.banned.contains(node) {
                 *score = -INFINITY;
             } else if sticks && active.contains(node) {
                 *score = add(*score, resource.stickiness);
@@ -324,69 +337,71 @@ impl Policy {
         scores
     }
 
-    /// What depends on a resource has a say in where it goes, unless that leaves no node.
+    /// Adds the weighted scores of the resources colocated with `with` (index, promoted role),
+    /// recursively. Weights multiply along `path`, which starts at the resource being assigned.
     fn follow_dependents<const W: usize>(
         &self,
         with: (usize, bool),
-        share: f64,
-        around: &Around<'_, W>,
+        weight: f64,
+        context: &Around<'_, W>,
         scores: &mut Vec<Score>,
-        above: &mut Vec<usize>,
+        path: &mut Vec<usize>,
     ) {
-        let usable = around.usable;
-        let heard = self.heard.get(above[0]).map_or(&[][..], Vec::as_slice);
-        let follows = |t: &&Together| (t.with, t.with_promoted) == with;
-        for together in self.together.iter().filter(follows) {
-            let dependent = (together.dependent, together.dependent_promoted);
-            if above.contains(&dependent.0) {
+        let usable = context.usable;
+        let applied = self.heard.get(path[0]).map_or(&[][..], Vec::as_slice);
+        let follows = |rule: &&Together| (rule.with, rule.with_promoted) == with;
+        for colocation in self.together.iter().filter(follows) {
+            let dependent = (colocation.dependent, colocation.dependent_promoted);
+            if path.contains(&dependent.0) {
                 continue;
             }
-            let share = share * together.score as f64 / INFINITY as f64;
-            let mut theirs = self.own_scores(dependent.0, around.known, dependent.1);
-            let bound = heard.iter().map(|number| &self.together[*number]);
-            let bound = bound.filter(|t| (t.dependent, t.dependent_promoted) == dependent);
-            for together in bound {
-                bind(&mut theirs, together, around.places, usable);
+            let weight = weight * colocation.score as f64 / INFINITY as f64;
+            let mut dependent_scores = self.own_scores(dependent.0, context.statuses, dependent.1);
+            let rules = applied.iter().map(|number| &self.together[*number]);
+            let rules = rules.filter(|rule| (rule.dependent, rule.dependent_promoted) == dependent);
+            for colocation in rules {
+                bind(&mut dependent_scores, colocation, context.placed, usable);
             }
             let mut merged = scores.clone();
             for node in usable {
-                let place = node.index();
-                merged[place] = add(merged[place], weigh(theirs[place], share));
+                let index = node.index();
+                merged[index] = add(merged[index], weigh(dependent_scores[index], weight));
             }
+            // Ignore a dependent whose preferences would leave no allowed node.
             if usable.iter().any(|node| merged[node.index()] >= 0) {
-                above.push(dependent.0);
-                self.follow_dependents(dependent, share, around, &mut merged, above);
-                above.pop();
+                path.push(dependent.0);
+                self.follow_dependents(dependent, weight, context, &mut merged, path);
+                path.pop();
                 *scores = merged;
             }
         }
     }
 
-    /// What comes after something that does not run does not run either.
-    fn drop_unordered<const W: usize>(&self, places: &mut [Place<W>]) {
+    /// Removes instances that are ordered after one without a placement, up to a fixed point.
+    fn drop_unordered<const W: usize>(&self, placed: &mut [Place<W>]) {
         loop {
             let mut changed = false;
-            for sequence in &self.sequences {
-                let first = &places[sequence.first];
-                let runs = if sequence.first_promoted {
+            for ordering in &self.sequences {
+                let first = &placed[ordering.first];
+                let first_nodes = if ordering.first_promoted {
                     first.promoted
                 } else {
                     first.nodes
                 };
-                let then = &mut places[sequence.then];
-                let waits = if sequence.then_promoted {
+                let then = &mut placed[ordering.then];
+                let then_nodes = if ordering.then_promoted {
                     &mut then.promoted
                 } else {
                     &mut then.nodes
                 };
-                let left = match sequence.per_node {
-                    true => *waits & runs,
-                    false if runs.is_empty() => NodeSet::EMPTY,
-                    false => *waits,
+                let runnable = match ordering.per_node {
+                    true => *then_nodes & first_nodes,
+                    false if first_nodes.is_empty() => NodeSet::EMPTY,
+                    false => *then_nodes,
                 };
-                if left != *waits {
-                    *waits = left;
-                    then.promoted &= left;
+                if runnable != *then_nodes {
+                    *then_nodes = runnable;
+                    then.promoted &= runnable;
                     changed = true;
                 }
             }
@@ -397,49 +412,51 @@ impl Policy {
     }
 }
 
-/// A score of a dependent resource in the eyes of the one that it depends on. What a resource
-/// avoids is no recommendation to one that it is kept away from.
-fn weigh(score: Score, share: f64) -> Score {
-    if share < 0.0 && score < 0 {
+/// Scales a dependent's score, never rounding a nonzero one to zero. Under anti-colocation, a node
+/// that the dependent avoids gains nothing.
+fn weigh(score: Score, weight: f64) -> Score {
+    if weight < 0.0 && score < 0 {
         return 0;
     }
-    let weighed = (share * score as f64).round() as Score;
+    let weighed = (weight * score as f64).round() as Score;
     match weighed {
-        0 => score.signum() * if share < 0.0 { -1 } else { 1 },
+        0 => score.signum() * if weight < 0.0 { -1 } else { 1 },
         _ => weighed,
     }
 }
 
-/// Draws a resource to where another one is, or keeps it away from there.
+/// Adjusts a dependent's scores for one colocation whose target has been assigned.
 fn bind<const W: usize>(
     scores: &mut Vec<Score>,
-    together: &Together,
-    places: &[Place<W>],
+    colocation: &Together,
+    placed: &[Place<W>],
     usable: NodeSet<W>,
 ) {
-    let with = &places[together.with];
-    let there = if together.with_promoted {
+    let with = &placed[colocation.with];
+    let targets = if colocation.with_promoted {
         with.promoted
     } else {
         with.nodes
     };
-    if there.is_empty() && together.score < 0 {
+    if targets.is_empty() && colocation.score < 0 {
         return;
     }
-    let mut bound = scores.clone();
-    for (number, score) in bound.iter_mut().enumerate() {
-        let beside = there.contains(Node(number as u16));
-        if there.is_empty() {
-            *score = add(*score, -together.score);
-        } else if together.score >= INFINITY && !beside {
+    let mut adjusted = scores.clone();
+    for (number, score) in adjusted.iter_mut().enumerate() {
+        let beside = targets.contains(Node(number as u16));
+        // A target that runs nowhere penalises every node. A mandatory colocation bans the other
+        // nodes; any other adds its score on the target's nodes.
+        if targets.is_empty() {
+            *score = add(*score, -colocation.score);
+        } else if colocation.score >= INFINITY && !beside {
             *score = -INFINITY;
-        } else if beside && together.score < INFINITY {
-            *score = add(*score, together.score);
+        } else if beside && colocation.score < INFINITY {
+            *score = add(*score, colocation.score);
         }
     }
-    let optional = together.score.abs() < INFINITY;
-    if !optional || usable.iter().any(|node| bound[node.index()] >= 0) {
-        *scores = bound;
+    let optional = colocation.score.abs() < INFINITY;
+    if !optional || usable.iter().any(|node| adjusted[node.index()] >= 0) {
+        *scores = adjusted;
     }
 }
 
@@ -483,12 +500,12 @@ mod tests {
         policy
     }
 
-    fn runs_on(places: &[Place<1>]) -> Vec<Nodes> {
-        places.iter().map(|place| place.nodes).collect()
+    fn runs_on(placed: &[Place<1>]) -> Vec<Nodes> {
+        placed.iter().map(|place| place.nodes).collect()
     }
 
     #[test]
-    fn what_avoids_a_node_draws_those_below_it_away() {
+    fn a_dependent_draws_its_targets_off_a_node_that_it_avoids() {
         // WebServer with VirtualIP with WebFS; WebServer avoids node 2.
         let free = || primitive(&[0, 0]);
         let web = primitive(&[100, -INFINITY]);
@@ -496,36 +513,36 @@ mod tests {
             vec![web, free(), free()],
             vec![with(0, 1, INFINITY), with(1, 2, INFINITY)],
         );
-        let known = vec![Known::default(); 3];
-        let both = policy.places(nodes(&[0, 1]), &known, false);
+        let statuses = vec![Known::default(); 3];
+        let both = policy.places(nodes(&[0, 1]), &statuses, false);
         assert_eq!(runs_on(&both), [nodes(&[0]), nodes(&[0]), nodes(&[0])]);
         // Without node 1 the others run, and the web server runs nowhere.
-        let one = policy.places(nodes(&[1]), &known, false);
-        assert_eq!(runs_on(&one), [nodes(&[]), nodes(&[1]), nodes(&[1])]);
+        let single = policy.places(nodes(&[1]), &statuses, false);
+        assert_eq!(runs_on(&single), [nodes(&[]), nodes(&[1]), nodes(&[1])]);
     }
 
     #[test]
     fn stickiness_outweighs_a_small_preference() {
         let mut web = primitive(&[50, 0]);
-        let mut known = [Known {
+        let mut statuses = [Known {
             located: nodes(&[1]),
             ..Known::default()
         }];
         let home = policy(vec![web.clone()], vec![]);
         assert_eq!(
-            runs_on(&home.places(nodes(&[0, 1]), &known, false)),
+            runs_on(&home.places(nodes(&[0, 1]), &statuses, false)),
             [nodes(&[0])]
         );
         web.stickiness = 100;
         let stays = policy(vec![web], vec![]);
         assert_eq!(
-            runs_on(&stays.places(nodes(&[0, 1]), &known, false)),
+            runs_on(&stays.places(nodes(&[0, 1]), &statuses, false)),
             [nodes(&[1])]
         );
         // Two copies: neither sticks.
-        known[0].located = nodes(&[0, 1]);
+        statuses[0].located = nodes(&[0, 1]);
         assert_eq!(
-            runs_on(&stays.places(nodes(&[0, 1]), &known, false)),
+            runs_on(&stays.places(nodes(&[0, 1]), &statuses, false)),
             [nodes(&[0])]
         );
     }
@@ -534,20 +551,20 @@ mod tests {
     fn resources_spread_and_stay_away_from_each_other() {
         let free = || primitive(&[0, 0]);
         let spread = policy(vec![free(), free()], vec![]);
-        let known = vec![Known::default(); 2];
+        let statuses = vec![Known::default(); 2];
         assert_eq!(
-            runs_on(&spread.places(nodes(&[0, 1]), &known, false)),
+            runs_on(&spread.places(nodes(&[0, 1]), &statuses, false)),
             [nodes(&[0]), nodes(&[1])]
         );
         let apart = policy(vec![free(), free()], vec![with(1, 0, -INFINITY)]);
         assert_eq!(
-            runs_on(&apart.places(nodes(&[0]), &known, false)),
+            runs_on(&apart.places(nodes(&[0]), &statuses, false)),
             [nodes(&[0]), nodes(&[])]
         );
     }
 
     #[test]
-    fn one_instance_that_can_is_promoted_and_what_follows_is_with_it() {
+    fn dependents_follow_the_promoted_instance() {
         let mut drbd = primitive(&[0, 0]);
         (drbd.is_clone, drbd.promoted_max, drbd.stickiness) = (true, 1, 1);
         let promoted = Together {
@@ -562,25 +579,25 @@ mod tests {
             then_promoted: false,
             per_node: false,
         });
-        let mut known = [
+        let mut statuses = [
             Known {
                 promotable: nodes(&[1]),
                 ..Known::default()
             },
             Known::default(),
         ];
-        let places = policy.places(nodes(&[0, 1]), &known, false);
+        let placed = policy.places(nodes(&[0, 1]), &statuses, false);
         assert_eq!(
-            places[0],
+            placed[0],
             Place {
                 nodes: nodes(&[0, 1]),
                 promoted: nodes(&[1])
             }
         );
-        assert_eq!(places[1].nodes, nodes(&[1]));
-        known[0].promotable = nodes(&[]);
+        assert_eq!(placed[1].nodes, nodes(&[1]));
+        statuses[0].promotable = nodes(&[]);
         assert_eq!(
-            policy.places(nodes(&[0, 1]), &known, false)[1].nodes,
+            policy.places(nodes(&[0, 1]), &statuses, false)[1].nodes,
             nodes(&[])
         );
     }
@@ -588,7 +605,7 @@ mod tests {
     /// The web server of the best known guide: with its address, and with a file system that is with
     /// the promoted disk. `crm_simulate` 2.1.5 puts all on one node.
     #[test]
-    fn what_is_with_two_others_brings_them_together() {
+    fn a_shared_dependent_puts_both_targets_on_one_node() {
         let free = || primitive(&[0, 0]);
         let mut disk = free();
         (disk.is_clone, disk.promoted_max, disk.stickiness) = (true, 1, 1);
@@ -601,31 +618,31 @@ mod tests {
             vec![address, web, disk, filesystem],
             vec![with(1, 0, INFINITY), promoted, with(1, 3, INFINITY)],
         );
-        let mut known = vec![Known::default(); 4];
-        (known[2].promotable, known[2].preferred) = (nodes(&[0, 1]), nodes(&[0, 1]));
-        let places = policy.places(nodes(&[0, 1]), &known, false);
-        assert_eq!(places[2].promoted, nodes(&[0]));
-        for one in [0, 1, 3] {
-            assert_eq!(places[one].nodes, nodes(&[0]), "resource {one}");
+        let mut statuses = vec![Known::default(); 4];
+        (statuses[2].promotable, statuses[2].preferred) = (nodes(&[0, 1]), nodes(&[0, 1]));
+        let placed = policy.places(nodes(&[0, 1]), &statuses, false);
+        assert_eq!(placed[2].promoted, nodes(&[0]));
+        for index in [0, 1, 3] {
+            assert_eq!(placed[index].nodes, nodes(&[0]), "resource {index}");
         }
     }
 
     #[test]
     fn frozen_means_that_nothing_new_starts() {
         let policy = policy(vec![primitive(&[0, 0]), primitive(&[0, 0])], vec![]);
-        let known = [
+        let statuses = [
             Known {
                 located: nodes(&[1]),
                 ..Known::default()
             },
             Known::default(),
         ];
-        let places = policy.places(nodes(&[0, 1]), &known, true);
-        assert!(places[1].nodes.is_empty());
+        let placed = policy.places(nodes(&[0, 1]), &statuses, true);
+        assert!(placed[1].nodes.is_empty());
     }
 
     #[test]
-    fn a_circle_is_found() {
+    fn a_colocation_cycle_is_detected() {
         let mut policy = Policy {
             resources: vec![primitive(&[0]), primitive(&[0])],
             together: vec![with(0, 1, 5), with(1, 0, 5)],

@@ -35,7 +35,7 @@ const NO_QUORUM: [(&str, NoQuorum); 6] = [
 pub struct Settings {
     pub no_quorum: NoQuorum,
     pub stonith: bool,
-    /// A node that was shot is switched on again.
+    /// Whether a fenced node is powered on again.
     pub reboot: bool,
     pub attempts: u64,
     pub startup_fencing: bool,
@@ -52,22 +52,22 @@ pub struct Settings {
 
 impl Settings {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let election = p.distribution("overhead.election", site.files)?;
-        let overhead = p.distribution("overhead.membership", site.files)?;
+        let params = site.parameters;
+        let election = params.distribution("overhead.election", site.files)?;
+        let overhead = params.distribution("overhead.membership", site.files)?;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         Ok(Settings {
-            no_quorum: p.word("no_quorum_policy", &NO_QUORUM)?,
-            stonith: p.flag("stonith_enabled")?,
-            reboot: p.word("stonith_action", &[("reboot", true), ("off", false)])?,
-            attempts: p.integer("stonith_max_attempts", 1, 1000)? as u64,
-            startup_fencing: p.flag("startup_fencing")?,
-            fatal_start: p.flag("start_failure_is_fatal")?,
-            dc_deadtime: p.duration("dc_deadtime")?,
-            reask_probability: p.share("overhead.reask_probability")?,
-            reask: p.duration("overhead.reask")?,
+            no_quorum: params.word("no_quorum_policy", &NO_QUORUM)?,
+            stonith: params.flag("stonith_enabled")?,
+            reboot: params.word("stonith_action", &[("reboot", true), ("off", false)])?,
+            attempts: params.integer("stonith_max_attempts", 1, 1000)? as u64,
+            startup_fencing: params.flag("startup_fencing")?,
+            fatal_start: params.flag("start_failure_is_fatal")?,
+            dc_deadtime: params.duration("dc_deadtime")?,
+            reask_probability: params.share("overhead.reask_probability")?,
+            reask: params.duration("overhead.reask")?,
             failure: delay("overhead.failure")?,
             join: delay("overhead.join")?,
             fenced: delay("overhead.fenced")?,
@@ -99,11 +99,11 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             resources,
             groups: Vec::new(),
         };
-        let p = site.parameters;
-        for group in p.names("group") {
+        let params = site.parameters;
+        for group in params.names("group") {
             let path = format!("group.{group}.members");
             let mut members = Vec::new();
-            for (member, origin) in reader::texts(p.item(&path))? {
+            for (member, origin) in reader::texts(params.item(&path))? {
                 let Some(index) = resources.iter().position(|name| name == member) else {
                     let message = format!("`{member}` is not a resource of `{}`", site.name);
                     return Err(ScenarioError::at(origin, message, "unknown")
@@ -112,7 +112,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
                 members.push(index);
             }
             if members.is_empty() {
-                return Err(p.error(&path, format!("the group `{group}` has no members")));
+                return Err(params.error(&path, format!("the group `{group}` has no members")));
             }
             names.groups.push((group.clone(), members));
         }
@@ -121,7 +121,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
 
     /// The members that a name stands for.
     fn find(&self, name: &str, item: &Item) -> Result<Vec<usize>> {
-        if let Some(index) = self.resources.iter().position(|known| known == name) {
+        if let Some(index) = self.resources.iter().position(|other| other == name) {
             return Ok(vec![index]);
         }
         if let Some((_, members)) = self.groups.iter().find(|(group, _)| group == name) {
@@ -131,26 +131,26 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             "`{name}` is not a resource or group of `{}`",
             self.site.name
         );
-        let known = self
+        let names = self
             .resources
             .iter()
             .chain(self.groups.iter().map(|(name, _)| name));
         Err(
             ScenarioError::at(&item.origin, message, "in this constraint")
-                .maybe_help(suggestion(name, known)),
+                .maybe_help(suggestion(name, names)),
         )
     }
 
     fn node(&self, name: &str, item: &Item) -> Result<Node> {
         self.blueprint.node_named(name).ok_or_else(|| {
             let message = format!("there is no node `{name}`");
-            let known = self
+            let names = self
                 .site
                 .nodes
                 .iter()
                 .map(|node| self.blueprint.node_name(*node));
             ScenarioError::at(&item.origin, message, "in this constraint")
-                .maybe_help(suggestion(name, known))
+                .maybe_help(suggestion(name, names))
         })
     }
 
@@ -161,8 +161,8 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             .collect();
         names.order();
         let mut rank = vec![0; names.len()];
-        for (place, (_, index)) in names.into_iter().enumerate() {
-            rank[index] = place;
+        for (position, (_, index)) in names.into_iter().enumerate() {
+            rank[index] = position;
         }
         let mut policy = Policy {
             resources,
@@ -172,19 +172,19 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
         for (_, members) in &self.groups {
             policy.group(members);
         }
-        let p = self.site.parameters;
-        for item in reader::list(p.item("location"))? {
+        let params = self.site.parameters;
+        for item in reader::list(params.item("location"))? {
             self.locate(item, &mut policy)?;
         }
-        for item in reader::list(p.item("order"))? {
+        for item in reader::list(params.item("order"))? {
             self.order(item, &mut policy)?;
         }
-        for item in reader::list(p.item("colocation"))? {
+        for item in reader::list(params.item("colocation"))? {
             self.colocate(item, &mut policy)?;
         }
         policy.arrange().map_err(|index| {
             let name = &self.resources[index];
-            p.error(
+            params.error(
                 "colocation",
                 format!("the colocation constraints of `{name}` form a cycle"),
             )
@@ -209,22 +209,22 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             let then = self.find(&pair[1].name, item)?[0];
             self.check_role(&pair[0], first, policy, item)?;
             self.check_role(&pair[1], then, policy, item)?;
-            let sequence = after((first, pair[0].promoted), (then, pair[1].promoted), policy);
-            policy.sequences.push(sequence);
+            let ordering = after((first, pair[0].promoted), (then, pair[1].promoted), policy);
+            policy.sequences.push(ordering);
         }
         Ok(())
     }
 
     fn colocate(&self, item: &Item, policy: &mut Policy) -> Result<()> {
-        let found = parsed(item, constraint::colocation)?;
-        let dependent = self.find(&found.dependent.name, item)?[0];
-        let with = last_of(self.find(&found.with.name, item)?);
-        self.check_role(&found.dependent, dependent, policy, item)?;
-        self.check_role(&found.with, with, policy, item)?;
-        let (own, other) = (found.dependent.promoted, found.with.promoted);
+        let spec = parsed(item, constraint::colocation)?;
+        let dependent = self.find(&spec.dependent.name, item)?[0];
+        let with = last_of(self.find(&spec.with.name, item)?);
+        self.check_role(&spec.dependent, dependent, policy, item)?;
+        self.check_role(&spec.with, with, policy, item)?;
+        let (promoted, with_promoted) = (spec.dependent.promoted, spec.with.promoted);
         policy
             .together
-            .push(beside(dependent, own, with, other, found.score));
+            .push(beside(dependent, promoted, with, with_promoted, spec.score));
         Ok(())
     }
 
@@ -240,7 +240,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
     }
 }
 
-/// One resource after another one, each with whether its promoted role is meant.
+/// Builds an ordering from two pairs of resource index and promoted role.
 fn after(
     (first, first_promoted): (usize, bool),
     (then, then_promoted): (usize, bool),

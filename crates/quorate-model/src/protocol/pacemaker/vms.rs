@@ -8,7 +8,7 @@ use crate::automaton::{NodeSet, Step};
 impl<const W: usize> Pacemaker<W> {
     pub(super) fn tend_vms(&self, step: &mut Step<'_, W>) {
         let Some(vms) = self.vms else { return };
-        let [mut eligible, mut known, mut stopping] = [NodeSet::EMPTY; 3];
+        let [mut eligible, mut quorate, mut stopping] = [NodeSet::EMPTY; 3];
         // The partitions that place VMs, and those of them that clients reach.
         let (mut sides, mut reached) = (0, NodeSet::EMPTY);
         for controller in self.controllers(step) {
@@ -17,7 +17,7 @@ impl<const W: usize> Pacemaker<W> {
                 !step.is_armed(self.timers.think.at(controller)) && self.is_heard(controller, step);
             match self.without_quorum(controller, step) {
                 None => {
-                    known |= partition;
+                    quorate |= partition;
                     let is_fencing = !step.get(self.own.unclean.at(controller)).is_empty()
                         || step.get(self.own.shot).intersects(partition);
                     if is_acting && !is_fencing {
@@ -34,15 +34,18 @@ impl<const W: usize> Pacemaker<W> {
         step.put(self.own.vms_twice, eligible.when(sides > 1));
         // Each side starts all VMs. A VM's node stands for a copy that clients reach.
         if !reached.is_empty() {
-            (known, eligible) = (known - (eligible - reached), reached);
+            (quorate, eligible) = (quorate - (eligible - reached), reached);
         }
         let unmanaged = step.get(self.own.maintenance);
         let vacated = (step.get(self.own.standby) | step.get(self.own.leaving)) - unmanaged;
         eligible -= vacated | unmanaged;
-        let gone = (self.members - known - unmanaged) | vacated;
+        let gone = (self.members - quorate - unmanaged) | vacated;
         let released = (gone & step.get(vms.occupied)).when(sides > 0);
         step.put(vms.released, released);
-        step.put(vms.vacated, released & known & step.get(self.world.running));
+        step.put(
+            vms.vacated,
+            released & quorate & step.get(self.world.running),
+        );
         step.put(vms.stopping, stopping - unmanaged);
         step.put(vms.eligible, eligible);
         step.put(vms.starting, eligible);

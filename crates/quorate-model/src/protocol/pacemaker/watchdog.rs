@@ -1,5 +1,5 @@
-//! Watchdogs (SBD): a node that has lost its quorum, or stands still, is reset by its own hardware,
-//! so that the others need no device to believe that it is down.
+//! Watchdogs (SBD): a node that has lost quorum, or hangs, is reset by its own hardware, so the
+//! others can assume that it is down without a fence device.
 //!
 //! With `stonith_watchdog_timeout` (diskless) a node ends `sbd_watchdog_timeout` after its ring has
 //! lost quorum, and the others take it for dead after the longer `stonith_watchdog_timeout`. With a
@@ -15,7 +15,7 @@ use quorate_core::variables;
 
 /// The watchdogs of all nodes.
 pub struct Watchdog {
-    /// After so long the others take a node for dead; None: they need a device.
+    /// The time after which the others assume that a node is down; `None`: they need a device.
     pub believed: Option<Delay>,
     /// From the loss of quorum, or the last sign of the kernel, to the reset.
     resets: Delay,
@@ -30,11 +30,11 @@ variables! {
 
 impl Watchdog {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let believed = p.duration("stonith_watchdog_timeout")?;
+        let params = site.parameters;
+        let timeout = params.duration("stonith_watchdog_timeout")?;
         Ok(Watchdog {
-            believed: (believed > Nanos::ZERO).then_some(Delay::Fixed(believed)),
-            resets: Delay::Fixed(p.positive_duration("sbd_watchdog_timeout")?),
+            believed: (timeout > Nanos::ZERO).then_some(Delay::Fixed(timeout)),
+            resets: Delay::Fixed(params.positive_duration("sbd_watchdog_timeout")?),
             timers: WatchdogTimers::register(site.name, blueprint).watchdog,
         })
     }
@@ -46,34 +46,34 @@ impl Watchdog {
 }
 
 impl<const W: usize> Pacemaker<W> {
-    /// Does every node have a watchdog that somebody feeds?
+    /// Whether SBD is in use, with or without a disk.
     fn has_watchdogs(&self) -> bool {
         let disk = |device: &Device<W>| device.agent == Agent::Disk;
-        let alone = self.watchdog.believed.is_some();
-        self.settings.stonith && (alone || self.fencing.devices.iter().any(disk))
+        let diskless = self.watchdog.believed.is_some();
+        self.settings.stonith && (diskless || self.fencing.devices.iter().any(disk))
     }
 
-    /// Nobody feeds the watchdog of a node without quorum, nor that of one that stands still.
+    /// Runs the watchdog timers of nodes that hang, or have neither quorum nor the SBD disk.
     pub(super) fn tend_watchdogs(&self, step: &mut Step<'_, W>) {
         if !self.has_watchdogs() {
             return;
         }
-        let still = step.get(self.world.up) - step.get(self.world.running);
-        let mut read = NodeSet::EMPTY;
+        let frozen = step.get(self.world.up) - step.get(self.world.running);
+        let mut reads_disk = NodeSet::EMPTY;
         for device in &self.fencing.devices {
             if device.agent == Agent::Disk {
-                read |= device.works.value(step);
+                reads_disk |= device.works.value(step);
             }
         }
-        // Who stops the cluster in good order tells the watchdog first.
+        // A clean stop of the cluster disarms the watchdog first.
         let in_use = (step.get(self.world.up) & step.get(self.own.had_quorum))
             - step.get(self.membership.left)
             - step.get(self.own.away);
-        let fed = step.get(self.membership.quorate) | read;
+        let fed = step.get(self.membership.quorate) | reads_disk;
         for node in self.members {
             let timer = self.watchdog.timers.at(node);
-            let hungry = still.contains(node) || in_use.contains(node) && !fed.contains(node);
-            if !hungry {
+            let is_unfed = frozen.contains(node) || in_use.contains(node) && !fed.contains(node);
+            if !is_unfed {
                 step.cancel(timer);
             } else if !step.is_armed(timer) {
                 step.arm(timer, self.watchdog.resets);
@@ -81,7 +81,7 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// True if it was the watchdog of a node.
+    /// Resets the node whose watchdog has expired. Returns false for any other timer.
     pub(super) fn bites(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
         let node = self.watchdog.node(timer);
         if let Some(node) = node {
