@@ -51,10 +51,10 @@ impl<const W: usize> Cluster<W> {
         self.store.link(resolve)
     }
 
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        self.store.signals(found);
+    pub fn signals(&self, reads: &mut Vec<SetId>) {
+        self.store.signals(reads);
         if let Some(leases) = &self.leases {
-            leases.signals(found);
+            leases.signals(reads);
         }
     }
 
@@ -77,27 +77,29 @@ pub fn read<const W: usize>(
     site: &Site<'_>,
     blueprint: &mut Blueprint<W>,
 ) -> Result<Vec<Cluster<W>>> {
-    let (p, all) = (site.parameters, site.members());
+    let (params, all) = (site.parameters, site.members());
     let standby = site.nodes_or(STANDBY, NodeSet::EMPTY, blueprint)?;
     if !standby.is_subset(all) || standby == all {
         let message = format!(
             "`{STANDBY}` must name some, but not all, members of `{}`",
             site.name
         );
-        return Err(p
+        return Err(params
             .error(STANDBY, message)
             .help("list the nodes of both clusters in the protocol's `on`"));
     }
     let mut clusters = vec![Cluster::read(site, all - standby, "store", blueprint)?];
     if !standby.is_empty() {
-        let path = p.set(STANDBY_STORE)?.map_or("store", |_| STANDBY_STORE);
+        let path = params
+            .set(STANDBY_STORE)?
+            .map_or("store", |_| STANDBY_STORE);
         clusters.push(Cluster::read(site, standby, path, blueprint)?);
     }
     Ok(clusters)
 }
 
 impl<const W: usize> Patroni<W> {
-    /// All members of the clusters to which some of these belong.
+    /// All members of the clusters that contain any of `nodes`.
     pub(super) fn around(&self, nodes: NodeSet<W>) -> NodeSet<W> {
         self.clusters.iter().fold(NodeSet::EMPTY, |all, cluster| {
             all | cluster.members.when(cluster.members.intersects(nodes))
@@ -126,11 +128,11 @@ impl<const W: usize> Patroni<W> {
         otherwise: NodeSet<W>,
         step: &Step<'_, W>,
     ) -> NodeSet<W> {
-        let meant = if nodes.is_empty() { otherwise } else { nodes };
-        self.around(self.around(meant) & step.get(self.own.connected))
+        let targets = if nodes.is_empty() { otherwise } else { nodes };
+        self.around(self.around(targets) & step.get(self.own.connected))
     }
 
-    /// The other cluster is not told, so its primary goes on if it runs.
+    /// Promotes a standby cluster. The other cluster is not told, so its primary keeps running.
     pub(super) fn promote_cluster(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let standby = step.get(self.signals.standby);
         let other = standby - self.peers(self.db.newest(step));

@@ -99,13 +99,13 @@ pub struct Patroni<const W: usize> {
     name: String,
     first: Node,
     agents: Daemons<W>,
-    /// Of the REST API.
+    /// Members whose REST API refuses connections.
     refusals: Refusals,
     requests: Option<Requests<W>>,
     postgres: String,
     db: Streaming<W>,
     clusters: Vec<Cluster<W>>,
-    /// Can a replica stream from another one?
+    /// Whether a replica can stream from another one.
     has_relays: bool,
     settings: Settings<W>,
     signals: Signals,
@@ -114,7 +114,7 @@ pub struct Patroni<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name, beside the signals of replication.
+    /// The signals that scenarios can use, beside the signals of replication.
     struct Signals {
         /// The member named in the leader key, even if it has failed.
         key,
@@ -136,7 +136,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "PostgreSQL with Patroni",
     version: "3.0.2",
@@ -185,38 +185,39 @@ const ACTIONS: [&str; 7] = names(ABOUT.actions);
 
 variables! {
     struct Own {
-        /// Where Patroni has started PostgreSQL, and where its process was there at the last look.
+        /// Where Patroni has started PostgreSQL, and where its process existed at the last
+        /// reaction.
         opened: SetId,
         present: SetId,
         /// Where Patroni has started it and has not seen it run yet.
         starting: SetId,
-        /// Patronis that were found stopped at the last look.
+        /// Patronis that were stopped at the last reaction.
         left: SetId,
         /// A leader that is shutting down, until it has a successor. Its host still refuses connections.
         parting: SetId,
         /// Patronis whose loop runs and reaches the store.
         connected: SetId,
-        /// Those that last read in the store that the cluster is paused.
+        /// Members that last read in the store that the cluster is paused.
         idle: SetId,
 
-        /// Those that believe that they hold the key, and those of them that have missed a renewal.
+        /// Members that believe that they hold the key, and those that have missed a renewal.
         believing: SetId,
         overdue: SetId,
-        /// Those whose watchdog is open, and those that it has just reset.
+        /// Members whose watchdog is open, and those that it has just reset.
         guarded: SetId,
         reset: SetId,
-        /// Old leaders that stand still with the key in their cache.
+        /// Frozen old leaders with the key in their cache.
         dreaming: SetId,
         /// Old leaders whose loop has read the key and waits for a PostgreSQL that hangs.
         querying: SetId,
-        /// Whose member key exists; and whose did at the leader's last renewal.
+        /// Members whose member key exists, now and at the leader's last renewal.
         registered: SetId,
         topology: SetId,
-        /// Whose keys have not been renewed since the store was without a leader.
+        /// Members whose keys have not been renewed since the store was without a leader.
         extended: SetId,
-        /// Who has been asked to take over.
+        /// Members that have been asked to take over.
         candidate: SetId,
-        /// Those that have lost a race since the key became free.
+        /// Members that have lost a race since the key became free.
         beaten: SetId,
         /// In each cluster, the member that was promoted last.
         promoted: SetId,
@@ -259,7 +260,7 @@ variables! {
 impl<const W: usize> Patroni<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name) = (site.parameters, site.name);
+        let (params, name) = (site.parameters, site.name);
         let (agents, servers) = (
             Daemons::of(site, "process")?,
             Daemons::of(site, "postgres_process")?,
@@ -271,12 +272,12 @@ impl<const W: usize> Patroni<W> {
         Ok(Patroni {
             name: name.to_owned(),
             first: *first
-                .ok_or_else(|| p.error("tags.nofailover", "no member may be the primary"))?,
+                .ok_or_else(|| params.error("tags.nofailover", "no member may be the primary"))?,
             agents,
             refusals: Refusals::of(site, &agents, blueprint),
             requests: Requests::new(site, settings.loop_wait, settings.retry_timeout, blueprint),
-            postgres: p.text("postgres_process")?.to_owned(),
-            db: Streaming::new(site, servers, settings::diverged(p)?, blueprint)?
+            postgres: params.text("postgres_process")?.to_owned(),
+            db: Streaming::new(site, servers, settings::diverged(params)?, blueprint)?
                 .with_disks(&blueprint.gray),
             has_relays: clusters.len() > 1 || settings.replicate_from.iter().any(Option::is_some),
             clusters,
@@ -292,7 +293,7 @@ impl<const W: usize> Patroni<W> {
         self.agents.live(step) - step.get(self.db.servers.process.frozen)
     }
 
-    /// Those that reach the store and may act.
+    /// Members that reach the store and are not paused.
     fn acting(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.own.connected) - step.get(self.own.idle)
     }
@@ -303,10 +304,10 @@ impl<const W: usize> Patroni<W> {
 
     fn settle(&self, step: &mut Step<'_, W>) {
         let announced = self.follow_ends(step);
-        let asleep = step.get(self.own.connected);
+        let was_connected = step.get(self.own.connected);
         let ageing = self.follow_store(step);
         self.tend_streams(step);
-        self.release_standbys(announced, asleep, step);
+        self.release_standbys(announced, was_connected, step);
         self.acknowledge(step);
         self.tend_key(ageing, step);
         self.tend_lag(step);
@@ -315,7 +316,7 @@ impl<const W: usize> Patroni<W> {
             self.tend_streams(step);
             self.acknowledge(step);
         }
-        self.tend_postgres(asleep, step);
+        self.tend_postgres(was_connected, step);
         self.tend_followers(step);
         self.tend_slots(step);
         self.tend_race(detached, step);
@@ -331,19 +332,19 @@ impl<const W: usize> Patroni<W> {
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
-        let (s, answering) = (
+        let (signals, answering) = (
             &self.signals,
             self.looping(step) - self.refusals.nodes(step),
         );
         let (leading, standby) = (
             answering & step.get(self.own.believing),
-            step.get(s.standby),
+            step.get(signals.standby),
         );
         let replicas = self.readable(step) - self.db.primaries(step);
-        step.put(s.leader, leading - standby);
-        step.put(s.standby_leader, leading & standby & replicas);
+        step.put(signals.leader, leading - standby);
+        step.put(signals.standby_leader, leading & standby & replicas);
         let balanced = replicas - (leading & standby) - self.settings.noloadbalance;
-        step.put(s.replica, answering & balanced);
+        step.put(signals.replica, answering & balanced);
     }
 }
 
@@ -358,8 +359,8 @@ impl<const W: usize> Protocol<W> for Patroni<W> {
 
 impl<const W: usize> Narrator<W> for Patroni<W> {
     fn fencing(&self, timer: Timer, _: &State<W>, _: &State<W>) -> Option<Remark<'_, W>> {
-        let own = NodeSet::single(self.waits.watchdog.node(timer)?);
-        Some(Remark::new("watchdog-fences-leader", own).by(own))
+        let leader = NodeSet::single(self.waits.watchdog.node(timer)?);
+        Some(Remark::new("watchdog-fences-leader", leader).by(leader))
     }
 
     fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
@@ -417,9 +418,9 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
         step.put(self.signals.standby, all - self.peers(self.first));
         for cluster in &self.clusters {
             let others = (cluster.members - self.settings.nofailover).first();
-            let leader = others.map(|it| match cluster.members.contains(self.first) {
+            let leader = others.map(|node| match cluster.members.contains(self.first) {
                 true => self.first,
-                false => it,
+                false => node,
             });
             step.insert_all(self.signals.key, leader.into_iter().collect());
         }
@@ -440,42 +441,45 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let w = &self.waits;
-        let failed = self.requests.as_ref().and_then(|it| it.fire(timer, step));
-        if let Some(node) = failed.or_else(|| w.renewal.over(timer, step)) {
+        let waits = &self.waits;
+        let failed = self
+            .requests
+            .as_ref()
+            .and_then(|requests| requests.fire(timer, step));
+        if let Some(node) = failed.or_else(|| waits.renewal.over(timer, step)) {
             step.insert(self.own.overdue, node);
-        } else if let Some(node) = [w.ttl, w.shutdown, w.release]
+        } else if let Some(node) = [waits.ttl, waits.shutdown, waits.release]
             .iter()
-            .find_map(|it| it.over(timer, step))
+            .find_map(|wait| wait.over(timer, step))
         {
             step.remove(self.signals.key, node);
-        } else if let Some(node) = w.member_ttl.over(timer, step) {
+        } else if let Some(node) = waits.member_ttl.over(timer, step) {
             step.remove(self.own.registered, node);
-        } else if let Some(node) = w.retry.over(timer, step) {
+        } else if let Some(node) = waits.retry.over(timer, step) {
             self.db.step_down(NodeSet::single(node), step);
             step.remove(self.own.believing, node);
-        } else if let Some(node) = w.watchdog.over(timer, step) {
+        } else if let Some(node) = waits.watchdog.over(timer, step) {
             self.reset(node, step);
-        } else if let Some(node) = w.lag.over(timer, step) {
+        } else if let Some(node) = waits.lag.over(timer, step) {
             step.insert(self.signals.lagging, node);
-        } else if let Some(node) = w.start.over(timer, step) {
+        } else if let Some(node) = waits.start.over(timer, step) {
             self.recover(node, step);
-        } else if let Some(node) = w.start_timeout.over(timer, step) {
+        } else if let Some(node) = waits.start_timeout.over(timer, step) {
             self.give_up(node, step);
-        } else if let Some(node) = w.race.over(timer, step) {
+        } else if let Some(node) = waits.race.over(timer, step) {
             step.remove_all(self.own.parting, self.peers(node));
             step.insert(self.signals.key, node);
-        } else if let Some(node) = w.promote.over(timer, step) {
+        } else if let Some(node) = waits.promote.over(timer, step) {
             self.promote(node, step);
-        } else if let Some(node) = w.follow.over(timer, step) {
+        } else if let Some(node) = waits.follow.over(timer, step) {
             self.follow(node, step);
-        } else if let Some(node) = w.sync_lag.over(timer, step) {
+        } else if let Some(node) = waits.sync_lag.over(timer, step) {
             step.insert(self.own.trailing, node);
-        } else if let Some(node) = w.slot.over(timer, step) {
+        } else if let Some(node) = waits.slot.over(timer, step) {
             step.insert(self.db.signals.broken, node);
-        } else if let Some(node) = w.synchronous.over(timer, step) {
+        } else if let Some(node) = waits.synchronous.over(timer, step) {
             self.name_standbys(node, step);
-        } else if w.recovery.over(timer, step).is_none() {
+        } else if waits.recovery.over(timer, step).is_none() {
             self.db.fire(timer, step);
         }
         self.settle(step);
@@ -497,17 +501,20 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
             "switchover" | "failover" => self.hand_over(nodes, action == "failover", step),
             "reinit" => {
                 let broken = step.get(self.db.signals.broken);
-                let meant = if nodes.is_empty() { broken } else { nodes };
+                let targets = if nodes.is_empty() { broken } else { nodes };
                 // A copy of the promoted cluster is of no use to the one that it has replaced.
-                let meant = meant - step.get(self.signals.replaced);
-                if !meant.is_empty() {
-                    self.db.reinitialize(meant, step);
+                let targets = targets - step.get(self.signals.replaced);
+                if !targets.is_empty() {
+                    self.db.reinitialize(targets, step);
                 }
             }
             "pause" | "resume" => {
-                let meant = self.addressed(nodes, self.agents.members, step);
-                let others = step.get(self.signals.paused) - meant;
-                step.put(self.signals.paused, others | meant.when(action == "pause"));
+                let targets = self.addressed(nodes, self.agents.members, step);
+                let others = step.get(self.signals.paused) - targets;
+                step.put(
+                    self.signals.paused,
+                    others | targets.when(action == "pause"),
+                );
             }
             "promote_cluster" => self.promote_cluster(nodes, step),
             "demote_cluster" => self.demote_cluster(nodes, step),

@@ -4,18 +4,21 @@ use super::Patroni;
 use crate::automaton::{Command, Delay, KillTarget, Node, NodeSet, ProcessCommand, Step};
 
 impl<const W: usize> Patroni<W> {
-    /// Processes that have ended. Returns the members that were shut down gracefully and could tell
-    /// the store first.
+    /// Handles exits of Patroni and PostgreSQL. Returns the members that were shut down gracefully
+    /// and could tell the store first.
     pub(super) fn follow_ends(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
         let own = &self.own;
-        let (idle, up) = (step.get(own.idle), step.get(self.agents.world.up));
-        let leaving = self.agents.stopped(step) - step.get(own.left) - idle;
+        let (paused, up) = (step.get(own.idle), step.get(self.agents.world.up));
+        // A Patroni that has just been stopped shuts its PostgreSQL down, unless it is paused.
+        let leaving = self.agents.stopped(step) - step.get(own.left) - paused;
         step.put(own.left, self.agents.stopped(step));
         let (ended, stopped) = (self.db.servers.ended(step), self.db.servers.stopped(step));
         // In a pause, a server that is started by hand comes back in the role that it had.
-        let gone = (step.get(own.present) & ended) - (idle & up);
-        let closed = gone | leaving | (step.get(own.opened) - up);
+        let exited = (step.get(own.present) & ended) - (paused & up);
+        // A server closes with its process, its Patroni or its node.
+        let closed = exited | leaving | (step.get(own.opened) - up);
         step.put(own.present, self.agents.members - ended);
+        // Only a requested stop is graceful, but every closed server loses the primary role.
         self.db.step_down(closed & (leaving | stopped), step);
         self.db.demote(closed, step);
         step.remove_all(own.opened, closed);
@@ -24,10 +27,12 @@ impl<const W: usize> Patroni<W> {
             .recovery
             .keep(recovering, self.settings.recovery, step);
         let announced = leaving & step.get(own.connected);
+        // A departing leader deletes its key when the `shutdown` wait ends.
         step.insert_all(own.parting, announced & step.get(self.signals.key));
+        // Only a clean stop closes the watchdog, but any exit of Patroni loses its memory.
         step.remove_all(own.guarded, leaving);
         step.remove_all(own.believing, self.agents.ended(step));
-        step.remove_all(own.starting, self.agents.ended(step) | idle);
+        step.remove_all(own.starting, self.agents.ended(step) | paused);
         announced
     }
 
@@ -45,35 +50,37 @@ impl<const W: usize> Patroni<W> {
         (self.db.servers.live(step) & step.get(self.own.opened)) - self.waits.recovery.nodes(step)
     }
 
-    /// Starts PostgreSQL where it does not run. Those that were connected before are `asleep`; the
-    /// others have just come to the store and act at once.
-    pub(super) fn tend_postgres(&self, asleep: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (w, s, acting) = (&self.waits, &self.settings, self.acting(step));
-        let opened = step.get(self.own.opened);
+    /// Schedules a start wherever PostgreSQL does not run. Members in `was_connected` sleep until
+    /// their next loop; the others have just reached the store and act at once.
+    pub(super) fn tend_postgres(&self, was_connected: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (waits, settings, acting) = (&self.waits, &self.settings, self.acting(step));
+        let started = step.get(self.own.opened);
         step.remove_all(self.own.starting, self.running(step));
-        w.start.keep_each(
-            acting - (opened & step.get(self.own.present)),
-            &|node, _| match asleep.contains(node) {
-                true => s.next_loop(),
-                false => s.cycle,
+        waits.start.keep_each(
+            acting - (started & step.get(self.own.present)),
+            &|node, _| match was_connected.contains(node) {
+                true => settings.next_loop(),
+                false => settings.cycle,
             },
             step,
         );
         let key = step.get(self.signals.key);
-        let late = ((acting & key & opened) - self.readable(step))
+        // A leader whose server is still starting times out only if a peer could take over.
+        let late = ((acting & key & started) - self.readable(step))
             .filter(|node| (self.eligible(step) - key).intersects(self.peers(node)));
-        w.start_timeout
-            .keep(late, Delay::Fixed(s.primary_start_timeout), step);
+        waits
+            .start_timeout
+            .keep(late, Delay::Fixed(settings.primary_start_timeout), step);
     }
 
-    /// A loop finds that PostgreSQL does not run. After a failed start it only gives up the key.
+    /// Starts PostgreSQL as a replica. If the previous start has failed, only gives up the key.
     pub(super) fn recover(&self, node: Node, step: &mut Step<'_, W>) {
-        let own = NodeSet::single(node);
+        let member = NodeSet::single(node);
         if step.has(self.own.starting, node) {
             step.remove(self.own.starting, node);
-            return self.release(own, step);
+            return self.release(member, step);
         }
-        self.db.demote(own, step);
+        self.db.demote(member, step);
         step.insert(self.own.starting, node);
         step.insert(self.own.opened, node);
         let recovering = self.waits.recovery.nodes(step).with(node);
@@ -83,7 +90,7 @@ impl<const W: usize> Patroni<W> {
         step.order(Command::Process(
             ProcessCommand::Start,
             self.postgres.clone(),
-            own,
+            member,
         ));
     }
 }

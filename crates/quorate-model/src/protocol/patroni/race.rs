@@ -1,4 +1,4 @@
-//! Who may take the key, and what becomes of the winner and the losers.
+//! The leader race: eligibility, promotion of the winner, and switchover.
 
 use super::Patroni;
 use super::settings::Mode;
@@ -7,22 +7,22 @@ use crate::automaton::{Node, NodeSet, Step};
 impl<const W: usize> Patroni<W> {
     /// Members that could be promoted by hand.
     pub(super) fn able(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let s = &self.settings;
-        ((step.get(self.own.connected) & self.readable(step)) - s.nofailover)
-            .when(!s.lacks_watchdog)
+        let settings = &self.settings;
+        ((step.get(self.own.connected) & self.readable(step)) - settings.nofailover)
+            .when(!settings.lacks_watchdog)
     }
 
-    /// Those of them that are neither too far behind nor on an old timeline.
+    /// Promotable members that are neither too far behind nor on an old timeline.
     fn current(&self, step: &Step<'_, W>) -> NodeSet<W> {
         self.able(step) - step.get(self.signals.lagging) - step.get(self.own.outdated)
     }
 
-    /// Those to which a leader hands over.
+    /// Members to which a leader may hand over.
     pub(super) fn eligible(&self, step: &Step<'_, W>) -> NodeSet<W> {
         self.current(step) & self.voters(step)
     }
 
-    /// Those that the synchronous mode lets race. In quorum mode the others' votes decide.
+    /// Members that the synchronous mode lets race. In quorum mode the others' votes decide.
     pub(super) fn admitted(&self, step: &Step<'_, W>) -> NodeSet<W> {
         match self.settings.mode {
             Mode::Quorum => self.agents.members,
@@ -30,7 +30,7 @@ impl<const W: usize> Patroni<W> {
         }
     }
 
-    /// Those that ask the others when the key is free.
+    /// Members that enter the race when the key is free.
     pub(super) fn racers(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let racers = self.current(step) & self.admitted(step) & self.acting(step);
         match self.settings.failsafe {
@@ -41,9 +41,9 @@ impl<const W: usize> Patroni<W> {
 
     /// The members whose answers a candidate counts, which may include itself.
     pub(super) fn rivals(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let known = step.get(self.own.topology) | step.get(self.own.registered);
-        let asked = known & self.peers(node) & self.voters(step);
-        let answering = asked & self.agents.reach(node, step) & self.looping(step);
+        let listed = step.get(self.own.topology) | step.get(self.own.registered);
+        let queried = listed & self.peers(node) & self.voters(step);
+        let answering = queried & self.agents.reach(node, step) & self.looping(step);
         let refusing = self.refusals.nodes(step).without(node);
         (answering & self.readable(step)) - self.settings.nofailover - refusing
     }
@@ -69,10 +69,10 @@ impl<const W: usize> Patroni<W> {
     /// A candidate reads its own position before it asks the others. While an old primary still
     /// writes to them, each finds the other ahead.
     fn is_overtaken(&self, node: Node, others: NodeSet<W>, step: &Step<'_, W>) -> bool {
-        let (s, db) = (&self.settings, &self.db.signals);
+        let (settings, db) = (&self.settings, &self.db.signals);
         let writing = (step.get(db.writable) | step.get(db.stale)) & self.peers(node);
-        s.mode == Mode::Quorum
-            && s.longest_lag.is_some()
+        settings.mode == Mode::Quorum
+            && settings.longest_lag.is_some()
             && writing.iter().any(|primary| {
                 let fed = self.db.replicas(primary, step);
                 fed.contains(node) && fed.intersects(others)
@@ -84,7 +84,7 @@ impl<const W: usize> Patroni<W> {
         (self.db.primaries(step) - step.get(self.own.promoted)).when(self.settings.knows_timeline)
     }
 
-    /// Those that take the key of their cluster, if it is free.
+    /// Members that take the key of their cluster, if it is free.
     pub(super) fn contenders(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let vacant = self.agents.members - self.around(step.get(self.signals.key));
         if vacant.is_empty() {
@@ -110,49 +110,54 @@ impl<const W: usize> Patroni<W> {
         // A primary whose Patroni answers takes the key again, or keeps them in failsafe mode.
         let managed = self.db.primaries(step) & self.looping(step);
         let running = step.get(self.db.signals.primary).iter();
-        let following = running.fold(NodeSet::EMPTY, |all, it| all | self.db.followers(it, step));
+        let following = running.fold(NodeSet::EMPTY, |all, node| {
+            all | self.db.followers(node, step)
+        });
         let detached = ((losers & following) - step.get(self.signals.standby))
             .filter(|node| !(managed & self.peers(node)).intersects(self.agents.reach(node, step)));
         self.db.detach(detached, step);
         detached
     }
 
-    /// Those that have been `detached` just now have a whole loop to sleep.
+    /// Runs the race, shutdown and promotion timers. Newly `detached` members sleep a whole loop.
     pub(super) fn tend_race(&self, detached: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (w, s) = (&self.waits, &self.settings);
+        let (waits, settings) = (&self.waits, &self.settings);
         let (key, standby) = (step.get(self.signals.key), step.get(self.signals.standby));
         step.retain(self.own.candidate, self.able(step) - (key & standby));
-        let asked = step.get(self.own.candidate);
-        let asking = |node, step: &Step<'_, W>| {
-            if asked.contains(node) {
-                return s.cycle;
+        let candidates = step.get(self.own.candidate);
+        let race_delay = |node, step: &Step<'_, W>| {
+            if candidates.contains(node) {
+                return settings.cycle;
             }
-            let known = step.get(self.own.topology) & self.voters(step) & self.peers(node);
+            let listed = step.get(self.own.topology) & self.voters(step) & self.peers(node);
             let silent = self.agents.silent(node, step) | step.get(self.db.servers.process.frozen);
-            let waits = (known - s.nofailover - step.get(self.own.parting)).intersects(silent);
+            let times_out =
+                (listed - settings.nofailover - step.get(self.own.parting)).intersects(silent);
             let pause = match (detached.contains(node), step.has(self.own.beaten, node)) {
-                (true, _) => s.cycle.plus(s.loop_wait),
-                (false, true) => s.next_loop(),
-                (false, false) => s.cycle,
+                (true, _) => settings.cycle.plus(settings.loop_wait),
+                (false, true) => settings.next_loop(),
+                (false, false) => settings.cycle,
             };
-            pause.plus(s.api_timeout.times(u64::from(waits)))
+            pause.plus(settings.api_timeout.times(u64::from(times_out)))
         };
-        w.race.keep_each(self.contenders(step), &asking, step);
-        let leaving = (key & step.get(self.own.connected) & self.around(asked)) - asked;
+        waits
+            .race
+            .keep_each(self.contenders(step), &race_delay, step);
+        let leaving = (key & step.get(self.own.connected) & self.around(candidates)) - candidates;
         // A graceful shutdown writes a checkpoint.
         let parting = step.get(self.own.parting);
-        w.shutdown.keep(
+        waits.shutdown.keep(
             (leaving - self.db.stalled(step)) | (parting & key),
-            s.shutdown,
+            settings.shutdown,
             step,
         );
         let leads = step.get(self.db.signals.primary)
             & step.get(self.own.promoted)
             & step.get(self.signals.replaced).with(self.db.newest(step));
-        let rising = key & self.readable(step) & (self.acting(step) | asked);
-        w.promote.keep(
-            rising - leads - leaving - parting - standby,
-            s.promote,
+        let promoting = key & self.readable(step) & (self.acting(step) | candidates);
+        waits.promote.keep(
+            promoting - leads - leaving - parting - standby,
+            settings.promote,
             step,
         );
     }
@@ -185,21 +190,21 @@ impl<const W: usize> Patroni<W> {
     /// The leader's PostgreSQL does not come up in time: it leaves the key to the best replica.
     pub(super) fn give_up(&self, leader: Node, step: &mut Step<'_, W>) {
         let peers = self.peers(leader);
-        let heir = self.best(self.eligible(step) & peers, step);
+        let successor = self.best(self.eligible(step) & peers, step);
         step.remove_all(self.own.candidate, peers);
-        step.insert_all(self.own.candidate, heir);
+        step.insert_all(self.own.candidate, successor);
         self.release(NodeSet::single(leader), step);
     }
 
     /// An operator asks for another leader: one of `nodes`, or any. A leader that runs decides
     /// whether to step down, and checks the lag first.
     pub(super) fn hand_over(&self, nodes: NodeSet<W>, by_force: bool, step: &mut Step<'_, W>) {
-        let meant = if nodes.is_empty() {
+        let targets = if nodes.is_empty() {
             self.main(step)
         } else {
             nodes
         };
-        let Some(member) = (meant & self.agents.members).first() else {
+        let Some(member) = (targets & self.agents.members).first() else {
             return;
         };
         let peers = self.peers(member);
@@ -209,7 +214,7 @@ impl<const W: usize> Patroni<W> {
             (Some(leader), false) => self.eligible(step) & self.agents.reach(leader, step),
             (None, _) => self.able(step).when(by_force),
         };
-        let chosen = self.best((possible & peers & meant) - leader, step);
+        let chosen = self.best((possible & peers & targets) - leader, step);
         step.remove_all(self.own.candidate, peers);
         step.insert_all(self.own.candidate, chosen);
         self.db.step_down(leader.when(!chosen.is_empty()), step);

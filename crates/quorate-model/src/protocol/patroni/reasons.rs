@@ -11,12 +11,12 @@ impl<const W: usize> Patroni<W> {
             let reason = Reason::keyed("patroni.no_primary_cluster", self.agents.members);
             return vec![reason.until_somebody_acts()];
         }
-        let mut found = Vec::from_iter(self.tell_of(main, step));
+        let mut reasons = Vec::from_iter(self.tell_of(main, step));
         let ready = step.get(self.signals.standby_leader);
         if !ready.is_empty() && !main.intersects(step.get(self.db.signals.primary)) {
-            found.push(Reason::keyed("patroni.standby_not_promoted", ready).follows());
+            reasons.push(Reason::keyed("patroni.standby_not_promoted", ready).follows());
         }
-        found
+        reasons
     }
 
     fn tell_of(&self, cluster: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
@@ -57,21 +57,21 @@ impl<const W: usize> Patroni<W> {
         if !self.acting(step).intersects(cluster) {
             return Some(Reason::keyed("patroni.paused", live).until_somebody_acts());
         }
-        let left = self.acting(step) & self.readable(step) & cluster;
+        let running = self.acting(step) & self.readable(step) & cluster;
         let is_stuck = key.is_empty() && !self.contenders(step).intersects(cluster);
-        (is_stuck && !left.is_empty()).then(|| self.why_no_race_is_won(left, step))
+        (is_stuck && !running.is_empty()).then(|| self.why_no_race_is_won(running, step))
     }
 
     /// The first rule, in Patroni's order, that none of these running members passes.
-    fn why_no_race_is_won(&self, left: NodeSet<W>, step: &Step<'_, W>) -> Reason<'_, W> {
-        let able = self.able(step) & left;
+    fn why_no_race_is_won(&self, running: NodeSet<W>, step: &Step<'_, W>) -> Reason<'_, W> {
+        let able = self.able(step) & running;
         let admitted = able & self.admitted(step);
         let near = admitted - step.get(self.signals.lagging);
         let current = near - step.get(self.own.outdated);
         let racers = current & self.racers(step);
         let voted = racers.filter(|node| self.has_votes(node, self.rivals(node, step), step));
         if able.is_empty() {
-            Reason::keyed("patroni.all_nofailover", left)
+            Reason::keyed("patroni.all_nofailover", running)
         } else if admitted.is_empty() {
             Reason::keyed("patroni.no_synchronous_standby", able)
         } else if near.is_empty() {

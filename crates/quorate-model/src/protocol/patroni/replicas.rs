@@ -44,12 +44,12 @@ impl<const W: usize> Patroni<W> {
     /// The primary whose log a member is meant to get.
     fn upstream(&self, node: Node, step: &Step<'_, W>) -> Option<Node> {
         match step.has(self.signals.standby, node) {
-            true => Some(self.db.newest(step)).filter(|it| self.main(step).contains(*it)),
+            true => Some(self.db.newest(step)).filter(|source| self.main(step).contains(*source)),
             false => self.last_promoted(node, step),
         }
     }
 
-    /// Points replicas at the leader, and demotes primaries that must not be any.
+    /// Points replicas at the leader, and demotes deposed primaries.
     pub(super) fn tend_followers(&self, step: &mut Step<'_, W>) {
         let (key, standby) = (step.get(self.signals.key), step.get(self.signals.standby));
         let mut astray = NodeSet::EMPTY;
@@ -58,8 +58,10 @@ impl<const W: usize> Patroni<W> {
                 continue;
             };
             let upstream = self.upstream(member, step);
-            if let Some(it) = upstream.filter(|it| key.contains(*it) || standby.contains(member)) {
-                astray |= cluster.members.without(it) - self.db.followers(it, step);
+            if let Some(source) =
+                upstream.filter(|source| key.contains(*source) || standby.contains(member))
+            {
+                astray |= cluster.members.without(source) - self.db.followers(source, step);
             }
         }
         // A standby cluster finds a new primary through its connection string, without the store.
@@ -74,12 +76,12 @@ impl<const W: usize> Patroni<W> {
     }
 
     pub(super) fn follow(&self, node: Node, step: &mut Step<'_, W>) {
-        let own = NodeSet::single(node);
+        let member = NodeSet::single(node);
         // Only the leader of a cluster that becomes a standby cluster shuts down gracefully.
-        self.db.step_down(own & step.get(self.signals.key), step);
-        self.db.demote(own, step);
-        if let Some(upstream) = self.upstream(node, step).filter(|it| *it != node) {
-            self.db.follow_to(upstream, own, step);
+        self.db.step_down(member & step.get(self.signals.key), step);
+        self.db.demote(member, step);
+        if let Some(upstream) = self.upstream(node, step).filter(|source| *source != node) {
+            self.db.follow_to(upstream, member, step);
         }
     }
 
@@ -94,12 +96,12 @@ impl<const W: usize> Patroni<W> {
         let Some(longest) = self.settings.longest_lag else {
             return;
         };
-        let (sure, streaming) = (step.get(db.synchronous), step.get(db.streaming));
+        let (synchronous, streaming) = (step.get(db.synchronous), step.get(db.streaming));
         let relaying = step.get(self.signals.standby) & streaming;
         let advancing = relaying | step.get(db.writable) | step.get(db.stale);
         let mut falling = NodeSet::EMPTY;
         for leader in key & (step.get(db.primary) | relaying) {
-            let is_near = |node| sure.contains(node) || self.db.lag(node) <= longest;
+            let is_near = |node| synchronous.contains(node) || self.db.lag(node) <= longest;
             let near = match relaying.contains(leader) {
                 true => streaming,
                 false => self.db.replicas(leader, step).filter(is_near).with(leader),
@@ -107,10 +109,11 @@ impl<const W: usize> Patroni<W> {
             let peers = self.peers(leader);
             step.remove_all(self.signals.lagging, near & peers);
             let is_idle = !relaying.contains(leader)
-                && (self.requests.as_ref()).is_some_and(|it| it.has_lost_clients(leader, step));
-            let tells =
+                && (self.requests.as_ref())
+                    .is_some_and(|requests| requests.has_lost_clients(leader, step));
+            let publishes =
                 advancing.contains(leader) && !is_idle && step.has(self.own.connected, leader);
-            falling |= (peers - near - step.get(self.signals.lagging)).when(tells);
+            falling |= (peers - near - step.get(self.signals.lagging)).when(publishes);
         }
         self.waits.lag.keep(
             falling,

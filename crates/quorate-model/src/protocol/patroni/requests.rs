@@ -96,7 +96,7 @@ impl<const W: usize> Requests<W> {
         [closed * pow(missed, attempts - 1.0), 1.0 - reconnected]
     }
 
-    /// Those of a cluster's `members` that are `live` and get answers from one of `store`.
+    /// The `members` of a cluster that are `live` and get answers from a node in `store`.
     pub fn reaching(
         &self,
         members: NodeSet<W>,
@@ -142,7 +142,7 @@ impl<const W: usize> Requests<W> {
         reaching
     }
 
-    /// Takes its own timers. Returns the member in whose loop the requests begin to fail.
+    /// Handles the request timers. Returns the member in whose loop the requests begin to fail.
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
         let own = &self.own;
         if let Some(node) = own.reconnect.over(timer, step) {

@@ -62,7 +62,7 @@ pub struct Settings<const W: usize> {
     pub expiry: Expiry,
     /// The time in which `maximum_lag_on_failover` is written; none without writes.
     pub longest_lag: Option<Nanos>,
-    /// The same for `maximum_lag_on_syncnode`, if it is set.
+    /// The time in which `maximum_lag_on_syncnode` is written, if it is set.
     pub longest_sync_lag: Option<Nanos>,
     pub retention: Option<Retention>,
     pub primary_start_timeout: Nanos,
@@ -96,25 +96,25 @@ pub struct Settings<const W: usize> {
 
 impl<const W: usize> Settings<W> {
     pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let [ttl, loop_wait, retry_timeout] = timeouts(p)?;
-        let rate = p.bytes("wal_per_second")?;
+        let params = site.parameters;
+        let [ttl, loop_wait, retry_timeout] = timeouts(params)?;
+        let rate = params.bytes("wal_per_second")?;
         let written_in = |bytes: f64| (rate > 0.0).then(|| Nanos::from_seconds(bytes / rate));
         let store = store(site)?;
-        let sync_lag = match is_minus_one(p, "maximum_lag_on_syncnode") {
+        let sync_lag = match is_minus_one(params, "maximum_lag_on_syncnode") {
             true => 0.0,
-            false => p.bytes("maximum_lag_on_syncnode")?,
+            false => params.bytes("maximum_lag_on_syncnode")?,
         };
-        let watchdog = match is_minus_one(p, "watchdog.safety_margin") {
+        let watchdog = match is_minus_one(params, "watchdog.safety_margin") {
             true => Nanos::SECOND.times(ttl.0 / Nanos::SECOND.0 / 2),
-            false => ttl.since(p.duration("watchdog.safety_margin")?),
+            false => ttl.since(params.duration("watchdog.safety_margin")?),
         };
         let modes = [
             ("off", None),
             ("automatic", Some(false)),
             ("required", Some(true)),
         ];
-        let is_required = p.word("watchdog.mode", &modes)?;
+        let is_required = params.word("watchdog.mode", &modes)?;
         let tag = |path| site.nodes_or(path, NodeSet::EMPTY, blueprint);
         let priority = |path| by_node::numbers(site, blueprint, path, &site.nodes, i32::MAX.into());
         let (failover_priority, sync_priority) = (
@@ -128,14 +128,14 @@ impl<const W: usize> Settings<W> {
             retry_timeout,
             store,
             expiry: Expiry::read(site, store, ttl, loop_wait)?,
-            longest_lag: written_in(p.bytes("maximum_lag_on_failover")?),
+            longest_lag: written_in(params.bytes("maximum_lag_on_failover")?),
             longest_sync_lag: written_in(sync_lag).filter(|_| sync_lag > 0.0),
-            retention: Retention::read(p, ttl, written_in(p.bytes("wal_keep_size")?))?,
-            primary_start_timeout: p.duration("primary_start_timeout")?,
-            mode: match p.flag("synchronous_mode") {
+            retention: Retention::read(params, ttl, written_in(params.bytes("wal_keep_size")?))?,
+            primary_start_timeout: params.duration("primary_start_timeout")?,
+            mode: match params.flag("synchronous_mode") {
                 Ok(true) => Mode::On,
                 Ok(false) => Mode::Off,
-                Err(_) => p.word(
+                Err(_) => params.word(
                     "synchronous_mode",
                     &[
                         ("off", Mode::Off),
@@ -144,17 +144,17 @@ impl<const W: usize> Settings<W> {
                     ],
                 )?,
             },
-            is_strict: p.flag("synchronous_mode_strict")?,
-            node_count: p.integer("synchronous_node_count", 1, 1024)? as usize,
+            is_strict: params.flag("synchronous_mode_strict")?,
+            node_count: params.integer("synchronous_node_count", 1, 1024)? as usize,
             standbys: Standbys::read(site, blueprint)?,
-            failsafe: p.flag("failsafe_mode")?,
-            knows_timeline: p.flag("primary_checks_timeline")?,
-            check_timeline: p.flag("check_timeline")?,
-            paused: p.flag("pause")?,
-            watchdog: is_required.and(Some(watchdog).filter(|it| *it >= loop_wait)),
+            failsafe: params.flag("failsafe_mode")?,
+            knows_timeline: params.flag("primary_checks_timeline")?,
+            check_timeline: params.flag("check_timeline")?,
+            paused: params.flag("pause")?,
+            watchdog: is_required.and(Some(watchdog).filter(|limit| *limit >= loop_wait)),
             lacks_watchdog: is_required == Some(true) && watchdog < loop_wait,
             retakes_key: if store == Store::Etcd {
-                p.share("etcd.retakes_key")?
+                params.share("etcd.retakes_key")?
             } else {
                 0.0
             },
@@ -164,7 +164,7 @@ impl<const W: usize> Settings<W> {
             failover_priority,
             replicate_from: replicate_from(site, blueprint)?,
             sync_ranks: ranks(&site.nodes, nofailover, &sync_priority),
-            api_timeout: p.duration("api_timeout")?,
+            api_timeout: params.duration("api_timeout")?,
             cycle: site.delay("cycle", blueprint)?,
             promote: site.delay("promote", blueprint)?,
             recovery: site.delay("recovery", blueprint)?,
@@ -180,19 +180,20 @@ impl<const W: usize> Settings<W> {
 
 impl Expiry {
     fn read(site: &Site<'_>, store: Store, ttl: Nanos, loop_wait: Nanos) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let of_etcd = |path| {
-            p.duration(path)
+            params
+                .duration(path)
                 .map(|time| time.times(u64::from(store == Store::Etcd)))
         };
         let (revocation, extension) = (of_etcd("etcd.revocation")?, of_etcd("etcd.extension")?);
-        let server = of_store(site).filter(|it| it.is_own("tick_time"));
-        let tick = match server.filter(|_| !p.is_own("zookeeper.tick_time")) {
+        let server = of_store(site).filter(|store| store.is_own("tick_time"));
+        let tick = match server.filter(|_| !params.is_own("zookeeper.tick_time")) {
             Some(server) => server.positive_duration("tick_time")?,
-            None => p.positive_duration("zookeeper.tick_time")?,
+            None => params.positive_duration("zookeeper.tick_time")?,
         };
-        let least = p.duration_if_any("zookeeper.min_session_timeout")?;
-        let most = p.duration_if_any("zookeeper.max_session_timeout")?;
+        let min = params.duration_if_any("zookeeper.min_session_timeout")?;
+        let max = params.duration_if_any("zookeeper.max_session_timeout")?;
         if store != Store::Zookeeper {
             return Ok(Expiry {
                 leader: Delay::after(ttl.since(loop_wait), revocation),
@@ -201,15 +202,15 @@ impl Expiry {
             });
         }
         let session = ttl
-            .max(least.unwrap_or(tick.times(2)))
-            .min(most.unwrap_or(tick.times(20)));
+            .max(min.unwrap_or(tick.times(2)))
+            .min(max.unwrap_or(tick.times(20)));
         // The client pings in half of its read timeout; the server looks once in a tick.
         let two = Nanos::SECOND.times(2);
         let ping = Nanos(loop_wait.since(two).max(two).0 / 2).min(session);
-        let rest = Delay::after(session.since(ping), ping + tick);
+        let remaining = Delay::after(session.since(ping), ping + tick);
         Ok(Expiry {
-            leader: rest,
-            member: rest,
+            leader: remaining,
+            member: remaining,
             extended: Delay::after(session, tick),
         })
     }
@@ -218,24 +219,24 @@ impl Expiry {
 impl Retention {
     /// `kept` is the time in which `wal_keep_size` is written. None if no replica misses any log,
     /// or if `log_kept` says when it does.
-    fn read(p: &Parameters, ttl: Nanos, kept: Option<Nanos>) -> Result<Option<Self>> {
-        let has_archive = match p.flag("archive") {
+    fn read(params: &Parameters, ttl: Nanos, kept: Option<Nanos>) -> Result<Option<Self>> {
+        let has_archive = match params.flag("archive") {
             Ok(flag) => flag,
             Err(_) => {
-                p.word("archive", &[("auto", ())])?;
+                params.word("archive", &[("auto", ())])?;
                 let settings = ["use_slots", "member_slots_ttl", "wal_keep_size"];
-                !settings.iter().any(|path| p.is_own(path))
+                !settings.iter().any(|path| params.is_own(path))
             }
         };
         let (slot, checkpoint) = (
-            p.duration("member_slots_ttl")?,
-            p.duration("checkpoint_timeout")?,
+            params.duration("member_slots_ttl")?,
+            params.duration("checkpoint_timeout")?,
         );
         let (uses_slots, standby_slot) = (
-            p.flag("use_slots")?,
-            p.text("standby_cluster.primary_slot_name")?,
+            params.flag("use_slots")?,
+            params.text("standby_cluster.primary_slot_name")?,
         );
-        let is_limited = !has_archive && p.text_if_any("log_kept") == Some("");
+        let is_limited = !has_archive && params.text_if_any("log_kept") == Some("");
         // The slot and `wal_keep_size` hold the same log, and only a checkpoint removes it.
         Ok(kept.filter(|_| is_limited).map(|kept| Retention {
             uses_slots,
@@ -250,24 +251,25 @@ impl Retention {
 pub fn protocol_in<'a>(site: &Site<'a>, path: &str) -> Option<&'a ProtocolSpec> {
     let text = site.parameters.text_if_any(path)?;
     let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
-    words.find_map(|word| site.protocols.iter().find(|one| one.name == word))
+    words.find_map(|word| site.protocols.iter().find(|spec| spec.name == word))
 }
 
 /// The parameters of the protocol that `store` names.
 fn of_store<'a>(site: &Site<'a>) -> Option<&'a Parameters> {
-    protocol_in(site, "store").map(|one| &one.parameters)
+    protocol_in(site, "store").map(|spec| &spec.parameters)
 }
 
-/// `dcs`, or else the kind of that protocol.
+/// The parameter `dcs`, or else the kind of the protocol that `store` names.
 fn store(site: &Site<'_>) -> Result<Store> {
-    let implied = of_store(site).and_then(|it| STORES.iter().find(|one| one.0 == it.preset())?.1);
+    let implied =
+        of_store(site).and_then(|store| STORES.iter().find(|entry| entry.0 == store.preset())?.1);
     let written = site.parameters.word("dcs", &STORES)?;
     Ok(written.or(implied).unwrap_or(Store::Etcd))
 }
 
 /// Patroni's way to write "off" or "automatic" for a number.
-fn is_minus_one(p: &Parameters, path: &str) -> bool {
-    match &p.item(path).value {
+fn is_minus_one(params: &Parameters, path: &str) -> bool {
+    match &params.item(path).value {
         Value::Integer(number) => *number == -1,
         Value::Text(text) => text == "-1",
         _ => false,
@@ -280,7 +282,7 @@ fn ranks<const W: usize>(nodes: &[Node], last: NodeSet<W>, priority: &[u64]) -> 
     let mut nodes = nodes.to_vec();
     nodes.order_by_key(rank);
     let equals = nodes.chunk_by(|a, b| rank(a) == rank(b));
-    equals.map(|some| some.iter().copied().collect()).collect()
+    equals.map(|rank| rank.iter().copied().collect()).collect()
 }
 
 /// `tags.replicatefrom`, by node.
@@ -294,13 +296,13 @@ fn replicate_from<const W: usize>(
         return Err(error.help("write { db3 = \"db2\" } for a db3 that streams from db2"));
     };
     let member = |name: &str, origin| {
-        let found = blueprint
+        let named = blueprint
             .node_named(name)
-            .filter(|it| site.nodes.contains(it));
-        found.ok_or_else(|| {
-            let known = site.nodes.iter().map(|node| blueprint.node_name(*node));
+            .filter(|node| site.nodes.contains(node));
+        named.ok_or_else(|| {
+            let names = site.nodes.iter().map(|node| blueprint.node_name(*node));
             let message = format!("`{}` has no member `{name}`", site.name);
-            ScenarioError::at(origin, message, "unknown member").maybe_help(suggestion(name, known))
+            ScenarioError::at(origin, message, "unknown member").maybe_help(suggestion(name, names))
         })
     };
     let standby = site.nodes_or("standby_cluster.on", NodeSet::EMPTY, blueprint)?;
@@ -322,16 +324,16 @@ fn replicate_from<const W: usize>(
 }
 
 /// `ttl`, `loop_wait` and `retry_timeout`, as Patroni takes them (config.py).
-fn timeouts(p: &Parameters) -> Result<[Nanos; 3]> {
+fn timeouts(params: &Parameters) -> Result<[Nanos; 3]> {
     let (ttl, pause, retry) = (
-        p.positive_duration("ttl")?,
-        p.positive_duration("loop_wait")?,
-        p.positive_duration("retry_timeout")?,
+        params.positive_duration("ttl")?,
+        params.positive_duration("loop_wait")?,
+        params.positive_duration("retry_timeout")?,
     );
-    if !p.flag("adjusts_timeouts")? {
+    if !params.flag("adjusts_timeouts")? {
         if pause >= ttl {
             let message = "the leader key would expire between two loops";
-            return Err(p
+            return Err(params
                 .error("loop_wait", message)
                 .help("keep loop_wait + 2 * retry_timeout within ttl"));
         }
@@ -340,17 +342,17 @@ fn timeouts(p: &Parameters) -> Result<[Nanos; 3]> {
     let second = Nanos::SECOND;
     let (ttl, retry) = (ttl.max(second.times(20)), retry.max(second.times(3)));
     Ok(match ttl.since(retry.times(2)) {
-        room if room < second => [ttl, second, second.times((ttl.0 / second.0 - 1) / 2)],
-        room => [ttl, pause.clamp(second, room), retry],
+        slack if slack < second => [ttl, second, second.times((ttl.0 / second.0 - 1) / 2)],
+        slack => [ttl, pause.clamp(second, slack), retry],
     })
 }
 
 /// What becomes of an old primary.
-pub fn diverged(p: &Parameters) -> Result<Diverged> {
+pub fn diverged(params: &Parameters) -> Result<Diverged> {
     Ok(
         match (
-            p.flag("use_pg_rewind")?,
-            p.flag("remove_data_directory_on_diverged_timelines")?,
+            params.flag("use_pg_rewind")?,
+            params.flag("remove_data_directory_on_diverged_timelines")?,
         ) {
             (true, _) => Diverged::Rewind,
             (_, true) => Diverged::Rebuild,

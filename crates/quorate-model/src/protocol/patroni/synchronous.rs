@@ -6,14 +6,16 @@ use crate::automaton::{Delay, Nanos, Node, NodeSet, Replication, Step};
 use crate::protocol::streaming::Quorum;
 
 impl<const W: usize> Patroni<W> {
-    /// Whom the commits of a primary wait for.
+    /// The standbys that the commits of a primary wait for.
     pub(super) fn quorum(&self, primary: Node, step: &Step<'_, W>) -> Quorum<W> {
-        let (s, named) = (&self.settings, step.get(self.own.standbys.at(primary)));
+        let (settings, named) = (&self.settings, step.get(self.own.standbys.at(primary)));
         let direct = self.direct(primary, step);
-        match s.mode {
-            Mode::Off => s.standbys.quorum(self.db.connected(primary, step) & direct),
+        match settings.mode {
+            Mode::Off => settings
+                .standbys
+                .quorum(self.db.connected(primary, step) & direct),
             _ if named.is_empty() => Quorum {
-                count: usize::from(s.is_strict),
+                count: usize::from(settings.is_strict),
                 of: direct,
             },
             _ => Quorum {
@@ -30,7 +32,7 @@ impl<const W: usize> Patroni<W> {
         named.len().min(self.settings.node_count + more)
     }
 
-    /// Those that are asked in a race: the key `/sync`, or all members of a cluster without one.
+    /// The members queried in a race: those in the key `/sync`, or all if there is no such key.
     pub(super) fn voters(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let leaders = step
             .get(self.own.promoted)
@@ -41,10 +43,11 @@ impl<const W: usize> Patroni<W> {
         })
     }
 
-    /// Is one of the `rivals` that a candidate has caught up with sure to have every commit?
+    /// Whether one of the `rivals` that a candidate has caught up with must have every commit.
     pub(super) fn has_votes(&self, node: Node, rivals: NodeSet<W>, step: &Step<'_, W>) -> bool {
         let leader = self.last_promoted(node, step);
-        let Some(leader) = leader.filter(|it| self.settings.mode == Mode::Quorum && *it != node)
+        let Some(leader) =
+            leader.filter(|last| self.settings.mode == Mode::Quorum && *last != node)
         else {
             return true;
         };
@@ -60,7 +63,9 @@ impl<const W: usize> Patroni<W> {
         let before = self
             .last_promoted(node, step)
             .filter(|_| self.settings.mode == Mode::Quorum);
-        let voters = before.map_or(NodeSet::EMPTY, |it| step.get(own.standbys.at(it)).with(it));
+        let voters = before.map_or(NodeSet::EMPTY, |last| {
+            step.get(own.standbys.at(last)).with(last)
+        });
         for other in peers - self.db.primaries(step) {
             step.put(own.standbys.at(other), NodeSet::EMPTY);
         }
@@ -80,8 +85,8 @@ impl<const W: usize> Patroni<W> {
     /// The replicas that a leader may name. A named one stays so while it seems to be there.
     fn possible_standbys(&self, leader: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let named = step.get(self.own.standbys.at(leader));
-        let there = named & self.db.connected(leader, step) | self.db.replicas(leader, step);
-        let fit = (there & step.get(self.own.registered) & self.peers(leader))
+        let present = named & self.db.connected(leader, step) | self.db.replicas(leader, step);
+        let fit = (present & step.get(self.own.registered) & self.peers(leader))
             - self.settings.nosync
             - step.get(self.own.trailing);
         let fit = fit & self.direct(leader, step);
@@ -89,24 +94,28 @@ impl<const W: usize> Patroni<W> {
             return fit;
         };
         // The lag counts from the best replica, or from the primary if there is only one.
-        let sure = step.get(self.db.signals.synchronous);
-        let lag = |node| self.db.lag(node).times(u64::from(!sure.contains(node)));
+        let synchronous = step.get(self.db.signals.synchronous);
+        let lag = |node| {
+            self.db
+                .lag(node)
+                .times(u64::from(!synchronous.contains(node)))
+        };
         let best = fit.iter().map(lag).min().filter(|_| fit.len() > 1);
         fit.filter(|node| lag(node).since(best.unwrap_or(Nanos::ZERO)) <= longest)
     }
 
     fn wanted_standbys(&self, leader: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let s = &self.settings;
-        if s.mode == Mode::Off {
+        let settings = &self.settings;
+        if settings.mode == Mode::Off {
             return NodeSet::EMPTY;
         }
         let possible = self.possible_standbys(leader, step);
         let kept = step.get(self.own.standbys.at(leader));
-        let mut wanted = (possible - s.nofailover).when(s.mode == Mode::Quorum);
-        for rank in &s.sync_ranks {
+        let mut wanted = (possible - settings.nofailover).when(settings.mode == Mode::Quorum);
+        for rank in &settings.sync_ranks {
             let equals = (possible & *rank) - wanted;
             for next in [equals & kept, self.db.most_advanced(equals, step), equals] {
-                wanted |= (next - wanted).at_most(s.node_count.saturating_sub(wanted.len()));
+                wanted |= (next - wanted).at_most(settings.node_count.saturating_sub(wanted.len()));
             }
         }
         wanted
@@ -137,18 +146,19 @@ impl<const W: usize> Patroni<W> {
     }
 
     pub(super) fn tend_standbys(&self, step: &mut Step<'_, W>) {
-        let (s, db) = (&self.settings, &self.db.signals);
-        if s.mode == Mode::Off {
+        let (settings, db) = (&self.settings, &self.db.signals);
+        if settings.mode == Mode::Off {
             return;
         }
         let leaders = step.get(self.signals.key) & step.get(db.primary);
-        if let Some(longest) = s.longest_sync_lag {
+        if let Some(longest) = settings.longest_sync_lag {
             // While commits wait, next to nothing is written and no standby falls behind.
             let (mut silent, mut falling) = (NodeSet::EMPTY, NodeSet::EMPTY);
             for leader in leaders {
-                let own = step.get(self.own.standbys.at(leader)) - self.db.replicas(leader, step);
-                silent |= own;
-                falling |= own.when(step.has(db.writable, leader));
+                let missing =
+                    step.get(self.own.standbys.at(leader)) - self.db.replicas(leader, step);
+                silent |= missing;
+                falling |= missing.when(step.has(db.writable, leader));
             }
             step.retain(self.own.trailing, silent);
             let falling = falling - step.get(self.own.trailing);
@@ -162,8 +172,8 @@ impl<const W: usize> Patroni<W> {
                 || self.wanted_standbys(node, step) != step.get(self.own.standbys.at(node))
         });
         let delay = |node, _: &Step<'_, W>| match settling.contains(node) {
-            true => Delay::Fixed(s.loop_wait),
-            false => s.next_loop(),
+            true => Delay::Fixed(settings.loop_wait),
+            false => settings.next_loop(),
         };
         self.waits.synchronous.keep_each(changing, &delay, step);
     }

@@ -1,10 +1,10 @@
-//! Replicas that get the log from other replicas, and a second cluster that goes its own way.
+//! Cascading replication, and promotions in a second cluster that diverges.
 
 use super::Streaming;
 use crate::automaton::{Node, NodeSet, Step};
 
 impl<const W: usize> Streaming<W> {
-    /// Those of `followers` that get the log of `primary` from one of their `sources`: the primary
+    /// The `followers` that get the log of `primary` from one of their `sources`: the primary
     /// itself, or a replica that streams it.
     pub(crate) fn relayed(
         &self,
@@ -31,7 +31,7 @@ impl<const W: usize> Streaming<W> {
         self.unfollow(nodes, step);
     }
 
-    /// Points these at a primary that need not be the newest.
+    /// Points `nodes` at a primary that need not be the newest.
     pub(crate) fn follow_to(&self, primary: Node, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let nodes = nodes.without(primary) - self.followers(primary, step);
         self.demote(nodes, step);
@@ -48,9 +48,10 @@ impl<const W: usize> Streaming<W> {
 
     /// Servers that still need the log from where they left off, and are not receiving it.
     pub(crate) fn away(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let (s, w) = (&self.signals, &self.waits);
-        let receiving = step.get(s.streaming) | w.catch_up.nodes(step) | w.rewind.nodes(step);
-        let beyond = step.get(s.broken) | step.get(self.own.empty);
+        let (signals, waits) = (&self.signals, &self.waits);
+        let receiving =
+            step.get(signals.streaming) | waits.catch_up.nodes(step) | waits.rewind.nodes(step);
+        let beyond = step.get(signals.broken) | step.get(self.own.empty);
         self.servers.members.without(self.newest(step)) - receiving - beyond
     }
 }

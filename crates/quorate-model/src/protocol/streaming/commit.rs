@@ -1,4 +1,4 @@
-//! Whom a commit waits for.
+//! Synchronous commit: the standbys that a commit waits for.
 
 use crate::automaton::{Blueprint, Node, NodeSet};
 use crate::protocol::Site;
@@ -6,7 +6,7 @@ use crate::scenario::error::Result;
 use crate::scenario::nearest::suggestion;
 use crate::scenario::standby_names::StandbyNames;
 
-/// A commit is acknowledged when so many of these replicas have it.
+/// A commit is acknowledged when `count` of the replicas in `of` have it.
 #[derive(Clone, Copy)]
 pub struct Quorum<const W: usize> {
     pub count: usize,
@@ -24,23 +24,25 @@ const PATH: &str = "synchronous_standby_names";
 
 impl Standbys {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let written = StandbyNames::parse(p.text(PATH)?).ok_or_else(|| {
-            p.error(PATH, "this is not a valid list of standbys").help("write it as PostgreSQL does: \"ANY 1 (db2, db3)\", \"FIRST 1 (db2, db3)\" or \"*\"")
+        let params = site.parameters;
+        let written = StandbyNames::parse(params.text(PATH)?).ok_or_else(|| {
+            params.error(PATH, "this is not a valid list of standbys").help("write it as PostgreSQL does: \"ANY 1 (db2, db3)\", \"FIRST 1 (db2, db3)\" or \"*\"")
         })?;
         let mut by_priority = Vec::new();
         for name in &written.names {
-            let is_meant = |node: &&Node| {
+            let matches = |node: &&Node| {
                 name == "*" || blueprint.node_name(**node).eq_ignore_ascii_case(name)
             };
-            let mut meant: Vec<Node> = site.nodes.iter().filter(is_meant).copied().collect();
-            if meant.is_empty() {
-                let known = site.nodes.iter().map(|node| blueprint.node_name(*node));
+            let mut named: Vec<Node> = site.nodes.iter().filter(matches).copied().collect();
+            if named.is_empty() {
+                let names = site.nodes.iter().map(|node| blueprint.node_name(*node));
                 let message = format!("`{}` has no member `{name}`", site.name);
-                return Err(p.error(PATH, message).maybe_help(suggestion(name, known)));
+                return Err(params
+                    .error(PATH, message)
+                    .maybe_help(suggestion(name, names)));
             }
-            meant.retain(|node| !by_priority.contains(node));
-            by_priority.extend(meant);
+            named.retain(|node| !by_priority.contains(node));
+            by_priority.extend(named);
         }
         Ok(Standbys {
             count: written.count,
@@ -49,21 +51,21 @@ impl Standbys {
         })
     }
 
-    /// For a primary that believes these replicas to be connected. With `FIRST` one that has gone
-    /// silent keeps its place until its connection times out.
+    /// The quorum of a primary that believes these replicas to be connected. With `FIRST`, a silent
+    /// replica stays synchronous until its connection times out.
     pub fn quorum<const W: usize>(&self, connected: NodeSet<W>) -> Quorum<W> {
         let listed = self
             .by_priority
             .iter()
             .filter(|node| connected.contains(**node));
-        let most = if self.is_quorum {
+        let limit = if self.is_quorum {
             usize::MAX
         } else {
             self.count
         };
         Quorum {
             count: self.count,
-            of: listed.take(most).copied().collect(),
+            of: listed.take(limit).copied().collect(),
         }
     }
 }

@@ -1,16 +1,16 @@
 //! A primary that streams its log to replicas: what PostgreSQL, MySQL and MongoDB have in common.
-//! Who is promoted, and when, is the business of the protocol that holds a [`Streaming`].
+//! The protocol that holds a [`Streaming`] decides which server is promoted, and when.
 //!
 //! **Positions.** The log of a running primary grows; replicas that stream are level with it, all
 //! others fall behind in the order in which they left. A primary that dies is ahead of everybody.
 //! Replicas that are `remote` are behind the others, and all behind those that commits waited for.
 //!
-//! **Timelines.** A promotion begins a new one. Whoever was ahead of the promoted replica has
-//! *diverged*, and so has a primary that still runs or is written to, with its replicas. Such a node
-//! is rewound or rebuilt before it streams again, or stays *broken* until somebody sees to it. One that
-//! was away for longer than the primary keeps its log is broken too.
+//! **Timelines.** A promotion begins a new one. A server that was ahead of the promoted replica has
+//! *diverged*, and so has a primary that still runs or is written to, with its replicas. Such a
+//! node is rewound or rebuilt before it streams again, or stays *broken* until an operator acts.
+//! One that was away for longer than the primary keeps its log is broken too.
 //!
-//! **Connections** that break without a word are believed in for `link_timeout`.
+//! **Connections** that break silently count as open for `link_timeout`.
 //! A primary that refuses new connections keeps its replicas, and gains none.
 //!
 //! **Disks**, for a protocol that asks for them. A commit needs a flush in time on the primary and on
@@ -69,7 +69,7 @@ pub struct Streaming<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     pub struct Signals {
         /// Servers running as a primary. Two of them are a split brain.
         pub primary,
@@ -100,7 +100,7 @@ variables! {
         diverged: SetId,
         /// Without data: a copy is being made.
         empty: SetId,
-        /// Primaries that were shut down in good order, and have sent all.
+        /// Primaries that were shut down gracefully, and have sent their whole log.
         flushed: SetId,
     }
 }
@@ -116,14 +116,14 @@ variables! {
 }
 
 impl<const W: usize> Streaming<W> {
-    /// Reads the parameters that all who stream have.
+    /// Reads the parameters that all streaming protocols share.
     pub fn new(
         site: &Site<'_>,
         servers: Daemons<W>,
         diverged: Diverged,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         site.may_need_somebody(blueprint);
         Ok(Streaming {
             servers,
@@ -133,8 +133,8 @@ impl<const W: usize> Streaming<W> {
             remote: site.nodes_or("remote", NodeSet::EMPTY, blueprint)?,
             written: OptionalSet::read(site, "written", servers.members)?,
             diverged,
-            lag: p.duration("lag")?,
-            remote_lag: p.duration("remote_lag")?,
+            lag: params.duration("lag")?,
+            remote_lag: params.duration("remote_lag")?,
             catch_up: site.delay("catch_up", blueprint)?,
             rewind: site.delay("rewind", blueprint)?,
             rebuild: site.delay("rebuild", blueprint)?,
@@ -179,7 +179,7 @@ impl<const W: usize> Streaming<W> {
         reads
     }
 
-    /// All have been streaming from this one for long.
+    /// Sets the initial state, in which all other servers stream from `primary`.
     pub fn begin(&self, primary: Node, step: &mut Step<'_, W>) {
         let replicas = self.servers.members.without(primary);
         step.insert(self.own.primaries, primary);
@@ -195,39 +195,39 @@ impl<const W: usize> Streaming<W> {
         }
     }
 
-    /// Those that are set up as a primary, running or not.
+    /// The servers configured as a primary, running or not.
     pub fn primaries(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.own.primaries)
     }
 
-    /// The one that was promoted last, whatever has become of it.
+    /// The server that was promoted last, whatever its state.
     pub fn newest(&self, step: &Step<'_, W>) -> Node {
         step.get(self.own.newest)
             .first()
             .expect("somebody began as the primary")
     }
 
-    /// Those that are set up to stream from a node.
+    /// The servers configured to stream from a node.
     pub fn followers(&self, of: Node, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.own.followers.at(of))
     }
 
-    /// Those that do.
+    /// The followers of a node that are streaming.
     pub fn replicas(&self, of: Node, step: &Step<'_, W>) -> NodeSet<W> {
         self.followers(of, step) & step.get(self.signals.streaming)
     }
 
-    /// The same, and those whose connection is broken without either end knowing.
+    /// The streaming followers, and those whose connection has broken without either end knowing.
     pub fn connected(&self, to: Node, step: &Step<'_, W>) -> NodeSet<W> {
         self.replicas(to, step) | self.followers(to, step) & self.waits.link_timeout.nodes(step)
     }
 
-    /// Those of `among` that have more of the log than `node`.
+    /// The servers in `among` that have more of the log than `node`.
     pub fn ahead(&self, node: Node, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let (newer, same) = self.positions().against(node, among, step);
-        let sure = step.get(self.signals.synchronous) | step.get(self.own.newest);
+        let lag_free = step.get(self.signals.synchronous) | step.get(self.own.newest);
         let lag = |node| {
-            if sure.contains(node) {
+            if lag_free.contains(node) {
                 Nanos::ZERO
             } else {
                 self.lag(node)
@@ -237,55 +237,56 @@ impl<const W: usize> Streaming<W> {
         newer | same.filter(|other| !is_level && lag(other) < lag(node))
     }
 
-    /// Those of `among` of which none of the others is ahead.
+    /// The servers in `among` that have the most log.
     pub fn most_advanced(&self, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         among.filter(|node| self.ahead(node, among, step).is_empty())
     }
 
-    /// A replica fetches what another one has more.
+    /// Lets `node` fetch the log that it lacks from `other`.
     pub fn level_with(&self, node: Node, other: Node, step: &mut Step<'_, W>) {
         self.positions().follow(node, other, step);
     }
 
-    /// A new timeline begins.
+    /// Promotes a node, which begins a new timeline.
     pub fn promote(&self, node: Node, step: &mut Step<'_, W>) {
-        let (members, own) = (self.servers.members, NodeSet::single(node));
+        let (members, promoted) = (self.servers.members, NodeSet::single(node));
         step.insert_all(
             self.own.diverged,
             self.ahead(node, members, step) | step.get(self.signals.primary),
         );
-        // Who had the last commits still matters if the new primary fails before it has replicas.
+        // Record which servers had the last commits, in case the new primary fails without
+        // replicas.
         let replicas = members.without(self.newest(step));
         for ahead in [replicas, members].map(|among| self.most_advanced(among, step)) {
             self.positions().renew(ahead, members, step);
         }
-        self.unfollow(own, step);
+        self.unfollow(promoted, step);
         for id in [self.own.diverged, self.own.flushed, self.signals.broken] {
             step.remove(id, node);
         }
         step.put(self.signals.synchronous, NodeSet::EMPTY);
         step.insert(self.own.primaries, node);
-        step.put(self.own.newest, own);
-        self.positions().renew(own, members, step);
+        step.put(self.own.newest, promoted);
+        self.positions().renew(promoted, members, step);
     }
 
-    /// These are no primaries any more.
+    /// Takes the primary role from `nodes`.
     pub fn demote(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.remove_all(self.own.primaries, nodes);
     }
 
-    /// The same in good order: their replicas get all of the log first.
+    /// Demotes `nodes` gracefully: their replicas get all of the log first.
     pub fn step_down(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.insert_all(self.own.flushed, nodes & step.get(self.signals.primary));
         self.demote(nodes, step);
     }
 
-    /// These have nothing that the new primary lacks, although they may have.
+    /// Treats `nodes` as not diverged, even if they have writes that the new primary lacks.
     pub fn forgive(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.remove_all(self.own.diverged, nodes);
     }
 
-    /// Points these at the newest primary.
+    /// Points `nodes` at the newest primary.
     pub fn follow(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let (newest, nodes) = (self.newest(step), nodes & self.astray(step));
         self.demote(nodes, step);
@@ -293,7 +294,7 @@ impl<const W: usize> Streaming<W> {
         step.insert_all(self.own.followers.at(newest), nodes);
     }
 
-    /// Those that are not pointed at the newest primary.
+    /// The servers that are not pointed at the newest primary.
     pub fn astray(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let newest = self.newest(step);
         self.servers.members.without(newest) - self.followers(newest, step)
@@ -310,8 +311,8 @@ impl<const W: usize> Streaming<W> {
             .keep(hanging, self.link_timeout, step);
     }
 
-    /// Somebody has these replicas copied anew; without nodes, those that are broken. Nobody wipes
-    /// a disk while there is no primary to copy from.
+    /// Rebuilds these replicas, or the broken ones if `nodes` is empty. No disk is wiped while
+    /// there is no primary to copy from.
     pub fn reinitialize(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let nodes = if nodes.is_empty() {
             step.get(self.signals.broken)
@@ -319,11 +320,11 @@ impl<const W: usize> Streaming<W> {
             nodes
         };
         let newest = self.newest(step);
-        let able = self
+        let reachable = self
             .servers
             .answering(newest, step)
             .when(step.has(self.signals.primary, newest));
-        let nodes = nodes & able.without(newest);
+        let nodes = nodes & reachable.without(newest);
         self.follow(nodes, step);
         self.wipe(nodes, step);
     }
@@ -348,16 +349,16 @@ impl<const W: usize> Streaming<W> {
         );
     }
 
-    /// The same, where `links` says which of a primary's running followers get its log.
+    /// Like [`Self::tend`]; `links` says which of a primary's running followers get its log.
     pub(crate) fn tend_with(
         &self,
         live: NodeSet<W>,
         links: &dyn Fn(Node, NodeSet<W>, &Step<'_, W>) -> NodeSet<W>,
         step: &mut Step<'_, W>,
     ) {
-        let (s, w) = (&self.signals, &self.waits);
-        let (was, primaries) = (step.get(s.primary), self.primaries(step) & live);
-        step.put(s.primary, primaries);
+        let (signals, waits) = (&self.signals, &self.waits);
+        let (was, primaries) = (step.get(signals.primary), self.primaries(step) & live);
+        step.put(signals.primary, primaries);
         step.insert_all(self.own.flushed, was & self.servers.stopped(step));
         step.remove_all(self.own.flushed, primaries);
         let linked = self.tend_links(live, links, step);
@@ -365,23 +366,26 @@ impl<const W: usize> Streaming<W> {
         let fed = linked & self.followers(newest, step);
         let diverged = fed & step.get(self.own.diverged);
         match self.diverged {
-            Diverged::Rewind => w
-                .rewind
-                .keep(diverged - step.get(s.broken), self.rewind, step),
+            Diverged::Rewind => {
+                waits
+                    .rewind
+                    .keep(diverged - step.get(signals.broken), self.rewind, step)
+            }
             Diverged::Rebuild => self.wipe(diverged, step),
-            Diverged::Stay => step.insert_all(s.broken, diverged),
+            Diverged::Stay => step.insert_all(signals.broken, diverged),
         }
-        let (empty, broken) = (step.get(self.own.empty), step.get(s.broken));
-        w.rebuild.keep(fed & empty, self.rebuild, step);
-        w.catch_up.keep(
-            linked - diverged - empty - broken - step.get(s.streaming),
+        let (empty, broken) = (step.get(self.own.empty), step.get(signals.broken));
+        waits.rebuild.keep(fed & empty, self.rebuild, step);
+        waits.catch_up.keep(
+            linked - diverged - empty - broken - step.get(signals.streaming),
             self.catch_up,
             step,
         );
-        step.put(s.readable, live - empty - w.rewind.nodes(step));
+        step.put(signals.readable, live - empty - waits.rewind.nodes(step));
         if let Some(kept) = self.log_kept {
             let away = self.servers.members.without(newest) - fed - empty - broken;
-            w.log_kept
+            waits
+                .log_kept
                 .keep(away.when(primaries.contains(newest)), kept, step);
         }
         self.tend_positions(was - step.get(self.own.flushed), step);
@@ -401,8 +405,10 @@ impl<const W: usize> Streaming<W> {
             let followers = self.followers(primary, step);
             let mut receiving = (followers & live) - stalled - self.full(step);
             if self.refusals.nodes(step).contains(primary) {
-                let w = &self.waits;
-                let copying = w.catch_up.nodes(step) | w.rewind.nodes(step) | w.rebuild.nodes(step);
+                let waits = &self.waits;
+                let copying = waits.catch_up.nodes(step)
+                    | waits.rewind.nodes(step)
+                    | waits.rebuild.nodes(step);
                 receiving &= self.connected(primary, step) | copying;
             }
             linked |= links(primary, receiving, step).when(live.contains(primary));
@@ -447,14 +453,14 @@ impl<const W: usize> Streaming<W> {
         let late = self.not_flushing(step);
         for primary in step.get(self.signals.primary) - late {
             let Quorum { count, of } = quorum(primary, step);
-            let have = (self.replicas(primary, step) & of) - late;
-            if have.len() < count {
+            let acks = (self.replicas(primary, step) & of) - late;
+            if acks.len() < count {
                 continue;
             }
             acknowledging.insert(primary);
             if newest.contains(primary) {
-                let near = have - self.remote;
-                let first = if near.len() < count { have } else { near };
+                let near = acks - self.remote;
+                let first = if near.len() < count { acks } else { near };
                 step.put(self.signals.synchronous, first.when(count > 0));
             }
         }
@@ -465,11 +471,11 @@ impl<const W: usize> Streaming<W> {
     /// Why commits hang, if they do.
     pub fn why_commits_wait(&self, quorum: Quorum<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let primary = self.newest(step);
-        let have = ((self.replicas(primary, step) & quorum.of) - self.not_flushing(step)).len();
-        let waits = step.has(self.signals.primary, primary) && have < quorum.count;
+        let acks = ((self.replicas(primary, step) & quorum.of) - self.not_flushing(step)).len();
+        let waits = step.has(self.signals.primary, primary) && acks < quorum.count;
         waits.then(|| {
             Reason::keyed("common.commits_wait", NodeSet::single(primary))
-                .with([have, quorum.count])
+                .with([acks, quorum.count])
         })
     }
 
@@ -484,45 +490,52 @@ impl<const W: usize> Streaming<W> {
         Vec::from_iter(Remark::if_several("second-primary", primaries))
     }
 
-    /// Takes the timers that are its own.
+    /// Handles the timers of replication, and ignores others.
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let w = &self.waits;
-        if let Some(node) = w.catch_up.over(timer, step) {
+        let waits = &self.waits;
+        if let Some(node) = waits.catch_up.over(timer, step) {
             step.insert(self.signals.streaming, node);
             step.remove(self.own.flushed, node);
-        } else if let Some(node) = w
+        } else if let Some(node) = waits
             .rewind
             .over(timer, step)
-            .or_else(|| w.rebuild.over(timer, step))
+            .or_else(|| waits.rebuild.over(timer, step))
         {
             // Either way it is a copy of the primary now.
             for id in [self.own.diverged, self.own.empty, self.own.flushed] {
                 step.remove(id, node);
             }
             step.insert(self.signals.streaming, node);
-        } else if let Some(node) = w.log_kept.over(timer, step) {
+        } else if let Some(node) = waits.log_kept.over(timer, step) {
             step.insert(self.signals.broken, node);
         } else {
-            w.link_timeout.over(timer, step);
+            waits.link_timeout.over(timer, step);
         }
     }
 }
 
 impl<const W: usize> Replication<W> for Streaming<W> {
     fn watched(&self) -> Vec<SetId> {
-        let s = &self.signals;
-        let mut all = vec![s.primary, s.writable, s.stale, s.streaming, s.synchronous];
+        let signals = &self.signals;
+        let mut all = vec![
+            signals.primary,
+            signals.writable,
+            signals.stale,
+            signals.streaming,
+            signals.synchronous,
+        ];
         self.written.signals(&mut all);
         all
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
-        let s = &self.signals;
-        let written = (state.set(s.writable) | state.set(s.stale)) & self.written.in_state(state);
-        for primary in state.set(s.primary) {
-            let replicas = state.set(self.own.followers.at(primary)) & state.set(s.streaming);
-            found.push(Flow {
-                synchronous: (replicas & state.set(s.synchronous)).with(primary),
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
+        let signals = &self.signals;
+        let written =
+            (state.set(signals.writable) | state.set(signals.stale)) & self.written.in_state(state);
+        for primary in state.set(signals.primary) {
+            let replicas = state.set(self.own.followers.at(primary)) & state.set(signals.streaming);
+            flows.push(Flow {
+                synchronous: (replicas & state.set(signals.synchronous)).with(primary),
                 is_stale: !state.has(self.own.newest, primary),
                 ..Flow::of(primary, replicas, written)
             });
@@ -530,7 +543,7 @@ impl<const W: usize> Replication<W> for Streaming<W> {
         // A primary that was shut down has sent everything, also to a replica that had just caught up.
         for primary in state.set(self.own.newest) & state.set(self.own.flushed) {
             let level = self.servers.members - state.set(self.own.behind);
-            found.push(Flow::of(primary, level, NodeSet::EMPTY));
+            flows.push(Flow::of(primary, level, NodeSet::EMPTY));
         }
     }
 
