@@ -36,16 +36,16 @@ variables! {
 
 impl Autopilot {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let threshold = p.duration("autopilot.last_contact_threshold")?;
-        let is_healthy = p.distribution("message", site.files)?.mean() <= threshold.seconds();
-        let stable = p.duration("autopilot.server_stabilization_time")?;
+        let params = site.parameters;
+        let threshold = params.duration("autopilot.last_contact_threshold")?;
+        let is_healthy = params.distribution("message", site.files)?.mean() <= threshold.seconds();
+        let stable = params.duration("autopilot.server_stabilization_time")?;
         Ok(Autopilot {
-            cleanup_dead_servers: p.flag("autopilot.cleanup_dead_servers")?,
-            min_quorum: p.integer("autopilot.min_quorum", 0, 1024)? as usize,
+            cleanup_dead_servers: params.flag("autopilot.cleanup_dead_servers")?,
+            min_quorum: params.integer("autopilot.min_quorum", 0, 1024)? as usize,
             removes_after: site.delay("autopilot.removes_after", blueprint)?,
             promotes_after: is_healthy.then_some(Delay::after(stable, RECONCILE)),
-            leave_on_terminate: p.flag("leave_on_terminate")?,
+            leave_on_terminate: params.flag("leave_on_terminate")?,
             timers: PilotTimers::register(site.name, blueprint),
         })
     }
@@ -62,16 +62,16 @@ impl<const W: usize> Raft<W> {
             failed = self.removable(pilot, leader, step);
             healthy = self.group_of(leader, step) & step.get(self.signals.pending);
         }
-        let t = &pilot.timers;
-        for (timers, nodes, delay) in [
-            (t.cleanup, failed, Some(pilot.removes_after)),
-            (t.stabilization, healthy, pilot.promotes_after),
+        let timers = &pilot.timers;
+        for (row, nodes, delay) in [
+            (timers.cleanup, failed, Some(pilot.removes_after)),
+            (timers.stabilization, healthy, pilot.promotes_after),
         ] {
             for node in self.servers {
                 match delay.filter(|_| nodes.contains(node)) {
-                    None => step.cancel(timers.at(node)),
-                    Some(_) if step.is_armed(timers.at(node)) => {}
-                    Some(delay) => step.arm(timers.at(node), delay),
+                    None => step.cancel(row.at(node)),
+                    Some(_) if step.is_armed(row.at(node)) => {}
+                    Some(delay) => step.arm(row.at(node), delay),
                 }
             }
         }

@@ -4,13 +4,13 @@ use super::Raft;
 use super::settings::System;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 
-/// A node in a counter, where 0 means none.
+/// Encodes a node for a counter, in which 0 means none.
 pub(super) fn code(node: Node) -> u64 {
     u64::from(node.0) + 1
 }
 
 impl<const W: usize> Raft<W> {
-    /// Handles the processes that have ended or started; has one started?
+    /// Handles the processes that have ended or started. Returns whether any has started.
     pub(super) fn follow_processes(&self, step: &mut Step<'_, W>) -> bool {
         let (before, now) = (step.get(self.own.live), self.working(step));
         let frozen = step.get(self.process.frozen) | step.get(self.world.frozen);
@@ -22,13 +22,13 @@ impl<const W: usize> Raft<W> {
         }
         step.put_private(self.own.live, now);
         let stopped = (before - now) & step.get(self.process.stopped);
-        let mut heirs = NodeSet::<W>::EMPTY;
+        let mut successors = NodeSet::<W>::EMPTY;
         if self.settings.hands_over {
             for leader in stopped & step.get(self.signals.committing) {
                 let followers = step.get(self.own.followers.at(leader)) & now;
-                let heir =
+                let successor =
                     ((followers & self.voters_of(leader, step)) - self.stalled(step)).first();
-                heirs |= heir.map_or(NodeSet::EMPTY, NodeSet::single);
+                successors |= successor.map_or(NodeSet::EMPTY, NodeSet::single);
                 // Followers accept the successor although they have just heard the leader.
                 followers.iter().for_each(|node| self.forget(node, step));
             }
@@ -47,7 +47,7 @@ impl<const W: usize> Raft<W> {
                 self.arm_first_timeout(node, step);
             }
         }
-        for node in heirs {
+        for node in successors {
             self.campaign(node, step);
         }
         !(now - before).is_empty()
@@ -67,14 +67,14 @@ impl<const W: usize> Raft<W> {
         step.get(self.signals.voter) | step.get(self.own.abandoned)
     }
 
-    /// A node loses all that it has only in memory.
+    /// Clears a node's volatile state.
     pub(super) fn reset(&self, node: Node, step: &mut Step<'_, W>) {
         self.step_down(node, step);
         self.forget(node, step);
         step.cancel(self.timers.election.at(node));
     }
 
-    /// A node believes in no leader any more, and is about to get a new timeout.
+    /// Makes a node forget its leader, before it gets a new timeout.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
         step.set_count(self.own.heard.at(node), 0);
         step.set_count(self.own.slot.at(node), 0);
@@ -82,25 +82,25 @@ impl<const W: usize> Raft<W> {
         step.remove_private(self.own.parked, node);
     }
 
-    /// A node is neither leader nor candidate any more.
+    /// Ends a node's role as leader or candidate.
     fn step_down(&self, node: Node, step: &mut Step<'_, W>) {
-        let t = &self.timers;
+        let timers = &self.timers;
         if step.has(self.signals.leader, node) {
-            for timers in [t.quit, t.overruled, t.takeover] {
-                step.cancel(timers.at(node));
+            for row in [timers.quit, timers.overruled, timers.takeover] {
+                step.cancel(row.at(node));
             }
             step.remove(self.signals.leader, node);
             step.remove_private(self.own.syncing, node);
             step.put_private(self.own.followers.at(node), NodeSet::EMPTY);
         }
         if step.has(self.signals.candidate, node) {
-            step.cancel(t.ask.at(node));
-            step.cancel(t.answer.at(node));
+            step.cancel(timers.ask.at(node));
+            step.cancel(timers.answer.at(node));
             step.remove(self.signals.candidate, node);
         }
     }
 
-    /// `node` takes the term of `other` if that is higher; was it?
+    /// Raises the term of `node` to that of `other`. Returns whether it was lower.
     fn adopt_term(&self, node: Node, other: Node, step: &mut Step<'_, W>) -> bool {
         let is_higher = self.own.terms.follow(node, other, step);
         if is_higher {
@@ -125,12 +125,15 @@ impl<const W: usize> Raft<W> {
         if self.is_outpaced(leader, step) {
             return self.resign(leader, step);
         }
-        let (t, peers) = (&self.timers, self.peers(leader, step));
+        let (timers, peers) = (&self.timers, self.peers(leader, step));
         let (newer, same) = self.own.terms.against(leader, peers, step);
         if newer.is_empty() {
-            step.cancel(t.overruled.at(leader));
-        } else if !step.is_armed(t.overruled.at(leader)) {
-            step.arm(t.overruled.at(leader), Delay::phase(self.timing.heartbeat));
+            step.cancel(timers.overruled.at(leader));
+        } else if !step.is_armed(timers.overruled.at(leader)) {
+            step.arm(
+                timers.overruled.at(leader),
+                Delay::phase(self.timing.heartbeat),
+            );
         }
         let before = step.get(self.own.followers.at(leader));
         let now = peers - newer - (same & step.get(self.signals.leader));
@@ -150,19 +153,19 @@ impl<const W: usize> Raft<W> {
                 self.own.logs.copy(leader, now, step);
             }
             step.put(self.own.level, now.with(leader));
-            step.cancel(t.quit.at(leader));
+            step.cancel(timers.quit.at(leader));
         } else if self.hears_quorum(leader, step) {
-            step.cancel(t.quit.at(leader));
-        } else if self.settings.check_quorum && !step.is_armed(t.quit.at(leader)) {
-            step.arm(t.quit.at(leader), self.timing.resign);
+            step.cancel(timers.quit.at(leader));
+        } else if self.settings.check_quorum && !step.is_armed(timers.quit.at(leader)) {
+            step.arm(timers.quit.at(leader), self.timing.resign);
         }
     }
 
     /// Leaders and those that hear them.
     fn led(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let leaders = step.get(self.signals.leader).iter();
-        leaders.fold(NodeSet::EMPTY, |all, one| {
-            all | self.group_of(one, step) | self.listeners(one, step)
+        leaders.fold(NodeSet::EMPTY, |all, leader| {
+            all | self.group_of(leader, step) | self.listeners(leader, step)
         })
     }
 
@@ -259,7 +262,7 @@ impl<const W: usize> Raft<W> {
             && self.has_quorum(node, self.supporters(node, deaf, step), step)
     }
 
-    /// Those of some nodes whose next election can change anything.
+    /// The `nodes` whose next election could succeed or disturb another member.
     fn with_prospects(&self, nodes: NodeSet<W>, led: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let nodes = nodes - self.abstaining(nodes, step);
         let deaf = match self.settings.is_sticky {
@@ -271,13 +274,15 @@ impl<const W: usize> Raft<W> {
             return winners;
         }
         // A higher term also deposes leaders and delays the elections of others.
-        let asked = |node| (self.peers(node, step) & self.voters_of(node, step)) - deaf;
-        let near = nodes.iter().fold(NodeSet::EMPTY, |all, n| all | asked(n));
+        let electorate = |node| (self.peers(node, step) & self.voters_of(node, step)) - deaf;
+        let near = nodes
+            .iter()
+            .fold(NodeSet::EMPTY, |all, node| all | electorate(node));
         let disturbed = near.filter(|node| led.contains(node) || self.can_win(node, deaf, step));
-        winners | nodes.filter(|node| asked(node).intersects(disturbed))
+        winners | nodes.filter(|node| electorate(node).intersects(disturbed))
     }
 
-    /// Does a member ignore a candidate because it believes in another leader?
+    /// Whether a member ignores a candidate because it believes in another leader.
     fn ignores(&self, member: Node, candidate: Node, step: &Step<'_, W>) -> bool {
         let believed = step.count(self.own.heard.at(member));
         self.settings.is_sticky
@@ -302,8 +307,8 @@ impl<const W: usize> Raft<W> {
         }
         if self.settings.pre_vote {
             let supporters = self.supporters(node, step.get(self.signals.leader), step);
-            let yes = supporters.filter(|peer| !self.ignores(peer, node, step));
-            if !self.has_quorum(node, yes, step) {
+            let granted = supporters.filter(|peer| !self.ignores(peer, node, step));
+            if !self.has_quorum(node, granted, step) {
                 return step.arm(self.timers.election.at(node), self.timing.wait);
             }
         }

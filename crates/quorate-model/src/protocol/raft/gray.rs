@@ -96,27 +96,27 @@ impl<const W: usize> Raft<W> {
 
     /// The members that hear a leader while another stream between them is stalled.
     pub(super) fn listeners(&self, leader: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        self.impairments.as_ref().map_or(NodeSet::EMPTY, |all| {
+        self.impairments.as_ref().map_or(NodeSet::EMPTY, |faults| {
             let hears = |node| {
-                step.has(all.hears.at(node), leader) || step.has(all.entries.at(node), leader)
+                step.has(faults.hears.at(node), leader) || step.has(faults.entries.at(node), leader)
             };
             self.out_of_reach(leader, step).filter(hears)
         })
     }
 
-    /// Does a leader still hear a majority, although its own messages to some of it are stalled?
+    /// Whether a leader still hears a majority, although its own messages to some are stalled.
     pub(super) fn hears_quorum(&self, leader: Node, step: &Step<'_, W>) -> bool {
-        self.impairments.as_ref().is_some_and(|all| {
-            let heard = self.out_of_reach(leader, step) & step.get(all.hears.at(leader));
+        self.impairments.as_ref().is_some_and(|faults| {
+            let heard = self.out_of_reach(leader, step) & step.get(faults.hears.at(leader));
             self.has_quorum(leader, self.group_of(leader, step) | heard, step)
         })
     }
 
     /// The time of a vote request or its answer: that of the nearest quorum.
     pub(super) fn vote_delay(&self, candidate: Node, step: &Step<'_, W>) -> Delay {
-        let nearest = self.impairments.as_ref().and_then(|all| {
+        let nearest = self.impairments.as_ref().and_then(|faults| {
             let peers = self.peers(candidate, step);
-            let time = |peer| all.round_trip(candidate, peer, step);
+            let time = |peer| faults.round_trip(candidate, peer, step);
             let suffices = |limit: &Nanos| {
                 self.has_quorum(candidate, peers.filter(|peer| time(peer) <= *limit), step)
             };
@@ -133,22 +133,22 @@ impl<const W: usize> Raft<W> {
 
     /// The servers that cannot save a term or a vote.
     pub(super) fn stalled(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.impairments.as_ref()).map_or(NodeSet::EMPTY, |all| all.gray.disks_stalled(step))
+        (self.impairments.as_ref()).map_or(NodeSet::EMPTY, |faults| faults.gray.disks_stalled(step))
     }
 
-    /// Is an etcd member too slow to send heartbeats in time, while faster ones can elect a leader?
+    /// Whether an etcd member is too slow for its heartbeats, while faster ones can elect a leader.
     pub(super) fn is_outpaced(&self, node: Node, step: &Step<'_, W>) -> bool {
-        let (Some(all), System::Etcd) = (&self.impairments, self.settings.system) else {
+        let (Some(faults), System::Etcd) = (&self.impairments, self.settings.system) else {
             return false;
         };
-        let slow = all.gray.disks_slower_than(self.timing.timeout, step) - self.stalled(step);
+        let slow = faults.gray.disks_slower_than(self.timing.timeout, step) - self.stalled(step);
         slow.contains(node) && {
             let rivals = (self.peers(node, step) & self.voters_of(node, step)) - slow;
             rivals.iter().any(|rival| self.can_win(rival, slow, step))
         }
     }
 
-    /// Those of some nodes whose disk keeps them from standing for election.
+    /// The `nodes` whose disk keeps them from standing for election.
     pub(super) fn abstaining(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         if self.impairments.is_none() {
             return NodeSet::EMPTY;
@@ -158,11 +158,12 @@ impl<const W: usize> Raft<W> {
 
     /// The members of a leader's group through which a write is committed before clients give up.
     pub(super) fn timely(&self, leader: Node, group: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let Some(all) = &self.impairments else {
+        let Some(faults) = &self.impairments else {
             return group;
         };
-        let near = group.filter(|n| all.round_trip(leader, n, step) <= all.gray.client_timeout);
-        let saving = near - all.late_disks(step);
+        let near = group
+            .filter(|node| faults.round_trip(leader, node, step) <= faults.gray.client_timeout);
+        let saving = near - faults.late_disks(step);
         let through = match self.settings.system {
             System::ZooKeeper => saving.with(leader),
             // Its followers forward a write without waiting for their own log.
@@ -174,12 +175,12 @@ impl<const W: usize> Raft<W> {
 
     /// Why a connected majority commits nothing.
     pub(super) fn why_too_slow(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let all = self.impairments.as_ref()?;
+        let faults = self.impairments.as_ref()?;
         if self.in_charge(step).is_some() {
             return None;
         }
         let working = step.get(self.signals.voter) & step.get(self.own.live);
-        let late = working & all.late_disks(step);
+        let late = working & faults.late_disks(step);
         let leaders = (step.get(self.signals.leader) - step.get(self.own.syncing))
             .filter(|leader| self.has_quorum(leader, self.group_of(leader, step), step));
         if leaders.intersects(late) && self.settings.system != System::ZooKeeper {

@@ -23,7 +23,7 @@ pub(super) struct Leases<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     pub(super) struct Signals {
         /// etcd only: voters through which clients have kept their leases (`lease_ttl`). It is
         /// empty while all leases are revoked.
@@ -33,7 +33,7 @@ signals! {
 
 variables! {
     struct Own {
-        /// The committing leaders at the last look.
+        /// The committing leaders at the last reaction.
         lessor: SetId,
         /// Voters whose clients have lost their leases.
         expired: SetId,
@@ -58,7 +58,7 @@ impl<const W: usize> Leases<W> {
         };
         (gray.has_signals || !gray.disk_reads().is_empty()).then(|| Leases {
             gray,
-            revokes: (site.parameters.release()).is_some_and(|one| has_bug(one.order().1)),
+            revokes: (site.parameters.release()).is_some_and(|release| has_bug(release.order().1)),
             signals: Signals::register(site.name, site.members(), blueprint),
             own: Own::register(site.name, blueprint),
         })

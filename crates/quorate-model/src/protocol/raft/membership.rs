@@ -30,7 +30,7 @@ impl<const W: usize> Raft<W> {
                     outside if outside.is_empty() => spare.at_most(1),
                     outside => outside,
                 };
-                // By default a server gets the place that it had.
+                // By default a server gets its former role.
                 let learners = step.get(self.own.non_voting).when(named.is_empty());
                 let add =
                     |node, step: &mut Step<'_, W>| self.add(node, !learners.contains(node), step);
@@ -159,12 +159,12 @@ impl<const W: usize> Raft<W> {
         let Some(leader) = self.in_charge(step) else {
             return false;
         };
-        let rest = step.get(self.signals.voter).without(node);
+        let remaining = step.get(self.signals.voter).without(node);
         let is_guarded =
             self.settings.strict_reconfig_check || self.settings.system == System::ZooKeeper;
         let is_accepted = (self.members(step) | step.get(self.signals.pending)).contains(node)
-            && !rest.is_empty()
-            && (!is_guarded || self.quorum.is_met(self.group_of(leader, step), rest));
+            && !remaining.is_empty()
+            && (!is_guarded || self.quorum.is_met(self.group_of(leader, step), remaining));
         if is_accepted {
             self.drop_member(node, step);
             step.remove(self.signals.pending, node);
@@ -214,8 +214,8 @@ impl<const W: usize> Raft<W> {
         best.map_or(NodeSet::EMPTY, |best| match self.settings.system {
             // Their files can list several servers.
             System::Consul | System::ZooKeeper => {
-                let known = step.get(self.signals.voter) | step.get(self.signals.pending);
-                let voters = known - step.get(self.own.non_voting) - step.get(self.own.abandoned);
+                let listed = step.get(self.signals.voter) | step.get(self.signals.pending);
+                let voters = listed - step.get(self.own.non_voting) - step.get(self.own.abandoned);
                 (self.in_reach(best, step) & voters).with(best)
             }
             _ => NodeSet::single(best),
@@ -251,13 +251,13 @@ impl<const W: usize> Raft<W> {
             let is_told = |node| {
                 self.settings.system == System::Etcd && self.in_reach(node, step).intersects(voters)
             };
-            let rest = before - (before & live).filter(is_told);
-            let rest = rest.when(self.quorum.is_met(rest, former));
-            for node in before - rest {
+            let remaining = before - (before & live).filter(is_told);
+            let remaining = remaining.when(self.quorum.is_met(remaining, former));
+            for node in before - remaining {
                 self.drop_member(node, step);
             }
-            step.put(self.own.abandoned, rest);
-            step.put_private(self.own.former, former.when(!rest.is_empty()));
+            step.put(self.own.abandoned, remaining);
+            step.put_private(self.own.former, former.when(!remaining.is_empty()));
         }
         if self.autopilot.is_none() {
             step.put(self.signals.outside, step.get(self.signals.pending) & live);

@@ -93,7 +93,7 @@ pub struct Raft<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Members that consider themselves the leader. If there are two, one of them cannot
         /// commit, unless a new cluster was forced.
@@ -119,7 +119,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Raft (etcd)",
     version: "3.5",
@@ -169,18 +169,16 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 6] = names(ABOUT.actions);
 
 variables! {
-    /// What the servers know.
     struct Own {
         live: SetId,
         /// Followers that have not yet missed the leader that they lost.
         awaiting: SetId,
-        /// For each of them: the slot of `beat` that it waits for, plus one.
+        /// Per awaiting follower: the slot of the `heartbeat` timer that it waits for, plus one.
         slot: Counters,
         /// Members whose elections cannot succeed, and are not simulated.
         parked: SetId,
         /// Members whose term has grown in such elections, and has not been passed on yet.
         inflated: SetId,
-        /// Leaders that hang.
         dormant: SetId,
         /// New leaders that cannot commit yet.
         syncing: SetId,
@@ -195,7 +193,7 @@ variables! {
         /// Only the order of terms and of logs matters.
         terms: Generations,
         logs: Generations,
-        /// Those that have requested a vote or been asked for one since the last look.
+        /// Members that have sent or received a vote request since the last reaction.
         stirred: SetId,
         /// For whom a node has voted in its term, plus one.
         vote: Counters,
@@ -213,15 +211,15 @@ variables! {
     struct RaftTimers {
         /// Followers that lost a leader at the same instant miss it together.
         beat: Timers = "heartbeat",
-        /// Of each other node: it hears no leader for too long.
+        /// Per non-leader: the election timeout.
         election: Timers,
-        /// Of a candidate: its requests arrive; the answers arrive.
+        /// Per candidate: until its requests arrive, and until the answers do.
         ask: Timers = "request",
         answer: Timers,
-        /// Of a leader: it has no majority for too long; it hears of a higher term.
+        /// Per leader: until it steps down without a majority, and until it hears of a higher term.
         quit: Timers = "check_quorum",
         overruled: Timers,
-        /// Of a new leader: its followers are in step with it.
+        /// Per new leader: until its followers are in sync.
         takeover: Timers,
     }
 }
@@ -272,11 +270,11 @@ impl<const W: usize> Raft<W> {
         );
         if system == System::Etcd {
             raft.leases = Leases::new(site, blueprint);
-            let mut beside = site
+            let mut colocated = site
                 .protocols
                 .iter()
                 .filter(|other| servers.intersects(NodeSet::of_indices(&other.nodes)));
-            raft.placement = beside
+            raft.placement = colocated
                 .any(|other| {
                     operations::of(&other.kind)
                         .switchover
@@ -321,7 +319,7 @@ impl<const W: usize> Raft<W> {
         }
     }
 
-    /// Is a node a quorum together with these others?
+    /// Whether `node` and `others` form a quorum.
     fn has_quorum(&self, node: Node, others: NodeSet<W>, step: &Step<'_, W>) -> bool {
         self.quorum
             .is_met(others.with(node), self.voters_of(node, step))
@@ -344,8 +342,8 @@ impl<const W: usize> Raft<W> {
         step.put(self.signals.voter, self.settings.voters);
         step.put(self.signals.learner, self.settings.learners);
         step.put_private(self.own.non_voting, self.settings.learners);
-        let able = |node: &Node| self.has_quorum(*node, self.peers(*node, step), step);
-        self.appoint((live & self.settings.voters).iter().find(able), step);
+        let can_lead = |node: &Node| self.has_quorum(*node, self.peers(*node, step), step);
+        self.appoint((live & self.settings.voters).iter().find(can_lead), step);
         if let Some(leases) = &self.leases {
             step.put(leases.signals.leases, self.settings.voters);
         }
@@ -359,8 +357,8 @@ impl<const W: usize> Raft<W> {
         );
         let followers = leader.map_or(NodeSet::EMPTY, |leader| self.peers(leader, step));
         for node in self.servers {
-            let own = followers.when(leader == Some(node));
-            step.put_private(self.own.followers.at(node), own);
+            let led = followers.when(leader == Some(node));
+            step.put_private(self.own.followers.at(node), led);
             let follows = leader.filter(|_| followers.contains(node));
             step.set_count(self.own.heard.at(node), follows.map_or(0, election::code));
         }
@@ -480,7 +478,10 @@ impl<const W: usize> Automaton<W> for Raft<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let revoked = self.leases.as_ref().and_then(|one| one.why_revoked(step));
+        let revoked = self
+            .leases
+            .as_ref()
+            .and_then(|leases| leases.why_revoked(step));
         self.why_no_leader(step)
             .into_iter()
             .chain(revoked)
@@ -492,18 +493,18 @@ impl<const W: usize> Automaton<W> for Raft<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let t = &self.timers;
-        if let Some(slot) = t.beat.node(timer) {
+        let timers = &self.timers;
+        if let Some(slot) = timers.beat.node(timer) {
             self.miss_leader(slot, step);
-        } else if let Some(node) = t.election.node(timer) {
+        } else if let Some(node) = timers.election.node(timer) {
             self.time_out(node, step);
-        } else if let Some(node) = t.ask.node(timer) {
+        } else if let Some(node) = timers.ask.node(timer) {
             self.deliver_requests(node, step);
-        } else if let Some(node) = t.answer.node(timer) {
+        } else if let Some(node) = timers.answer.node(timer) {
             self.count_votes(node, step);
-        } else if let Some(leader) = t.quit.node(timer).or(t.overruled.node(timer)) {
+        } else if let Some(leader) = timers.quit.node(timer).or(timers.overruled.node(timer)) {
             self.resign(leader, step);
-        } else if let Some(leader) = t.takeover.node(timer) {
+        } else if let Some(leader) = timers.takeover.node(timer) {
             step.remove_private(self.own.syncing, leader);
         } else if let Some(autopilot) = &self.autopilot {
             self.reconcile(autopilot, timer, step);
@@ -545,14 +546,14 @@ impl<const W: usize> Replication<W> for Raft<W> {
         ]
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
         let level = state.set(self.own.level);
         if !level.intersects(state.set(self.signals.committing)) {
-            found.push(Flow::among(level, NodeSet::EMPTY));
+            flows.push(Flow::among(level, NodeSet::EMPTY));
         }
         for leader in state.set(self.signals.committing) {
             let copies = state.set(self.own.followers.at(leader)).with(leader);
-            found.push(Flow {
+            flows.push(Flow {
                 from: NodeSet::single(state.set(self.own.former_source).first().unwrap_or(leader)),
                 is_stale: state.has(self.own.abandoned, leader),
                 ..Flow::among(copies, copies & state.set(self.signals.writable))

@@ -14,8 +14,8 @@ pub(super) struct Quorum<const W: usize> {
 
 impl<const W: usize> Quorum<W> {
     pub fn read(site: &Site<'_>, voters: NodeSet<W>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        if !p.is_own("group") && !p.is_own("weight") {
+        let params = site.parameters;
+        if !params.is_own("group") && !params.is_own("weight") {
             return Ok(Quorum {
                 groups: Vec::new(),
                 weights: Vec::new(),
@@ -24,7 +24,7 @@ impl<const W: usize> Quorum<W> {
         let numbers = |path| by_node::numbers(site, blueprint, path, &site.nodes, 1_000_000);
         let (group_of, weights) = (numbers("group")?, numbers("weight")?);
         if voters.iter().all(|node| weights[node.index()] == 0) {
-            let error = p.error("weight", "every voter has the weight 0");
+            let error = params.error("weight", "every voter has the weight 0");
             return Err(error.help("give at least one voter a weight of 1 or more"));
         }
         let mut groups: BTreeMap<u64, Vec<Node>> = BTreeMap::new();
@@ -60,7 +60,11 @@ impl<const W: usize> Quorum<W> {
 
     /// The groups in which these nodes have most of the weight, and all groups that have any.
     pub fn groups_won(&self, nodes: NodeSet<W>, voters: NodeSet<W>) -> (usize, usize) {
-        let weigh = |set: NodeSet<W>| set.iter().map(|n| self.weights[n.index()]).sum::<u64>();
+        let weigh = |set: NodeSet<W>| {
+            set.iter()
+                .map(|node| self.weights[node.index()])
+                .sum::<u64>()
+        };
         let (mut won, mut all) = (0, 0);
         for group in &self.groups {
             let whole = weigh(*group & voters);

@@ -23,7 +23,7 @@ impl<const W: usize> Raft<W> {
             let is_stuck = self.in_charge(step).is_none()
                 && !working
                     .iter()
-                    .any(|n| self.can_win(n, NodeSet::EMPTY, step));
+                    .any(|node| self.can_win(node, NodeSet::EMPTY, step));
             return is_stuck.then(|| Reason::keyed("raft.old_logs", working));
         }
         if self.quorum.is_hierarchical() {
@@ -33,8 +33,8 @@ impl<const W: usize> Raft<W> {
             return Some(Reason::keyed("raft.no_groups", working).with([won, all]));
         }
         let removed = live & (step.get(self.signals.pending) - step.get(self.own.abandoned));
-        let most = sides().map(|side| side.len()).max();
-        let numbers = [most.unwrap_or(0), voters.len()];
+        let largest = sides().map(|side| side.len()).max();
+        let numbers = [largest.unwrap_or(0), voters.len()];
         let is_cleaned = (self.autopilot.as_ref()).is_some_and(|pilot| pilot.cleanup_dead_servers);
         let without_vote = live - voters;
         let reason = if is_cleaned && !removed.is_empty() {
@@ -42,8 +42,8 @@ impl<const W: usize> Raft<W> {
         } else if !without_vote.is_empty() {
             Reason::keyed("raft.no_vote", without_vote)
         } else {
-            // That no server works is the reason of the nodes or the processes.
-            most?;
+            // If no server works, the nodes or the processes give the reason.
+            largest?;
             Reason::keyed("raft.no_majority", working)
         };
         Some(reason.with(numbers))

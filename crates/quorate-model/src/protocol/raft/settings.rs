@@ -20,9 +20,9 @@ pub(super) struct Settings<const W: usize> {
     pub learners: NodeSet<W>,
     pub pre_vote: bool,
     pub check_quorum: bool,
-    /// Does a member that believes in a leader ignore other candidates?
+    /// Whether a member that believes in a leader ignores other candidates.
     pub is_sticky: bool,
-    /// Does it believe in a lost leader until its own timer expires?
+    /// Whether a member believes in a lost leader until its own timer expires.
     pub has_own_timer: bool,
     pub notices_close: bool,
     pub hands_over: bool,
@@ -32,8 +32,8 @@ pub(super) struct Settings<const W: usize> {
 
 impl<const W: usize> Settings<W> {
     pub fn read(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
-        let system = match p.preset() {
+        let params = site.parameters;
+        let system = match params.preset() {
             "consul" => System::Consul,
             "zookeeper" => System::ZooKeeper,
             "kraft" => System::Kraft,
@@ -42,8 +42,9 @@ impl<const W: usize> Settings<W> {
         };
         let (voters, learners) = initial_members(site, system, blueprint)?;
         let is_consul = system == System::Consul;
-        let pre_vote = p.flag("pre_vote")? && !(is_consul && p.flag("raft_prevote_disabled")?);
-        let check_quorum = p.flag("check_quorum")?;
+        let pre_vote =
+            params.flag("pre_vote")? && !(is_consul && params.flag("raft_prevote_disabled")?);
+        let check_quorum = params.flag("check_quorum")?;
         Ok(Settings {
             system,
             voters,
@@ -56,10 +57,11 @@ impl<const W: usize> Settings<W> {
                 _ => check_quorum,
             },
             has_own_timer: is_consul || system == System::Kraft,
-            notices_close: p.flag("notices_close")?,
-            hands_over: p.flag("hands_over")? || is_consul && p.flag("leave_on_terminate")?,
-            strict_reconfig_check: p.flag("strict_reconfig_check")?,
-            max_learners: match p.integer("max_learners", 0, 1024)? {
+            notices_close: params.flag("notices_close")?,
+            hands_over: params.flag("hands_over")?
+                || is_consul && params.flag("leave_on_terminate")?,
+            strict_reconfig_check: params.flag("strict_reconfig_check")?,
+            max_learners: match params.integer("max_learners", 0, 1024)? {
                 0 => usize::MAX,
                 limit => limit as usize,
             },
@@ -73,23 +75,25 @@ fn initial_members<const W: usize>(
     system: System,
     blueprint: &Blueprint<W>,
 ) -> Result<(NodeSet<W>, NodeSet<W>)> {
-    let (p, servers) = (site.parameters, site.members::<W>());
+    let (params, servers) = (site.parameters, site.members::<W>());
     let learners = site.nodes_or("learners", NodeSet::EMPTY, blueprint)?;
     let mut size = usize::MAX;
-    if system == System::QuorumQueue && (p.is_own("initial_group_size") || !p.names_its_nodes()) {
-        size = p.integer("initial_group_size", 1, 1024)? as usize;
+    if system == System::QuorumQueue
+        && (params.is_own("initial_group_size") || !params.names_its_nodes())
+    {
+        size = params.integer("initial_group_size", 1, 1024)? as usize;
     }
     let others = site.nodes.iter().filter(|node| !learners.contains(**node));
     let voters = site.nodes_or("voters", others.take(size).copied().collect(), blueprint)?;
     for (path, nodes) in [("voters", voters), ("learners", learners)] {
         if let Some(node) = (nodes - servers).first() {
             let (name, node) = (site.name, blueprint.node_name(node));
-            let error = p.error(path, format!("`{name}` does not run on `{node}`"));
+            let error = params.error(path, format!("`{name}` does not run on `{node}`"));
             return Err(error.help(format!("add it to `on`, or remove it from `{path}`")));
         }
     }
     if (voters - learners).is_empty() {
-        let error = p.error("learners", format!("`{}` has no voter", site.name));
+        let error = params.error("learners", format!("`{}` has no voter", site.name));
         return Err(error.help("leave at least one member out of `learners`"));
     }
     Ok((voters - learners, learners))

@@ -55,21 +55,21 @@ fn rest_of<const W: usize>(low: Nanos, high: Nanos, blueprint: &mut Blueprint<W>
 }
 
 /// The election timeout and the heartbeat interval.
-fn base_times(p: &Parameters, system: System) -> Result<(Nanos, Nanos)> {
-    let mut timeout = p.positive_duration("election_timeout")?;
-    let mut heartbeat = p.positive_duration("heartbeat_interval")?;
+fn base_times(params: &Parameters, system: System) -> Result<(Nanos, Nanos)> {
+    let mut timeout = params.positive_duration("election_timeout")?;
+    let mut heartbeat = params.positive_duration("heartbeat_interval")?;
     if system == System::Consul {
-        let multiplier = p.integer("raft_multiplier", 1, 1000)? as u64;
-        if !p.is_own("election_timeout") {
+        let multiplier = params.integer("raft_multiplier", 1, 1000)? as u64;
+        if !params.is_own("election_timeout") {
             timeout = Nanos::SECOND.times(multiplier);
         }
-        if !p.is_own("heartbeat_interval") {
+        if !params.is_own("heartbeat_interval") {
             heartbeat = Nanos(timeout.0 / 10);
         }
     }
     if heartbeat >= timeout {
         let message = "heartbeat_interval must be shorter than election_timeout";
-        return Err(p.error("heartbeat_interval", message));
+        return Err(params.error("heartbeat_interval", message));
     }
     Ok((timeout, heartbeat))
 }
@@ -80,12 +80,12 @@ impl Timing {
         system: System,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let p = site.parameters;
-        let (timeout, heartbeat) = base_times(p, system)?;
+        let params = site.parameters;
+        let (timeout, heartbeat) = base_times(params, system)?;
         let wait = Delay::after(timeout, timeout);
         // The timeout began with the last heartbeat, one interval before the missed one.
         let after_silence = Delay::after(timeout.since(heartbeat), timeout);
-        let mut t = Timing {
+        let mut timing = Timing {
             heartbeat,
             timeout,
             detector: None,
@@ -100,40 +100,41 @@ impl Timing {
             retry: wait,
             wait,
             resign: wait,
-            startup: p.duration("startup")?,
-            takeover: Some(p.duration("takeover")?),
+            startup: params.duration("startup")?,
+            takeover: Some(params.duration("takeover")?),
         };
         match system {
             // adjustTicks advances the clock of an only member to its last tick.
             System::Etcd => {
-                t.after_start_alone = between(heartbeat, timeout);
-                t.detect(Transport::Reconnecting(STREAM_TIMEOUT), heartbeat, timeout);
+                timing.after_start_alone = between(heartbeat, timeout);
+                timing.detect(Transport::Reconnecting(STREAM_TIMEOUT), heartbeat, timeout);
             }
             // runFollower checks the last contact only when a free-running timer expires.
             System::Consul => {
-                (t.silence, t.after_silence) = (Delay::Fixed(timeout), t.rest_of_wait);
+                (timing.silence, timing.after_silence) =
+                    (Delay::Fixed(timeout), timing.rest_of_wait);
                 let lease = Nanos(timeout.0 / 2);
-                t.resign = Delay::Fixed(lease);
-                t.detect(Transport::Request, heartbeat, lease);
+                timing.resign = Delay::Fixed(lease);
+                timing.detect(Transport::Request, heartbeat, lease);
             }
-            System::ZooKeeper => t.for_zookeeper(p)?,
+            System::ZooKeeper => timing.for_zookeeper(params)?,
             System::Kraft => {
-                let fetch = p.positive_duration("fetch_timeout")?;
-                t.silence = Delay::Fixed(fetch.since(FETCH_WAIT));
-                t.after_silence = Delay::phase(FETCH_WAIT.min(fetch));
-                t.resign = Delay::Fixed(fetch + Nanos(fetch.0 / 2));
-                t.after_start_alone = Delay::Fixed(Nanos::ZERO);
-                t.detect(Transport::Request, FETCH_WAIT.min(fetch), fetch);
+                let fetch = params.positive_duration("fetch_timeout")?;
+                timing.silence = Delay::Fixed(fetch.since(FETCH_WAIT));
+                timing.after_silence = Delay::phase(FETCH_WAIT.min(fetch));
+                timing.resign = Delay::Fixed(fetch + Nanos(fetch.0 / 2));
+                timing.after_start_alone = Delay::Fixed(Nanos::ZERO);
+                timing.detect(Transport::Request, FETCH_WAIT.min(fetch), fetch);
             }
-            System::QuorumQueue => t.for_ra(p, timeout, blueprint)?,
+            System::QuorumQueue => timing.for_ra(params, timeout, blueprint)?,
         }
         if let Some(silence) = site.delay_if_any("silence", blueprint)? {
-            (t.silence, t.after_silence) = (silence, after_silence);
+            (timing.silence, timing.after_silence) = (silence, after_silence);
         }
         if let Some(resign) = site.delay_if_any("resigns_after", blueprint)? {
-            t.resign = resign;
+            timing.resign = resign;
         }
-        Ok(t)
+        Ok(timing)
     }
 
     fn detect(&mut self, transport: Transport, interval: Nanos, timeout: Nanos) {
@@ -144,9 +145,13 @@ impl Timing {
         });
     }
 
-    fn for_zookeeper(&mut self, p: &Parameters) -> Result<()> {
-        let tick = p.positive_duration("tick_time")?;
-        let ticks = |path| p.integer(path, 1, 1_000_000).map(|n| tick.times(n as u64));
+    fn for_zookeeper(&mut self, params: &Parameters) -> Result<()> {
+        let tick = params.positive_duration("tick_time")?;
+        let ticks = |path| {
+            params
+                .integer(path, 1, 1_000_000)
+                .map(|n| tick.times(n as u64))
+        };
         let (sync_limit, init_limit) = (ticks("sync_limit")?, ticks("init_limit")?);
         // The read timeout of the socket counts from the last write.
         self.silence = Delay::Fixed(sync_limit);
@@ -157,7 +162,7 @@ impl Timing {
             Nanos(tick.0.div_ceil(2)),
             sync_limit,
         );
-        self.after_stop = self.wait.plus(p.duration("shutdown")?);
+        self.after_stop = self.wait.plus(params.duration("shutdown")?);
         self.takeover = self.takeover.filter(|time| *time <= init_limit);
         Ok(())
     }
@@ -165,14 +170,14 @@ impl Timing {
     /// `election_timeout_action` of `ra_server_proc.erl`.
     fn for_ra<const W: usize>(
         &mut self,
-        p: &Parameters,
+        params: &Parameters,
         broadcast: Nanos,
         blueprint: &mut Blueprint<W>,
     ) -> Result<()> {
-        let poll = p.positive_duration("poll_interval")?;
+        let poll = params.positive_duration("poll_interval")?;
         // The next poll finds the node silent, and the long timeout begins with a whole interval.
         self.silence = Delay::after(poll, poll);
-        if p.is_own("election_timeout") {
+        if params.is_own("election_timeout") {
             return Ok(());
         }
         let short = Delay::after(broadcast, broadcast.times(RA_MULTIPLIER));
