@@ -41,23 +41,24 @@ pub(super) enum Persistence {
 
 impl Persistence {
     pub fn read(site: &Site<'_>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let policies = [
             ("always", Nanos::ZERO),
             ("everysec", Nanos::SECOND),
             ("no", WRITEBACK),
         ];
-        let fsync = p.word("appendfsync", &policies)?;
-        let rate = p.number("changes_per_second")?;
+        let fsync = params.word("appendfsync", &policies)?;
+        let rate = params.number("changes_per_second")?;
         if rate <= 0.0 {
             let message = "`changes_per_second` must be greater than zero";
-            return Err(p.error("changes_per_second", message));
+            return Err(params.error("changes_per_second", message));
         }
-        let points = save_points(p.text("save")?).ok_or_else(|| {
-            p.error("save", "`save` needs pairs of seconds and changes")
+        let points = save_points(params.text("save")?).ok_or_else(|| {
+            params
+                .error("save", "`save` needs pairs of seconds and changes")
                 .help("write it as redis.conf does: \"3600 1 300 100\", or \"\" for no snapshots")
         })?;
-        if p.flag("appendonly")? {
+        if params.flag("appendonly")? {
             return Ok(Persistence::AppendOnly { fsync });
         }
         let intervals = (points.iter()).map(|[seconds, changes]| seconds.max(changes / rate));

@@ -23,15 +23,15 @@ impl<const W: usize> Voting<W> for RedisCluster<W> {
     }
 
     fn hosts_with(&self, role: &str, process: SetId, step: &Step<'_, W>) -> NodeSet<W> {
-        let own = step
+        let instances = step
             .get(self.known.alive)
             .filter(|i| self.layout.instances[i.index()].process.works == process);
-        let masters = own.filter(|i| self.is_owner(i, step));
+        let masters = instances.filter(|i| self.is_owner(i, step));
         self.nodes_of(match role {
             "master" => masters,
-            "replica" => own - masters,
-            "candidate" => own & step.get(self.known.requesting),
-            _ => own,
+            "replica" => instances - masters,
+            "candidate" => instances & step.get(self.known.requesting),
+            _ => instances,
         })
     }
 }

@@ -1,4 +1,4 @@
-//! Who hears whom: links, PFAIL, gossip, FAIL, and the way back.
+//! Failure detection: links, PFAIL, gossip, FAIL and recovery. `i` observes its peer `x`.
 
 use super::layout::MOST;
 use super::{Instance, RedisCluster};
@@ -35,18 +35,18 @@ impl<const W: usize> RedisCluster<W> {
         alive.without(i) & self.on(reach)
     }
 
-    /// Compares the world with what was known of it. True if something changed.
+    /// Updates the recorded processes and links. Returns whether anything changed.
     pub(super) fn observe(&self, step: &mut Step<'_, W>) -> bool {
-        let k = &self.known;
+        let vars = &self.known;
         let (alive, present) = self.processes(step);
-        let (was_alive, was_present) = (step.get(k.alive), step.get(k.present));
-        step.put(k.alive, alive);
-        step.put(k.present, present);
+        let (was_alive, was_present) = (step.get(vars.alive), step.get(vars.present));
+        step.put(vars.alive, alive);
+        step.put(vars.present, present);
         let ended = was_present - present;
         for i in ended {
             let instance = &self.layout.instances[i.index()];
             if step.has(instance.process.stopped, instance.node) && self.is_owner(i, step) {
-                let replicas = step.get(k.synced).filter(|x| self.master(x, step) == i);
+                let replicas = step.get(vars.synced).filter(|x| self.master(x, step) == i);
                 self.last_writes.record(NodeSet::single(i), replicas, step);
             }
             self.forget(i, step);
@@ -95,23 +95,23 @@ impl<const W: usize> RedisCluster<W> {
         for x in before - linked {
             step.cancel(self.timers.contact.nth(self.pair(i, x)));
         }
-        let s = &self.settings;
+        let settings = &self.settings;
         for x in linked - before {
             let delay = if fresh.contains(i) {
-                s.contact_fresh
+                settings.contact_fresh
             } else if fresh.contains(x) {
-                s.contact_start
+                settings.contact_start
             } else if thawed.contains(i) || thawed.contains(x) {
-                s.contact_thaw
+                settings.contact_thaw
             } else {
-                s.contact_heal
+                settings.contact_heal
             };
             step.arm(self.timers.contact.nth(self.pair(i, x)), delay);
         }
         let delay = if fresh.contains(i) {
-            s.detect_fresh
+            settings.detect_fresh
         } else {
-            s.detect
+            settings.detect
         };
         self.start_watches(i, delay, step);
         true
@@ -131,9 +131,15 @@ impl<const W: usize> RedisCluster<W> {
 
     /// A process has ended: what it had in memory is gone.
     fn forget(&self, i: Instance, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         self.stand_still(i, step);
-        for id in [k.ok, k.minority, k.synced, k.resting, k.forced] {
+        for id in [
+            vars.ok,
+            vars.minority,
+            vars.synced,
+            vars.resting,
+            vars.forced,
+        ] {
             step.remove(id, i);
         }
         step.put(self.opinions.pfail.at(i), NodeSet::EMPTY);
@@ -145,13 +151,13 @@ impl<const W: usize> RedisCluster<W> {
         }
         step.cancel(self.timers.age.at(i));
         self.reset_replicas(i, NodeSet::EMPTY, step);
-        // Its data are as old as time until it has synchronised again.
-        step.insert(k.expired, i);
+        // Its data counts as infinitely old until it has synchronised again.
+        step.insert(vars.expired, i);
     }
 
-    /// A process has ended or stands still: it neither sends nor counts.
+    /// Drops the links and timers of a process that has ended or is frozen.
     fn stand_still(&self, i: Instance, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         step.put(self.opinions.linked.at(i), NodeSet::EMPTY);
         step.put(self.opinions.contact.at(i), NodeSet::EMPTY);
         for x in self.all {
@@ -161,10 +167,10 @@ impl<const W: usize> RedisCluster<W> {
         for timers in [self.timers.election, self.timers.vote, self.timers.manual] {
             step.cancel(timers.at(i));
         }
-        step.remove(k.requesting, i);
+        step.remove(vars.requesting, i);
     }
 
-    /// Opinions of FAIL, in memory or in nodes.conf, begin anew.
+    /// Restarts the hold time of each FAIL flag, kept in memory or in nodes.conf.
     fn hold_again(&self, i: Instance, step: &mut Step<'_, W>) {
         for x in step.get(self.opinions.held.at(i)) {
             let watch = self.timers.watch.nth(self.pair(i, x));
@@ -172,7 +178,7 @@ impl<const W: usize> RedisCluster<W> {
         }
     }
 
-    /// `i` no longer says that `x` fails.
+    /// Removes the failure reports of `i` about `x`.
     fn withdraw(&self, i: Instance, x: Instance, step: &mut Step<'_, W>) {
         for other in self.all {
             step.remove_private(self.reports(other, x), i);
@@ -212,7 +218,7 @@ impl<const W: usize> RedisCluster<W> {
             self.withdraw(i, x, step);
             step.put(self.reports(i, x), NodeSet::EMPTY);
         }
-        // Whom a restarted peer accused before, it accuses no more.
+        // Drop the reports that `x` no longer makes, as after a restart.
         for other in self.all - self.accused(x, step) {
             step.remove_private(self.reports(i, other), x);
         }
@@ -234,13 +240,13 @@ impl<const W: usize> RedisCluster<W> {
         step.put(self.reports(i, x), NodeSet::EMPTY);
     }
 
-    /// Whom `i` calls failing, one way or the other.
+    /// The peers that `i` has flagged PFAIL or FAIL.
     #[inline]
     pub(super) fn accused(&self, i: Instance, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.opinions.pfail.at(i)) | step.get(self.opinions.fail.at(i))
     }
 
-    /// Does `i` hold reports about `x` from a majority, itself included?
+    /// Whether `i` holds reports about `x` from a majority, itself included.
     fn is_proven(&self, i: Instance, x: Instance, step: &Step<'_, W>) -> bool {
         let owners = self.owners(i, step);
         let mut reports = step.get(self.reports(i, x));
@@ -251,31 +257,32 @@ impl<const W: usize> RedisCluster<W> {
     /// The peers from which a message would bring `to` a report or make a FAIL, of one of the `accused`.
     #[inline(always)]
     fn informers(&self, to: Instance, accused: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let (o, mut found) = (&self.opinions, NodeSet::EMPTY);
+        let (opinions, mut informers) = (&self.opinions, NodeSet::EMPTY);
         let masters =
-            step.get(self.known.alive) & self.owners(to, step) & step.get(o.contact.at(to));
+            step.get(self.known.alive) & self.owners(to, step) & step.get(opinions.contact.at(to));
         for x in accused {
-            let is_proven = step.has(o.pfail.at(to), x) && self.is_proven(to, x, step);
+            let is_proven = step.has(opinions.pfail.at(to), x) && self.is_proven(to, x, step);
             for from in masters - step.get(self.reports(to, x)).when(!is_proven) {
-                if self.accused(from, step).contains(x) && step.has(o.contact.at(from), to) {
-                    found.insert(from);
+                if self.accused(from, step).contains(x) && step.has(opinions.contact.at(from), to) {
+                    informers.insert(from);
                 }
             }
         }
-        found
+        informers
     }
 
     /// Keeps an exchange on its way between every pair that has news.
     pub(super) fn tend_gossip(&self, step: &mut Step<'_, W>) {
-        let (o, alive) = (&self.opinions, step.get(self.known.alive));
+        let (opinions, alive) = (&self.opinions, step.get(self.known.alive));
         let mut accused = NodeSet::EMPTY;
         for i in alive {
             accused |= self.accused(i, step);
         }
-        // For each instance the later peers, and who has any now or had any before.
+        // A pair is stored under its lower index: `news` holds the higher peers as bits, and
+        // `first` the instances that have or had any.
         let (mut news, mut first) = ([0u64; MOST], step.get(self.known.gossiping));
         for to in alive.when(!accused.is_empty()) {
-            let open = accused.without(to) - step.get(o.fail.at(to));
+            let open = accused.without(to) - step.get(opinions.fail.at(to));
             if open.is_empty() {
                 continue;
             }
@@ -287,14 +294,17 @@ impl<const W: usize> RedisCluster<W> {
         for i in first {
             let mut peers = NodeSet::EMPTY;
             peers.flip(0, news[i.index()]);
-            for x in peers ^ step.get(o.gossiping.at(i)) {
+            for x in peers ^ step.get(opinions.gossiping.at(i)) {
                 let timer = self.timers.gossip.nth(self.pair(i, x));
                 match peers.contains(x) {
-                    true => step.arm(timer, self.settings.gossip(step.get(o.contact.at(i)).len())),
+                    true => step.arm(
+                        timer,
+                        self.settings.gossip(step.get(opinions.contact.at(i)).len()),
+                    ),
                     false => step.cancel(timer),
                 }
             }
-            step.put_private(o.gossiping.at(i), peers);
+            step.put_private(opinions.gossiping.at(i), peers);
             if peers.is_empty() {
                 first.remove(i);
             }
@@ -322,10 +332,10 @@ impl<const W: usize> RedisCluster<W> {
         }
     }
 
-    /// FAIL is told to everybody at once.
+    /// Broadcasts FAIL to all peers in contact.
     fn announce_fail(&self, i: Instance, x: Instance, step: &mut Step<'_, W>) {
-        let told = step.get(self.opinions.contact.at(i)).with(i).without(x);
-        for other in told {
+        let recipients = step.get(self.opinions.contact.at(i)).with(i).without(x);
+        for other in recipients {
             self.set_fail(other, x, step);
         }
     }

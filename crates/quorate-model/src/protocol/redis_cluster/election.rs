@@ -1,4 +1,4 @@
-//! Who owns which shard: views, replicas, elections.
+//! Shard ownership: views, replicas, elections.
 
 use super::{Instance, RedisCluster};
 use crate::automaton::{Counter, Delay, Node, NodeSet, Step};
@@ -40,7 +40,6 @@ impl<const W: usize> RedisCluster<W> {
         View(step.count(self.view_at(i, shard)))
     }
 
-    /// `i` believes this of a shard from now on.
     pub(super) fn believe(&self, i: Instance, shard: usize, view: View, step: &mut Step<'_, W>) {
         step.set_count(self.view_at(i, shard), view.0);
         self.note_owners(i, step);
@@ -59,7 +58,7 @@ impl<const W: usize> RedisCluster<W> {
         step.get(self.opinions.owners.at(i))
     }
 
-    /// Is `x` a master with slots, as `i` sees it?
+    /// Whether `x` is a master with slots in the view of `i`.
     #[inline]
     pub(super) fn sees_owner(&self, i: Instance, x: Instance, step: &Step<'_, W>) -> bool {
         self.owners(i, step).contains(x)
@@ -77,7 +76,7 @@ impl<const W: usize> RedisCluster<W> {
         self.view(i, shard, step).owner()
     }
 
-    /// Do the two believe the same of all shards?
+    /// Whether `i` and `x` have the same view of all shards.
     #[inline]
     pub(super) fn agree(&self, i: Instance, x: Instance, step: &Step<'_, W>) -> bool {
         let mut differences = 0;
@@ -91,7 +90,7 @@ impl<const W: usize> RedisCluster<W> {
         others.without(i).iter().all(|x| self.agree(i, x, step))
     }
 
-    /// The newest claim to a shard that anybody knows of, running or not.
+    /// The newest claim to a shard that any instance knows, running or not.
     #[inline]
     pub(super) fn newest_view(&self, shard: usize, step: &Step<'_, W>) -> View {
         let mut newest = View(0);
@@ -110,7 +109,7 @@ impl<const W: usize> RedisCluster<W> {
         }
     }
 
-    /// `i` believes a newer claim. Who loses its last slots becomes a replica.
+    /// Adopts a claim if it is newer. A master that loses its last slots becomes a replica.
     pub(super) fn adopt(&self, i: Instance, shard: usize, claim: View, step: &mut Step<'_, W>) {
         let before = self.view(i, shard, step);
         if claim <= before {
@@ -124,17 +123,17 @@ impl<const W: usize> RedisCluster<W> {
         if claim.owner() == i && !was_owner {
             self.is_replica_no_more(i, step);
         }
-        let k = &self.known;
+        let vars = &self.known;
         if before.owner() == i && !self.is_owner(i, step) {
             step.set_count(self.shard.at(i), shard as u64);
-            step.insert(k.expired, i);
+            step.insert(vars.expired, i);
         }
         if step.count(self.shard.at(i)) as usize == shard {
             // It follows another master now, and has to synchronise with it.
-            step.remove(k.synced, i);
+            step.remove(vars.synced, i);
             step.cancel(self.timers.sync.at(i));
         }
-        // Who has lost its slots and is in reach is not kept in FAIL.
+        // A reachable master that has lost its slots is not kept in FAIL.
         let loser = before.owner();
         let slotless = !self.owners(i, step).contains(loser);
         if slotless
@@ -146,9 +145,15 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     fn is_replica_no_more(&self, i: Instance, step: &mut Step<'_, W>) {
-        let t = &self.timers;
-        for timers in [t.sync, t.age, t.election, t.vote, t.migration] {
-            step.cancel(timers.at(i));
+        let timers = &self.timers;
+        for row in [
+            timers.sync,
+            timers.age,
+            timers.election,
+            timers.vote,
+            timers.migration,
+        ] {
+            step.cancel(row.at(i));
         }
         let attaching = self.siblings(i, step) & step.get(self.opinions.contact.at(i));
         self.reset_replicas(i, attaching, step);
@@ -156,57 +161,61 @@ impl<const W: usize> RedisCluster<W> {
 
     /// Keeps a replica's synchronisation, data age and election in line with what it sees.
     pub(super) fn tend_replica(&self, i: Instance, step: &mut Step<'_, W>) {
-        let (k, t) = (&self.known, &self.timers);
+        let (vars, timers) = (&self.known, &self.timers);
         if self.is_owner(i, step) {
-            for id in [k.synced, k.expired, k.resting, k.requesting] {
+            for id in [vars.synced, vars.expired, vars.resting, vars.requesting] {
                 step.remove(id, i);
             }
             return;
         }
         let master = self.master(i, step);
         if step.has(self.opinions.contact.at(i), master) && self.is_owner(master, step) {
-            step.cancel(t.age.at(i));
-            let missing = !step.has(k.synced, i) && !step.is_armed(t.sync.at(i));
+            step.cancel(timers.age.at(i));
+            let missing = !step.has(vars.synced, i) && !step.is_armed(timers.sync.at(i));
             if missing && self.settings.masterauth {
-                let full = step.has(k.expired, i);
-                let s = &self.settings;
-                let delay = if full { s.sync_full } else { s.sync_partial };
-                step.arm(t.sync.at(i), delay);
+                let full = step.has(vars.expired, i);
+                let settings = &self.settings;
+                let delay = if full {
+                    settings.sync_full
+                } else {
+                    settings.sync_partial
+                };
+                step.arm(timers.sync.at(i), delay);
             }
         } else {
-            step.cancel(t.sync.at(i));
-            step.remove(k.synced, i);
-            let ages = !step.has(k.expired, i) && !step.is_armed(t.age.at(i));
+            step.cancel(timers.sync.at(i));
+            step.remove(vars.synced, i);
+            let ages = !step.has(vars.expired, i) && !step.is_armed(timers.age.at(i));
             if ages && let Some(limit) = self.settings.data_age {
-                step.arm(t.age.at(i), limit);
+                step.arm(timers.age.at(i), limit);
             }
         }
         self.tend_election(i, master, step);
     }
 
     fn tend_election(&self, i: Instance, master: Instance, step: &mut Step<'_, W>) {
-        let (k, t) = (&self.known, &self.timers);
+        let (vars, timers) = (&self.known, &self.timers);
         if !step.has(self.opinions.fail.at(i), master) {
-            for timers in [t.election, t.vote] {
-                step.cancel(timers.at(i));
+            for row in [timers.election, timers.vote] {
+                step.cancel(row.at(i));
             }
-            step.remove(k.requesting, i);
-            step.remove(k.resting, i);
+            step.remove(vars.requesting, i);
+            step.remove(vars.resting, i);
             return;
         }
         let barred = self.is_too_old(i, step) || self.never_promoted.contains(self.node(i));
-        if barred || step.is_armed(t.election.at(i)) {
+        if barred || step.is_armed(timers.election.at(i)) {
             return;
         }
-        if step.has(k.resting, i) {
+        if step.has(vars.resting, i) {
             if self.sees_majority(i, step) {
-                step.remove(k.resting, i);
-                step.arm(t.vote.at(i), self.settings.retry_phase);
+                step.remove(vars.resting, i);
+                step.arm(timers.vote.at(i), self.settings.retry_phase);
             }
-        } else if !step.is_armed(t.vote.at(i)) {
+        } else if !step.is_armed(timers.vote.at(i)) {
             let rank = self.rank(i, step);
             let earlier = self.earlier_elections(i, master, step);
-            step.arm(t.election.at(i), self.settings.election(rank, earlier));
+            step.arm(timers.election.at(i), self.settings.election(rank, earlier));
         }
     }
 
@@ -233,7 +242,7 @@ impl<const W: usize> RedisCluster<W> {
         dead.iter().filter(|other| other.0 < master.0).count() as u64
     }
 
-    /// Could `i` win at all?
+    /// Whether `i` is in contact with enough masters to win an election.
     fn sees_majority(&self, i: Instance, step: &Step<'_, W>) -> bool {
         let owners = self.owners(i, step);
         (owners & step.get(self.opinions.contact.at(i))).len() > owners.len() / 2
@@ -242,33 +251,33 @@ impl<const W: usize> RedisCluster<W> {
     /// The election delay is over.
     pub(super) fn ask_for_votes(&self, i: Instance, step: &mut Step<'_, W>) {
         if !self.is_too_old(i, step) {
-            let k = &self.known;
-            step.insert(k.requesting, i);
+            let vars = &self.known;
+            step.insert(vars.requesting, i);
             step.arm(self.timers.vote.at(i), self.settings.vote);
-            // Who has not heard of another candidate takes the same epoch, in which everybody has
-            // one vote.
-            if step.get(k.unheard).is_empty() {
-                step.insert(k.unheard, i);
+            // A candidate that has not heard of an earlier one takes the same epoch, in which each
+            // master has only one vote.
+            if step.get(vars.unheard).is_empty() {
+                step.insert(vars.unheard, i);
                 step.arm(self.timers.heard.at(i), self.settings.heard);
             } else {
-                step.insert(k.late, i);
+                step.insert(vars.late, i);
             }
         }
     }
 
     /// The votes are in, or the pause after a lost election is over.
     pub(super) fn vote_ends(&self, i: Instance, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        if step.has(k.requesting, i) {
-            step.remove(k.requesting, i);
+        let vars = &self.known;
+        if step.has(vars.requesting, i) {
+            step.remove(vars.requesting, i);
             let master = self.master(i, step);
-            let late = step.has(k.late, i);
-            step.remove(k.late, i);
+            let late = step.has(vars.late, i);
+            step.remove(vars.late, i);
             if late || !self.elect(i, master, false, step) {
                 step.arm(self.timers.vote.at(i), self.settings.retry);
             }
         } else if !self.sees_majority(i, step) {
-            step.insert(k.resting, i);
+            step.insert(vars.resting, i);
         }
     }
 
@@ -334,8 +343,8 @@ impl<const W: usize> RedisCluster<W> {
         newest.unwrap_or(0) + 1
     }
 
-    /// Epochs only tell claims apart. Once everybody believes the same, all that counts is which
-    /// shards have moved, and the cluster is in a state in which it has been before.
+    /// Normalises the epochs once all views agree, keeping only which shards have moved, so that
+    /// equivalent states compare equal.
     pub(super) fn forget_epochs(&self, step: &mut Step<'_, W>) {
         let shards = self.layout.shards;
         let Some(any) = self.all.first() else {
@@ -392,7 +401,7 @@ impl<const W: usize> RedisCluster<W> {
         step.remove(self.known.expired, i);
     }
 
-    /// How long a person's failover takes.
+    /// The duration of a manual failover.
     pub(super) fn manual_delay(&self) -> Delay {
         self.settings.manual
     }

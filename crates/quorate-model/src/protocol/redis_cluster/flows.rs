@@ -6,12 +6,12 @@ use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Vo
 
 impl<const W: usize> Replication<W> for RedisCluster<W> {
     fn watched(&self) -> Vec<SetId> {
-        let k = &self.known;
+        let vars = &self.known;
         let mut watched = vec![
-            k.alive,
-            k.ok,
-            k.refusing,
-            k.synced,
+            vars.alive,
+            vars.ok,
+            vars.refusing,
+            vars.synced,
             self.signals.owners,
             self.signals.masters,
         ];
@@ -21,10 +21,10 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
         watched
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
-        let k = &self.known;
-        let alive = state.set(k.alive);
-        let accepting = state.set(k.ok) - state.set(k.refusing);
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
+        let vars = &self.known;
+        let alive = state.set(vars.alive);
+        let accepting = state.set(vars.ok) - state.set(vars.refusing);
         for shard in 0..self.layout.shards {
             let view = |i| View(state.counter(self.view_at(i, shard)));
             let newest = self.all.iter().map(view).max().map(View::owner);
@@ -35,12 +35,12 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
             for last in self.last_writes.flows(alive, state) {
                 if last.from.iter().all(|i| view(i).owner() == i) {
                     let to = last.to.filter(|i| last.from.contains(master(i))) | last.from;
-                    found.push(Flow { shard, to, ..last });
+                    flows.push(Flow { shard, to, ..last });
                 }
             }
             for owner in alive.filter(|i| view(i).owner() == i) {
-                let replicas = (alive & state.set(k.synced)).filter(|i| master(i) == owner);
-                found.push(Flow {
+                let replicas = (alive & state.set(vars.synced)).filter(|i| master(i) == owner);
+                flows.push(Flow {
                     shard,
                     writers: NodeSet::single(self.node(owner)).when(accepting.contains(owner))
                         - self.full_disks.in_state(state),

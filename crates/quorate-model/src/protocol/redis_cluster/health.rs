@@ -1,4 +1,4 @@
-//! cluster_state of each instance, and what the world outside sees.
+//! The `cluster_state` of each instance, and the published signals.
 
 use super::{Instance, RedisCluster};
 use crate::automaton::{Node, NodeSet, Step};
@@ -6,7 +6,7 @@ use crate::automaton::{Node, NodeSet, Step};
 impl<const W: usize> RedisCluster<W> {
     /// `clusterUpdateState`.
     pub(super) fn judge_state(&self, i: Instance, step: &mut Step<'_, W>) {
-        let (k, t) = (&self.known, &self.timers);
+        let (vars, timers) = (&self.known, &self.timers);
         let owners = self.owners(i, step);
         let (pfail, fail) = (
             step.get(self.opinions.pfail.at(i)),
@@ -14,18 +14,18 @@ impl<const W: usize> RedisCluster<W> {
         );
         let is_master = owners.contains(i);
         let minority = (owners - pfail - fail).len() <= owners.len() / 2;
-        let was_minority = step.has(k.minority, i);
+        let was_minority = step.has(vars.minority, i);
         if minority {
-            step.insert(k.minority, i);
-            step.cancel(t.rejoin.at(i));
+            step.insert(vars.minority, i);
+            step.cancel(timers.rejoin.at(i));
         } else if was_minority {
-            step.remove(k.minority, i);
-            step.arm(t.rejoin.at(i), self.settings.rejoin);
+            step.remove(vars.minority, i);
+            step.arm(timers.rejoin.at(i), self.settings.rejoin);
         }
         let uncovered = self.settings.full_coverage && owners.intersects(fail);
-        let waits = || step.is_armed(t.rejoin.at(i)) || step.is_armed(t.writable.at(i));
+        let waits = || step.is_armed(timers.rejoin.at(i)) || step.is_armed(timers.writable.at(i));
         let refuses = minority || uncovered || (is_master && waits());
-        step.assign(k.ok, i, !refuses);
+        step.assign(vars.ok, i, !refuses);
         if is_master && self.good_replicas.matter() {
             self.count_replicas(i, step);
         }
@@ -43,16 +43,16 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     pub(super) fn count_replicas(&self, i: Instance, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         let all = self.siblings(i, step);
-        let linked = all & step.get(k.synced) & step.get(self.opinions.linked.at(i));
+        let linked = all & step.get(vars.synced) & step.get(self.opinions.linked.at(i));
         // A replica closes its connection when it ends, is promoted or follows another master.
         let reach = step.get(self.reach.at(self.node(i))) & step.get(self.up);
         let gone = self
             .all
-            .filter(|x| !step.has(k.present, x) || self.master(x, step) != i);
+            .filter(|x| !step.has(vars.present, x) || self.master(x, step) != i);
         let replicas = [linked - gone, gone & self.on(reach)];
-        let refusing = (k.refusing, self.timers.lag.at(i));
+        let refusing = (vars.refusing, self.timers.lag.at(i));
         self.good_replicas.tend(i, replicas, refusing, step);
     }
 
@@ -63,25 +63,25 @@ impl<const W: usize> RedisCluster<W> {
         (self.full_disks.seen).map_or(refusing, |full| refusing | self.on(step.get(full)))
     }
 
-    /// Does `i` take requests for this shard?
+    /// Whether `i` accepts writes for this shard.
     fn accepts(&self, i: Instance, shard: usize, step: &Step<'_, W>) -> bool {
-        let k = &self.known;
-        self.serves(i, shard, step) && step.has(k.ok, i) && !self.read_only(step).contains(i)
+        let vars = &self.known;
+        self.serves(i, shard, step) && step.has(vars.ok, i) && !self.read_only(step).contains(i)
     }
 
-    /// Does `i` run and believe that the shard is its own?
+    /// Whether `i` runs and believes that it owns the shard.
     fn serves(&self, i: Instance, shard: usize, step: &Step<'_, W>) -> bool {
         step.has(self.known.alive, i) && self.view(i, shard, step).owner() == i
     }
 
     pub(super) fn publish(&self, step: &mut Step<'_, W>) {
-        let (k, s) = (&self.known, &self.signals);
-        let alive = step.get(k.alive);
-        // Mostly all that run believe the same, and there is one answer for all.
+        let (vars, signals) = (&self.known, &self.signals);
+        let alive = step.get(vars.alive);
+        // Usually all running instances agree, which saves `knows_owners` for each.
         let agree = (alive.first()).is_some_and(|first| self.all_agree(first, alive, step));
         self.publish_owners(step);
-        let bad = self.nodes_of(alive - step.get(k.ok));
-        step.put(s.ok, self.nodes_of(alive) - bad);
+        let bad = self.nodes_of(alive - step.get(vars.ok));
+        step.put(signals.ok, self.nodes_of(alive) - bad);
         let read_only = self.read_only(step);
         let (mut masters, mut stale) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let (mut whole, mut readable) = (NodeSet::EMPTY, NodeSet::EMPTY);
@@ -107,12 +107,15 @@ impl<const W: usize> RedisCluster<W> {
                 readable.insert(node);
             }
         }
-        step.put(s.masters, masters);
-        step.put(s.replicas, self.nodes_of(step.get(k.synced) & alive));
-        step.put(s.accepting_stale, stale);
+        step.put(signals.masters, masters);
+        step.put(
+            signals.replicas,
+            self.nodes_of(step.get(vars.synced) & alive),
+        );
+        step.put(signals.accepting_stale, stale);
         self.publish_accused(step);
-        step.put(s.whole, whole);
-        step.put(s.readable, readable);
+        step.put(signals.whole, whole);
+        step.put(signals.readable, readable);
     }
 
     pub(super) fn publish_accused(&self, step: &mut Step<'_, W>) {
@@ -138,18 +141,18 @@ impl<const W: usize> RedisCluster<W> {
         step.put(self.signals.serving, owners - refusing);
     }
 
-    /// Do all that `i` takes for owners answer at its node?
+    /// Whether all owners in the view of `i` answer at its node.
     #[inline]
     fn reaches_owners(&self, i: Instance, reads: bool, step: &Step<'_, W>) -> bool {
-        let k = &self.known;
-        let mut answering = step.get(k.alive) & self.on(step.get(self.reach.at(self.node(i))));
+        let vars = &self.known;
+        let mut answering = step.get(vars.alive) & self.on(step.get(self.reach.at(self.node(i))));
         if !reads {
-            answering = (answering & step.get(k.ok)) - step.get(k.refusing);
+            answering = (answering & step.get(vars.ok)) - step.get(vars.refusing);
         }
-        (reads || step.has(k.ok, i)) && self.owners(i, step).is_subset(answering)
+        (reads || step.has(vars.ok, i)) && self.owners(i, step).is_subset(answering)
     }
 
-    /// Does each of them take itself for the owner?
+    /// Whether each owner in the view of `i` regards itself as the owner.
     fn knows_owners(&self, i: Instance, step: &Step<'_, W>) -> bool {
         (0..self.layout.shards).all(|shard| {
             let owner = self.view(i, shard, step).owner();
@@ -157,19 +160,19 @@ impl<const W: usize> RedisCluster<W> {
         })
     }
 
-    /// Is every key within reach for clients that also ask replicas (READONLY).
+    /// Whether every key is within reach for clients that also ask replicas (READONLY).
     fn reads_every_key(&self, i: Instance, step: &Step<'_, W>) -> bool {
-        let k = &self.known;
+        let vars = &self.known;
         let reach = step.get(self.reach.at(self.node(i)));
-        let mut answering = step.get(k.alive);
+        let mut answering = step.get(vars.alive);
         if !self.settings.reads_when_down {
-            answering &= step.get(k.ok);
+            answering &= step.get(vars.ok);
         }
         (0..self.layout.shards).all(|shard| {
             answering.iter().any(|x| {
                 let owner = self.view(x, shard, step).owner() == x;
                 let follows = step.count(self.shard.at(x)) as usize == shard;
-                let copy = follows && (step.has(k.synced, x) || !step.has(k.expired, x));
+                let copy = follows && (step.has(vars.synced, x) || !step.has(vars.expired, x));
                 (owner || copy) && reach.contains(self.node(x))
             })
         })
@@ -186,8 +189,8 @@ impl<const W: usize> RedisCluster<W> {
         let alone = (owners & linked).len() <= owners.len() / 2;
         let beyond = step.get(self.known.alive) - linked;
         for shard in 0..self.layout.shards {
-            let own = self.view(i, shard, step);
-            if own.owner() != i {
+            let claim = self.view(i, shard, step);
+            if claim.owner() != i {
                 continue;
             }
             let rival = |x: Node| step.count(self.shard.at(x)) as usize == shard;
@@ -196,7 +199,7 @@ impl<const W: usize> RedisCluster<W> {
             }
             for x in self.all {
                 let view = self.view(x, shard, step);
-                if view > own && view.owner() != i {
+                if view > claim && view.owner() != i {
                     return true;
                 }
             }

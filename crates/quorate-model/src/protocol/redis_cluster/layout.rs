@@ -8,7 +8,7 @@ use crate::scenario::nearest::suggestion;
 use crate::scenario::reader;
 use crate::world::process::ProcessSignals;
 
-/// The model keeps what every instance thinks of every other.
+/// The model keeps state for every pair of instances, and gossip peers in a `u64` mask.
 pub const MOST: usize = 64;
 
 /// One redis-server: where it runs, its process, and the shard that it begins with.
@@ -22,7 +22,7 @@ pub struct Instance {
 pub struct Layout {
     pub instances: Vec<Instance>,
     pub shards: usize,
-    /// Does each instance run on the node of the same number?
+    /// Whether each instance runs on the node with the same index.
     pub in_order: bool,
 }
 
@@ -53,7 +53,8 @@ impl Layout {
                 shard,
             });
         }
-        let in_order = (instances.iter().enumerate()).all(|(place, one)| one.node.index() == place);
+        let in_order =
+            (instances.iter().enumerate()).all(|(index, instance)| instance.node.index() == index);
         Ok(Layout {
             instances,
             shards,
@@ -70,7 +71,7 @@ impl Layout {
     }
 }
 
-/// The nodes of the masters: every member, the first so many, or those named.
+/// The nodes of the masters: every member, the first N, or those named.
 fn masters<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Vec<Node>> {
     const PATH: &str = "masters";
     let item = site.parameters.item(PATH);
@@ -105,11 +106,11 @@ fn replicas<const W: usize>(
             .error(PATH, "replicas must be a table with an entry for each node")
             .help("write { server2 = \"server1\", server3 = [\"server1\", \"server2\"] }"));
     };
-    let mut found = Vec::new();
-    let each = site
+    let mut replicas = Vec::new();
+    let per_master = site
         .parameters
         .integer("cluster_replicas", 0, site.nodes.len() as i64 - 1)? as usize;
-    if each > 0 && !table.entries.is_empty() {
+    if per_master > 0 && !table.entries.is_empty() {
         return Err(site
             .parameters
             .error(
@@ -125,22 +126,22 @@ fn replicas<const W: usize>(
             .chain(&site.nodes)
             .skip_while(|node| *node != home)
             .skip(1);
-        found.extend(following.take(each).map(|node| (*node, shard)));
+        replicas.extend(following.take(per_master).map(|node| (*node, shard)));
     }
     for entry in &table.entries {
         let node = member(site, blueprint, &entry.key, &entry.item)?;
-        let of = match &entry.item.value {
+        let masters = match &entry.item.value {
             Value::Array(list) => list.as_slice(),
             _ => std::slice::from_ref(&entry.item),
         };
         let mut mentioned = vec![0; blueprint.nodes()];
-        for item in of {
+        for item in masters {
             let name = reader::text(item)?;
             let home = member(site, blueprint, name, item)?;
             // The second mention of a node means its second master.
             let nth = mentioned[home.index()];
             mentioned[home.index()] += 1;
-            let shard = (0..homes.len()).filter(|s| homes[*s] == home).nth(nth);
+            let shard = (0..homes.len()).filter(|i| homes[*i] == home).nth(nth);
             let Some(shard) = shard else {
                 let message = if nth == 0 {
                     format!("`{name}` runs no master")
@@ -149,10 +150,10 @@ fn replicas<const W: usize>(
                 };
                 return Err(ScenarioError::at(&item.origin, message, "no such master"));
             };
-            found.push((node, shard));
+            replicas.push((node, shard));
         }
     }
-    Ok(found)
+    Ok(replicas)
 }
 
 fn member<const W: usize>(
@@ -161,9 +162,9 @@ fn member<const W: usize>(
     name: &str,
     item: &Item,
 ) -> Result<Node> {
-    let known = |node: &Node| blueprint.node_name(*node) == name;
-    site.nodes.iter().copied().find(known).ok_or_else(|| {
-        let members = site.nodes.iter().map(|n| blueprint.node_name(*n));
+    let is_named = |node: &Node| blueprint.node_name(*node) == name;
+    site.nodes.iter().copied().find(is_named).ok_or_else(|| {
+        let members = site.nodes.iter().map(|node| blueprint.node_name(*node));
         ScenarioError::at(
             &item.origin,
             format!("`{}` has no member `{name}`", site.name),
@@ -188,7 +189,7 @@ fn processes(site: &Site<'_>) -> Result<Vec<(String, ProcessSignals)>> {
         .iter()
         .map(|item| {
             let name = reader::text(item)?;
-            let signals = site.processes.iter().find(|(known, _)| *known == name);
+            let signals = site.processes.iter().find(|(other, _)| *other == name);
             match signals {
                 Some((_, signals)) => Ok((name.to_owned(), *signals)),
                 None => Err(site
@@ -209,9 +210,9 @@ fn process_of<const W: usize>(
     node: Node,
     nth: usize,
 ) -> Result<ProcessSignals> {
-    let place = if processes.len() == 1 { 0 } else { nth };
+    let index = if processes.len() == 1 { 0 } else { nth };
     let node_name = blueprint.node_name(node);
-    let Some((name, signals)) = processes.get(place) else {
+    let Some((name, signals)) = processes.get(index) else {
         let message = format!(
             "`{node_name}` runs more instances than there are processes ({})",
             processes.len()

@@ -14,10 +14,10 @@ impl<const W: usize> RedisCluster<W> {
         (working, working != all)
     }
 
-    /// The shard whose master has nobody left, as `i` sees it.
+    /// A shard whose master has lost all its replicas, as `i` sees it.
     fn orphan(&self, i: Instance, step: &Step<'_, W>) -> Option<usize> {
-        let own = step.count(self.shard.at(i)) as usize;
-        let others = (0..self.layout.shards).filter(|shard| *shard != own);
+        let home = step.count(self.shard.at(i)) as usize;
+        let others = (0..self.layout.shards).filter(|shard| *shard != home);
         let heard = step.get(self.opinions.contact.at(i)) - self.accused(i, step);
         others.into_iter().find(|shard| {
             let view = self.view(i, *shard, step);
@@ -28,18 +28,18 @@ impl<const W: usize> RedisCluster<W> {
         })
     }
 
-    /// Is `i` the one that has to go: the first of the most replicas that any master has?
+    /// Whether `i` is the first replica of a master that has the most, and can spare one.
     fn goes(&self, i: Instance, step: &Step<'_, W>) -> bool {
-        let own = step.count(self.shard.at(i)) as usize;
-        let (siblings, _) = self.replicas_of(own, i, step);
-        let most = || {
+        let home = step.count(self.shard.at(i)) as usize;
+        let (siblings, _) = self.replicas_of(home, i, step);
+        let max_replicas = || {
             (0..self.layout.shards)
                 .map(|shard| self.replicas_of(shard, i, step).0.len())
                 .max()
         };
         siblings.first() == Some(i)
             && siblings.len() > self.settings.migration_barrier.max(1)
-            && Some(siblings.len()) == most()
+            && Some(siblings.len()) == max_replicas()
     }
 
     /// Begins or gives up a migration of `i`.

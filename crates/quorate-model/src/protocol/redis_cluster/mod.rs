@@ -33,13 +33,12 @@
 //! 0.5 s + U(0, 0.5 s) + rank x 1 s. It needs a majority of all masters with slots. A
 //! master votes once per epoch, only if it has FAIL for the old master, and not again
 //! for a replica of the same master within 2 NT. Two candidates that begin within the time
-//! of a message share an epoch, and the second loses. Who loses tries again after 4 NT. A
-//! replica whose
-//! data are older than 10 s + NT x `cluster_replica_validity_factor` (+ NT) never
-//! asks; after a **restart** its data count as infinitely old until it has
-//! synchronised, so a replica that restarts while its master is dead is never promoted
-//! (M), nor is one without `masterauth` where a password is required (M). Nobody fails back. The
-//! slots of a dead master without replica never move.
+//! of a message share an epoch, and the second loses. A loser tries again after 4 NT. A replica
+//! whose data is older than 10 s + NT x `cluster_replica_validity_factor` (+ NT) never asks; after
+//! a **restart** its data counts as infinitely old until it has synchronised, so a replica that
+//! restarts while its master is dead is never promoted (M), nor is one without `masterauth` where a
+//! password is required (M). There is no automatic failback. The slots of a dead master without
+//! replica never move.
 //!
 //! **Views.** Each instance believes in an owner for each shard, with a
 //! configuration epoch; who hears of a newer one adopts it, and an owner that has lost
@@ -106,8 +105,7 @@ use layout::Layout;
 use quorate_core::{signals, variables};
 use settings::Settings;
 
-/// An instance, as its place in the layout. Sets of instances are node sets whose
-/// members are such places.
+/// An instance's index in the layout. It reuses `Node`, so that a `NodeSet` can hold instances.
 type Instance = Node;
 
 /// A Redis Cluster.
@@ -144,7 +142,7 @@ pub struct RedisCluster<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Nodes that own slots in the newest configuration, including failed ones.
         owners,
@@ -172,7 +170,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Redis Cluster",
     version: "7.0.15",
@@ -220,7 +218,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 6] = names(ABOUT.actions);
 
 variables! {
-    /// What instances are.
+    /// Sets of instances, not of nodes.
     struct Known {
         /// Instances that execute, as seen at the last reaction, and those that exist.
         alive: SetId,
@@ -241,7 +239,7 @@ variables! {
         refusing: SetId,
         /// Replicas told to fail over without their master.
         forced: SetId,
-        /// The same without votes.
+        /// Replicas told to fail over without votes.
         takeover: SetId,
         /// Where the operator repairs the slots.
         fixing: SetId,
@@ -257,15 +255,15 @@ variables! {
 struct Opinions {
     /// The peers with which it can exchange packets.
     linked: Sets,
-    /// Those whose pongs it gets.
+    /// The peers whose pongs it gets.
     contact: Sets,
     /// PFAIL, FAIL, and FAIL younger than 2 NT.
     pfail: Sets,
     fail: Sets,
     held: Sets,
-    /// Who has reported the failure of x to i, at i x instances + x.
+    /// The instances that have reported the failure of x to i, at `pair(i, x)`.
     reports: Sets,
-    /// Who has voted for a replica of each master within 2 NT.
+    /// Per master: the voters for one of its replicas within 2 NT.
     barred: Sets,
     /// The masters with slots: the owners of all shards in its view.
     owners: Sets,
@@ -274,7 +272,7 @@ struct Opinions {
 }
 
 struct AllTimers {
-    /// Of i on x, at i x instances + x: until PFAIL, or the end of FAIL.
+    /// At `pair(i, x)`: until i flags x PFAIL, or clears its FAIL.
     watch: Timers,
     /// Until i hears x again.
     contact: Timers,
@@ -296,7 +294,7 @@ struct AllTimers {
     fix: Timer,
 }
 
-/// One private set for each of so many places.
+/// Registers `len` consecutive private sets.
 fn row<const W: usize>(blueprint: &mut Blueprint<W>, name: &str, len: usize) -> Sets {
     let first = blueprint.private_set(name);
     for _ in 1..len {
@@ -394,7 +392,7 @@ impl<const W: usize> RedisCluster<W> {
         self.layout.instances.len()
     }
 
-    /// The place of (i, x) in a table of pairs.
+    /// The index of (i, x) in a table of pairs.
     #[inline]
     fn pair(&self, i: Instance, x: Instance) -> usize {
         i.index() * self.count() + x.index()
@@ -440,20 +438,20 @@ impl<const W: usize> RedisCluster<W> {
         self.publish(step);
     }
 
-    /// The same where nothing has changed but reports, and what `i` hears and thinks of others. Most events
-    /// are of that kind, and their number grows with the square of the instances.
+    /// A fast path of `follow_up` for when only reports, or the contacts and flags of `i`, have
+    /// changed. Most events are of that kind, and their number is quadratic in the instances.
     fn follow_opinion(&self, i: Instance, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         if self.good_replicas.matter() {
             return self.follow_up(step);
         }
-        let was_ok = step.has(k.ok, i);
+        let was_ok = step.has(vars.ok, i);
         self.judge_state(i, step);
         self.tend_replica(i, step);
         self.tend_migration(i, step);
         self.fail_back(step);
         self.tend_gossip(step);
-        match step.has(k.ok, i) == was_ok {
+        match step.has(vars.ok, i) == was_ok {
             true => self.publish_accused(step),
             false => self.publish(step),
         }
@@ -482,8 +480,8 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
         let mut reads = vec![self.up, self.frozen];
         for instance in &self.layout.instances {
             reads.extend([self.reach.at(instance.node), self.bus.at(instance.node)]);
-            let p = &instance.process;
-            reads.extend([p.works, p.present, p.frozen, p.stopped]);
+            let proc = &instance.process;
+            reads.extend([proc.works, proc.present, proc.frozen, proc.stopped]);
         }
         reads.extend(&self.full_disks.reads);
         reads.order();
@@ -503,11 +501,11 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
             step.set_count(self.shard.at(i), shard as u64);
         }
         let (alive, present) = self.processes(step);
-        let k = &self.known;
-        step.put(k.alive, alive);
-        step.put(k.present, present);
-        step.put(k.ok, alive);
-        step.put(k.expired, self.all - alive);
+        let vars = &self.known;
+        step.put(vars.alive, alive);
+        step.put(vars.present, present);
+        step.put(vars.ok, alive);
+        step.put(vars.expired, self.all - alive);
         for i in alive {
             let linked = self.links_of(i, alive, step);
             step.put(self.opinions.linked.at(i), linked);
@@ -515,9 +513,9 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
             let replica_of = self.layout.instances[i.index()].shard;
             let follows = i.index() != replica_of;
             if follows && !self.settings.masterauth {
-                step.insert(k.expired, i);
+                step.insert(vars.expired, i);
             } else if follows && alive.contains(Node(replica_of as u16)) {
-                step.insert(k.synced, i);
+                step.insert(vars.synced, i);
             }
         }
         for i in alive {
@@ -538,18 +536,18 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         self.last_writes.clear(step);
-        let (t, count) = (&self.timers, self.count());
-        let split = |place: usize| (Node((place / count) as u16), Node((place % count) as u16));
-        if let Some((i, x)) = t.watch.position(timer).map(split) {
+        let (timers, count) = (&self.timers, self.count());
+        let split = |index: usize| (Node((index / count) as u16), Node((index % count) as u16));
+        if let Some((i, x)) = timers.watch.position(timer).map(split) {
             self.watch_ends(i, x, step);
             return self.follow_opinion(i, step);
-        } else if let Some((i, x)) = t.contact.position(timer).map(split) {
+        } else if let Some((i, x)) = timers.contact.position(timer).map(split) {
             let agree = self.agree(i, x, step);
             self.meet(i, x, step);
             if agree {
                 return self.follow_opinion(i, step);
             }
-        } else if let Some((i, x)) = t.gossip.position(timer).map(split) {
+        } else if let Some((i, x)) = timers.gossip.position(timer).map(split) {
             let failed = |step: &Step<'_, W>| {
                 (
                     step.get(self.opinions.fail.at(i)),
@@ -561,25 +559,25 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
             if failed(step) == before && !self.good_replicas.matter() {
                 return self.tend_gossip(step);
             }
-        } else if let Some(i) = t.election.node(timer) {
+        } else if let Some(i) = timers.election.node(timer) {
             self.ask_for_votes(i, step);
-        } else if let Some(i) = t.vote.node(timer) {
+        } else if let Some(i) = timers.vote.node(timer) {
             self.vote_ends(i, step);
-        } else if let Some(i) = t.sync.node(timer) {
+        } else if let Some(i) = timers.sync.node(timer) {
             self.synchronised(i, step);
-        } else if let Some(i) = t.age.node(timer) {
+        } else if let Some(i) = timers.age.node(timer) {
             step.insert(self.known.expired, i);
-        } else if let Some(i) = t.manual.node(timer) {
+        } else if let Some(i) = timers.manual.node(timer) {
             self.manual_failover(i, step);
-        } else if let Some(master) = t.bar.node(timer) {
+        } else if let Some(master) = timers.bar.node(timer) {
             return step.put(self.opinions.barred.at(master), NodeSet::EMPTY);
-        } else if let Some(i) = t.heard.node(timer) {
+        } else if let Some(i) = timers.heard.node(timer) {
             return step.remove(self.known.unheard, i);
-        } else if let Some(i) = t.migration.node(timer) {
+        } else if let Some(i) = timers.migration.node(timer) {
             self.migrates(i, step);
-        } else if let Some(i) = t.lag.node(timer) {
+        } else if let Some(i) = timers.lag.node(timer) {
             step.insert(self.known.refusing, i);
-        } else if timer == t.fix {
+        } else if timer == timers.fix {
             self.fix(step);
         }
         // What remains is the end of a delay that `judge_state` asks about.

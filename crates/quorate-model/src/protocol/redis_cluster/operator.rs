@@ -6,15 +6,15 @@ use crate::automaton::{NodeSet, Step};
 impl<const W: usize> RedisCluster<W> {
     /// `nodes` are those that the operator named; empty: the operator chooses.
     pub(super) fn operate(&self, action: &str, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let alive = step.get(k.alive);
+        let vars = &self.known;
+        let alive = step.get(vars.alive);
         if action == "fix" {
             let on = if nodes.is_empty() {
                 self.all
             } else {
                 self.on(nodes)
             };
-            step.put(k.fixing, on);
+            step.put(vars.fixing, on);
             step.arm(self.timers.fix, self.settings.fix);
             return;
         }
@@ -25,7 +25,7 @@ impl<const W: usize> RedisCluster<W> {
             "spread" => self.spreading(if nodes.is_empty() { self.all } else { named }, step),
             "failover" | "failover_force" | "takeover" if !nodes.is_empty() => named,
             "failover_force" | "takeover" => self.all,
-            // Back to where the shards were.
+            // Fail back to the original masters.
             "failover" => {
                 let first = |i: &Instance| i.index() < self.layout.shards;
                 self.all.iter().filter(first).collect()
@@ -37,8 +37,8 @@ impl<const W: usize> RedisCluster<W> {
             let answers = step.has(self.opinions.contact.at(i), self.master(i, step));
             let forced = forced && (nodes.is_empty() || !answers);
             if self.may_take_over(i, forced, step) {
-                step.assign(k.forced, i, forced);
-                step.assign(k.takeover, i, action == "takeover");
+                step.assign(vars.forced, i, forced);
+                step.assign(vars.takeover, i, action == "takeover");
                 step.arm(self.timers.manual.at(i), self.manual_delay());
             }
         }
@@ -135,33 +135,33 @@ impl<const W: usize> RedisCluster<W> {
             self.elect(i, master, true, step);
             return;
         }
-        // Nobody is asked.
+        // TAKEOVER needs no votes.
         let epoch = self.next_epoch(step.get(self.opinions.contact.at(i)).with(i), step);
         self.replace(master, i, epoch, step);
     }
 
     /// Shards whose owner is out of reach go to owners within reach, one after the other.
     pub(super) fn fix(&self, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let from = step.get(k.fixing) & step.get(k.alive);
-        step.put(k.fixing, NodeSet::EMPTY);
+        let vars = &self.known;
+        let from = step.get(vars.fixing) & step.get(vars.alive);
+        step.put(vars.fixing, NodeSet::EMPTY);
         let size = |i: &Instance| step.get(self.opinions.contact.at(*i)).len();
-        let Some(most) = from.iter().map(|i| size(&i)).max() else {
+        let Some(max) = from.iter().map(|i| size(&i)).max() else {
             return;
         };
-        let Some(at) = from.iter().find(|i| size(i) == most) else {
+        let Some(entry) = from.iter().find(|i| size(i) == max) else {
             return;
         };
-        let heard = step.get(self.opinions.contact.at(at)).with(at);
+        let heard = step.get(self.opinions.contact.at(entry)).with(entry);
         let takers: NodeSet<W> = heard.iter().filter(|i| self.is_owner(*i, step)).collect();
         let epoch = self.next_epoch(self.all, step);
-        let mut turn = takers.iter();
+        let mut next_takers = takers.iter();
         for shard in 0..self.layout.shards {
-            let owner = self.view(at, shard, step).owner();
+            let owner = self.view(entry, shard, step).owner();
             if heard.contains(owner) {
                 continue;
             }
-            let Some(taker) = turn.next().or(takers.first()) else {
+            let Some(taker) = next_takers.next().or(takers.first()) else {
                 return;
             };
             self.claim(taker, shard, epoch + shard as u64, step);

@@ -1,4 +1,4 @@
-//! Why keys are out of reach, in words.
+//! Explains why keys are unavailable.
 
 use super::{Instance, RedisCluster};
 use crate::automaton::{NodeSet, Reason, Step};
@@ -44,20 +44,20 @@ impl<const W: usize> RedisCluster<W> {
                 old.insert(owner);
             }
         }
-        let mut found = Vec::new();
+        let mut reasons = Vec::new();
         for (lost, key) in [
             (alone, "redis_cluster.no_replica"),
             (barred, "redis_cluster.never_promoted"),
             (old, "redis_cluster.replicas_too_old"),
         ] {
             if !lost.is_empty() {
-                found.push(Reason::keyed(key, self.nodes_of(lost)).with([lost.len(), all]));
+                reasons.push(Reason::keyed(key, self.nodes_of(lost)).with([lost.len(), all]));
             }
         }
         let full = self.full_disks.nodes(step) & step.get(self.signals.masters);
         if !full.is_empty() {
-            found.push(Reason::keyed("redis_cluster.full_disk", full));
+            reasons.push(Reason::keyed("redis_cluster.full_disk", full));
         }
-        found
+        reasons
     }
 }

@@ -1,4 +1,4 @@
-//! The numbers of a cluster, checked, as delays.
+//! The parameters of a cluster, validated and converted to delays.
 
 use super::layout::Layout;
 use crate::automaton::gray::{Detector, Transport};
@@ -8,19 +8,18 @@ use crate::protocol::Site;
 use crate::scenario::error::Result;
 use crate::sort::sort_numbers;
 
-/// Everything that the automaton does not change.
 pub struct Settings {
     pub full_coverage: bool,
     pub reads_when_down: bool,
-    /// Can replicas log in to their master at all?
+    /// Whether replicas can authenticate to their master.
     pub masterauth: bool,
     /// No limit where `cluster-replica-validity-factor` is 0.
     pub data_age: Option<Delay>,
-    /// How long nobody hears of a candidate's epoch.
+    /// The time until other instances hear of a candidate's epoch.
     pub heard: Delay,
-    /// Is a replica that knows itself to be the best a candidate at once?
+    /// Whether the best-ranked replica skips the election delay.
     best_at_once: bool,
-    /// What a candidate waits for each other dead master whose replicas come first.
+    /// The extra election delay for each other dead master whose replicas come first.
     election_failed: Nanos,
     pub migration: bool,
     pub migration_barrier: usize,
@@ -29,7 +28,7 @@ pub struct Settings {
     pub(super) pings: Detector,
     /// From the silence of a peer to PFAIL.
     pub detect: Delay,
-    /// The same where the observer has just started.
+    /// Like `detect`, for an observer that has just started.
     pub detect_fresh: Delay,
     /// To the next exchange of a pair, by the number of peers in contact.
     gossip: Vec<Delay>,
@@ -65,10 +64,10 @@ impl Settings {
         blueprint: &mut Blueprint<W>,
         layout: &Layout,
     ) -> Result<Settings> {
-        let p = site.parameters;
-        let timeout = p.positive_duration("cluster_node_timeout")?;
-        let cron = p.positive_duration("cron.period")?.seconds();
-        let ping = p.positive_duration("cron.random_ping")?.seconds();
+        let params = site.parameters;
+        let timeout = params.positive_duration("cluster_node_timeout")?;
+        let cron = params.positive_duration("cron.period")?.seconds();
+        let ping = params.positive_duration("cron.random_ping")?.seconds();
         let peers = layout.instances.len() - 1;
         let phase = |peers: usize| (timeout.seconds() / 2.0).min(ping * peers.max(1) as f64);
         let drawn = |widths: &[f64], blueprint: &mut Blueprint<W>| {
@@ -80,21 +79,23 @@ impl Settings {
         let gossip = (0..=peers)
             .map(|peers| blueprint.delay(&smaller_of_two(phase(peers))))
             .collect();
-        let jitter = p.positive_duration("election.jitter")?.seconds();
+        let jitter = params.positive_duration("election.jitter")?.seconds();
         let election_drawn = drawn(&[jitter, cron, cron], blueprint);
         let rejoin = timeout
-            .max(p.duration("rejoin.least")?)
-            .min(p.duration("rejoin.most")?);
-        let vote_timeout = timeout.times(2).max(p.duration("election.least_timeout")?);
+            .max(params.duration("rejoin.least")?)
+            .min(params.duration("rejoin.most")?);
+        let vote_timeout = timeout
+            .times(2)
+            .max(params.duration("election.least_timeout")?);
         let retry = vote_timeout.times(2);
         let up_to_cron = |low: Nanos| Delay::Uniform {
             low,
             high: low + Nanos::from_seconds(cron),
         };
-        let factor = p.integer("cluster_replica_validity_factor", 0, 1_000_000)? as u64;
-        let period = p.duration("repl_ping_replica_period")?;
+        let factor = params.integer("cluster_replica_validity_factor", 0, 1_000_000)? as u64;
+        let period = params.duration("repl_ping_replica_period")?;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         let interval = Nanos::from_seconds(phase(peers));
         Ok(Settings {
@@ -106,27 +107,27 @@ impl Settings {
                 interval,
                 timeout: interval + timeout,
             },
-            lag: p.duration("lag")?,
-            full_coverage: p.flag("cluster_require_full_coverage")?,
-            reads_when_down: p.flag("cluster_allow_reads_when_down")?,
-            masterauth: p.flag("masterauth")?,
+            lag: params.duration("lag")?,
+            full_coverage: params.flag("cluster_require_full_coverage")?,
+            reads_when_down: params.flag("cluster_allow_reads_when_down")?,
+            masterauth: params.flag("masterauth")?,
             heard: delay("vote.heard")?,
-            best_at_once: p.flag("election.best_at_once")?,
-            election_failed: p.duration("election.failed_delay")?,
-            migration: p.flag("cluster_allow_replica_migration")?,
-            migration_barrier: p.integer("cluster_migration_barrier", 0, 1024)? as usize,
-            migration_delay: up_to_cron(p.duration("migration_delay")?),
-            replica_reads: p.flag("replica_reads")?,
+            best_at_once: params.flag("election.best_at_once")?,
+            election_failed: params.duration("election.failed_delay")?,
+            migration: params.flag("cluster_allow_replica_migration")?,
+            migration_barrier: params.integer("cluster_migration_barrier", 0, 1024)? as usize,
+            migration_delay: up_to_cron(params.duration("migration_delay")?),
+            replica_reads: params.flag("replica_reads")?,
             data_age: (factor > 0).then(|| Delay::Fixed(timeout.times(factor) + timeout + period)),
             detect: Delay::FixedThenDrawn(timeout, detect),
             detect_fresh: Delay::FixedThenDrawn(timeout, fresh),
             gossip,
             hold: Delay::Fixed(timeout.times(2)),
             pong: delay("pong")?,
-            writable: up_to_cron(p.duration("writable_delay")?),
+            writable: up_to_cron(params.duration("writable_delay")?),
             rejoin: up_to_cron(rejoin),
-            election_fixed: p.duration("election.delay")?,
-            election_rank: p.duration("election.rank_delay")?,
+            election_fixed: params.duration("election.delay")?,
+            election_rank: params.duration("election.rank_delay")?,
             election_drawn,
             next_cron: up_to_cron(Nanos::ZERO),
             vote: delay("vote.round")?,
@@ -144,14 +145,13 @@ impl Settings {
         })
     }
 
-    /// To the next exchange of two nodes, one of which has so many peers.
+    /// The time to the next gossip exchange of an instance with `peers` contacts.
     #[inline]
     pub fn gossip(&self, peers: usize) -> Delay {
         self.gossip[peers.min(self.gossip.len() - 1)]
     }
 
-    /// From FAIL to the request for votes of a replica of this rank, and so many dead masters
-    /// whose replicas come first.
+    /// The time from FAIL to a replica's vote request, behind those of `earlier` dead masters.
     pub fn election(&self, rank: u64, earlier: u64) -> Delay {
         if self.best_at_once && rank + earlier == 0 {
             return self.next_cron;

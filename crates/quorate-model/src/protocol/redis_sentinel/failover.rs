@@ -1,4 +1,4 @@
-//! The sentinels: who takes the master for down, who leads the failover, and what he does.
+//! The sentinels: SDOWN, the election of a leader, and the promotion of a replica.
 
 use super::{OWNER_BITS, RedisSentinel, claimed};
 use crate::automaton::{Node, NodeSet, Step};
@@ -21,7 +21,7 @@ impl<const W: usize> RedisSentinel<W> {
         let watch = self.timers.watch.at(sentinel);
         let hears = self.hears_master(sentinel, step);
         if hears != step.has(self.known.sdown, sentinel) {
-            // As believed.
+            // The SDOWN flag is already right.
             return step.cancel(watch);
         }
         if step.is_armed(watch) {
@@ -41,41 +41,41 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// The master answers again, or has been silent for too long.
     pub(super) fn judge_master(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         let hears = self.hears_master(sentinel, step);
-        step.assign(k.sdown, sentinel, !hears);
+        step.assign(vars.sdown, sentinel, !hears);
         if !hears {
-            step.put(k.last_down, NodeSet::single(sentinel));
+            step.put(vars.last_down, NodeSet::single(sentinel));
             // From now on the age of a link and that of the outage grow alike.
-            step.put(k.too_old.at(sentinel), step.get(k.old_links));
+            step.put(vars.too_old.at(sentinel), step.get(vars.old_links));
         }
     }
 
-    /// Is it time for this sentinel to ask for votes?
+    /// Schedules a vote request once a quorum agrees that the master is down.
     pub(super) fn consider(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         let (attempt, pause) = (
             self.timers.attempt.at(sentinel),
             self.timers.pause.at(sentinel),
         );
-        let agree = self.peers(sentinel, step) & step.get(k.sdown);
+        let agree = self.peers(sentinel, step) & step.get(vars.sdown);
         if !agree.contains(sentinel) || agree.len() < self.settings.quorum {
             step.cancel(attempt);
             return;
         }
-        if step.has(k.resting, sentinel) {
+        if step.has(vars.resting, sentinel) {
             if self.could_succeed(sentinel, step) {
-                step.remove(k.resting, sentinel);
+                step.remove(vars.resting, sentinel);
                 step.arm(pause, self.settings.retry_phase);
             }
             return;
         }
         let busy = [attempt, pause, self.timers.promote.at(sentinel)];
         if !busy.iter().any(|timer| step.is_armed(*timer)) {
-            // Who is the last to miss the master asks the others at once; they ask once a second.
-            let last = step.has(k.last_down, sentinel);
-            let s = &self.settings;
-            step.arm(attempt, if last { s.tick } else { s.ask });
+            // The last sentinel to miss the master asks at once; the others ask once a second.
+            let last = step.has(vars.last_down, sentinel);
+            let settings = &self.settings;
+            step.arm(attempt, if last { settings.tick } else { settings.ask });
         }
     }
 
@@ -86,22 +86,22 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// The running replicas within reach: those in sync first, and old masters last.
     pub(super) fn best_replicas(&self, sentinel: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let k = &self.known;
+        let vars = &self.known;
         let running = self.answering(sentinel, step) & step.get(self.reach.at(sentinel));
         // A replica that has restarted or reconnected since reports a new link age.
-        let too_old = step.get(k.too_old.at(sentinel)) & step.get(k.old_links);
-        let known =
+        let too_old = step.get(vars.too_old.at(sentinel)) & step.get(vars.old_links);
+        let eligible =
             running.without(claimed(self.config(sentinel, step))) - too_old - self.never_promoted;
-        let replicas = known - step.get(k.masters);
-        let intact = replicas - step.get(k.full);
-        let following = intact & step.get(k.following);
+        let replicas = eligible - step.get(vars.masters);
+        let intact = replicas - step.get(vars.full);
+        let following = intact & step.get(vars.following);
         // The higher offset wins (S compareSlavesForPromotion).
         let tiers = [
-            following & step.get(k.freshest),
+            following & step.get(vars.freshest),
             following,
             intact,
             replicas,
-            known,
+            eligible,
         ];
         let best = tiers.into_iter().find(|tier| !tier.is_empty());
         best.unwrap_or(NodeSet::EMPTY)
@@ -121,23 +121,23 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// A sentinel begins an election and votes for itself.
     pub(super) fn ask(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        if step.get(k.asking).is_empty() {
+        let vars = &self.known;
+        if step.get(vars.asking).is_empty() {
             // A new epoch, in which everybody has a vote again.
-            step.put(k.voted, NodeSet::EMPTY);
+            step.put(vars.voted, NodeSet::EMPTY);
         }
-        step.insert(k.asking, sentinel);
-        step.insert(k.voted, sentinel);
+        step.insert(vars.asking, sentinel);
+        step.insert(vars.voted, sentinel);
         step.arm(self.timers.pause.at(sentinel), self.settings.retry);
         step.arm(self.timers.vote.at(sentinel), self.settings.vote);
     }
 
-    /// Whoever has not voted in this epoch has voted for it, and waits.
+    /// Collects the votes of the peers that have not voted in this epoch, which then back off.
     pub(super) fn count_votes(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        step.remove(k.asking, sentinel);
-        let voters = self.peers(sentinel, step) - step.get(k.voted);
-        step.put(k.voted, step.get(k.voted) | voters);
+        let vars = &self.known;
+        step.remove(vars.asking, sentinel);
+        let voters = self.peers(sentinel, step) - step.get(vars.voted);
+        step.put(vars.voted, step.get(vars.voted) | voters);
         for voter in voters {
             step.cancel(self.timers.attempt.at(voter));
             step.arm(self.timers.pause.at(voter), self.settings.retry);
@@ -147,17 +147,17 @@ impl<const W: usize> RedisSentinel<W> {
         }
     }
 
-    /// The chosen replica obeys, if it still can.
+    /// Promotes the chosen replica, if it is still reachable.
     pub(super) fn promoted(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         let chosen = step.count(self.known.chosen.at(sentinel));
         step.set_count(self.known.chosen.at(sentinel), 0);
         if chosen == 0 {
             return;
         }
         let node = Node((chosen - 1) as u16);
-        let within = step.get(k.redis) & step.get(self.reach.at(sentinel));
-        if !within.contains(node) {
+        let reachable = step.get(vars.redis) & step.get(self.reach.at(sentinel));
+        if !reachable.contains(node) {
             return;
         }
         let epoch = (self.newest(step) >> OWNER_BITS) + 1;
@@ -166,12 +166,12 @@ impl<const W: usize> RedisSentinel<W> {
             epoch << OWNER_BITS | u64::from(node.0),
         );
         self.forget_master(sentinel, step);
-        step.insert(k.masters, node);
-        let told = within.without(node) - step.get(k.masters);
-        step.put(k.following, told);
-        self.reset_replicas(node, told, step);
-        step.put(k.synced, NodeSet::EMPTY);
-        step.remove(k.full, node);
+        step.insert(vars.masters, node);
+        let followers = reachable.without(node) - step.get(vars.masters);
+        step.put(vars.following, followers);
+        self.reset_replicas(node, followers, step);
+        step.put(vars.synced, NodeSet::EMPTY);
+        step.remove(vars.full, node);
         for node in self.data {
             step.cancel(self.timers.sync.at(node));
             step.cancel(self.timers.convert.at(node));

@@ -5,30 +5,34 @@ use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Vo
 
 impl<const W: usize> Replication<W> for RedisSentinel<W> {
     fn watched(&self) -> Vec<SetId> {
-        let s = &self.signals;
+        let signals = &self.signals;
         vec![
-            s.master,
-            s.writable,
-            s.stale,
-            s.replicas,
+            signals.master,
+            signals.writable,
+            signals.stale,
+            signals.replicas,
             self.redis.present,
         ]
     }
 
-    fn flows(&self, state: &State<W>, found: &mut Vec<Flow<W>>) {
-        let s = &self.signals;
+    fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
+        let signals = &self.signals;
         let newest = self
             .sentinels
             .iter()
             .map(|node| state.counter(self.known.config.at(node)))
             .max();
         let newest = claimed(newest.unwrap_or(0));
-        found.extend(self.last_writes.flows(state.set(self.known.redis), state));
-        for master in state.set(s.master) {
-            let replicas = state.set(s.replicas).when(master == newest);
-            found.push(Flow {
+        flows.extend(self.last_writes.flows(state.set(self.known.redis), state));
+        for master in state.set(signals.master) {
+            let replicas = state.set(signals.replicas).when(master == newest);
+            flows.push(Flow {
                 is_stale: master != newest,
-                ..Flow::of(master, replicas, state.set(s.writable) | state.set(s.stale))
+                ..Flow::of(
+                    master,
+                    replicas,
+                    state.set(signals.writable) | state.set(signals.stale),
+                )
             });
         }
     }

@@ -14,16 +14,15 @@
 //! **Failover.** A sentinel with SDOWN that hears of `quorum` sentinels with SDOWN
 //! (itself included) asks all for their votes, SDOWN or not. It needs
 //! max(`quorum`, majority of *all* sentinels, dead ones included), so two hosts of
-//! three lost is the end (M S1: none in 60 s). Everybody has one vote in an epoch and who
-//! asks gives it to himself: two that begin within the time of a message and a write to the
-//! disk can both lose. Who has asked or voted does not ask again for 2 x
-//! `failover_timeout`. The leader promotes a running replica within its reach, one in sync
-//! first, but none whose link to the master was lost more than 10 x
-//! `down_after_milliseconds` before the SDOWN (S sentinelSelectSlave); a replica restarted
-//! meanwhile is good enough (unlike in Redis Cluster), and so, as a last resort, is an old master.
-//! The replicas that the leader reaches follow at once; the others stay with the old master
-//! until a Sentinel has reached them for `failover_timeout` (S fix-slave-config). Without a replica
-//! the attempt is lost.
+//! three lost is the end (M S1: none in 60 s). Each sentinel has one vote per epoch, and a
+//! candidate votes for itself: two that begin within the time of a message and a disk write can
+//! both lose. A sentinel that has asked or voted does not ask again for 2 x `failover_timeout`. The
+//! leader promotes a running replica within its reach, one in sync first, but none whose link to
+//! the master was lost more than 10 x `down_after_milliseconds` before the SDOWN (S
+//! sentinelSelectSlave); a replica restarted meanwhile qualifies (unlike in Redis Cluster), and so,
+//! as a last resort, does an old master. The replicas that the leader reaches follow at once; the
+//! others stay with the old master until a Sentinel has reached them for `failover_timeout` (S
+//! fix-slave-config). Without a replica the attempt is lost.
 //!
 //! **An old master that comes back** claims to be master and **takes writes**: it is
 //! made a replica only after it has claimed so for 4 hello periods (8 s) and one more
@@ -100,7 +99,7 @@ pub struct RedisSentinel<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Running nodes that consider themselves the master. Clients that have not asked a
         /// Sentinel may write to them.
@@ -124,7 +123,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Redis Sentinel",
     version: "7.0.15",
@@ -159,9 +158,9 @@ variables! {
         reach: Sets = "seen_reach",
         /// Sentinels with SDOWN for their master.
         sdown: SetId,
-        /// The last of them.
+        /// The sentinel that entered SDOWN last.
         last_down: SetId,
-        /// Sentinels that have asked for votes, and who has voted in this epoch.
+        /// Sentinels that have asked for votes, and those that have voted in this epoch.
         asking: SetId,
         voted: SetId,
         /// Replicas that have long lost their master; those that each sentinel rejects for it.
@@ -178,7 +177,7 @@ variables! {
         synced: SetId,
 /// The replicas that were in sync last, and so have the highest offset.
 freshest: SetId,
-        /// Replicas that need all the data.
+        /// Replicas that need a full resynchronisation.
         full: SetId,
         /// The master that each sentinel believes in, with the epoch of that claim.
         config: Counters,
@@ -211,25 +210,25 @@ fn claimed(config: u64) -> Node {
 impl<const W: usize> RedisSentinel<W> {
     /// Sets up an instance and its signals.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (name, p) = (site.name, site.parameters);
+        let (name, params) = (site.name, site.parameters);
         let (redis, sentinel) = (site.process("process")?, site.process("sentinel_process")?);
         let members = site.members::<W>();
         let data = members & blueprint.set_info(redis.works).domain;
         let sentinels = members & blueprint.set_info(sentinel.works).domain;
         if sentinels.is_empty() {
             let message = format!("`{name}` has no member that runs a sentinel");
-            return Err(p.error("sentinel_process", message));
+            return Err(params.error("sentinel_process", message));
         }
-        let wanted = p.text("master")?;
+        let wanted = params.text("master")?;
         let first = if wanted.is_empty() {
-            site.nodes.iter().copied().find(|n| data.contains(*n))
+            site.nodes.iter().copied().find(|node| data.contains(*node))
         } else {
             let named = blueprint.node_named(wanted);
-            named.filter(|n| data.contains(*n))
+            named.filter(|node| data.contains(*node))
         };
         let Some(first) = first else {
             let message = format!("`{name}` has no member `{wanted}` that runs its process");
-            return Err(p.error("master", message));
+            return Err(params.error("master", message));
         };
         let settings = Settings::read(site, blueprint, sentinels.len())?;
         let persistence = Persistence::read(site)?;
@@ -265,7 +264,7 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// The newest configuration that any sentinel has, running or not.
     fn newest(&self, step: &Step<'_, W>) -> u64 {
-        let all = self.sentinels.iter().map(|s| self.config(s, step));
+        let all = self.sentinels.iter().map(|node| self.config(node, step));
         all.max().unwrap_or(0)
     }
 
@@ -286,36 +285,36 @@ impl<const W: usize> RedisSentinel<W> {
         self.settings.quorum.max(self.sentinels.len() / 2 + 1)
     }
 
-    /// Compares the world with what was known of it. True if something changed.
+    /// Updates the recorded processes and paths. Returns whether anything changed.
     fn observe(&self, step: &mut Step<'_, W>) -> bool {
-        let k = &self.known;
+        let vars = &self.known;
         let (redis, sentinel) = (self.live_redis(step), self.live_sentinels(step));
-        let (was_redis, was_sentinel) = (step.get(k.redis), step.get(k.sentinel));
+        let (was_redis, was_sentinel) = (step.get(vars.redis), step.get(vars.sentinel));
         let mut changed = redis != was_redis || sentinel != was_sentinel;
         // A frozen master may end, and lose its connections.
         changed |= self.good_replicas.matter();
         let starting = step.get(self.redis.present)
             - step.get(self.redis.active)
             - step.get(self.redis.frozen);
-        let loading = (starting & step.get(k.masters)) - redis;
-        changed |= loading != step.get(k.loading);
-        step.put_private(k.loading, loading);
-        step.put(k.redis, redis);
-        step.put(k.sentinel, sentinel);
+        let loading = (starting & step.get(vars.masters)) - redis;
+        changed |= loading != step.get(vars.loading);
+        step.put_private(vars.loading, loading);
+        step.put(vars.redis, redis);
+        step.put(vars.sentinel, sentinel);
         let stopped = (was_redis - redis) & step.get(self.redis.stopped);
         if !stopped.is_empty() {
             let master = stopped & NodeSet::single(claimed(self.newest(step)));
-            self.last_writes.record(master, step.get(k.synced), step);
+            self.last_writes.record(master, step.get(vars.synced), step);
         }
         let ended = (was_redis - redis) - step.get(self.redis.present);
-        step.put(k.full, step.get(k.full) | ended);
+        step.put(vars.full, step.get(vars.full) | ended);
         for node in was_sentinel - sentinel {
             self.forget_master(node, step);
         }
         for node in self.data | self.sentinels {
             let reach = step.get(self.reach.at(node));
-            changed |= reach != step.get(k.reach.at(node));
-            step.put(k.reach.at(node), reach);
+            changed |= reach != step.get(vars.reach.at(node));
+            step.put(vars.reach.at(node), reach);
         }
         changed |= self.full_disks.observe(step);
         // Silences of the pings are not remembered.
@@ -343,7 +342,7 @@ impl<const W: usize> RedisSentinel<W> {
     fn share_configuration(&self, live: NodeSet<W>, step: &mut Step<'_, W>) {
         for sentinel in live {
             let heard = self.peers(sentinel, step).iter();
-            let newest = heard.map(|s| self.config(s, step)).max().unwrap_or(0);
+            let newest = heard.map(|peer| self.config(peer, step)).max().unwrap_or(0);
             if newest > self.config(sentinel, step) {
                 step.set_count(self.known.config.at(sentinel), newest);
                 self.forget_master(sentinel, step);
@@ -351,7 +350,7 @@ impl<const W: usize> RedisSentinel<W> {
         }
     }
 
-    /// What a sentinel thought of the last master does not concern the next one.
+    /// Clears a sentinel's flags and timers for its previous master.
     fn forget_master(&self, sentinel: Node, step: &mut Step<'_, W>) {
         for timers in [
             self.timers.watch,
@@ -380,15 +379,15 @@ impl<const W: usize> RedisSentinel<W> {
         if step.has(self.known.redis, master) || live.is_empty() {
             return Vec::new();
         }
-        let most = live
+        let votes = live
             .iter()
             .map(|sentinel| self.peers(sentinel, step).len())
             .max();
-        let most = most.unwrap_or(0);
-        if most < needed {
+        let votes = votes.unwrap_or(0);
+        if votes < needed {
             return vec![
                 Reason::keyed("redis_sentinel.too_few_sentinels", live).with([
-                    most,
+                    votes,
                     self.sentinels.len(),
                     needed,
                 ]),
@@ -407,30 +406,30 @@ impl<const W: usize> RedisSentinel<W> {
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
-        let (k, s) = (&self.known, &self.signals);
-        let running = step.get(k.redis);
-        let masters = running & step.get(k.masters);
+        let (vars, signals) = (&self.known, &self.signals);
+        let running = step.get(vars.redis);
+        let masters = running & step.get(vars.masters);
         let newest = NodeSet::single(claimed(self.newest(step)));
-        step.put(s.master, masters);
+        step.put(signals.master, masters);
         let (live, named) = (self.live_sentinels(step), |sentinel| {
             claimed(self.config(sentinel, step))
         });
         let announced: NodeSet<W> = live.iter().map(named).collect();
         let outdated =
-            (live - step.get(k.sdown)).filter(|sentinel| !newest.contains(named(sentinel)));
-        step.put(s.announced, announced);
-        step.put(s.outdated, outdated);
-        step.put(s.replaced, announced - newest);
+            (live - step.get(vars.sdown)).filter(|sentinel| !newest.contains(named(sentinel)));
+        step.put(signals.announced, announced);
+        step.put(signals.outdated, outdated);
+        step.put(signals.replaced, announced - newest);
         let takes_writes =
-            masters - step.get(k.paused) - step.get(k.refusing) - self.full_disks.nodes(step);
-        step.put(s.writable, takes_writes & newest);
-        step.put(s.stale, takes_writes - newest);
+            masters - step.get(vars.paused) - step.get(vars.refusing) - self.full_disks.nodes(step);
+        step.put(signals.writable, takes_writes & newest);
+        step.put(signals.stale, takes_writes - newest);
         if !step.get(self.known.synced).is_empty() {
             step.put_private(self.known.freshest, step.get(self.known.synced));
         }
-        step.put(s.acknowledging, takes_writes);
-        step.put(s.replicas, running & step.get(k.synced));
-        step.put(s.suspecting, step.get(k.sdown));
+        step.put(signals.acknowledging, takes_writes);
+        step.put(signals.replicas, running & step.get(vars.synced));
+        step.put(signals.suspecting, step.get(vars.sdown));
     }
 }
 
@@ -456,24 +455,24 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
         reads.extend(
             (self.data | self.sentinels)
                 .iter()
-                .map(|n| self.reach.at(n)),
+                .map(|node| self.reach.at(node)),
         );
-        reads.extend(self.sentinels.iter().map(|n| self.pings.at(n)));
+        reads.extend(self.sentinels.iter().map(|node| self.pings.at(node)));
         reads.extend(&self.full_disks.reads);
         reads
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         for sentinel in self.sentinels {
             let config = 1 << OWNER_BITS | u64::from(self.first.0);
             step.set_count(self.known.config.at(sentinel), config);
         }
         let replicas = self.data.without(self.first);
-        step.put(k.masters, NodeSet::single(self.first));
-        step.put(k.following, replicas);
+        step.put(vars.masters, NodeSet::single(self.first));
+        step.put(vars.following, replicas);
         self.observe(step);
-        step.put(k.synced, replicas & step.get(k.redis));
+        step.put(vars.synced, replicas & step.get(vars.redis));
         self.follow_up(step);
     }
 
@@ -489,7 +488,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         self.last_writes.clear(step);
-        let k = &self.known;
+        let vars = &self.known;
         if let Some(sentinel) = self.timers.watch.node(timer) {
             self.judge_master(sentinel, step);
         } else if let Some(sentinel) = self.timers.attempt.node(timer) {
@@ -498,19 +497,19 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
             self.count_votes(sentinel, step);
         } else if let Some(sentinel) = self.timers.pause.node(timer) {
             if !self.could_succeed(sentinel, step) {
-                step.insert(k.resting, sentinel);
+                step.insert(vars.resting, sentinel);
             }
         } else if let Some(sentinel) = self.timers.promote.node(timer) {
             self.promoted(sentinel, step);
         } else if let Some(node) = self.timers.convert.node(timer) {
             self.converted(node, step);
         } else if let Some(node) = self.timers.sync.node(timer) {
-            step.insert(k.synced, node);
-            step.remove(k.full, node);
+            step.insert(vars.synced, node);
+            step.remove(vars.full, node);
         } else if let Some(node) = self.timers.link.node(timer) {
-            step.insert(k.old_links, node);
+            step.insert(vars.old_links, node);
         } else if let Some(node) = self.timers.lag.node(timer) {
-            step.insert(k.refusing, node);
+            step.insert(vars.refusing, node);
         }
         self.follow_up(step);
     }
@@ -525,12 +524,12 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
             return;
         };
         let newest = self.newest(step);
-        let able = self
+        let leader = self
             .live_sentinels(step)
             .iter()
-            .filter(|s| self.config(*s, step) == newest)
-            .find(|s| !self.best_replicas(*s, step).is_empty());
-        if let Some(sentinel) = able {
+            .filter(|node| self.config(*node, step) == newest)
+            .find(|node| !self.best_replicas(*node, step).is_empty());
+        if let Some(sentinel) = leader {
             self.promote_one(sentinel, step);
             if action == "switchover" {
                 step.arm(self.timers.promote.at(sentinel), self.settings.switchover);

@@ -1,4 +1,4 @@
-//! The data nodes: whom they follow, and what is lost when they are put right.
+//! The data nodes: reconfiguration by sentinels, synchronisation and replica links.
 
 use super::{RedisSentinel, claimed};
 use crate::automaton::{Node, NodeSet, Step};
@@ -6,56 +6,69 @@ use crate::automaton::{Node, NodeSet, Step};
 impl<const W: usize> RedisSentinel<W> {
     /// Keeps the configuration and the synchronisation of a data node going.
     pub(super) fn tend_node(&self, node: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         let (convert, sync) = (self.timers.convert.at(node), self.timers.sync.at(node));
         let newest = self.newest(step);
         let master = claimed(newest);
         let reach = step.get(self.reach.at(node));
-        let runs = step.has(k.redis, node);
+        let runs = step.has(vars.redis, node);
         if node == master || !runs {
             step.cancel(convert);
             step.cancel(sync);
-            return step.remove(k.synced, node);
+            return step.remove(vars.synced, node);
         }
-        if !step.has(k.following, node) {
+        if !step.has(vars.following, node) {
             // No node is pointed at a master that is down (S sentinelMasterLooksSane).
-            let guided = (reach & step.get(k.sentinel))
+            let guided = (reach & step.get(vars.sentinel))
                 .iter()
-                .any(|s| self.config(s, step) == newest && self.hears_master(s, step));
+                .any(|peer| self.config(peer, step) == newest && self.hears_master(peer, step));
             if !guided {
                 step.cancel(convert);
             } else if !step.is_armed(convert) {
-                let (s, is_master) = (&self.settings, step.has(k.masters, node));
-                step.arm(convert, if is_master { s.convert } else { s.repoint });
+                let (settings, is_master) = (&self.settings, step.has(vars.masters, node));
+                step.arm(
+                    convert,
+                    if is_master {
+                        settings.convert
+                    } else {
+                        settings.repoint
+                    },
+                );
             }
             return;
         }
-        let linked = step.has(k.redis, master) && reach.contains(master);
+        let linked = step.has(vars.redis, master) && reach.contains(master);
         if !linked || self.full_disks.nodes(step).contains(node) {
             step.cancel(sync);
-            step.remove(k.synced, node);
-        } else if !step.has(k.synced, node) && !step.is_armed(sync) {
-            let full = step.has(k.full, node);
-            let s = &self.settings;
-            step.arm(sync, if full { s.sync_full } else { s.sync_partial });
+            step.remove(vars.synced, node);
+        } else if !step.has(vars.synced, node) && !step.is_armed(sync) {
+            let full = step.has(vars.full, node);
+            let settings = &self.settings;
+            step.arm(
+                sync,
+                if full {
+                    settings.sync_full
+                } else {
+                    settings.sync_partial
+                },
+            );
         }
     }
 
-    /// A sentinel has put a node right: it follows the newest master, and what it
-    /// has accepted by itself is lost.
+    /// Makes a node a replica of the newest master. Writes that it accepted as a master are lost.
     pub(super) fn converted(&self, node: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        if step.has(k.masters, node) {
-            step.remove(k.masters, node);
-            step.insert(k.full, node);
+        let vars = &self.known;
+        if step.has(vars.masters, node) {
+            step.remove(vars.masters, node);
+            step.insert(vars.full, node);
         }
-        step.insert(k.following, node);
+        step.insert(vars.following, node);
     }
 
     /// The operator demotes the paused master once it has been replaced, and resumes it if that failed.
     pub(super) fn end_switchover(&self, step: &mut Step<'_, W>) {
-        let k = &self.known;
-        let Some(old) = step.get(k.paused).first() else {
+        let vars = &self.known;
+        let Some(old) = step.get(vars.paused).first() else {
             return;
         };
         if self
@@ -65,19 +78,18 @@ impl<const W: usize> RedisSentinel<W> {
         {
             return;
         }
-        step.put_private(k.paused, NodeSet::EMPTY);
-        if old != claimed(self.newest(step)) && step.has(k.redis, old) {
-            step.remove(k.masters, old);
-            step.insert(k.following, old);
+        step.put_private(vars.paused, NodeSet::EMPTY);
+        if old != claimed(self.newest(step)) && step.has(vars.redis, old) {
+            step.remove(vars.masters, old);
+            step.insert(vars.following, old);
         }
     }
 
-    /// For how long a replica has been without its master, and whether the master has enough of
-    /// them to take writes.
+    /// Times each replica's broken link, and checks that masters have enough replicas for writes.
     pub(super) fn follow_links(&self, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         let master = claimed(self.newest(step));
-        let running = step.get(k.redis);
+        let running = step.get(vars.redis);
         let reached = match running.contains(master) {
             true => running & step.get(self.reach.at(master)),
             false => NodeSet::EMPTY,
@@ -85,17 +97,17 @@ impl<const W: usize> RedisSentinel<W> {
         for node in self.data {
             let timer = self.timers.link.at(node);
             let connected = reached.contains(node);
-            // After a restart a replica does not know since when.
-            let unknown = !running.contains(node) || step.has(k.full, node);
-            if connected || unknown || step.has(k.masters, node) {
+            // A restarted replica does not know how long its link has been down.
+            let unknown = !running.contains(node) || step.has(vars.full, node);
+            if connected || unknown || step.has(vars.masters, node) {
                 step.cancel(timer);
-                step.remove(k.old_links, node);
-            } else if !step.has(k.old_links, node) && !step.is_armed(timer) {
+                step.remove(vars.old_links, node);
+            } else if !step.has(vars.old_links, node) && !step.is_armed(timer) {
                 step.arm(timer, self.settings.oldest_link);
             }
         }
         if self.good_replicas.matter() {
-            let masters = step.get(k.masters) & step.get(self.redis.present);
+            let masters = step.get(vars.masters) & step.get(self.redis.present);
             for node in self.data {
                 if masters.contains(node) {
                     self.count_replicas(node, step);
@@ -112,21 +124,21 @@ impl<const W: usize> RedisSentinel<W> {
     }
 
     fn count_replicas(&self, master: Node, step: &mut Step<'_, W>) {
-        let k = &self.known;
+        let vars = &self.known;
         let reached = step.get(self.reach.at(master));
-        let others = self.data - step.get(k.masters);
+        let others = self.data - step.get(vars.masters);
         // Replicas that have not heard of the failover still acknowledge their old master.
         let is_newest = claimed(self.newest(step)) == master;
         let attached = match is_newest {
-            true => step.get(k.synced),
-            false => (others & step.get(k.redis)) - step.get(k.following),
+            true => step.get(vars.synced),
+            false => (others & step.get(vars.redis)) - step.get(vars.following),
         };
-        let linked = (attached & reached).when(step.has(k.redis, master));
+        let linked = (attached & reached).when(step.has(vars.redis, master));
         // A replica closes its connection when it ends, is promoted or follows another master.
         let ended = step.get(self.up) - step.get(self.redis.present);
-        let gone = step.get(k.masters) | step.get(k.following).when(!is_newest);
+        let gone = step.get(vars.masters) | step.get(vars.following).when(!is_newest);
         let replicas = [linked, reached & (ended | gone)];
-        let refusing = (k.refusing, self.timers.lag.at(master));
+        let refusing = (vars.refusing, self.timers.lag.at(master));
         self.good_replicas.tend(master, replicas, refusing, step);
     }
 }

@@ -1,4 +1,4 @@
-//! The numbers of sentinel.conf, checked, as delays.
+//! The settings of sentinel.conf, validated and converted to delays.
 
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::{Blueprint, Delay, Nanos};
@@ -10,12 +10,13 @@ const INFO_PERIOD: Nanos = Nanos(10 * Nanos::SECOND.0);
 /// The least age of a connection that is replaced (`SENTINEL_MIN_LINK_RECONNECT_PERIOD`).
 const RECONNECT_PERIOD: Nanos = Nanos(15 * Nanos::SECOND.0);
 
-/// Everything that the automaton does not change.
 pub struct Settings {
     pub quorum: usize,
     pub(super) pings: Detector,
+    /// Until SDOWN, if the master falls silent and if it refuses connections.
     pub silent: Delay,
     pub refused: Delay,
+    /// Until the reply of a master that is back clears SDOWN.
     pub pong: Delay,
     pub tick: Delay,
     /// Until a sentinel hears that another one takes the master for down.
@@ -24,10 +25,12 @@ pub struct Settings {
     pub vote: Delay,
     /// Replicas that had lost their master so long before it was taken for down are not promoted.
     pub oldest_link: Delay,
+    /// The pause between a sentinel's elections, and the remainder of one already in progress.
     pub retry: Delay,
     pub retry_phase: Delay,
     pub promote: Delay,
     pub switchover: Delay,
+    /// Until an old master is made a replica.
     pub convert: Delay,
     /// Until a replica that missed a failover is pointed at the new master.
     pub repoint: Delay,
@@ -44,24 +47,24 @@ impl Settings {
         blueprint: &mut Blueprint<W>,
         sentinels: usize,
     ) -> Result<Settings> {
-        let p = site.parameters;
-        let after = p.positive_duration("down_after_milliseconds")?;
-        // A shorter time-out is pinged as often.
-        let ping = p.positive_duration("ping_period")?.min(after);
-        let tick = p.positive_duration("tick")?;
-        let quorum = p.integer("quorum", 1, 1024)? as usize;
+        let params = site.parameters;
+        let after = params.positive_duration("down_after_milliseconds")?;
+        // The ping period is capped at the timeout.
+        let ping = params.positive_duration("ping_period")?.min(after);
+        let tick = params.positive_duration("tick")?;
+        let quorum = params.integer("quorum", 1, 1024)? as usize;
         if quorum > sentinels {
             let message =
                 format!("a quorum of {quorum} is not possible with {sentinels} Sentinels");
-            return Err(p.error("quorum", message));
+            return Err(params.error("quorum", message));
         }
-        let failover_timeout = p.positive_duration("failover_timeout")?;
+        let failover_timeout = params.positive_duration("failover_timeout")?;
         let retry = failover_timeout.times(2);
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         Ok(Settings {
-            lag: p.duration("lag")?,
+            lag: params.duration("lag")?,
             quorum,
             pings: Detector {
                 transport: Transport::Retried {
@@ -81,12 +84,12 @@ impl Settings {
             },
             pong: Delay::phase(ping),
             tick: Delay::phase(tick),
-            ask: Delay::phase(p.positive_duration("ask_period")?),
+            ask: Delay::phase(params.positive_duration("ask_period")?),
             vote: delay("vote.time")?,
             oldest_link: Delay::Fixed(after.times(10)),
             retry: Delay::Uniform {
                 low: retry,
-                high: retry + p.duration("desync")?,
+                high: retry + params.duration("desync")?,
             },
             retry_phase: Delay::phase(retry),
             promote: delay("promote.time")?,
