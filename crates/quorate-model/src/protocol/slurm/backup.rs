@@ -4,17 +4,17 @@ use super::Slurm;
 use super::settings::FIRST_PING;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 
-/// It tries three times to open a heartbeat, 0.1 s apart (SS get_last_heartbeat).
+/// A backup tries three times to open the heartbeat file, 0.1 s apart (SS get_last_heartbeat).
 const UNREADABLE: Nanos = Nanos(Nanos::SECOND.0 / 5);
 
 impl<const W: usize> Slurm<W> {
-    /// Nodes that write heartbeats: what acts, and what has hung over giving back.
+    /// Nodes that write heartbeats: active controllers, and those that hung while yielding control.
     fn writers(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let processes = step.get(self.own.acting) | step.get(self.signals.hung);
         processes & step.get(self.process.works) & self.state.value(step)
     }
 
-    /// Does any earlier controller answer the pings of this backup?
+    /// Whether any earlier controller answers the pings of this backup.
     fn is_answered(&self, node: Node, step: &Step<'_, W>) -> bool {
         let earlier = self.before[self.rank(node)];
         let candidates = earlier & self.live(step) & self.reached(node, step);
@@ -26,7 +26,7 @@ impl<const W: usize> Slurm<W> {
         self.before[self.rank(node)].intersects(self.writers(step))
     }
 
-    /// Does the heartbeat that this backup reads speak against a take-over?
+    /// Whether the heartbeat that this backup reads forbids a takeover.
     fn heartbeat_forbids(&self, node: Node, step: &Step<'_, W>) -> bool {
         if !self.state.value(step).contains(node) {
             return self.settings.refuse_unreadable;
@@ -34,11 +34,11 @@ impl<const W: usize> Slurm<W> {
         if self.heartbeat_moves(node, step) {
             return true;
         }
-        // The last writer was a later rank, or it is not long ago.
+        // A later rank's heartbeat is not trusted. One that has stopped counts until it is stale.
         self.writers(step).is_empty() && !step.has(self.own.stale, node)
     }
 
-    /// Will it stay so until something changes?
+    /// Whether waiting alone cannot lift the ban on a takeover.
     fn forbidden_for_good(&self, node: Node, step: &Step<'_, W>) -> bool {
         if self.state.value(step).contains(node) {
             self.heartbeat_moves(node, step)
@@ -69,13 +69,13 @@ impl<const W: usize> Slurm<W> {
         self.forget_pings(node, step);
     }
 
-    /// What nobody needs any more is the same in all states.
+    /// Zeroes the unused counters, so that equivalent states compare equal.
     fn forget_pings(&self, node: Node, step: &mut Step<'_, W>) {
         step.set_count(self.own.silent.at(node), 0);
         step.set_count(self.own.ping_cost.at(node), 0);
     }
 
-    /// Plays the pings of a backup that nobody answers.
+    /// Simulates a backup's pings, but only while they go unanswered.
     pub(super) fn watch(&self, node: Node, step: &mut Step<'_, W>) {
         self.follow_heartbeat(node, step);
         let own = &self.own;
@@ -107,7 +107,7 @@ impl<const W: usize> Slurm<W> {
             step.set_count(self.own.silent.at(node), FIRST_PING.0);
         } else {
             self.ping_in(node, Delay::phase(self.settings.ping), step);
-            // The last round waited for somebody who was off, and its answers count from its end.
+            // The last round waited for a host that was off, and its answers count from its end.
             let late = if step.has(own.late, node) {
                 self.settings.tcp_timeout
             } else {
@@ -151,7 +151,7 @@ impl<const W: usize> Slurm<W> {
         }
     }
 
-    /// A ping goes out that nobody will answer; how long until that is known?
+    /// Sends a ping that will go unanswered, and schedules its failure.
     pub(super) fn pinged(&self, node: Node, step: &mut Step<'_, W>) {
         let earlier = self.before[self.rank(node)];
         let reached = self.reached(node, step);
@@ -172,7 +172,7 @@ impl<const W: usize> Slurm<W> {
         step.arm(self.timers.verdict.at(node), Delay::Fixed(cost));
     }
 
-    /// The ping has failed: is it time?
+    /// Takes over if the timeout has passed and the heartbeat allows it, or else pings again.
     pub(super) fn judge(&self, node: Node, step: &mut Step<'_, W>) {
         let cost = Nanos(step.count(self.own.ping_cost.at(node)));
         let silent = Nanos(step.count(self.own.silent.at(node))) + cost;

@@ -1,20 +1,20 @@
-//! What somebody sees who types a Slurm command on a member.
+//! Whether a Slurm command on a member succeeds, hangs or fails.
 
 use super::Slurm;
 use crate::automaton::{Delay, Nanos, Node, Step};
 
 /// A command gives up at its first try after 1.5 time-outs.
 const PATIENCE_IN_HALVES: u64 = 3;
-/// After so many calls that gave up, tries are no longer played.
+/// After this many calls have given up, only the phase of the retries is kept.
 const CALLS_PLAYED: u64 = 2;
 
-/// What the first controller that accepts says.
+/// The reply of the first controller that accepts a connection.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Reply {
     Answer(Nanos),
     /// "In standby mode": sleep and try again. With the cost of a try.
     Standby(Nanos),
-    /// Nobody accepts, or who does is mute.
+    /// No controller accepts, or the one that does is frozen.
     Nothing,
 }
 
@@ -50,7 +50,7 @@ impl<const W: usize> Slurm<W> {
         takes_over || step.has(self.own.waits, host)
     }
 
-    /// How a command on this node fares now.
+    /// Updates the outcome of a command on this node.
     pub(super) fn serve(&self, node: Node, step: &mut Step<'_, W>) {
         let (responding, hanging) = (self.signals.responding, self.signals.hanging);
         let retry = self.timers.retry.at(node);
@@ -89,7 +89,7 @@ impl<const W: usize> Slurm<W> {
         Nanos(self.settings.timeout.0 / 2) + cost
     }
 
-    /// A new call; its first try reaches somebody after `cost`.
+    /// Begins a call whose first try reaches a controller after `cost`.
     fn call(&self, node: Node, cost: Nanos, step: &mut Step<'_, W>) {
         step.set_count(self.own.waited.at(node), cost.0);
         step.arm(self.timers.retry.at(node), Delay::Fixed(cost));
@@ -105,8 +105,8 @@ impl<const W: usize> Slurm<W> {
             }
             Reply::Standby(cost) => {
                 let waited = Nanos(step.count(self.own.waited.at(node)));
-                let patience = Nanos(self.settings.timeout.0 / 2).times(PATIENCE_IN_HALVES);
-                if waited < patience {
+                let limit = Nanos(self.settings.timeout.0 / 2).times(PATIENCE_IN_HALVES);
+                if waited < limit {
                     let cycle = self.cycle(cost);
                     step.set_count(self.own.waited.at(node), (waited + cycle).0);
                     step.arm(self.timers.retry.at(node), Delay::Fixed(cycle));

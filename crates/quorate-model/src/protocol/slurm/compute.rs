@@ -72,7 +72,7 @@ impl<const W: usize> Slurm<W> {
         step.remove(self.own.rebooted, node);
         let down = match self.settings.return_to_service {
             0 => rebooted || was_down,
-            // DOWN for its silence it may return; after a reboot it may not.
+            // A node that is DOWN for its silence may return; after a reboot it may not.
             1 => rebooted || step.has(self.own.barred, node),
             _ => false,
         };
@@ -87,9 +87,9 @@ impl<const W: usize> Slurm<W> {
 
     /// A person puts nodes back into service; silent ones do not stay there.
     pub(super) fn resume(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let able = nodes & self.slurmd_works(step) & self.in_touch(step);
+        let responding = nodes & self.slurmd_works(step) & self.in_touch(step);
         for id in [self.signals.down, self.own.barred] {
-            step.put(id, step.get(id) - able);
+            step.put(id, step.get(id) - responding);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! How a daemon comes to control, and how it loses it.
+//! How a slurmctld gains and loses control.
 
 use super::Slurm;
 use crate::automaton::{Command, Delay, KillTarget, Nanos, Node, NodeSet, ProcessCommand, Step};
@@ -11,13 +11,13 @@ const ASKING: u64 = 2;
 const READING: u64 = 3;
 
 impl<const W: usize> Slurm<W> {
-    /// Daemons that have ended, started or woken up since the last look.
+    /// Handles the daemons that have ended, started or thawed since the last reaction.
     pub(super) fn follow_daemons(&self, step: &mut Step<'_, W>) {
-        let known = self.known(step);
+        let daemons = self.known(step);
         // Ended, or on its way down or up again.
         let moving = step.get(self.process.works) | step.get(self.process.frozen);
-        let gone = (known - step.get(self.process.present))
-            | ((known & step.get(self.world.running)) - moving);
+        let gone = (daemons - step.get(self.process.present))
+            | ((daemons & step.get(self.world.running)) - moving);
         for node in gone {
             self.forget(node, step);
         }
@@ -31,14 +31,14 @@ impl<const W: usize> Slurm<W> {
         }
     }
 
-    /// A new process.
+    /// Begins the startup of a new process.
     fn load(&self, node: Node, step: &mut Step<'_, W>) {
         step.insert(self.signals.taking_over, node);
         step.set_count(self.own.stage.at(node), LOADING);
         step.arm(self.timers.control.at(node), self.settings.start);
     }
 
-    /// A person restarts what hangs, or acts behind an earlier controller.
+    /// Restarts the daemons that hang, or are active beside an earlier controller.
     pub(super) fn restart(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let acting = step.get(self.own.acting);
         let first = self.order.iter().find(|node| acting.contains(**node));
@@ -51,21 +51,22 @@ impl<const W: usize> Slurm<W> {
         for order in [kill, ProcessCommand::Start] {
             step.order(Command::Process(order, self.process_name.clone(), chosen));
         }
-        // If it starts at the same instant, nobody sees that it was gone.
+        // A restart within one instant would be invisible to `follow_daemons`.
         for node in chosen {
             self.forget(node, step);
             self.load(node, step);
         }
     }
 
-    /// Is its port open for other controllers, or has it just asked them for control?
+    /// Whether a daemon's port is open for other controllers, or it has just asked them for
+    /// control.
     pub(super) fn answers_pings(&self, node: Node, step: &Step<'_, W>) -> bool {
         step.has(self.own.acting, node)
             || step.has(self.own.waits, node)
             || step.count(self.own.stage.at(node)) > LOADING
     }
 
-    /// The process is gone, and all that it knew.
+    /// Clears the state of a process that has ended.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
         let (own, signals, timers) = (&self.own, &self.signals, &self.timers);
         for id in [
@@ -85,7 +86,7 @@ impl<const W: usize> Slurm<W> {
         step.cancel(timers.purge.at(node));
     }
 
-    /// The way to control goes on by one stage.
+    /// Advances a startup or takeover by one stage.
     pub(super) fn advance(&self, node: Node, step: &mut Step<'_, W>) {
         if !step.has(self.process.works, node) {
             step.insert(self.own.overdue, node);
@@ -125,7 +126,6 @@ impl<const W: usize> Slurm<W> {
         step.set_count(self.own.stage.at(node), 0);
     }
 
-    /// A backup has decided.
     pub(super) fn take_over(&self, node: Node, step: &mut Step<'_, W>) {
         self.stop_waiting(node, step);
         step.insert(self.signals.taking_over, node);
@@ -165,7 +165,7 @@ impl<const W: usize> Slurm<W> {
         step.arm(self.timers.control.at(node), delay);
     }
 
-    /// A backup that acts gives control back. True if it hangs over it.
+    /// Makes an active backup yield control. Returns whether it hangs in doing so.
     fn give_back(&self, node: Node, step: &mut Step<'_, W>) -> bool {
         step.remove(self.own.acting, node);
         step.remove(self.signals.forgetful, node);

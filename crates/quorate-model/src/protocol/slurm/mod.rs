@@ -99,7 +99,7 @@ pub struct Slurm<const W: usize> {
     rank: Vec<usize>,
     members: NodeSet<W>,
     compute_nodes: NodeSet<W>,
-    /// The members on which somebody keeps typing commands.
+    /// The members on which client commands are simulated.
     clients: NodeSet<W>,
     settings: Settings,
     state: OptionalSet<W>,
@@ -114,7 +114,7 @@ pub struct Slurm<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Controllers that are active and responding. Two of them are a split brain.
         controller,
@@ -143,7 +143,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Slurm",
     version: "22.05.8",
@@ -173,14 +173,14 @@ variables! {
         waits: SetId,
         /// Backups that have not pinged yet.
         fresh: SetId,
-        /// No ping is played: the network is silent, and something else forbids a take-over.
+        /// Backups whose pings are not simulated: they fail, but the heartbeat forbids a takeover.
         resigned: SetId,
-        /// The heartbeat has been still for longer than the time-out; nearly so.
+        /// Backups for which the heartbeat is older than the timeout, or will be within a second.
         stale: SetId,
         nearly_stale: SetId,
         /// Backups whose rounds of pings wait for an earlier controller that is off.
         late: SetId,
-        /// Something was due while the process stood still.
+        /// Daemons whose `control` timer expired while they were frozen.
         overdue: SetId,
         /// Compute nodes that have lost power or kernel since slurmd last registered.
         rebooted: SetId,
@@ -222,7 +222,7 @@ fn optional_process(site: &Site<'_>, path: &str) -> Result<Option<ProcessSignals
 impl<const W: usize> Slurm<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let (name, members) = (site.name, site.members());
         let compute_nodes = site.nodes_or("compute", members, blueprint)?;
         let settings = Settings::read(site, blueprint)?;
@@ -244,7 +244,7 @@ impl<const W: usize> Slurm<W> {
         }
         Ok(Slurm {
             name: name.to_owned(),
-            process_name: p.text("process")?.to_owned(),
+            process_name: params.text("process")?.to_owned(),
             order: site.nodes.clone(),
             before,
             rank,
@@ -289,10 +289,10 @@ impl<const W: usize> Slurm<W> {
 
     /// Controllers with a database beside them.
     fn accounted(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let there = self.accounting.value(step);
+        let available = self.accounting.value(step);
         match &self.slurmdbd {
-            Some(slurmdbd) => there & step.get(slurmdbd.works),
-            None => there,
+            Some(slurmdbd) => available & step.get(slurmdbd.works),
+            None => available,
         }
     }
 
@@ -327,7 +327,7 @@ impl<const W: usize> Slurm<W> {
         }
     }
 
-    /// Brings everybody's view up to date.
+    /// Updates the signals, backups, clients and compute nodes.
     fn settle(&self, step: &mut Step<'_, W>) {
         self.show(step);
         for node in step.get(self.own.waits) {
@@ -340,22 +340,22 @@ impl<const W: usize> Slurm<W> {
     }
 
     fn ran_out(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let t = &self.timers;
-        if let Some(node) = t.ping.node(timer) {
+        let timers = &self.timers;
+        if let Some(node) = timers.ping.node(timer) {
             self.pinged(node, step);
-        } else if let Some(node) = t.verdict.node(timer) {
+        } else if let Some(node) = timers.verdict.node(timer) {
             self.judge(node, step);
-        } else if let Some(node) = t.heartbeat.node(timer) {
+        } else if let Some(node) = timers.heartbeat.node(timer) {
             self.heartbeat_ages(node, step);
-        } else if let Some(node) = t.control.node(timer) {
+        } else if let Some(node) = timers.control.node(timer) {
             self.advance(node, step);
-        } else if let Some(node) = t.retry.node(timer) {
+        } else if let Some(node) = timers.retry.node(timer) {
             self.retried(node, step);
-        } else if let Some(node) = t.purge.node(timer) {
+        } else if let Some(node) = timers.purge.node(timer) {
             if step.has(self.signals.forgetful, node) {
                 step.put(self.signals.jobs_killed, step.get(self.signals.compute));
             }
-        } else if let Some(node) = t.down.node(timer) {
+        } else if let Some(node) = timers.down.node(timer) {
             self.set_down(node, step);
         }
     }
@@ -393,7 +393,12 @@ impl<const W: usize> Automaton<W> for Slurm<W> {
             world.running,
             world.up,
         ];
-        reads.extend(self.slurmd.iter().chain(&self.slurmdbd).map(|p| p.works));
+        reads.extend(
+            self.slurmd
+                .iter()
+                .chain(&self.slurmdbd)
+                .map(|daemon| daemon.works),
+        );
         reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
         self.state.signals(&mut reads);
         self.accounting.signals(&mut reads);
@@ -414,7 +419,7 @@ impl<const W: usize> Automaton<W> for Slurm<W> {
         self.lay_out(step);
     }
 
-    // What the folder lies on may itself still be finding its initial state.
+    // The storage of the state folder may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
         self.lay_out(step);
     }

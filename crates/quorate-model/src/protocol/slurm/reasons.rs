@@ -1,4 +1,4 @@
-//! Why nobody is in control, or compute nodes are out of service, in words.
+//! Explains why no controller is active, or compute nodes are out of service.
 
 use super::Slurm;
 use crate::automaton::{NodeSet, Reason, Step};
@@ -10,7 +10,7 @@ impl<const W: usize> Slurm<W> {
         let resigned = stuck(step.get(self.own.waits) & step.get(self.own.resigned));
         let readable = self.state.value(step);
         let barred = step.get(self.signals.down) & step.get(self.own.barred);
-        let told = [
+        let reasons = [
             Reason::keyed("slurm.controller_hangs", stuck(step.get(self.signals.hung)))
                 .until_somebody_acts(),
             Reason::keyed("slurm.heartbeat_still_moves", resigned & readable),
@@ -18,7 +18,8 @@ impl<const W: usize> Slurm<W> {
             Reason::keyed("slurm.node_down", barred & self.slurmd_works(step))
                 .until_somebody_acts(),
         ];
-        told.into_iter()
+        reasons
+            .into_iter()
             .filter(|reason| !reason.nodes.is_empty())
             .collect()
     }

@@ -4,12 +4,12 @@ use crate::automaton::{Blueprint, Delay, Nanos};
 use crate::protocol::Site;
 use crate::scenario::error::Result;
 
-/// The most that a backup waits between two heartbeats of its own (SS heartbeat.c).
+/// The cap on the time between two heartbeats (SS heartbeat.c).
 const LONGEST_BEAT: u64 = 30;
 /// A fresh backup sleeps 5 s and then 1 s before its first ping (SS run_backup).
 pub const FIRST_PING: Nanos = Nanos(6 * Nanos::SECOND.0);
 
-/// What slurm.conf says, and what the lab saw.
+/// The settings of slurm.conf, and measured overheads.
 pub struct Settings {
     pub timeout: Nanos,
     /// From one ping of a backup to the next.
@@ -20,11 +20,11 @@ pub struct Settings {
     pub slurmd_timeout: Option<Nanos>,
     pub message_timeout: Nanos,
     pub tcp_timeout: Nanos,
-    /// What a controller that asks for control waits for somebody who accepts and is mute.
+    /// How long a request for control waits for a peer that accepts it but does not reply.
     pub control_timeout: Nanos,
     pub return_to_service: i64,
     pub refuse_unreadable: bool,
-    /// A standby that is asked makes a command wait; newer ones let it ask the next controller.
+    /// Whether a standby's reply makes a command wait. Newer versions try the next controller.
     pub standby_delays: bool,
     /// The chance to hang at the 1st, 2nd ... give-back, given that it has not yet.
     pub hang: Vec<f64>,
@@ -37,10 +37,10 @@ pub struct Settings {
 
 impl Settings {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Settings> {
-        let p = site.parameters;
-        let timeout = p.positive_duration("slurmctld_timeout")?;
+        let params = site.parameters;
+        let timeout = params.positive_duration("slurmctld_timeout")?;
         if !timeout.0.is_multiple_of(Nanos::SECOND.0) {
-            return Err(p
+            return Err(params
                 .error(
                     "slurmctld_timeout",
                     "SlurmctldTimeout must be in whole seconds",
@@ -49,22 +49,24 @@ impl Settings {
         }
         let seconds = timeout.0 / Nanos::SECOND.0;
         let whole = |seconds: u64| Nanos::SECOND.times(seconds.max(1));
-        let message_timeout = p.positive_duration("message_timeout")?;
+        let message_timeout = params.positive_duration("message_timeout")?;
         let half = Nanos(message_timeout.0 / 2);
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&p.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, site.files)?))
         };
         Ok(Settings {
             timeout,
             ping: whole(seconds / 3),
             beat: whole((seconds / 4).min(LONGEST_BEAT)),
-            slurmd_timeout: Some(p.duration("slurmd_timeout")?).filter(|time| *time > Nanos::ZERO),
+            slurmd_timeout: Some(params.duration("slurmd_timeout")?)
+                .filter(|time| *time > Nanos::ZERO),
             message_timeout,
-            tcp_timeout: p.positive_duration("tcp_timeout")?,
+            tcp_timeout: params.positive_duration("tcp_timeout")?,
             control_timeout: half.max(whole(2)).min(whole(10)),
-            return_to_service: p.integer("return_to_service", 0, 2)?,
-            refuse_unreadable: p.word("unreadable_state", &[("empty", false), ("refuse", true)])?,
-            standby_delays: p.word("clients.standby", &[("wait", true), ("next", false)])?,
+            return_to_service: params.integer("return_to_service", 0, 2)?,
+            refuse_unreadable: params
+                .word("unreadable_state", &[("empty", false), ("refuse", true)])?,
+            standby_delays: params.word("clients.standby", &[("wait", true), ("next", false)])?,
             hang: hang_chances(site)?,
             patience: delay("give_back.patience")?,
             start: delay("overhead.start")?,
@@ -75,11 +77,11 @@ impl Settings {
     }
 }
 
-/// From the shares of all processes to the chance of one that has come so far.
+/// Converts the fractions of processes that hang at each give-back to conditional probabilities.
 fn hang_chances(site: &Site<'_>) -> Result<Vec<f64>> {
-    let p = site.parameters;
-    let shares = p.weights("give_back.hangs_at")?;
-    if !p.flag("give_back.may_hang")? {
+    let params = site.parameters;
+    let shares = params.weights("give_back.hangs_at")?;
+    if !params.flag("give_back.may_hang")? {
         return Ok(Vec::new());
     }
     let mut left = 1.0;
