@@ -42,7 +42,7 @@ variables! {
 
 impl<const W: usize> Guest<W> {
     pub fn new(site: &Site<'_>, name: &str, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, members) = (site.parameters, site.members());
+        let (params, members) = (site.parameters, site.members());
         let path = |what: &str| format!("guest.{name}.{what}");
         let listed = site.nodes_or(&path("nodes"), members, blueprint)? & members;
         let priority =
@@ -53,22 +53,22 @@ impl<const W: usize> Guest<W> {
             ranks.push(rank);
             rest -= rank;
         }
-        let others = (members - listed).when(!p.flag(&path("strict"))?);
+        let others = (members - listed).when(!params.flag(&path("strict"))?);
         ranks.push(others);
         Ok(Guest {
             hosted: Hosted::new(site, "guest", name, blueprint)?,
             ranks,
             allowed: listed | others,
             first_node: site.nodes_or(&path("node"), members, blueprint)?,
-            failback: p.flag(&path("failback"))?,
-            max_restart: p.integer(&path("max_restart"), 0, 1000)? as u64,
-            max_relocate: p.integer(&path("max_relocate"), 0, 1000)? as u64,
+            failback: params.flag(&path("failback"))?,
+            max_restart: params.integer(&path("max_restart"), 0, 1000)? as u64,
+            max_relocate: params.integer(&path("max_relocate"), 0, 1000)? as u64,
             migration: site.delay(&path("migration"), blueprint)?,
             own: Own::register(&format!("{}.{name}", site.name), blueprint),
         })
     }
 
-    /// Those of the nodes that have the highest priority.
+    /// The `online` nodes with the highest priority.
     fn best(&self, online: NodeSet<W>) -> NodeSet<W> {
         let rank = self.ranks.iter().find(|rank| rank.intersects(online));
         rank.map_or(NodeSet::EMPTY, |rank| *rank & online)
@@ -122,7 +122,7 @@ impl<const W: usize> Proxmox<W> {
     /// Places the guests of a cluster that has been running for long; returns their nodes.
     pub(super) fn lay_out(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
         self.hosted()
-            .for_each(|one| one.lay_out(NodeSet::EMPTY, step));
+            .for_each(|hosted| hosted.lay_out(NodeSet::EMPTY, step));
         let mut used = NodeSet::EMPTY;
         for guest in &self.guests {
             let online = self.writing(self.lrm, step) & guest.hosted.needs.value(step);
@@ -167,7 +167,7 @@ impl<const W: usize> Proxmox<W> {
         guest.best(online - leaving - unavailable) & guest.hosted.needs.in_state(state)
     }
 
-    /// Those of these nodes whose shutdown must wait: for a guest that cannot migrate, or until its VMs have.
+    /// The `nodes` whose shutdown waits for a guest without a target, or for VMs to migrate.
     pub(super) fn held_up(&self, nodes: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
         let waiting = (nodes & state.set(self.own.reporting)) - state.set(self.own.forced);
         waiting.when(self.policy == Policy::Migrate).filter(|node| {
@@ -407,8 +407,8 @@ impl<const W: usize> Proxmox<W> {
         } else if let Some(node) = self.own.lrm_round.node(timer) {
             self.start_guests(node, step);
         }
-        for one in self.hosted() {
-            one.fire(timer, step);
+        for hosted in self.hosted() {
+            hosted.fire(timer, step);
         }
     }
 

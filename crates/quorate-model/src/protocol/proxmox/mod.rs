@@ -168,7 +168,7 @@ variables! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub(crate) const ABOUT: About = About {
     system: "Proxmox VE HA",
     version: "9",
@@ -203,18 +203,19 @@ pub(crate) const ABOUT: About = About {
 impl<const W: usize> Proxmox<W> {
     /// Reads the parameters, and registers signals and timers.
     pub(crate) fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name, members) = (site.parameters, site.name, site.members());
+        let (params, name, members) = (site.parameters, site.name, site.members());
         let membership = site.membership("cluster")?;
-        let cluster = p.text("cluster")?;
+        let cluster = params.text("cluster")?;
         let of_cluster = |what: &str| {
-            let found = blueprint.signal_named(&format!("{cluster}.{what}"));
+            let signal = blueprint.signal_named(&format!("{cluster}.{what}"));
             let covers = |id: &SetId| members.is_subset(blueprint.set_info(*id).domain);
-            found.filter(covers).ok_or_else(|| {
-                p.error(
-                    "cluster",
-                    format!("`{name}` has nodes that are not in `{cluster}`"),
-                )
-                .help("give both protocols the same `on`; a QDevice is a member of neither")
+            signal.filter(covers).ok_or_else(|| {
+                params
+                    .error(
+                        "cluster",
+                        format!("`{name}` has nodes that are not in `{cluster}`"),
+                    )
+                    .help("give both protocols the same `on`; a QDevice is a member of neither")
             })
         };
         let (answering, forming) = (of_cluster("member")?, of_cluster("forming")?);
@@ -235,15 +236,16 @@ impl<const W: usize> Proxmox<W> {
             forming,
             lrm: site.process("process")?,
             crm: site.process("crm_process")?,
-            policy: p.word("shutdown_policy", &POLICIES)?,
-            hardware_watchdog: p.word("watchdog", &[("softdog", false), ("hardware", true)])?,
+            policy: params.word("shutdown_policy", &POLICIES)?,
+            hardware_watchdog: params
+                .word("watchdog", &[("softdog", false), ("hardware", true)])?,
             times: Times {
-                round: p.positive_duration("round")?,
-                lock: p.positive_duration("lock_timeout")?,
-                watchdog: p.positive_duration("watchdog_timeout")?,
-                reset: p.positive_duration("watchdog_reset")?,
-                fence_delay: p.positive_duration("fence_delay")?,
-                idle: p.positive_duration("idle_after")?,
+                round: params.positive_duration("round")?,
+                lock: params.positive_duration("lock_timeout")?,
+                watchdog: params.positive_duration("watchdog_timeout")?,
+                reset: params.positive_duration("watchdog_reset")?,
+                fence_delay: params.positive_duration("fence_delay")?,
+                idle: params.positive_duration("idle_after")?,
             },
             guests,
             vms,
@@ -306,8 +308,12 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
         for daemon in [self.lrm, self.crm] {
             reads.extend([daemon.works, daemon.present, daemon.stopped]);
         }
-        reads.extend(self.members.iter().map(|n| self.membership.views.at(n)));
-        self.hosted().for_each(|one| one.reads(&mut reads));
+        reads.extend(
+            self.members
+                .iter()
+                .map(|node| self.membership.views.at(node)),
+        );
+        self.hosted().for_each(|guest| guest.reads(&mut reads));
         reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
         reads
     }
@@ -318,7 +324,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
 
     fn commands(&self) -> Vec<&str> {
         let mut commands = vec!["node", &self.cluster];
-        commands.extend((self.hosted().any(|one| one.software.is_some())).then_some("proc"));
+        commands.extend((self.hosted().any(|guest| guest.software.is_some())).then_some("proc"));
         commands
     }
 
@@ -332,7 +338,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
         self.update(step);
     }
 
-    // Corosync and the guests' storage may still be finding their state.
+    // Corosync and the guests' storage may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
         self.begin(step);
     }
@@ -358,7 +364,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
         if let Command::Nodes(NodeCommand::Start, nodes) = command {
             step.remove_all(self.signals.shutting_down, *nodes);
         }
-        self.hosted().for_each(|one| one.obey(command, step));
+        self.hosted().for_each(|guest| guest.obey(command, step));
         match command.action_for(&self.name) {
             Some((action @ "expected_votes", nodes))
                 if !(nodes | step.get(self.signals.no_quorum)).is_empty() =>
@@ -376,14 +382,14 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
             }
             Some(("enable", _)) => {
                 step.mark(Mark::Return);
-                for one in self.hosted() {
-                    step.put(one.signals.failed, NodeSet::EMPTY);
+                for guest in self.hosted() {
+                    step.put(guest.signals.failed, NodeSet::EMPTY);
                 }
             }
             _ => {}
         }
         // Commands to nodes and daemons take effect through their signals, once those have settled.
-        let is_guest = |name: &String| self.hosted().any(|one| one.name == *name);
+        let is_guest = |name: &String| self.hosted().any(|guest| guest.name == *name);
         match command {
             Command::Process(_, name, _) if is_guest(name) => self.update(step),
             Command::Operator { .. } => self.update(step),
@@ -409,7 +415,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
 
     fn processes(&self) -> Vec<(String, NodeSet<W>)> {
         self.hosted()
-            .map(|one| (one.name.clone(), self.members))
+            .map(|guest| (guest.name.clone(), self.members))
             .collect()
     }
 }
@@ -429,7 +435,7 @@ impl<const W: usize> Narrator<W> for Proxmox<W> {
 
     fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
         self.hosted()
-            .filter_map(|one| one.split_brain(state))
+            .filter_map(|guest| guest.split_brain(state))
             .collect()
     }
 }

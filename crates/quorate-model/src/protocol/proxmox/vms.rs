@@ -45,7 +45,7 @@ impl<const W: usize> Proxmox<W> {
         step.retain(vms.starting, step.get(vms.waiting));
         change(self.own.frozen_vms, NodeSet::EMPTY, empty, step);
         let masters = step.get(self.signals.master) & self.writing(self.crm, step);
-        let online = (masters.iter()).fold(NodeSet::EMPTY, |all, one| all | self.ring(one, step));
+        let online = (masters.iter()).fold(NodeSet::EMPTY, |all, crm| all | self.ring(crm, step));
         let leaving = step.get(self.signals.shutting_down);
         step.put(vms.vacated, leaving & step.get(self.own.reporting));
         let unavailable = step.get(self.signals.fence) | step.get(vms.released) | leaving;

@@ -164,7 +164,7 @@ variables! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub(crate) const ABOUT: About = About {
     system: "Windows Server failover clustering",
     version: "2012 R2 to 2025",
@@ -200,24 +200,26 @@ pub(crate) const ABOUT: About = About {
 impl<const W: usize> Wsfc<W> {
     /// Reads the parameters, and registers signals and timers.
     pub(crate) fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name, members) = (site.parameters, site.name, site.members());
+        let (params, name, members) = (site.parameters, site.name, site.members());
         let weights = by_node::numbers(site, blueprint, "node_weight", &site.nodes, 1)?;
         let weighted = members.filter(|node| weights[node.index()] > 0);
         if weighted.is_empty() {
-            let error = p.error("node_weight", format!("no node of `{name}` has a vote"));
+            let error = params.error("node_weight", format!("no node of `{name}` has a vote"));
             return Err(error.help("give at least one node the weight 1"));
         }
         let host = site.nodes_or("witness_host", NodeSet::EMPTY, blueprint)?;
         if host.len() > 1 {
-            let error = p.error("witness_host", "`witness_host` must be one node");
+            let error = params.error("witness_host", "`witness_host` must be one node");
             return Err(error.help("describe a clustered file server with `witness_reach`"));
         }
         // Get-ClusterNode numbers the nodes from 1.
-        let id = p.integer("lower_quorum_priority_node_id", 0, site.nodes.len() as i64)? as usize;
-        let regroup = p.duration("regroup")?;
+        let id =
+            params.integer("lower_quorum_priority_node_id", 0, site.nodes.len() as i64)? as usize;
+        let regroup = params.duration("regroup")?;
         let detection = |subnet: &str| -> Result<Delay> {
-            let delay = p.positive_duration(&format!("{subnet}_subnet_delay"))?;
-            let threshold = p.integer(&format!("{subnet}_subnet_threshold"), 1, 10_000)? as u64;
+            let delay = params.positive_duration(&format!("{subnet}_subnet_delay"))?;
+            let threshold =
+                params.integer(&format!("{subnet}_subnet_threshold"), 1, 10_000)? as u64;
             Ok(Delay::after(delay.times(threshold - 1) + regroup, delay))
         };
         let signals = Signals::register(name, members, blueprint);
@@ -231,26 +233,27 @@ impl<const W: usize> Wsfc<W> {
             members,
             world: site.signals,
             process: site.process("process")?,
-            process_name: p.text("process")?.to_owned(),
+            process_name: params.text("process")?.to_owned(),
             weighted,
             lower_priority: site.nodes[..id].last().copied().into_iter().collect(),
             other_subnet: site.nodes_or("other_subnet", NodeSet::EMPTY, blueprint)?,
-            dynamic: p.flag("dynamic_quorum")?,
-            drains: p.flag("drain_on_shutdown")?,
-            witness: p.word("witness", &WITNESSES)?,
+            dynamic: params.flag("dynamic_quorum")?,
+            drains: params.flag("drain_on_shutdown")?,
+            witness: params.word("witness", &WITNESSES)?,
             witness_host: host.first(),
             witness_reach: OptionalSet::read(site, "witness_reach", members)?,
-            quarantine_threshold: p.integer("quarantine_threshold", 0, i64::from(u32::MAX))? as u64,
+            quarantine_threshold: params.integer("quarantine_threshold", 0, i64::from(u32::MAX))?
+                as u64,
             times: Times {
                 same_subnet: detection("same")?,
                 cross_subnet: detection("cross")?,
                 regroup,
                 join: site.delay("join", blueprint)?,
-                hang: p.positive_duration("hang_timeout")?,
-                witness_check: p.positive_duration("witness_check")?,
-                witness_retry: p.positive_duration("witness_retry")?,
-                resiliency: p.duration("resiliency_default_period")?,
-                quarantine: p.duration("quarantine_duration")?,
+                hang: params.positive_duration("hang_timeout")?,
+                witness_check: params.positive_duration("witness_check")?,
+                witness_retry: params.positive_duration("witness_retry")?,
+                resiliency: params.duration("resiliency_default_period")?,
+                quarantine: params.duration("quarantine_duration")?,
             },
             roles,
             vms,
@@ -293,7 +296,7 @@ impl<const W: usize> Automaton<W> for Wsfc<W> {
         let nodes = self.members.iter().chain(self.witness_host);
         reads.extend(nodes.map(|node| world.reach.at(node)));
         self.witness_reach.signals(&mut reads);
-        self.hosted().for_each(|one| one.reads(&mut reads));
+        self.hosted().for_each(|role| role.reads(&mut reads));
         reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
         reads
     }
@@ -312,7 +315,7 @@ impl<const W: usize> Automaton<W> for Wsfc<W> {
         self.update(step);
     }
 
-    // The witness and what the roles need may still be finding their state.
+    // The witness and what the roles need may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
         self.begin(step);
     }
@@ -341,7 +344,7 @@ impl<const W: usize> Automaton<W> for Wsfc<W> {
             step.mark(Mark::Return);
             self.update(step);
         } else if let Command::Process(_, name, _) = command
-            && let Some(role) = self.hosted().find(|one| one.name == *name)
+            && let Some(role) = self.hosted().find(|role| role.name == *name)
         {
             role.obey(command, step);
             self.update(step);
@@ -367,7 +370,7 @@ impl<const W: usize> Automaton<W> for Wsfc<W> {
 
     fn processes(&self) -> Vec<(String, NodeSet<W>)> {
         self.hosted()
-            .map(|one| (one.name.clone(), self.members))
+            .map(|role| (role.name.clone(), self.members))
             .collect()
     }
 }
@@ -375,7 +378,7 @@ impl<const W: usize> Automaton<W> for Wsfc<W> {
 impl<const W: usize> Narrator<W> for Wsfc<W> {
     fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
         self.hosted()
-            .filter_map(|one| one.split_brain(state))
+            .filter_map(|role| role.split_brain(state))
             .collect()
     }
 }

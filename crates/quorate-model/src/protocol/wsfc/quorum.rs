@@ -11,7 +11,7 @@ use crate::protocol::hosted::{any_of, change, keep};
 const HOUR: Nanos = Nanos(3600 * Nanos::SECOND.0);
 
 impl<const W: usize> Wsfc<W> {
-    /// Does one of these nodes reach the witness?
+    /// Whether any of these nodes reaches the witness.
     fn reaches_witness(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> bool {
         let paths = match (self.witness, self.witness_host) {
             (Witness::None, _) => NodeSet::EMPTY,
@@ -31,14 +31,14 @@ impl<const W: usize> Wsfc<W> {
         let witness = !step.get(self.own.witness_votes).is_empty();
         let is_current =
             self.witness == Witness::Disk || nodes.intersects(step.get(self.own.current));
-        let gets_it = witness && is_current && self.reaches_witness(nodes, step);
-        let own = (nodes & voters).len() + usize::from(gets_it);
-        (own, voters.len() + usize::from(witness))
+        let has_witness = witness && is_current && self.reaches_witness(nodes, step);
+        let votes = (nodes & voters).len() + usize::from(has_witness);
+        (votes, voters.len() + usize::from(witness))
     }
 
     fn has_majority(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> bool {
-        let (own, all) = self.votes(nodes, step);
-        2 * own > all
+        let (votes, all) = self.votes(nodes, step);
+        2 * votes > all
     }
 
     /// `group`, and as many of `others` as can be added while all reach each other.
@@ -54,7 +54,7 @@ impl<const W: usize> Wsfc<W> {
     /// The largest groups of these nodes that all reach each other; with `majority`, of those that
     /// have one.
     fn largest(&self, nodes: NodeSet<W>, majority: bool, step: &Step<'_, W>) -> Vec<NodeSet<W>> {
-        let mut found: Vec<NodeSet<W>> = Vec::new();
+        let mut groups: Vec<NodeSet<W>> = Vec::new();
         let mut seen = NodeSet::EMPTY;
         for node in nodes {
             if seen.contains(node) {
@@ -63,12 +63,12 @@ impl<const W: usize> Wsfc<W> {
             let group = self.extend(NodeSet::single(node), nodes, step);
             seen |= group;
             if !majority || self.has_majority(group, step) {
-                found.push(group);
+                groups.push(group);
             }
         }
-        let most = found.iter().map(NodeSet::len).max();
-        found.retain(|group| Some(group.len()) == most);
-        found
+        let max = groups.iter().map(NodeSet::len).max();
+        groups.retain(|group| Some(group.len()) == max);
+        groups
     }
 
     /// The group of these nodes that gets quorum; empty if none does.
@@ -146,7 +146,7 @@ impl<const W: usize> Wsfc<W> {
     /// The time until these nodes have regrouped, if one of them misses another.
     fn detection(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> Option<Delay> {
         let beating = self.beating(step);
-        let mut found = None;
+        let mut delay = None;
         for node in nodes & beating {
             let missed = nodes - (step.get(self.world.reach.at(node)) & beating);
             let near = match self.other_subnet.contains(node) {
@@ -157,10 +157,10 @@ impl<const W: usize> Wsfc<W> {
                 return Some(self.times.same_subnet);
             }
             if !missed.is_empty() {
-                found = Some(self.times.cross_subnet);
+                delay = Some(self.times.cross_subnet);
             }
         }
-        found
+        delay
     }
 
     /// Members shut down gracefully, one after the other. Each hands over its vote first.
@@ -198,8 +198,9 @@ impl<const W: usize> Wsfc<W> {
                 Delay::Fixed(HOUR),
                 step,
             );
-            let room = step.get(self.signals.quarantined).len() < (self.members.len() / 4).max(1);
-            if drops == self.quarantine_threshold && room {
+            let has_room =
+                step.get(self.signals.quarantined).len() < (self.members.len() / 4).max(1);
+            if drops == self.quarantine_threshold && has_room {
                 step.insert(self.signals.quarantined, node);
                 step.remove(self.signals.isolated, node);
             }
@@ -245,7 +246,7 @@ impl<const W: usize> Wsfc<W> {
         }
     }
 
-    /// Can a node join the cluster, or can one form?
+    /// Whether a node can join the cluster, or a cluster can form.
     fn can_grow(&self, step: &Step<'_, W>) -> bool {
         let cluster = step.get(self.own.cluster);
         let outside = self.ready(step) - step.get(self.signals.member);
@@ -379,9 +380,9 @@ impl<const W: usize> Wsfc<W> {
     /// of them.
     fn rejoin_static(&self, cluster: NodeSet<W>, step: &mut Step<'_, W>) {
         let witness = self.witness != Witness::None;
-        let own =
+        let votes =
             (cluster & self.weighted).len() + usize::from(self.reaches_witness(cluster, step));
-        if 2 * own > self.weighted.len() + usize::from(witness) {
+        if 2 * votes > self.weighted.len() + usize::from(witness) {
             step.put(self.signals.voter, self.weighted);
             step.put_private(self.own.witness_votes, self.members.when(witness));
         }
@@ -391,14 +392,14 @@ impl<const W: usize> Wsfc<W> {
     pub(super) fn quorum_reason(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let groups = self.largest(step.get(self.signals.no_quorum), false, step);
         let nodes = *groups.first()?;
-        let (own, all) = self.votes(nodes, step);
-        let witness = !step.get(self.own.witness_votes).is_empty() && 2 * (own + 1) > all;
+        let (votes, all) = self.votes(nodes, step);
+        let witness = !step.get(self.own.witness_votes).is_empty() && 2 * (votes + 1) > all;
         let is_stale =
             self.witness == Witness::Share && !nodes.intersects(step.get(self.own.current));
         Some(match (witness, self.reaches_witness(nodes, step)) {
             (true, true) if is_stale => Reason::keyed("wsfc.partition_in_time", nodes),
-            (true, false) => Reason::keyed("wsfc.no_witness", nodes).with([own, all]),
-            _ => Reason::keyed("wsfc.no_majority", nodes).with([own, all]),
+            (true, false) => Reason::keyed("wsfc.no_witness", nodes).with([votes, all]),
+            _ => Reason::keyed("wsfc.no_majority", nodes).with([votes, all]),
         })
     }
 }
@@ -414,8 +415,8 @@ impl<const W: usize> Voting<W> for Wsfc<W> {
         let members = group & step.get(self.signals.member);
         let here = members | group.when(members.is_empty());
         let voters = step.get(self.signals.voter);
-        let (own, all) = self.votes(here, step);
-        let reaches = own > (here & voters).len();
+        let (votes, all) = self.votes(here, step);
+        let reaches = votes > (here & voters).len();
         // Only one side can lock the witness; the regroup decides which.
         let rivals = (cluster & self.beating(step)) - here;
         let has_rival = !self.largest(rivals, true, step).is_empty();

@@ -35,7 +35,7 @@ variables! {
     }
 }
 
-/// At most `most` attempts in a `period` that begins with the first.
+/// At most `max` attempts in a `period` that begins with the first.
 struct Limit {
     most: u64,
     period: Nanos,
@@ -71,7 +71,8 @@ fn as_written<const W: usize>(
     let words = text.split(|c: char| c.is_whitespace() || "{}(),|&".contains(c));
     let means = |word: &str, node: Node| {
         let mut groups = site.groups.iter().filter(|group| group.name == word);
-        word == blueprint.node_name(node) || groups.any(|one| one.members.contains(&node.index()))
+        word == blueprint.node_name(node)
+            || groups.any(|group| group.members.contains(&node.index()))
     };
     let position = |node: Node| words.clone().position(|word| means(word, node));
     nodes.sort_by_key(|node| position(*node).unwrap_or(usize::MAX));
@@ -80,42 +81,42 @@ fn as_written<const W: usize>(
 
 impl<const W: usize> Role<W> {
     pub fn new(site: &Site<'_>, name: &str, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, members) = (site.parameters, site.members());
+        let (params, members) = (site.parameters, site.members());
         let path = |what: &str| format!("role.{name}.{what}");
         let own = Own::register(&format!("{}.{name}", site.name), blueprint);
-        let most = i64::from(u32::MAX);
-        let failovers = match p.integer(&path("failover_threshold"), -1, most)? {
-            count if count < 0 || count == most => members.len().saturating_sub(1) as u64,
+        let max = i64::from(u32::MAX);
+        let failovers = match params.integer(&path("failover_threshold"), -1, max)? {
+            count if count < 0 || count == max => members.len().saturating_sub(1) as u64,
             count => count as u64,
         };
         Ok(Role {
             hosted: Hosted::new(site, "role", name, blueprint)?,
-            is_vm: p.flag(&path("virtual_machine"))?,
+            is_vm: params.flag(&path("virtual_machine"))?,
             possible: site.nodes_or(&path("possible_owners"), members, blueprint)?,
             preferred: as_written(site, &path("preferred_owners"), blueprint)?,
-            failback: p.flag(&path("auto_failback"))?,
-            looks_alive: p.positive_duration(&path("looks_alive_poll_interval"))?,
+            failback: params.flag(&path("auto_failback"))?,
+            looks_alive: params.positive_duration(&path("looks_alive_poll_interval"))?,
             restarts: Limit {
-                most: p.integer(&path("restart_threshold"), 0, most)? as u64,
-                period: p.duration(&path("restart_period"))?,
+                most: params.integer(&path("restart_threshold"), 0, max)? as u64,
+                period: params.duration(&path("restart_period"))?,
                 count: own.restarts,
                 timer: own.restart_period,
             },
             failovers: Limit {
                 most: failovers,
-                period: p.duration(&path("failover_period"))?,
+                period: params.duration(&path("failover_period"))?,
                 count: own.failovers,
                 timer: own.failover_period,
             },
-            retry: p.positive_duration(&path("retry_period_on_failure"))?,
+            retry: params.positive_duration(&path("retry_period_on_failure"))?,
             own,
         })
     }
 
-    /// The place of a node in the list of owners: the preferred ones, followed by all others.
+    /// The position of a node in the list of owners: the preferred ones, followed by all others.
     fn rank(&self, node: Node) -> usize {
-        let place = self.preferred.iter().position(|owner| *owner == node);
-        place.unwrap_or(self.preferred.len() + node.index())
+        let index = self.preferred.iter().position(|owner| *owner == node);
+        index.unwrap_or(self.preferred.len() + node.index())
     }
 
     /// The most preferred of these nodes that may run it.
@@ -169,7 +170,7 @@ impl<const W: usize> Wsfc<W> {
 
     pub(super) fn lay_out_roles(&self, step: &mut Step<'_, W>) {
         self.hosted()
-            .for_each(|one| one.lay_out(NodeSet::EMPTY, step));
+            .for_each(|hosted| hosted.lay_out(NodeSet::EMPTY, step));
         for role in &self.roles {
             let nodes = step.get(self.own.cluster) & role.hosted.needs.value(step);
             let owner = self.owner(role, nodes, step);
@@ -253,7 +254,7 @@ impl<const W: usize> Wsfc<W> {
             - step.get(hosted.signals.failed);
         // The cluster does not look into a virtual machine.
         let software = hosted.software.as_ref().filter(|_| !role.is_vm);
-        let failed = software.map_or(NodeSet::EMPTY, |one| one.failed(step));
+        let failed = software.map_or(NodeSet::EMPTY, |software| software.failed(step));
         (online & watched) - (hosted.healthy(step) - failed)
     }
 
@@ -283,19 +284,19 @@ impl<const W: usize> Wsfc<W> {
                 }
             }
             hosted.publish(member & step.get(self.world.running), step);
-            let ails = !self.ailing(role, step).is_empty();
+            let is_failing = !self.ailing(role, step).is_empty();
             keep(
                 role.own.health_check,
-                ails,
+                is_failing,
                 Delay::phase(role.looks_alive),
                 step,
             );
             // Retries that must fail are not simulated; the first that can succeed comes at any time.
             let failed = !step.get(hosted.signals.failed).is_empty();
-            let hopeful = (member & role.possible).intersects(hosted.needs.value(step));
+            let can_start = (member & role.possible).intersects(hosted.needs.value(step));
             keep(
                 role.own.retry,
-                failed && hopeful,
+                failed && can_start,
                 Delay::phase(role.retry),
                 step,
             );
