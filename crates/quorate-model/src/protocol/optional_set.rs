@@ -46,7 +46,7 @@ impl<const W: usize> OptionalSet<W> {
         Ok(())
     }
 
-    /// Has the scenario said anything?
+    /// Whether the scenario gives an expression.
     pub fn is_given(&self) -> bool {
         self.text.is_some()
     }
@@ -58,7 +58,7 @@ impl<const W: usize> OptionalSet<W> {
     }
 
     /// The signals that it reads.
-    pub fn signals(&self, found: &mut Vec<SetId>) {
-        self.set.signals(found);
+    pub fn signals(&self, reads: &mut Vec<SetId>) {
+        self.set.signals(reads);
     }
 }

@@ -21,7 +21,7 @@ impl RandomPlacement {
         }
     }
 
-    /// Its new node, if one is due.
+    /// Draws the role's new node, if a placement is due.
     pub fn draw<const W: usize>(
         &self,
         available: NodeSet<W>,

@@ -1,4 +1,4 @@
-//! Prometheus and Alertmanager: who notices that something is down, and how soon.
+//! Prometheus and Alertmanager: whether and how soon operators are notified of a failure.
 //!
 //! Sources: `rules/alerting.go` and `config/config.go` of Prometheus 2.42; (PD) the documentation of
 //! Prometheus 2 and of Alertmanager. Nothing was measured.
@@ -7,18 +7,16 @@
 //! reach costs `scrape_timeout`. Rules are evaluated every `evaluation_interval`: the
 //! first evaluation after a bad scrape makes the alert pending, the first at which it
 //! has been pending for `for` makes it fire. Alertmanager sends it after `group_wait`,
-//! as soon as the server has a path to the clients (people are where they are). So
-//! people know after `U(0,scrape) + U(0,evaluation) + for (rounded up) + group_wait`:
-//! 30 to 150 s with the defaults. An alert that joins a group of which people have been told
-//! waits for the next message of that group, which comes every `group_interval`: the second
-//! dead server is announced minutes later than the first (dispatch.go of 0.28). A target that is
-//! well again is resolved after `U(0,scrape) + U(0,evaluation)`; what happens between two scrapes
-//! is never seen, so a brief recovery does not reset `for`.
+//! as soon as the server has a path to the clients, where the operators are. So the notification
+//! takes `U(0,scrape) + U(0,evaluation) + for (rounded up) + group_wait`: 30 to 150 s with the
+//! defaults. An alert that joins a group which has already notified waits for its next message,
+//! sent every `group_interval`: the second dead server is announced minutes after the first
+//! (dispatch.go of 0.28). A recovered target is resolved after `U(0,scrape) + U(0,evaluation)`.
+//! Changes between two scrapes are never seen, so a brief recovery does not reset `for`.
 //!
-//! A server that is down or cut off notices nothing, and nobody is told that it does
-//! not. One that cannot reach a target calls it down, whatever it does. Pending alerts
-//! are forgotten with the server; what people have been told they know until a working
-//! server sees that it is over. Several servers each scrape everything.
+//! A server that is down or cut off notices nothing, and no alert reports that. An unreachable
+//! target counts as down. Pending alerts are lost with the server; notified alerts last until a
+//! working server resolves them. Several servers each scrape everything.
 //!
 //! NOT modelled: Alertmanager as a process of its own or as a cluster, repetition
 //! (`repeat_interval`), that the end of an alert waits for the group as well, silences, inhibition,
@@ -35,7 +33,7 @@ use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
 use quorate_core::{signals, variables};
 
-/// All is well, as far as the server knows.
+/// The first stage of a target's alert: the server knows of no failure.
 const FINE: u64 = 0;
 /// The next scrape will find it down.
 const UNSCRAPED: u64 = 1;
@@ -45,11 +43,10 @@ const SCRAPED: u64 = 2;
 const PENDING: u64 = 3;
 /// Waits for the next message of its group.
 const FIRING: u64 = 4;
-/// Waits for a path to the people.
+/// Waits for a path to the operators.
 const UNSENT: u64 = 5;
-/// People know.
 const KNOWN: u64 = 6;
-/// Well again: the next scrape, and the next evaluation, will say so.
+/// Healthy again: waits for the next scrape, and then (`RESOLVING`) for the next evaluation.
 const RECOVERED: u64 = 7;
 const RESOLVING: u64 = 8;
 
@@ -66,7 +63,6 @@ pub struct Prometheus<const W: usize> {
     pending: Nanos,
     group_wait: Nanos,
     group_interval: Nanos,
-    /// Does every target have a group of its own?
     alone: bool,
     world: WorldSignals,
     process: ProcessSignals,
@@ -76,7 +72,7 @@ pub struct Prometheus<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Targets with a firing alert of which operators have been notified.
         alert,
@@ -85,7 +81,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Prometheus, Alertmanager",
     version: "2.x",
@@ -102,9 +98,9 @@ pub const ABOUT: About = About {
 variables! {
     /// What one server knows.
     struct View(node: Node) {
-        /// Targets that it would find well now.
+        /// Targets that a scrape would find healthy now.
         seen_well: SetId = "well",
-        /// Targets that it has told people of.
+        /// Targets whose alert has been sent.
         told: SetId,
         stage: Counters,
         timer: Timers = "",
@@ -118,27 +114,27 @@ variables! {
 impl<const W: usize> Prometheus<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let name = site.name;
         let targets = site.nodes_or("targets", blueprint.all_nodes(), blueprint)?;
         let watches = OptionalSet::read(site, "watches", targets)?;
         if !watches.is_given() {
-            return Err(p
+            return Err(params
                 .error("watches", "`watches` is not set, so no alert can fire")
                 .help("name what should be up, e.g. watches = \"proc.mariadb.active\""));
         }
-        let evaluation_interval = p.positive_duration("evaluation_interval")?;
-        let rounds = p.duration("for")?.0.div_ceil(evaluation_interval.0);
-        let scrape_interval = p.positive_duration("scrape_interval")?;
-        let mut scrape_timeout = p.positive_duration("scrape_timeout")?;
+        let evaluation_interval = params.positive_duration("evaluation_interval")?;
+        let rounds = params.duration("for")?.0.div_ceil(evaluation_interval.0);
+        let scrape_interval = params.positive_duration("scrape_interval")?;
+        let mut scrape_timeout = params.positive_duration("scrape_timeout")?;
         if scrape_timeout > scrape_interval {
-            if p.is_own("scrape_timeout") {
-                return Err(p.error(
+            if params.is_own("scrape_timeout") {
+                return Err(params.error(
                     "scrape_timeout",
                     "Prometheus refuses a scrape_timeout longer than the scrape_interval",
                 ));
             }
-            // One that nobody has set is lowered by itself.
+            // Prometheus lowers the default timeout to the interval.
             scrape_timeout = scrape_interval;
         }
         let views = site
@@ -160,9 +156,9 @@ impl<const W: usize> Prometheus<W> {
             scrape_timeout,
             evaluation_interval,
             pending: evaluation_interval.times(rounds),
-            group_wait: p.duration("group_wait")?,
-            group_interval: p.positive_duration("group_interval")?,
-            alone: p.word("group_by", &[("alertname", false), ("instance", true)])?,
+            group_wait: params.duration("group_wait")?,
+            group_interval: params.positive_duration("group_interval")?,
+            alone: params.word("group_by", &[("alertname", false), ("instance", true)])?,
             world: site.signals,
             process: site.process("process")?,
             views,
@@ -219,7 +215,7 @@ impl<const W: usize> Prometheus<W> {
         step.get(self.process.works) & self.members
     }
 
-    /// Why nobody is told of anything.
+    /// Why no alert can be sent.
     fn tell_why(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         if !step.get(self.signals.working).is_empty() {
             return Vec::new();
@@ -242,7 +238,7 @@ impl<const W: usize> Prometheus<W> {
         }
     }
 
-    /// The server is gone, and what it has not yet told anybody.
+    /// Drops the unsent alerts of a server that has stopped working.
     fn forget(&self, view: &View, step: &mut Step<'_, W>) {
         let told = step.get(view.told);
         for node in self.targets {
@@ -253,8 +249,8 @@ impl<const W: usize> Prometheus<W> {
         step.cancel(view.flush);
     }
 
-    /// An alert joins its group. The first one waits for `group_wait`; the others for the next
-    /// message, whose rhythm nobody keeps while there is nothing to say.
+    /// Adds an alert to its group. The first waits for `group_wait`, the others for the next
+    /// message. An idle group has no timer, so its phase is drawn anew.
     fn join(&self, view: &View, node: Node, step: &mut Step<'_, W>) {
         if self.alone {
             let wait = Delay::Fixed(self.group_wait);
@@ -264,15 +260,15 @@ impl<const W: usize> Prometheus<W> {
         if step.is_armed(view.flush) {
             return;
         }
-        let known = !step.get(view.told).is_empty();
-        let wait = match known {
+        let has_notified = !step.get(view.told).is_empty();
+        let wait = match has_notified {
             true => Delay::phase(self.group_interval),
             false => Delay::Fixed(self.group_wait),
         };
         step.arm(view.flush, wait);
     }
 
-    /// The group sends what it has.
+    /// Sends the firing alerts of the group.
     fn flushed(&self, view: &View, step: &mut Step<'_, W>) {
         let firing = |node: &Node| step.count(view.stage.at(*node)) == FIRING;
         let firing: NodeSet<W> = self.targets.iter().filter(firing).collect();
@@ -284,11 +280,11 @@ impl<const W: usize> Prometheus<W> {
         }
     }
 
-    /// Does the truth about a target differ from what the server is about to say?
+    /// Updates the stage of an alert from the actual health of its target.
     fn follow(&self, view: &View, node: Node, well: bool, step: &mut Step<'_, W>) {
         let stage = step.count(view.stage.at(node));
         let scrape = Delay::phase(self.scrape_interval);
-        // An alert keeps its course until a scrape finds the target well.
+        // An alert keeps advancing until a scrape finds the target healthy.
         let clear = view.clear.at(node);
         if !well || !(SCRAPED..=UNSENT).contains(&stage) {
             step.cancel(clear);
@@ -371,7 +367,7 @@ impl<const W: usize> Automaton<W> for Prometheus<W> {
 
     fn reads(&self) -> Vec<SetId> {
         let mut reads = vec![self.process.works, self.world.running, self.world.clients];
-        reads.extend(self.views.iter().map(|v| self.world.reach.at(v.node)));
+        reads.extend(self.views.iter().map(|view| self.world.reach.at(view.node)));
         self.watches.signals(&mut reads);
         reads
     }

@@ -52,7 +52,7 @@ pub struct Resync<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Nodes with up-to-date data.
         current,
@@ -65,7 +65,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Resynchronisation after a repair",
     version: "",
@@ -84,7 +84,7 @@ const ACTIONS: [&str; 1] = names(ABOUT.actions);
 
 variables! {
     struct Own {
-        /// Those that were current when none was left.
+        /// The copies that were current just before the last one went down.
         last: SetId,
         copied: Timers = "copy",
     }
@@ -93,12 +93,12 @@ variables! {
 impl<const W: usize> Resync<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let name = site.name;
         let members = site.members();
         let alive = OptionalSet::read(site, "alive", members)?;
         if !alive.is_given() {
-            return Err(p
+            return Err(params
                 .error("alive", "`alive` is not set, so no node can hold a replica")
                 .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
         }
@@ -108,10 +108,10 @@ impl<const W: usize> Resync<W> {
             members,
             order: site.nodes.clone(),
             alive,
-            copy: blueprint.delay(&p.distribution("copy", site.files)?),
-            at_a_time: p.integer("at_a_time", 1, 1024)? as usize,
-            total: p.word("after_total_loss", &TOTAL)?,
-            damaged: p.share("damaged")?,
+            copy: blueprint.delay(&params.distribution("copy", site.files)?),
+            at_a_time: params.integer("at_a_time", 1, 1024)? as usize,
+            total: params.word("after_total_loss", &TOTAL)?,
+            damaged: params.share("damaged")?,
             signals: Signals::register(name, members, blueprint),
             own: Own::register(name, blueprint),
         })
@@ -134,8 +134,8 @@ impl<const W: usize> Resync<W> {
         step.put(self.signals.current, self.alive(step));
     }
 
-    /// Who is current now: those that went down are not, and those that went down last
-    /// are again.
+    /// Updates the current copies. After a total outage, those that went down last become current
+    /// when they return.
     fn follow_alive(&self, step: &mut Step<'_, W>) {
         let alive = self.alive(step);
         let before = step.get(self.signals.current);
@@ -182,7 +182,7 @@ impl<const W: usize> Resync<W> {
         self.follow_copies(step);
     }
 
-    /// A copy has ended, and nothing contradicts the donor but a second current copy.
+    /// Completes a copy. A latent error on the donor loses the data if no second copy is current.
     fn has_copied(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.copying, node);
         let single = step.get(self.signals.current).len() == 1;

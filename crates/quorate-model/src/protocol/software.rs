@@ -18,7 +18,7 @@ impl<const W: usize> Software<W> {
     /// The software of a part, if the scenario has it.
     pub fn of(site: &Site<'_>, part: &str) -> Option<Self> {
         let name = format!("{}.{part}", site.name);
-        let (_, process) = site.processes.iter().find(|(known, _)| *known == name)?;
+        let (_, process) = site.processes.iter().find(|(other, _)| *other == name)?;
         Some(Software {
             name,
             nodes: site.members(),
@@ -77,7 +77,7 @@ impl<const W: usize> Software<W> {
         }
     }
 
-    /// The same on all nodes but those on which the part is running.
+    /// Calls `reset` for all nodes on which the part is not running.
     pub fn reset_except(&self, running: NodeSet<W>, step: &mut Step<'_, W>) {
         self.reset(self.nodes - running, step);
     }

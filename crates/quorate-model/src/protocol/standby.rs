@@ -41,12 +41,12 @@ pub struct Standby<const W: usize> {
     signals: Signals,
     /// The end of each take-over.
     take_over: Timers,
-    /// Never runs out: it tells whether chance has a say at all.
+    /// Never expires: it tells whether random events are enabled.
     luck: Timer,
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Active nodes.
         active,
@@ -57,7 +57,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Active nodes with standby spares",
     version: "",
@@ -72,17 +72,17 @@ pub const ABOUT: About = About {
 impl<const W: usize> Standby<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let name = site.name;
         let members = site.members();
-        let wanted = p.integer("active", 1, 1024)? as usize;
+        let wanted = params.integer("active", 1, 1024)? as usize;
         if wanted > members.len() {
             let message = format!("{wanted} nodes cannot be active among {}", members.len());
-            return Err(p.error("active", message));
+            return Err(params.error("active", message));
         }
         let alive = OptionalSet::read(site, "alive", members)?;
         if !alive.is_given() {
-            return Err(p
+            return Err(params
                 .error("alive", "`alive` is not set, so no node can be active")
                 .help("name the nodes that can be active, e.g. alive = \"node.up\""));
         }
@@ -92,9 +92,9 @@ impl<const W: usize> Standby<W> {
             order: site.nodes.clone(),
             wanted,
             alive,
-            takes_over: blueprint.delay(&p.distribution("takes_over", site.files)?),
-            starts: p.share("starts")?,
-            preempt: p.flag("preempt")?,
+            takes_over: blueprint.delay(&params.distribution("takes_over", site.files)?),
+            starts: params.share("starts")?,
+            preempt: params.flag("preempt")?,
             signals: Signals::register(name, members, blueprint),
             take_over: blueprint
                 .timers_per_node(&format!("{name}.take_over"), TimerClass::Reaction),
@@ -126,8 +126,8 @@ impl<const W: usize> Standby<W> {
         step.put(self.signals.spare, alive - active);
     }
 
-    /// Those who are called next: the first of all that are alive, or, without
-    /// preemption, as many spares as active nodes are missing.
+    /// The spares to start: with preemption those among the first `wanted` live nodes, and
+    /// otherwise one for each missing active node.
     fn called(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let alive = self.alive(step);
         let busy = step.get(self.signals.active) | step.get(self.signals.starting);
@@ -137,7 +137,7 @@ impl<const W: usize> Standby<W> {
         self.first(alive - busy, self.wanted.saturating_sub(busy.len()))
     }
 
-    /// A spare is called. One that does not start is gone before anything else happens.
+    /// Starts a spare. One that fails on demand crashes at once.
     fn call(&self, node: Node, step: &mut Step<'_, W>) {
         if self.starts < 1.0 && !self.has_luck(step) {
             let failed = NodeSet::single(node);
@@ -150,7 +150,7 @@ impl<const W: usize> Standby<W> {
         }
     }
 
-    /// A node works, in place of the last one where there are too many.
+    /// Activates a node, which displaces the last in order if there are too many.
     fn works(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.starting, node);
         step.insert(self.signals.active, node);

@@ -6,7 +6,7 @@ use crate::automaton::{Node, NodeSet, ProcessCommand, Step};
 impl<const W: usize> Rabbitmq<W> {
     /// Processes that have ended forget all that is not on disk.
     pub(super) fn follow_exits(&self, step: &mut Step<'_, W>) {
-        let (own, s, ended) = (&self.own, &self.signals, self.nodes.ended(step));
+        let (own, signals, ended) = (&self.own, &self.signals, self.nodes.ended(step));
         let booting = step.get(own.booting);
         for node in (booting & self.nodes.live(step)).when(booting.intersects(ended)) {
             let seen_going = (booting & ended) - self.silent(node, step);
@@ -19,8 +19,8 @@ impl<const W: usize> Rabbitmq<W> {
             own.booting,
             own.resumed,
             own.wants_all,
-            s.paused,
-            s.halted,
+            signals.paused,
+            signals.halted,
         ] {
             step.remove_all(set, ended);
         }
@@ -28,8 +28,14 @@ impl<const W: usize> Rabbitmq<W> {
 
     /// Lets the nodes run that can get their metadata.
     pub(super) fn follow_boots(&self, step: &mut Step<'_, W>) {
-        let (own, s, live) = (&self.own, &self.signals, self.nodes.live(step));
-        let busy = [own.started, own.booting, own.restarting, s.paused, s.halted];
+        let (own, signals, live) = (&self.own, &self.signals, self.nodes.live(step));
+        let busy = [
+            own.started,
+            own.booting,
+            own.restarting,
+            signals.paused,
+            signals.halted,
+        ];
         let new = busy.iter().fold(live, |new, set| new - step.get(*set));
         step.insert_all(own.booting, new);
         // Mnesia looks at its own records only once, when it starts.
@@ -64,7 +70,7 @@ impl<const W: usize> Rabbitmq<W> {
         }
     }
 
-    /// Has its Mnesia seen every other node go?
+    /// Whether a node's Mnesia has seen every other node go.
     fn is_last(&self, node: Node, step: &Step<'_, W>) -> bool {
         !self.has_khepri && step.get(self.own.peers.at(node)).is_empty()
     }

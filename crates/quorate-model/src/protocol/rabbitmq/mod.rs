@@ -76,7 +76,7 @@ pub struct Rabbitmq<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Nodes that accept connections and run their queues.
         running,
@@ -93,7 +93,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "RabbitMQ",
     version: "3.10",
@@ -149,14 +149,14 @@ variables! {
 impl<const W: usize> Rabbitmq<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name) = (site.parameters, site.name);
-        let quarter = Nanos(p.positive_duration("net_ticktime")?.0 / 4);
-        let has_khepri = p.word("metadata_store", &[("mnesia", false), ("khepri", true)])?;
-        let recovers = p.word(
+        let (params, name) = (site.parameters, site.name);
+        let quarter = Nanos(params.positive_duration("net_ticktime")?.0 / 4);
+        let has_khepri = params.word("metadata_store", &[("mnesia", false), ("khepri", true)])?;
+        let recovers = params.word(
             "pause_if_all_down.recover",
             &[("ignore", false), ("autoheal", true)],
         )?;
-        let (pause, autoheals) = p.word(
+        let (pause, autoheals) = params.word(
             "cluster_partition_handling",
             &[
                 ("ignore", (Pause::Never, false)),
@@ -171,11 +171,11 @@ impl<const W: usize> Rabbitmq<W> {
         };
         if !listed.is_subset(site.members()) {
             let message = format!("`pause_if_all_down.nodes` must be members of `{name}`");
-            return Err(p.error("pause_if_all_down.nodes", message));
+            return Err(params.error("pause_if_all_down.nodes", message));
         }
-        let tries = p.integer("mnesia_table_loading_retry_limit", 1, 1_000_000)? as u64;
-        let one_try = p.positive_duration("mnesia_table_loading_retry_timeout")?;
-        let leader_wait = p.positive_duration("khepri_leader_wait_retry_timeout")?;
+        let tries = params.integer("mnesia_table_loading_retry_limit", 1, 1_000_000)? as u64;
+        let one_try = params.positive_duration("mnesia_table_loading_retry_timeout")?;
+        let leader_wait = params.positive_duration("khepri_leader_wait_retry_timeout")?;
         let limit = if has_khepri {
             leader_wait
         } else {
@@ -190,7 +190,7 @@ impl<const W: usize> Rabbitmq<W> {
             pause,
             listed,
             autoheals,
-            always_forces_boot: p.flag("force_boot")?,
+            always_forces_boot: params.flag("force_boot")?,
             tick: Delay::after(quarter.times(3), quarter.times(2)),
             resume: site.delay("resume", blueprint)?,
             signals: Signals::register(name, site.members(), blueprint),
@@ -203,7 +203,7 @@ impl<const W: usize> Rabbitmq<W> {
         2 * nodes.len() > self.nodes.members.len()
     }
 
-    /// Does a node reach one that can lead Khepri? Members that are still starting vote too.
+    /// Whether a node reaches one that can lead Khepri. Members that are still starting vote too.
     fn reaches_quorum(&self, node: Node, step: &Step<'_, W>) -> bool {
         let mut seen = self.nodes.answering(node, step).iter();
         seen.any(|other| self.is_majority(self.nodes.answering(other, step)))
@@ -214,7 +214,7 @@ impl<const W: usize> Rabbitmq<W> {
     }
 
     fn settle(&self, step: &mut Step<'_, W>) {
-        let (own, s) = (&self.own, &self.signals);
+        let (own, signals) = (&self.own, &self.signals);
         self.follow_exits(step);
         if !self.has_khepri {
             self.follow_links(step);
@@ -226,57 +226,59 @@ impl<const W: usize> Rabbitmq<W> {
         let (live, running) = (self.nodes.live(step), self.running(step));
         own.resume
             .keep(step.get(own.restarting) & live, self.resume, step);
-        step.put(s.running, running);
-        let blocked = (step.get(own.booting) & live) | self.boot.exited(step) | step.get(s.halted);
-        step.put(s.waiting, blocked);
-        step.put(s.partitioned, self.partitioned(step));
+        step.put(signals.running, running);
+        let blocked =
+            (step.get(own.booting) & live) | self.boot.exited(step) | step.get(signals.halted);
+        step.put(signals.waiting, blocked);
+        step.put(signals.partitioned, self.partitioned(step));
         // A Mnesia transaction waits for every node that has not been given up.
         let writable = running.filter(|node| match self.has_khepri {
             true => self.reaches_quorum(node, step),
             false => (step.get(own.peers.at(node))).is_subset(self.nodes.answering(node, step)),
         });
-        step.put(s.metadata_writable, writable);
+        step.put(signals.metadata_writable, writable);
     }
 
     fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let (own, s) = (&self.own, &self.signals);
+        let (own, signals) = (&self.own, &self.signals);
         let mut reasons = Vec::new();
-        let mut say =
+        let mut add =
             |nodes: NodeSet<W>, reason| reasons.extend((!nodes.is_empty()).then_some(reason));
-        let (halted, partitioned) = (step.get(s.halted), step.get(s.partitioned));
-        let waiting = step.get(s.waiting) - halted;
+        let (halted, partitioned) = (step.get(signals.halted), step.get(signals.partitioned));
+        let waiting = step.get(signals.waiting) - halted;
         let unable = match self.has_khepri {
             true => Reason::keyed("rabbitmq.boot_needs_majority", waiting),
             false => Reason::keyed("rabbitmq.boot_needs_peers", waiting),
         };
-        say(waiting, unable.with([self.boot.seconds()]));
-        say(
+        add(waiting, unable.with([self.boot.seconds()]));
+        add(
             halted,
             Reason::keyed("rabbitmq.halted", halted).until_somebody_acts(),
         );
-        let paused = step.get(s.paused) - step.get(own.restarting);
+        let paused = step.get(signals.paused) - step.get(own.restarting);
         let partial = paused & step.get(own.wants_all);
-        say(
+        add(
             partial,
             Reason::keyed("rabbitmq.partial_partition", partial),
         );
-        let apart = paused - partial;
+        let isolated = paused - partial;
         let pausing = match self.pause {
-            Pause::IfAllDown => Reason::keyed("rabbitmq.paused_all_down", apart),
-            _ => Reason::keyed("rabbitmq.paused_minority", apart),
+            Pause::IfAllDown => Reason::keyed("rabbitmq.paused_all_down", isolated),
+            _ => Reason::keyed("rabbitmq.paused_minority", isolated),
         };
-        say(apart, pausing);
+        add(isolated, pausing);
         let split = match self.autoheals {
             true => Reason::keyed("rabbitmq.autoheal_needs_all", partitioned),
             false => Reason::keyed("rabbitmq.split_brain", partitioned).until_somebody_acts(),
         };
-        say(
+        add(
             partitioned,
-            split.only_for(std::slice::from_ref(&s.partitioned)),
+            split.only_for(std::slice::from_ref(&signals.partitioned)),
         );
-        let minority = (step.get(s.running) - step.get(s.metadata_writable)).when(self.has_khepri);
-        let metadata = std::slice::from_ref(&s.metadata_writable);
-        say(
+        let minority =
+            (step.get(signals.running) - step.get(signals.metadata_writable)).when(self.has_khepri);
+        let metadata = std::slice::from_ref(&signals.metadata_writable);
+        add(
             minority,
             Reason::keyed("rabbitmq.khepri_minority", minority).only_for(metadata),
         );

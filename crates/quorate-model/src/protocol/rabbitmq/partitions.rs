@@ -98,7 +98,7 @@ impl<const W: usize> Rabbitmq<W> {
         }
     }
 
-    /// Are these nodes enough not to pause? Paused nodes count, since their process answers.
+    /// Whether the `seen` nodes prevent a pause. Paused nodes count, since their process answers.
     fn may_run(&self, seen: NodeSet<W>) -> bool {
         match self.pause {
             Pause::Never => true,
@@ -111,11 +111,11 @@ impl<const W: usize> Rabbitmq<W> {
     pub(super) fn recover(&self, step: &mut Step<'_, W>) {
         let (own, all) = (&self.own, self.nodes.members);
         let paused = step.get(self.signals.paused) - step.get(own.restarting);
-        let content = (paused & self.nodes.live(step)).filter(|node| {
+        let resuming = (paused & self.nodes.live(step)).filter(|node| {
             let seen = self.nodes.answering(node, step);
             seen == all || !step.has(own.wants_all, node) && self.may_run(seen)
         });
-        self.restart_app(content, step);
+        self.restart_app(resuming, step);
         if self.autoheals
             && self.running(step) == all
             && all

@@ -1,5 +1,5 @@
-//! What stands between clients and a database and has to find its primary: a list of hosts in libpq,
-//! PgBouncer, MySQL Router, ProxySQL.
+//! Clients and proxies that have to find a database's primary: a list of hosts in libpq, PgBouncer,
+//! MySQL Router, ProxySQL.
 //!
 //! # Specification
 //!
@@ -75,7 +75,7 @@ pub struct Router<const W: usize> {
 }
 
 signals! {
-    /// What scenarios may name.
+    /// The signals that scenarios can use.
     struct Signals {
         /// Servers that receive writes from a router that clients can reach. In a service, use
         /// `any(NAME.target & db.writable)`.
@@ -89,7 +89,7 @@ signals! {
     }
 }
 
-/// What users are told of this protocol.
+/// The user documentation of this protocol.
 pub const ABOUT: About = About {
     system: "Clients and proxies that route to a primary",
     version: "",
@@ -106,7 +106,7 @@ variables! {
     struct Own {
         /// For each router: the servers that it has connections to.
         servers: Sets,
-        /// Those of them that have not acknowledged its data.
+        /// The subset of `servers` that has not acknowledged the router's data.
         unacknowledged: Sets,
         silent_timeout: Waits,
         query_timeout: Waits,
@@ -118,7 +118,7 @@ variables! {
 impl<const W: usize> Router<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (p, name, members) = (site.parameters, site.name, site.members());
+        let (params, name, members) = (site.parameters, site.name, site.members());
         let mut servers = Daemons::of(site, "server_process")?;
         servers.members = site.nodes_or(
             "servers",
@@ -127,7 +127,7 @@ impl<const W: usize> Router<W> {
         )?;
         let signals = Signals::register(name, members, blueprint);
         blueprint.set_domain(signals.target, servers.members);
-        let process = match p.text("process")? {
+        let process = match params.text("process")? {
             "" => None,
             _ => Some(site.process("process")?),
         };
@@ -171,7 +171,7 @@ impl<const W: usize> Router<W> {
         step.get(self.own.unacknowledged.at(router))
     }
 
-    /// Will the next retransmission of a router be answered?
+    /// Whether the next retransmission of a router will be answered.
     fn is_recovering(&self, router: Node, step: &Step<'_, W>) -> bool {
         let stalled = self.unacknowledged(router, step);
         !stalled.is_subset(self.dead(router, step))
@@ -181,8 +181,8 @@ impl<const W: usize> Router<W> {
     /// The servers whose process hangs while their kernel answers.
     fn hung(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let servers = &self.servers;
-        let there = servers.reach(router, step) & step.get(servers.world.running);
-        servers.members & there & step.get(servers.process.frozen)
+        let reachable = servers.reach(router, step) & step.get(servers.world.running);
+        servers.members & reachable & step.get(servers.process.frozen)
     }
 
     /// The unresponsive servers that a router tries before the first of `wanted`.
@@ -191,7 +191,7 @@ impl<const W: usize> Router<W> {
         silent.filter(|server| Some(server) < wanted.first())
     }
 
-    /// Does every search end at a hung server, for lack of a timeout?
+    /// Whether every search ends at a hung server, for lack of a timeout.
     fn is_blocked(&self, router: Node, step: &Step<'_, W>) -> bool {
         self.settings.walks_list()
             && self.settings.connect_to_hung.is_none()
@@ -215,25 +215,25 @@ impl<const W: usize> Router<W> {
     }
 
     fn connect(&self, router: Node, step: &mut Step<'_, W>) {
-        let most = match self.settings.every_primary {
+        let limit = match self.settings.every_primary {
             true => usize::MAX,
             false => 1,
         };
         step.put(
             self.own.servers.at(router),
-            self.found(router, step).at_most(most),
+            self.found(router, step).at_most(limit),
         );
     }
 
-    /// Has a primary other than its servers taken over the address that a router uses?
+    /// Whether a primary other than its servers has taken over the address that a router uses.
     fn has_moved(&self, router: Node, step: &Step<'_, W>) -> bool {
-        let (kept, found) = (
+        let (kept, primaries) = (
             step.get(self.own.servers.at(router)),
             self.found(router, step),
         );
         self.settings.endpoint == Endpoint::VirtualIp
-            && !found.is_empty()
-            && !found.intersects(kept)
+            && !primaries.is_empty()
+            && !primaries.intersects(kept)
     }
 
     /// Drops the connections that were closed. Returns the servers that do not acknowledge, and
@@ -257,15 +257,15 @@ impl<const W: usize> Router<W> {
         for router in self.members {
             let [stalled, hung] = self.tend_connections(router, step);
             let (kept, this) = (step.get(own.servers.at(router)), NodeSet::single(router));
-            let found = self.found(router, step).when(step.has(self.works, router));
+            let primaries = self.found(router, step).when(step.has(self.works, router));
             let usable = kept - stalled - hung;
             target |= usable.when(step.has(self.servers.world.clients, router));
             connected |= this.when(!usable.is_empty());
             waiting |= this.when(usable != kept);
             stalling |= this.when(!stalled.is_empty());
-            let looks =
+            let searches =
                 kept.is_empty() || settings.every_primary || settings.monitors && usable.is_empty();
-            if looks && !found.is_subset(kept) {
+            if searches && !primaries.is_subset(kept) {
                 match self.is_blocked(router, step) {
                     true => hanging |= this,
                     false => searching |= this,
@@ -325,9 +325,9 @@ impl<const W: usize> Router<W> {
         let mut stuck = (seeing & step.get(self.signals.hanging)).when(!self.settings.monitors);
         while let Some(first) = stuck.first() {
             let key = self.obstacle(first, step);
-            let alike = stuck.filter(|router| self.obstacle(router, step) == key);
-            reasons.push(Reason::keyed(key, alike));
-            stuck -= alike;
+            let affected = stuck.filter(|router| self.obstacle(router, step) == key);
+            reasons.push(Reason::keyed(key, affected));
+            stuck -= affected;
         }
         reasons
     }
@@ -420,22 +420,22 @@ impl<const W: usize> Automaton<W> for Router<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let w = &self.own;
-        if let Some(node) = w.connect.over(timer, step) {
+        let vars = &self.own;
+        if let Some(node) = vars.connect.over(timer, step) {
             self.connect(node, step);
         } else if let Some(node) = self.retransmissions.fire(timer, step) {
             if self.has_moved(node, step) {
                 self.connect(node, step);
             }
-            step.retain(w.unacknowledged.at(node), self.dead(node, step));
-        } else if let Some(node) = w.tcp_user_timeout.over(timer, step) {
+            step.retain(vars.unacknowledged.at(node), self.dead(node, step));
+        } else if let Some(node) = vars.tcp_user_timeout.over(timer, step) {
             let stalled = self.dead(node, step) | self.unacknowledged(node, step);
-            step.remove_all(w.servers.at(node), stalled);
+            step.remove_all(vars.servers.at(node), stalled);
         } else if let Some(node) =
-            (w.silent_timeout.over(timer, step)).or_else(|| w.query_timeout.over(timer, step))
+            (vars.silent_timeout.over(timer, step)).or_else(|| vars.query_timeout.over(timer, step))
         {
             let usable = self.found(node, step) - self.unacknowledged(node, step);
-            step.retain(w.servers.at(node), usable);
+            step.retain(vars.servers.at(node), usable);
         }
         self.settle(step);
     }

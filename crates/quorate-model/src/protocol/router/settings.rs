@@ -35,21 +35,24 @@ const MOST_ATTEMPTS: i64 = 1000;
 
 impl Settings {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let p = site.parameters;
+        let params = site.parameters;
         let endpoints = [
             ("hosts", Endpoint::Hosts),
             ("virtual_ip", Endpoint::VirtualIp),
             ("dns", Endpoint::Dns),
         ];
-        let endpoint = p.word("endpoint", &endpoints)?;
-        let (mut retry, dns_ttl) = (p.positive_duration("retry")?, p.duration("dns_ttl")?);
+        let endpoint = params.word("endpoint", &endpoints)?;
+        let (mut retry, dns_ttl) = (
+            params.positive_duration("retry")?,
+            params.duration("dns_ttl")?,
+        );
         if endpoint == Endpoint::Dns {
             retry = retry.max(dns_ttl);
         }
-        let connect_timeout = p.duration("connect_timeout")?;
-        let check_timeout = p.duration("check_timeout")?;
-        let checks = p.integer("failed_checks", 0, MOST_ATTEMPTS)? as u64;
-        let monitors = p.flag("monitors")?;
+        let connect_timeout = params.duration("connect_timeout")?;
+        let check_timeout = params.duration("check_timeout")?;
+        let checks = params.integer("failed_checks", 0, MOST_ATTEMPTS)? as u64;
+        let monitors = params.flag("monitors")?;
         let verdict = checks.checked_sub(1).filter(|_| monitors).map(|earlier| {
             let check = check_timeout + connect_timeout;
             Delay::after(retry.max(check).times(earlier) + check, retry)
@@ -58,7 +61,7 @@ impl Settings {
         let query_timeout = site.delay("query_timeout", blueprint)?;
         let user_timeout = site.delay("tcp_user_timeout", blueprint)?;
         let retries = site.delay("tcp_retransmission_timeout", blueprint)?;
-        let syn_timeout = p.duration_if_any("tcp_syn_timeout")?;
+        let syn_timeout = params.duration_if_any("tcp_syn_timeout")?;
         let (connect_to_dead, connect_to_hung) = match (
             syn_timeout.filter(|_| connect_timeout == Nanos::ZERO),
             user_timeout,
@@ -70,9 +73,9 @@ impl Settings {
         Ok(Settings {
             endpoint,
             monitors,
-            every_primary: p.flag("every_primary")?,
+            every_primary: params.flag("every_primary")?,
             retry,
-            serial_attempts: p.integer("serial_attempts", 0, MOST_ATTEMPTS)? as u64,
+            serial_attempts: params.integer("serial_attempts", 0, MOST_ATTEMPTS)? as u64,
             connect_to_dead,
             connect_to_hung,
             silent_timeout,
@@ -84,7 +87,7 @@ impl Settings {
         })
     }
 
-    /// Does it try the servers one after the other whenever it connects?
+    /// Whether a router tries the servers in order whenever it connects.
     pub fn walks_list(&self) -> bool {
         !self.monitors && self.endpoint == Endpoint::Hosts
     }
