@@ -322,7 +322,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         origin: &Origin,
     ) -> Result<Set<W>> {
         Set::compile(expression, &self.blueprint, &self.groups)
-            .map_err(|error| place(error, origin))
+            .map_err(|error| locate(error, origin))
     }
 
     /// Looks up the names in all set expressions, now that every signal exists.
@@ -332,7 +332,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         for (index, id) in self.derived.clone().into_iter().enumerate() {
             let spec = &self.scenario.signals[index];
             let set = Set::compile(&spec.expression, &self.blueprint, &self.for_clients())
-                .map_err(|error| place(error, &spec.origin))?;
+                .map_err(|error| locate(error, &spec.origin))?;
             let mut reads = Vec::new();
             set.signals(&mut reads);
             if reads
@@ -404,7 +404,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             self.check_operator(spec)?;
             self.claim_owner();
             let when = Test::compile(&spec.when, &self.blueprint, &self.groups)
-                .map_err(|error| place(error, &spec.when_origin))?;
+                .map_err(|error| locate(error, &spec.when_origin))?;
             let Some(task) = self.task(spec) else {
                 continue;
             };
@@ -464,7 +464,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         let depths = blame::depths(&self.blueprint, &self.automata);
         let groups = self.for_clients();
         let compile = |test: &crate::scenario::expression::Condition, origin: &Origin| {
-            Test::compile(test, &self.blueprint, &groups).map_err(|error| place(error, origin))
+            Test::compile(test, &self.blueprint, &groups).map_err(|error| locate(error, origin))
         };
         self.scenario
             .services
@@ -485,7 +485,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                     .as_ref()
                     .map(|(share, origin)| {
                         Share::compile(share, &self.blueprint, &groups)
-                            .map_err(|error| place(error, origin))
+                            .map_err(|error| locate(error, origin))
                     })
                     .transpose()?;
                 let success = success.or_else(|| {
@@ -509,7 +509,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             .iter()
             .map(|spec| {
                 let of = Count::compile(&spec.of, &self.blueprint, &self.groups)
-                    .map_err(|error| place(error, &spec.origin))?;
+                    .map_err(|error| locate(error, &spec.origin))?;
                 let mut signals = Vec::new();
                 of.signals(&mut signals);
                 if signals.is_empty() {
@@ -612,7 +612,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             .chain(scenario.partitions.iter().map(|spec| spec.lasts.mean()))
             .chain(scenario.dependencies.iter().map(|spec| spec.repair.mean()))
             .chain(scenario.gray.random().map(|fault| fault.lasts.mean()))
-            .chain(upkeep::times(scenario))
+            .chain(upkeep::recovery_times(scenario))
             .chain(
                 scenario
                     .operators
@@ -689,6 +689,6 @@ impl<'a, const W: usize> Builder<'a, W> {
     }
 }
 
-fn place(error: LookupError, origin: &Origin) -> Box<ScenarioError> {
+fn locate(error: LookupError, origin: &Origin) -> Box<ScenarioError> {
     in_expression(origin, &error.span, error.message, error.help)
 }

@@ -28,7 +28,7 @@ struct Visit<const W: usize> {
 
 impl<const W: usize> Pools<W> {
     /// Records the tiers of all demands.
-    pub fn place(&mut self, scenario: &Scenario, load: &Load<W>) {
+    pub fn record_tiers(&mut self, scenario: &Scenario, load: &Load<W>) {
         for (demand, stream) in load.demands.iter().zip(&load.workload().streams) {
             self.visits.extend(stream.stages.iter().map(|stage| Visit {
                 service: scenario.services[demand.service].name.clone(),
@@ -106,7 +106,7 @@ impl<const W: usize> Pools<W> {
             None => self.of_condition(up, of_path.is_some(), scenario.gray.client_timeout),
         };
         // Both may count the same failed server.
-        of_path.into_iter().chain(of_pools).reduce(least)
+        of_path.into_iter().chain(of_pools).reduce(min)
     }
 
     /// Without a demand, the requests go to the pools that the service needs. A path follows servers itself.
@@ -121,7 +121,7 @@ impl<const W: usize> Pools<W> {
             };
             self.of_pool(pool, up, &on, Some(timeout))
         });
-        shares.reduce(least)
+        shares.reduce(min)
     }
 
     fn of_demand(
@@ -136,7 +136,7 @@ impl<const W: usize> Pools<W> {
                 .iter()
                 .filter_map(|pool| self.of_pool(pool, up, &visit.on, timeout));
             // Several pools of one tier may hold the same failed server.
-            let share = shares.reduce(least)?;
+            let share = shares.reduce(min)?;
             Some(match visit.share < 1.0 {
                 true => Share::Sum(vec![
                     Share::Constant(1.0 - visit.share),
@@ -290,7 +290,7 @@ fn without<const W: usize>(kept: Set<W>, out: Set<W>) -> Set<W> {
     Set::Without(Box::new(kept), Box::new(out))
 }
 
-fn least<const W: usize>(a: Share<W>, b: Share<W>) -> Share<W> {
+fn min<const W: usize>(a: Share<W>, b: Share<W>) -> Share<W> {
     Share::Least(Box::new(a), Box::new(b))
 }
 

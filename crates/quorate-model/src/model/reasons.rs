@@ -7,9 +7,9 @@ use crate::automaton::{
 };
 
 /// A driver that does nothing: reasons depend on the state alone, not on timers or randomness.
-struct Silent;
+struct NullDriver;
 
-impl Driver for Silent {
+impl Driver for NullDriver {
     fn arm(&mut self, _: Timer, _: Delay, _: StreamId) {}
     fn cancel(&mut self, _: Timer) {}
     fn pace(&mut self, _: Timer, _: f64) {}
@@ -25,7 +25,7 @@ impl Driver for Silent {
 impl<const W: usize> Model<W> {
     /// The rules that keep the automaton with this index from working. Leaves the state unchanged.
     pub fn reasons(&self, automaton: usize, state: &mut State<W>) -> Vec<Reason<'_, W>> {
-        let mut driver = Silent;
+        let mut driver = NullDriver;
         let step = Step::new(state, &self.interest, &mut driver);
         self.automata[automaton].0.reasons(&step)
     }
@@ -34,13 +34,13 @@ impl<const W: usize> Model<W> {
     #[doc(hidden)]
     pub fn further_reason(&self, automaton: usize, state: &mut State<W>) -> Option<Reason<'_, W>> {
         let narrator = self.automata[automaton].0.narrator()?;
-        narrator.further_reason(&Step::new(state, &self.interest, &mut Silent))
+        narrator.further_reason(&Step::new(state, &self.interest, &mut NullDriver))
     }
 
     /// Lets `read` query the automata in this state, which stays as it is.
     #[doc(hidden)]
     pub fn inspect(&self, state: &mut State<W>, read: impl FnOnce(&Step<'_, W>)) {
-        read(&Step::new(state, &self.interest, &mut Silent));
+        read(&Step::new(state, &self.interest, &mut NullDriver));
     }
 
     /// The automata that write each set, one bit each.

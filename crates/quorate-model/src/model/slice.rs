@@ -33,13 +33,13 @@ impl<const W: usize> Model<W> {
     /// The automata that a measure depends on, one bit each; services first, then
     /// tallies.
     pub fn needed_by(&self, measure: usize) -> u128 {
-        self.behind(measure, |name| self.commanders_of(name))
+        self.dependencies_of(measure, |name| self.commanders_of(name))
     }
 
     /// Like [`Model::needed_by`], but without the automata that only send commands, which may
     /// concern other nodes.
     pub fn read_by(&self, measure: usize) -> u128 {
-        self.behind(measure, |_| 0)
+        self.dependencies_of(measure, |_| 0)
     }
 
     /// The signals that a service names, also by way of those that the scenario defines.
@@ -57,7 +57,7 @@ impl<const W: usize> Model<W> {
         signals
     }
 
-    fn behind(&self, measure: usize, commanders_of: impl Fn(&str) -> u128) -> u128 {
+    fn dependencies_of(&self, measure: usize, commanders_of: impl Fn(&str) -> u128) -> u128 {
         let mut signals = Vec::new();
         match measure.checked_sub(self.services.len()) {
             None => self.services[measure].signals(&mut signals),

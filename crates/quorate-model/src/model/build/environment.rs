@@ -1,6 +1,6 @@
 //! Adds external dependencies, and the hangs and failed failovers of `[environment]`.
 
-use super::{Builder, Set, Test, place};
+use super::{Builder, Set, Test, locate};
 use crate::automaton::{NodeSet, SetId};
 use crate::scenario::environment::{FAILED_FAILOVER, RECOVER};
 use crate::scenario::error::Result;
@@ -46,7 +46,7 @@ impl<const W: usize> Builder<'_, W> {
             let mut sets = Vec::new();
             for set in scenario.failover_sets(&service.up) {
                 let set = Set::compile(set, &self.blueprint, &groups)
-                    .map_err(|error| place(error, &service.up_origin))?;
+                    .map_err(|error| locate(error, &service.up_origin))?;
                 if set.domain(&self.blueprint).len() > 1 && !set.is_external(&self.blueprint) {
                     sets.push(set);
                 }

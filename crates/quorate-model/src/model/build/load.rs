@@ -65,7 +65,7 @@ impl<const W: usize> Builder<'_, W> {
         let (scenario, running) = (self.scenario, self.signals.running);
         self.load = demand::load(scenario, &self.blueprint, &self.groups, running, &ids)?;
         if let Some(load) = &mut self.load {
-            self.pools.place(scenario, load);
+            self.pools.record_tiers(scenario, load);
             load.reroute(&|on| self.pools.loaded(on), |on| self.pools.silent(on));
         }
         let has_levels = !scenario.load.levels.is_empty() && !scenario.follows_queues();

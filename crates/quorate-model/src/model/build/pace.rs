@@ -1,6 +1,6 @@
 //! Adds state-dependent rate multipliers (paces), counters and transitions.
 
-use super::{Builder, Count, Set, Test, place};
+use super::{Builder, Count, Set, Test, locate};
 use crate::scenario::error::{Origin, Result};
 use crate::scenario::expression::CountExpression;
 use crate::scenario::maintenance::LocatedCondition;
@@ -12,13 +12,13 @@ use crate::world::transition::{Place, Transitions};
 impl<const W: usize> Builder<'_, W> {
     fn located_test(&self, located: &LocatedCondition) -> Result<Test<W>> {
         Test::compile(&located.expression, &self.blueprint, &self.groups)
-            .map_err(|error| place(error, &located.origin))
+            .map_err(|error| locate(error, &located.origin))
     }
 
-    fn times(&self, spec: &FactorSpec) -> Result<Factor<W>> {
+    fn factor(&self, spec: &FactorSpec) -> Result<Factor<W>> {
         let count = |count: &CountExpression, origin: &Origin| {
             Count::compile(count, &self.blueprint, &self.groups)
-                .map_err(|error| place(error, origin))
+                .map_err(|error| locate(error, origin))
         };
         Ok(match spec {
             FactorSpec::Number(number) => Factor::Number(*number),
@@ -35,11 +35,11 @@ impl<const W: usize> Builder<'_, W> {
                 AppliesSpec::Always => Applies::Always,
                 AppliesSpec::In(set) => {
                     let compiled = Set::compile(&set.expression, &self.blueprint, &self.groups);
-                    Applies::In(compiled.map_err(|error| place(error, &set.origin))?)
+                    Applies::In(compiled.map_err(|error| locate(error, &set.origin))?)
                 }
                 AppliesSpec::If(test) => Applies::If(self.located_test(test)?),
             };
-            Ok((applies, self.times(&rule.times)?))
+            Ok((applies, self.factor(&rule.times)?))
         });
         Ok(Pace::new(rules.collect::<Result<_>>()?))
     }
@@ -87,7 +87,7 @@ impl<const W: usize> Builder<'_, W> {
         let specs = &self.scenario.transitions;
         let rules = specs.iter().map(|spec| {
             let when = spec.when.as_ref().map(|test| self.located_test(test));
-            let pace = spec.pace.as_ref().map(|times| self.times(times));
+            let pace = spec.pace.as_ref().map(|times| self.factor(times));
             Ok((when.transpose()?, pace.transpose()?))
         });
         let rules = rules.collect::<Result<Vec<_>>>()?;

@@ -1,6 +1,6 @@
 //! Adds failover coverage, maintenance, human errors and operators' tasks.
 
-use super::{Builder, Set, Test, place};
+use super::{Builder, Set, Test, locate};
 use crate::automaton::{NodeSet, ProcessCommand, SetId};
 use crate::scenario::environment::RECOVER;
 use crate::scenario::error::{Result, ScenarioError};
@@ -15,7 +15,7 @@ use crate::world::operator::Task;
 use crate::world::planned::{FaultSigns, MaintenanceSignals, Watch};
 
 /// Mean durations of interventions, rollbacks and maintenance, in seconds.
-pub(super) fn times(scenario: &Scenario) -> impl Iterator<Item = f64> {
+pub(super) fn recovery_times(scenario: &Scenario) -> impl Iterator<Item = f64> {
     let coverages = scenario.coverages.iter().map(|spec| spec.intervenes.mean());
     let maintenances = scenario.maintenances.iter();
     let rollbacks = maintenances.clone().filter_map(|task| task.bad.as_ref());
@@ -108,7 +108,7 @@ impl<const W: usize> Builder<'_, W> {
     }
 
     pub(super) fn link_maintenances(&mut self) -> Result<()> {
-        let (Some(planned), Some(signs)) = (self.planned, self.trouble()) else {
+        let (Some(planned), Some(signs)) = (self.planned, self.fault_signs()) else {
             return Ok(());
         };
         self.claim_owner();
@@ -209,12 +209,12 @@ impl<const W: usize> Builder<'_, W> {
     fn compile_test(&self, located: Option<&LocatedCondition>) -> Result<Option<Test<W>>> {
         let compile = |located: &LocatedCondition| {
             Test::compile(&located.expression, &self.blueprint, &self.groups)
-                .map_err(|error| place(error, &located.origin))
+                .map_err(|error| locate(error, &located.origin))
         };
         located.map(compile).transpose()
     }
 
-    fn trouble(&self) -> Option<FaultSigns<W>> {
+    fn fault_signs(&self) -> Option<FaultSigns<W>> {
         let specs = self.scenario.processes.iter().zip(&self.process_signals);
         let all = self.blueprint.all_nodes();
         // An outage of a dependency, or a gray failure, is like a process missing on every node.
