@@ -39,12 +39,12 @@ pub struct Fencing<const W: usize> {
     priority_delay: Nanos,
     powered: SetId,
     unplugged: SetId,
-    known: Known,
+    vars: FenceVariables,
     timers: FenceTimers,
 }
 
 variables! {
-    struct Known {
+    struct FenceVariables {
         /// Per target: the nodes that wait for the fencing result.
         waiting: Sets = "waits_for_shot",
         /// Per controller: the targets that it has failed to fence.
@@ -60,7 +60,7 @@ variables! {
 variables! {
     struct FenceTimers {
         /// Per target: until the next call of a device, until power-off, and until the report.
-        aim: Timers,
+        request: Timers = "aim",
         shot: Timers,
         report: Timers,
         /// Per controller: until it retries.
@@ -92,7 +92,7 @@ impl<const W: usize> Fencing<W> {
             priority_delay: params.duration("priority_fencing_delay")?,
             powered: site.signals.powered,
             unplugged: site.signals.unplugged,
-            known: Known::register(name, blueprint),
+            vars: FenceVariables::register(name, blueprint),
             timers: FenceTimers::register(name, blueprint),
         })
     }
@@ -124,7 +124,7 @@ impl<const W: usize> Fencing<W> {
         let target = by_device.or(self.timers.report.node(timer).filter(has_no_device))?;
         Some(CarriedOut {
             target,
-            requesters: state.set(self.known.waiting.at(target)),
+            requesters: state.set(self.vars.waiting.at(target)),
             by_device: by_device.is_some(),
         })
     }
@@ -132,29 +132,29 @@ impl<const W: usize> Fencing<W> {
     /// Cancels a node's pending requests. Those already sent to a device are carried out.
     pub fn forget(&self, node: Node, members: NodeSet<W>, step: &mut Step<'_, W>) {
         for target in members {
-            if step.count(self.known.by.at(target)) == u64::from(node.0) + 1 {
-                self.let_go(target, step);
+            if step.count(self.vars.by.at(target)) == u64::from(node.0) + 1 {
+                self.cancel_request(target, step);
             }
         }
         self.try_again(node, step);
     }
 
-    fn let_go(&self, target: Node, step: &mut Step<'_, W>) {
-        step.cancel(self.timers.aim.at(target));
-        step.set_count(self.known.by.at(target), 0);
-        step.set_count(self.known.tries.at(target), 0);
+    fn cancel_request(&self, target: Node, step: &mut Step<'_, W>) {
+        step.cancel(self.timers.request.at(target));
+        step.set_count(self.vars.by.at(target), 0);
+        step.set_count(self.vars.tries.at(target), 0);
     }
 
     /// A new transition: what was given up is tried again.
     pub fn try_again(&self, controller: Node, step: &mut Step<'_, W>) {
         step.cancel(self.timers.recheck.at(controller));
-        step.put_private(self.known.given_up.at(controller), NodeSet::EMPTY);
+        step.put_private(self.vars.given_up.at(controller), NodeSet::EMPTY);
     }
 
     fn give_up(&self, controller: Node, target: Node, step: &mut Step<'_, W>) {
-        let given_up = step.get(self.known.given_up.at(controller)).with(target);
-        step.put_private(self.known.given_up.at(controller), given_up);
-        self.let_go(target, step);
+        let given_up = step.get(self.vars.given_up.at(controller)).with(target);
+        step.put_private(self.vars.given_up.at(controller), given_up);
+        self.cancel_request(target, step);
         let recheck = self.timers.recheck.at(controller);
         if !step.is_armed(recheck) {
             step.arm(recheck, self.recheck);
@@ -162,7 +162,7 @@ impl<const W: usize> Fencing<W> {
     }
 
     /// The key of the reason why a controller cannot fence a target in this state.
-    pub fn hindrance(
+    pub fn obstacle(
         &self,
         controller: Node,
         target: Node,
@@ -176,7 +176,7 @@ impl<const W: usize> Fencing<W> {
         let unpowered = first.shared_power && !powered.contains(target);
         if devices.any(|(_, device)| self.answers(device, controller, target, step)) {
             return step
-                .has(self.known.given_up.at(controller), target)
+                .has(self.vars.given_up.at(controller), target)
                 .then_some("pacemaker.fencing_attempts_used_up");
         }
         Some(if unpowered {
@@ -214,7 +214,7 @@ impl<const W: usize> Fencing<W> {
 impl<const W: usize> Pacemaker<W> {
     /// Whether the cluster has a fence device or watchdog fencing.
     pub(super) fn can_fence(&self) -> bool {
-        !self.fencing.devices.is_empty() || self.watchdog.believed.is_some()
+        !self.fencing.devices.is_empty() || self.watchdog.assumed_down.is_some()
     }
 
     /// Lets a controller request fencing of the nodes that need it.
@@ -224,8 +224,8 @@ impl<const W: usize> Pacemaker<W> {
         }
         let partition = self.partition(controller, step);
         let unclean = step.get(self.own.unclean.at(controller));
-        let given_up = step.get(self.fencing.known.given_up.at(controller)) & unclean;
-        step.put_private(self.fencing.known.given_up.at(controller), given_up);
+        let given_up = step.get(self.fencing.vars.given_up.at(controller)) & unclean;
+        step.put_private(self.fencing.vars.given_up.at(controller), given_up);
         let targets = match self.without_quorum(controller, step) {
             None => unclean,
             Some(NoQuorum::Suicide) => partition,
@@ -234,10 +234,10 @@ impl<const W: usize> Pacemaker<W> {
         };
         let targets = targets - given_up;
         let requester = u64::from(controller.0) + 1;
-        let known = &self.fencing.known;
+        let vars = &self.fencing.vars;
         let busy = |target: &Node, step: &Step<'_, W>| {
-            step.count(known.by.at(*target)) == requester
-                || step.has(known.waiting.at(*target), controller)
+            step.count(vars.by.at(*target)) == requester
+                || step.has(vars.waiting.at(*target), controller)
         };
         let is_serial = !self.fencing.concurrent;
         if is_serial && self.members.iter().any(|target| busy(&target, step)) {
@@ -246,23 +246,23 @@ impl<const W: usize> Pacemaker<W> {
         // The controller fences itself last.
         let order = targets.without(controller).iter();
         for target in order.chain((targets & NodeSet::single(controller)).iter()) {
-            let taken = step.count(known.by.at(target)) != 0;
+            let taken = step.count(vars.by.at(target)) != 0;
             if !taken && !busy(&target, step) {
-                self.aim(controller, target, step);
-                if is_serial && step.count(known.by.at(target)) != 0 {
+                self.schedule_request(controller, target, step);
+                if is_serial && step.count(vars.by.at(target)) != 0 {
                     return;
                 }
             }
         }
     }
 
-    fn aim(&self, controller: Node, target: Node, step: &mut Step<'_, W>) {
+    fn schedule_request(&self, controller: Node, target: Node, step: &mut Step<'_, W>) {
         let fencing = &self.fencing;
         let Some((_, device)) = fencing.devices_for(target).next() else {
-            if let Some(wait) = self.watchdog.believed {
+            if let Some(wait) = self.watchdog.assumed_down {
                 // The target's watchdog is assumed to have reset it by then.
                 let partition = self.partition(controller, step).with(controller);
-                let waiting = fencing.known.waiting.at(target);
+                let waiting = fencing.vars.waiting.at(target);
                 step.put_private(waiting, step.get(waiting) | partition);
                 if !step.is_armed(fencing.timers.report.at(target)) {
                     step.arm(fencing.timers.report.at(target), wait);
@@ -271,8 +271,8 @@ impl<const W: usize> Pacemaker<W> {
             }
             return fencing.give_up(controller, target, step);
         };
-        step.set_count(fencing.known.by.at(target), u64::from(controller.0) + 1);
-        step.set_count(fencing.known.tries.at(target), 0);
+        step.set_count(fencing.vars.by.at(target), u64::from(controller.0) + 1);
+        step.set_count(fencing.vars.tries.at(target), 0);
         let choices = vec![1.0; device.delay_choices];
         let extra = if choices.len() > 1 {
             step.choose(&choices)
@@ -281,7 +281,7 @@ impl<const W: usize> Pacemaker<W> {
         };
         let base = device.delay_base + self.priority_delay(controller, target, step);
         let delay = Nanos(base.0 + extra as u64 * Nanos::SECOND.0);
-        step.arm(fencing.timers.aim.at(target), Delay::Fixed(delay));
+        step.arm(fencing.timers.request.at(target), Delay::Fixed(delay));
     }
 
     /// Without a majority, the node with the highest resource priority is fenced later than others.
@@ -292,7 +292,7 @@ impl<const W: usize> Pacemaker<W> {
             return Nanos::ZERO;
         }
         let weight = |node: Node| -> i64 {
-            let is_here = |resource: &&Resource<W>| step.has(resource.cells.located, node);
+            let is_here = |resource: &&Resource<W>| step.has(resource.vars.located, node);
             let priority = |resource: &Resource<W>| {
                 let promoted =
                     resource.believed_promoted(step).contains(node) && resource.priority != 0;
@@ -310,17 +310,17 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Makes one try. Each attempt uses up the tries of every device in turn.
-    fn pull(&self, target: Node, step: &mut Step<'_, W>) {
+    fn call_device(&self, target: Node, step: &mut Step<'_, W>) {
         let fencing = &self.fencing;
-        let Some(number) = step.count(fencing.known.by.at(target)).checked_sub(1) else {
+        let Some(number) = step.count(fencing.vars.by.at(target)).checked_sub(1) else {
             return;
         };
         let controller = Node(number as u16);
         let suicide = self.without_quorum(controller, step) == Some(NoQuorum::Suicide);
         if !step.has(self.own.unclean.at(controller), target) && !suicide {
-            return fencing.let_go(target, step);
+            return fencing.cancel_request(target, step);
         }
-        let tries = step.count(fencing.known.tries.at(target));
+        let tries = step.count(fencing.vars.tries.at(target));
         let round: u64 = fencing
             .devices_for(target)
             .map(|(_, device)| device.tries)
@@ -335,21 +335,21 @@ impl<const W: usize> Pacemaker<W> {
             return fencing.give_up(controller, target, step);
         };
         if fencing.answers(device, controller, target, step) && !step.chance(device.failure) {
-            fencing.let_go(target, step);
-            let waiting = fencing.known.waiting.at(target);
+            fencing.cancel_request(target, step);
+            let waiting = fencing.vars.waiting.at(target);
             let partition = self.partition(controller, step).with(controller);
             step.put_private(waiting, step.get(waiting) | partition);
             let underway = [fencing.timers.shot, fencing.timers.report]
                 .map(|timers| step.is_armed(timers.at(target)));
             if underway == [false, false] {
-                step.set_count(fencing.known.device.at(target), index as u64);
+                step.set_count(fencing.vars.device.at(target), index as u64);
                 step.arm(fencing.timers.shot.at(target), device.power_off);
             }
             return;
         }
         if tries + 1 < self.settings.attempts * round {
-            step.set_count(fencing.known.tries.at(target), tries + 1);
-            step.arm(fencing.timers.aim.at(target), device.retry);
+            step.set_count(fencing.vars.tries.at(target), tries + 1);
+            step.arm(fencing.timers.request.at(target), device.retry);
         } else {
             fencing.give_up(controller, target, step);
         }
@@ -358,12 +358,12 @@ impl<const W: usize> Pacemaker<W> {
     /// Handles a fencing timer. Returns false for any other timer.
     pub(super) fn fence_timer(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
         let fencing = &self.fencing;
-        if let Some(target) = fencing.timers.aim.node(timer) {
-            self.pull(target, step);
+        if let Some(target) = fencing.timers.request.node(timer) {
+            self.call_device(target, step);
         } else if let Some(target) = fencing.timers.shot.node(timer) {
-            self.is_off(target, step);
+            self.on_power_off(target, step);
         } else if let Some(target) = fencing.timers.report.node(timer) {
-            self.is_reported(target, step);
+            self.on_report(target, step);
         } else if let Some(controller) = fencing.timers.recheck.node(timer) {
             fencing.try_again(controller, step);
         } else {
@@ -372,9 +372,9 @@ impl<const W: usize> Pacemaker<W> {
         true
     }
 
-    fn is_off(&self, target: Node, step: &mut Step<'_, W>) {
+    fn on_power_off(&self, target: Node, step: &mut Step<'_, W>) {
         self.switch_off(target, step);
-        let device = step.count(self.fencing.known.device.at(target)) as usize;
+        let device = step.count(self.fencing.vars.device.at(target)) as usize;
         if let Some(device) = self.fencing.devices.get(device) {
             step.arm(self.fencing.timers.report.at(target), device.report);
         }
@@ -389,15 +389,15 @@ impl<const W: usize> Pacemaker<W> {
         ));
     }
 
-    fn is_reported(&self, target: Node, step: &mut Step<'_, W>) {
-        let waiting = step.get(self.fencing.known.waiting.at(target));
-        step.put_private(self.fencing.known.waiting.at(target), NodeSet::EMPTY);
+    fn on_report(&self, target: Node, step: &mut Step<'_, W>) {
+        let waiting = step.get(self.fencing.vars.waiting.at(target));
+        step.put_private(self.fencing.vars.waiting.at(target), NodeSet::EMPTY);
         // Every fencer of the partition hears of the result, also when the controller that
         // asked for it was the target.
         let mut left = waiting.without(target);
         while let Some(node) = left.first() {
             left = (left - self.partition(node, step)).without(node);
-            self.is_fenced(node, target, step);
+            self.mark_fenced(node, target, step);
         }
         if self.settings.reboot && step.has(self.signals.off, target) {
             step.act_by_itself();
@@ -406,7 +406,7 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Tells the partition of `node` that `target` is down.
-    fn is_fenced(&self, node: Node, target: Node, step: &mut Step<'_, W>) {
+    fn mark_fenced(&self, node: Node, target: Node, step: &mut Step<'_, W>) {
         let partition = self.partition(node, step);
         for other in partition {
             let unclean = step.get(self.own.unclean.at(other)).without(target);
@@ -416,19 +416,19 @@ impl<const W: usize> Pacemaker<W> {
             return;
         }
         for index in 0..self.resources.len() {
-            self.is_not_there(index, target, step);
+            self.mark_inactive(index, target, step);
         }
         if partition.contains(target) {
             step.insert_private(self.own.shot, target);
         }
-        self.call(node, self.settings.fenced, step);
+        self.run_scheduler(node, self.settings.fenced, step);
     }
 
     /// An operator confirms that these nodes are down.
     pub(super) fn confirm(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for controller in self.controllers(step) {
             for target in nodes & step.get(self.own.unclean.at(controller)) {
-                self.is_fenced(controller, target, step);
+                self.mark_fenced(controller, target, step);
             }
         }
     }

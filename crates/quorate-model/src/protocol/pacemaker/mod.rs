@@ -84,7 +84,7 @@ use watchdog::Watchdog;
 
 const ACTIONS: [&str; 7] = names(ABOUT.actions);
 /// Names that a resource cannot have: signals of the cluster itself.
-const OWN_NAMES: [&str; 5] = ["online", "controller", "unclean", "fencing", "off"];
+const RESERVED_NAMES: [&str; 5] = ["online", "controller", "unclean", "fencing", "off"];
 
 /// One cluster.
 pub struct Pacemaker<const W: usize> {
@@ -186,7 +186,7 @@ variables! {
 variables! {
     struct ClusterTimers {
         /// Per DC: until the scheduler acts.
-        think: Timers,
+        scheduler: Timers = "think",
         join: Timers,
         elect: Timers,
     }
@@ -200,7 +200,7 @@ impl<const W: usize> Pacemaker<W> {
         let names = params.names("resource");
         let mut resources = Vec::new();
         for resource in names {
-            if OWN_NAMES.contains(&resource.as_str()) {
+            if RESERVED_NAMES.contains(&resource.as_str()) {
                 let path = format!("resource.{resource}.start");
                 return Err(
                     params.error(&path, format!("a resource cannot be called `{resource}`"))
@@ -297,7 +297,7 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Whether a controller's commands arrive: not if it hangs, or if its ring has excluded it.
-    fn is_heard(&self, controller: Node, step: &Step<'_, W>) -> bool {
+    fn can_command(&self, controller: Node, step: &Step<'_, W>) -> bool {
         let has_left = |node: Node| {
             let ring = self.ring(node, step);
             !ring.is_empty() && !ring.contains(controller)
@@ -309,7 +309,9 @@ impl<const W: usize> Pacemaker<W> {
     /// Lets every partition act whose scheduler is not still computing.
     fn settle(&self, step: &mut Step<'_, W>) {
         for controller in self.controllers(step) {
-            if !step.is_armed(self.timers.think.at(controller)) && self.is_heard(controller, step) {
+            if !step.is_armed(self.timers.scheduler.at(controller))
+                && self.can_command(controller, step)
+            {
                 self.act(controller, step);
             }
         }
@@ -399,7 +401,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
     fn begun(&self, step: &mut Step<'_, W>) {
         for resource in &self.resources {
             if let Some((timers, life)) = &resource.life {
-                for node in step.get(resource.cells.running) {
+                for node in step.get(resource.vars.running) {
                     step.arm(timers.at(node), life.first);
                 }
             }
@@ -425,9 +427,9 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
             self.joined(node, step);
         } else if let Some(node) = timers.elect.node(timer) {
             self.elected(node, step);
-        } else if timers.think.node(timer).is_none()
+        } else if timers.scheduler.node(timer).is_none()
             && !self.fence_timer(timer, step)
-            && !self.bites(timer, step)
+            && !self.watchdog_timer(timer, step)
         {
             self.resource_timer(timer, step);
         }
@@ -452,18 +454,18 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
                     let frozen = *order == ProcessCommand::Freeze;
                     step.mark(if frozen { Mark::Fault } else { Mark::Return });
                     for node in *nodes & self.members {
-                        self.hangs(index, node, frozen, step);
+                        self.set_hung(index, node, frozen, step);
                     }
                 }
                 let ends = matches!(
                     order,
                     ProcessCommand::Kill(_) | ProcessCommand::Exit | ProcessCommand::Stop
                 );
-                let works = step.get(self.resources[index].cells.running);
+                let works = step.get(self.resources[index].vars.running);
                 if ends && works.intersects(*nodes) {
                     step.mark(Mark::Fault);
                     for node in works & *nodes {
-                        self.dies(index, node, step);
+                        self.fail(index, node, step);
                     }
                 }
             }

@@ -34,7 +34,7 @@ impl<const W: usize> Narrator<W> for Pacemaker<W> {
 
     fn split_brains(&self, state: &State<W>) -> Vec<Remark<'_, W>> {
         let remarks = self.resources.iter().filter_map(|resource| {
-            let active = state.set(resource.cells.running);
+            let active = state.set(resource.vars.running);
             let promoted = active & state.set(resource.signals.promoted);
             let remark = match resource.is_clone {
                 false => Remark::if_several("resource-active-twice", active),

@@ -7,7 +7,7 @@ use super::settings::NoQuorum;
 use crate::automaton::{Delay, Mark, Node, NodeSet, Step, Timer};
 
 /// Per resource: the nodes on which it must be stopped or demoted.
-struct Ends<const W: usize> {
+struct Teardown<const W: usize> {
     stop: Vec<NodeSet<W>>,
     demote: Vec<NodeSet<W>>,
 }
@@ -32,12 +32,12 @@ impl<const W: usize> Pacemaker<W> {
             .resources
             .iter()
             .map(|resource| {
-                let (signals, cells) = (&resource.signals, &resource.cells);
-                let located = step.get(cells.located) & partition;
+                let (signals, vars) = (&resource.signals, &resource.vars);
+                let located = step.get(vars.located) & partition;
                 // Stop and start are one transition, which was planned while it ran.
-                let home = step.get(cells.home) & partition;
+                let home = step.get(vars.home) & partition;
                 // A dead node keeps its promotion score until its loss is noticed.
-                let lost = step.get(cells.lost_promoted);
+                let lost = step.get(vars.lost_promoted);
                 Known {
                     located: if located.is_empty() { home } else { located },
                     promoted: resource.believed_promoted(step) & partition,
@@ -45,7 +45,7 @@ impl<const W: usize> Pacemaker<W> {
                     promotable: resource.promotable.value(step) | lost,
                     preferred: resource.preferred.value(step) | lost,
                     blocked: step.get(signals.blocked) & partition,
-                    goal: step.get(cells.goal),
+                    goal: step.get(vars.goal),
                 }
             })
             .collect();
@@ -75,38 +75,38 @@ impl<const W: usize> Pacemaker<W> {
             return;
         }
         let placements = self.places(controller, step);
-        self.resolve_doubles(partition, &placements, step);
-        let ends = self.what_ends(partition, &placements, step);
+        self.resolve_multiple_active(partition, &placements, step);
+        let ends = self.plan_teardown(partition, &placements, step);
         let managed = partition - step.get(self.own.maintenance);
         for (index, placement) in placements.iter().enumerate() {
-            self.stop_some(index, (partition, managed), (&ends, placement), step);
+            self.begin_stops(index, (partition, managed), (&ends, placement), step);
         }
         // All starts wait for pending fencing.
         if step.get(self.own.unclean.at(controller)).is_empty() {
             for index in 0..self.resources.len() {
-                self.start_some(index, (partition, managed), &placements, &ends, step);
+                self.begin_starts(index, (partition, managed), &placements, &ends, step);
             }
         }
         for node in step.get(self.own.leaving) & partition {
             if !self.holds_anything(node, step) {
-                self.goes_away(node, step);
+                self.leave(node, step);
             }
         }
     }
 
     /// Marks all copies of a primitive that is active twice as failed, and pins its placement so
     /// that it does not depend on which copy stops first.
-    fn resolve_doubles(
+    fn resolve_multiple_active(
         &self,
         partition: NodeSet<W>,
         placements: &[Place<W>],
         step: &mut Step<'_, W>,
     ) {
         for (resource, placement) in self.resources.iter().zip(placements) {
-            let (signals, cells) = (&resource.signals, &resource.cells);
-            let located = step.get(cells.located) & partition;
-            if !resource.is_clone && located.len() > 1 && step.get(cells.goal).is_empty() {
-                step.put_private(cells.goal, placement.nodes);
+            let (signals, vars) = (&resource.signals, &resource.vars);
+            let located = step.get(vars.located) & partition;
+            if !resource.is_clone && located.len() > 1 && step.get(vars.goal).is_empty() {
+                step.put_private(vars.goal, placement.nodes);
                 for node in located {
                     step.insert(signals.failed, node);
                 }
@@ -116,39 +116,44 @@ impl<const W: usize> Pacemaker<W> {
 
     fn holds_anything(&self, node: Node, step: &Step<'_, W>) -> bool {
         self.resources.iter().any(|resource| {
-            let cells = &resource.cells;
-            [cells.located, cells.starting, cells.stopping]
+            let vars = &resource.vars;
+            [vars.located, vars.starting, vars.stopping]
                 .iter()
                 .any(|set| step.has(*set, node))
         })
     }
 
     /// Finds the instances that are misplaced, have failed, or are ordered after such an instance.
-    fn what_ends(
+    fn plan_teardown(
         &self,
         partition: NodeSet<W>,
         placements: &[Place<W>],
         step: &Step<'_, W>,
-    ) -> Ends<W> {
+    ) -> Teardown<W> {
         let count = self.resources.len();
-        let mut ends = Ends {
+        let mut ends = Teardown {
             stop: vec![NodeSet::EMPTY; count],
             demote: vec![NodeSet::EMPTY; count],
         };
         for (index, (resource, placement)) in self.resources.iter().zip(placements).enumerate() {
-            let (signals, cells) = (&resource.signals, &resource.cells);
-            let located = step.get(cells.located) & partition;
+            let (signals, vars) = (&resource.signals, &resource.vars);
+            let located = step.get(vars.located) & partition;
             let wrong = located - placement.nodes;
             ends.stop[index] = wrong | (step.get(signals.failed) & located);
             let promoted = resource.believed_promoted(step) & partition;
             ends.demote[index] = promoted & ((promoted - placement.promoted) | ends.stop[index]);
         }
-        self.spread_ends(partition, &mut ends, step);
+        self.propagate_teardown(partition, &mut ends, step);
         ends
     }
 
     /// Adds the resources that are ordered after a stopped or stopping one, up to a fixed point.
-    fn spread_ends(&self, partition: NodeSet<W>, ends: &mut Ends<W>, step: &Step<'_, W>) {
+    fn propagate_teardown(
+        &self,
+        partition: NodeSet<W>,
+        ends: &mut Teardown<W>,
+        step: &Step<'_, W>,
+    ) {
         loop {
             let mut changed = false;
             for (ordering, among) in self.scopes(partition) {
@@ -157,8 +162,8 @@ impl<const W: usize> Pacemaker<W> {
                     continue;
                 }
                 let then = &self.resources[ordering.then];
-                let cells = &then.cells;
-                let located = step.get(cells.located) & among;
+                let vars = &then.vars;
+                let located = step.get(vars.located) & among;
                 let promoted = then.believed_promoted(step) & among;
                 let (stop, demote) = (ends.stop[ordering.then], ends.demote[ordering.then]);
                 ends.demote[ordering.then] |= promoted;
@@ -190,14 +195,14 @@ impl<const W: usize> Pacemaker<W> {
         &self,
         (index, promoted): (usize, bool),
         partition: NodeSet<W>,
-        ends: &Ends<W>,
+        ends: &Teardown<W>,
         step: &Step<'_, W>,
     ) -> bool {
         let resource = &self.resources[index];
         let (active, ending) = if promoted {
             (resource.believed_promoted(step), ends.demote[index])
         } else {
-            (step.get(resource.cells.located), ends.stop[index])
+            (step.get(resource.vars.located), ends.stop[index])
         };
         let active = active & partition;
         !active.is_empty() && !active.intersects(ending)
@@ -222,37 +227,37 @@ impl<const W: usize> Pacemaker<W> {
             .filter(follows)
             .any(|ordering| {
                 let then = &self.resources[ordering.then];
-                let cells = &then.cells;
+                let vars = &then.vars;
                 let active = if ordering.then_promoted {
                     then.believed_promoted(step)
-                        | step.get(cells.promoting)
-                        | step.get(cells.demoting)
+                        | step.get(vars.promoting)
+                        | step.get(vars.demoting)
                 } else {
-                    step.get(cells.located) | step.get(cells.starting) | step.get(cells.stopping)
+                    step.get(vars.located) | step.get(vars.starting) | step.get(vars.stopping)
                 };
                 active.intersects(among(ordering, node, partition))
             })
     }
 
     /// Begins the demotions and stops that no later resource holds up.
-    fn stop_some(
+    fn begin_stops(
         &self,
         index: usize,
         (partition, managed): (NodeSet<W>, NodeSet<W>),
-        (ends, placement): (&Ends<W>, &Place<W>),
+        (ends, placement): (&Teardown<W>, &Place<W>),
         step: &mut Step<'_, W>,
     ) {
         let resource = &self.resources[index];
-        let (signals, cells) = (&resource.signals, &resource.cells);
-        for node in (ends.demote[index] - step.get(cells.demoting)) & managed {
+        let (signals, vars) = (&resource.signals, &resource.vars);
+        for node in (ends.demote[index] - step.get(vars.demoting)) & managed {
             let held = self.is_held((index, true), node, partition, step);
             if !held && !self.is_busy(index, node, step) {
-                step.insert_private(cells.demoting, node);
+                step.insert_private(vars.demoting, node);
                 step.arm(resource.timers.operation.at(node), resource.demote);
             }
         }
         let stays = resource.believed_promoted(step) | step.get(signals.blocked);
-        for node in (ends.stop[index] - stays - step.get(cells.stopping)) & managed {
+        for node in (ends.stop[index] - stays - step.get(vars.stopping)) & managed {
             let held = self.is_held((index, false), node, partition, step);
             if !held && !self.is_busy(index, node, step) {
                 let restarts = placement.nodes.contains(node);
@@ -261,8 +266,8 @@ impl<const W: usize> Pacemaker<W> {
                 } else {
                     NodeSet::EMPTY
                 };
-                step.put_private(cells.home, home);
-                step.insert_private(cells.stopping, node);
+                step.put_private(vars.home, home);
+                step.insert_private(vars.stopping, node);
                 self.operate(index, node, resource.stop, step);
             }
         }
@@ -285,7 +290,7 @@ impl<const W: usize> Pacemaker<W> {
         then: (usize, bool),
         node: Node,
         partition: NodeSet<W>,
-        ends: &Ends<W>,
+        ends: &Teardown<W>,
         step: &Step<'_, W>,
     ) -> bool {
         let before = |rule: &&Sequence| (rule.then, rule.then_promoted) == then;
@@ -296,38 +301,37 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Begins the starts and promotions whose orderings are satisfied.
-    fn start_some(
+    fn begin_starts(
         &self,
         index: usize,
         (partition, managed): (NodeSet<W>, NodeSet<W>),
         placements: &[Place<W>],
-        ends: &Ends<W>,
+        ends: &Teardown<W>,
         step: &mut Step<'_, W>,
     ) {
         let resource = &self.resources[index];
-        let (cells, placement) = (&resource.cells, placements[index]);
-        let active =
-            (step.get(cells.located) | step.get(cells.starting) | step.get(cells.stopping))
-                & partition;
+        let (vars, placement) = (&resource.vars, placements[index]);
+        let active = (step.get(vars.located) | step.get(vars.starting) | step.get(vars.stopping))
+            & partition;
         if resource.is_clone || active.is_empty() {
             for node in (placement.nodes - active) & managed {
                 if self.is_due((index, false), node, partition, ends, step) {
-                    step.insert_private(cells.starting, node);
+                    step.insert_private(vars.starting, node);
                     self.operate(index, node, resource.start, step);
                 }
             }
         }
         let promoted =
-            resource.believed_promoted(step) | step.get(cells.promoting) | step.get(cells.demoting);
+            resource.believed_promoted(step) | step.get(vars.promoting) | step.get(vars.demoting);
         let misplaced = (promoted & partition) - placement.promoted;
         if !misplaced.is_empty() {
             return;
         }
-        let ready = (step.get(cells.located) & placement.promoted) - ends.stop[index];
+        let ready = (step.get(vars.located) & placement.promoted) - ends.stop[index];
         for node in (ready - promoted) & managed {
             let due = self.is_due((index, true), node, partition, ends, step);
             if due && !self.is_busy(index, node, step) {
-                step.insert_private(cells.promoting, node);
+                step.insert_private(vars.promoting, node);
                 step.arm(resource.timers.operation.at(node), resource.promote);
             }
         }
@@ -338,17 +342,17 @@ impl<const W: usize> Pacemaker<W> {
         for (index, resource) in self.resources.iter().enumerate() {
             if let Some(node) = resource.timers.operation.node(timer) {
                 step.cancel(resource.timers.limit.at(node));
-                return self.done(index, node, false, step);
+                return self.finish_operation(index, node, false, step);
             }
             if let Some(node) = resource.timers.limit.node(timer) {
                 step.cancel(resource.timers.operation.at(node));
-                return self.done(index, node, true, step);
+                return self.finish_operation(index, node, true, step);
             }
             if let Some(node) = resource.timers.detect.node(timer) {
                 return self.detected(index, node, step);
             }
-            if let Some(node) = resource.timers.forgive.node(timer) {
-                return self.forgiven(index, NodeSet::single(node), step);
+            if let Some(node) = resource.timers.failure_expiry.node(timer) {
+                return self.clear_failures(index, NodeSet::single(node), step);
             }
             if let Some(node) = resource
                 .life
@@ -356,45 +360,45 @@ impl<const W: usize> Pacemaker<W> {
                 .and_then(|(timers, _)| timers.node(timer))
             {
                 step.mark(Mark::Fault);
-                return self.dies(index, node, step);
+                return self.fail(index, node, step);
             }
         }
     }
 
-    fn done(&self, index: usize, node: Node, timed_out: bool, step: &mut Step<'_, W>) {
+    fn finish_operation(&self, index: usize, node: Node, timed_out: bool, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let (signals, cells) = (&resource.signals, &resource.cells);
-        if step.has(cells.starting, node) {
-            step.remove_private(cells.starting, node);
+        let (signals, vars) = (&resource.signals, &resource.vars);
+        if step.has(vars.starting, node) {
+            step.remove_private(vars.starting, node);
             let able = resource.needs.value(step).contains(node);
             let fails = timed_out || !able || step.chance(resource.start.failure);
-            step.insert_private(cells.located, node);
-            step.put_private(cells.goal, NodeSet::EMPTY);
-            step.put_private(cells.home, NodeSet::EMPTY);
+            step.insert_private(vars.located, node);
+            step.put_private(vars.goal, NodeSet::EMPTY);
+            step.put_private(vars.home, NodeSet::EMPTY);
             self.started(index, node, !fails, step);
-        } else if step.has(cells.stopping, node) {
-            step.remove_private(cells.stopping, node);
+        } else if step.has(vars.stopping, node) {
+            step.remove_private(vars.stopping, node);
             let fails = timed_out || step.chance(resource.stop.failure);
             self.stopped(index, node, !fails, step);
-        } else if step.has(cells.promoting, node) {
-            step.remove_private(cells.promoting, node);
+        } else if step.has(vars.promoting, node) {
+            step.remove_private(vars.promoting, node);
             if resource.promotable.value(step).contains(node) {
                 step.insert(signals.promoted, node);
             } else {
                 step.insert(signals.failed, node);
             }
-        } else if step.has(cells.demoting, node) {
-            step.remove_private(cells.demoting, node);
-            step.remove_private(cells.lost_promoted, node);
+        } else if step.has(vars.demoting, node) {
+            step.remove_private(vars.demoting, node);
+            step.remove_private(vars.lost_promoted, node);
             step.remove(signals.promoted, node);
         }
     }
 
     fn started(&self, index: usize, node: Node, succeeded: bool, step: &mut Step<'_, W>) {
-        let (signals, cells) = (&self.resources[index].signals, &self.resources[index].cells);
+        let (signals, vars) = (&self.resources[index].signals, &self.resources[index].vars);
         if succeeded {
-            step.insert(cells.running, node);
-            return self.lives(index, node, step);
+            step.insert(vars.running, node);
+            return self.arm_failure(index, node, step);
         }
         step.insert(signals.failed, node);
         if self.settings.fatal_start && self.resources[index].threshold != Some(0) {
@@ -412,16 +416,16 @@ impl<const W: usize> Pacemaker<W> {
                 // It is restarted where it was, as systemd would do: no failover.
                 step.mark(Mark::Return);
             }
-            self.is_not_there(index, node, step);
+            self.mark_inactive(index, node, step);
         } else if self.settings.stonith {
-            self.has_to_be_shot(node, step);
+            self.mark_unclean(node, step);
         } else {
             step.insert(signals.blocked, node);
         }
     }
 
     /// Makes a node's partition fence it.
-    fn has_to_be_shot(&self, node: Node, step: &mut Step<'_, W>) {
+    fn mark_unclean(&self, node: Node, step: &mut Step<'_, W>) {
         for other in self.partition(node, step) {
             let unclean = step.get(self.own.unclean.at(other)).with(node);
             step.put_private(self.own.unclean.at(other), unclean);
@@ -429,20 +433,20 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Records that a resource is not active on a node.
-    pub(super) fn is_not_there(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
+    pub(super) fn mark_inactive(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let (signals, cells) = (&resource.signals, &resource.cells);
+        let (signals, vars) = (&resource.signals, &resource.vars);
         for set in [
-            cells.running,
+            vars.running,
             signals.promoted,
             signals.failed,
             signals.blocked,
         ] {
             step.remove(set, node);
         }
-        step.remove_private(cells.located, node);
-        step.remove_private(cells.lost_promoted, node);
-        step.remove_private(cells.hung, node);
+        step.remove_private(vars.located, node);
+        step.remove_private(vars.lost_promoted, node);
+        step.remove_private(vars.hung, node);
         step.cancel(resource.timers.detect.at(node));
         if let Some((life, _)) = &resource.life {
             step.cancel(life.at(node));
@@ -450,32 +454,32 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Schedules the next random failure of a working instance.
-    pub(super) fn lives(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
+    pub(super) fn arm_failure(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         if let Some((timers, life)) = &self.resources[index].life {
             step.arm(timers.at(node), life.next);
         }
     }
 
     /// Fails an instance. The cluster learns of it at the next monitor.
-    pub(super) fn dies(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
+    pub(super) fn fail(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        step.remove(resource.cells.running, node);
+        step.remove(resource.vars.running, node);
         if let Some((life, _)) = &resource.life {
             step.cancel(life.at(node));
         }
-        self.watch(index, node, step);
+        self.arm_monitor(index, node, step);
     }
 
     /// Schedules the detection of a failed instance, if its role has a monitor.
-    fn watch(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
+    fn arm_monitor(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         let managed = !step.has(self.own.maintenance, node);
         let watched = managed && !self.ring(node, step).is_empty();
         let promoted = step.has(resource.signals.promoted, node);
-        let noticed = resource.noticed(promoted, resource.is_hung(node, step));
+        let noticed = resource.detection_delay(promoted, resource.is_hung(node, step));
         if let Some(delay) = noticed
             && watched
-            && step.has(resource.cells.located, node)
+            && step.has(resource.vars.located, node)
         {
             step.arm(resource.timers.detect.at(node), delay);
         }
@@ -487,44 +491,44 @@ impl<const W: usize> Pacemaker<W> {
             let Some(software) = &resource.software else {
                 continue;
             };
-            let running = step.get(resource.cells.running);
+            let running = step.get(resource.vars.running);
             let ailing = software.failed(step) & running;
-            for node in ailing - step.get(resource.cells.ailing) {
-                self.watch(index, node, step);
+            for node in ailing - step.get(resource.vars.ailing) {
+                self.arm_monitor(index, node, step);
             }
-            step.put_private(resource.cells.ailing, ailing);
+            step.put_private(resource.vars.ailing, ailing);
             software.reset_except(running, step);
             step.put(resource.signals.works, running - software.broken(step));
         }
     }
 
     /// After maintenance the monitors begin again.
-    pub(super) fn look_again(&self, index: usize, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub(super) fn resume_monitors(&self, index: usize, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let dead = step.get(resource.cells.located) - resource.healthy(step);
+        let dead = step.get(resource.vars.located) - resource.healthy(step);
         for node in dead & nodes {
-            self.watch(index, node, step);
+            self.arm_monitor(index, node, step);
         }
     }
 
     /// Freezes or thaws an instance.
-    pub(super) fn hangs(&self, index: usize, node: Node, frozen: bool, step: &mut Step<'_, W>) {
+    pub(super) fn set_hung(&self, index: usize, node: Node, frozen: bool, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let hung = resource.cells.hung;
-        if frozen && step.has(resource.cells.running, node) {
+        let hung = resource.vars.hung;
+        if frozen && step.has(resource.vars.running, node) {
             step.insert_private(hung, node);
-            self.dies(index, node, step);
+            self.fail(index, node, step);
         } else if !frozen && step.has(hung, node) {
             step.remove_private(hung, node);
             step.cancel(resource.timers.detect.at(node));
-            step.insert(resource.cells.running, node);
-            self.lives(index, node, step);
+            step.insert(resource.vars.running, node);
+            self.arm_failure(index, node, step);
         }
     }
 
     fn detected(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        let (signals, cells) = (&self.resources[index].signals, &self.resources[index].cells);
-        if !step.has(cells.located, node) || self.resources[index].healthy(step).contains(node) {
+        let (signals, vars) = (&self.resources[index].signals, &self.resources[index].vars);
+        if !step.has(vars.located, node) || self.resources[index].healthy(step).contains(node) {
             return;
         }
         match self.resources[index].on_fail {
@@ -536,7 +540,7 @@ impl<const W: usize> Pacemaker<W> {
                     self.ban(other, node, step);
                 }
             }
-            OnFail::Fence if self.settings.stonith => self.has_to_be_shot(node, step),
+            OnFail::Fence if self.settings.stonith => self.mark_unclean(node, step),
             OnFail::Stop => {
                 step.insert(signals.failed, node);
                 step.put(signals.banned, self.members);
@@ -546,7 +550,7 @@ impl<const W: usize> Pacemaker<W> {
                 self.count_failure(index, node, step);
             }
         }
-        self.call(node, self.settings.failure, step);
+        self.run_scheduler(node, self.settings.failure, step);
     }
 
     /// Counts failures only where their number matters: states should not differ otherwise.
@@ -555,13 +559,13 @@ impl<const W: usize> Pacemaker<W> {
         let Some(threshold) = resource.threshold.filter(|threshold| *threshold > 0) else {
             return;
         };
-        let fails = (step.count(resource.cells.fails.at(node)) + 1).min(threshold);
-        step.set_count(resource.cells.fails.at(node), fails);
+        let fails = (step.count(resource.vars.fails.at(node)) + 1).min(threshold);
+        step.set_count(resource.vars.fails.at(node), fails);
         if fails == threshold {
             self.ban(index, node, step);
         } else if resource.failure_timeout.0 > 0 {
             step.arm(
-                resource.timers.forgive.at(node),
+                resource.timers.failure_expiry.at(node),
                 Delay::Fixed(resource.failure_timeout),
             );
         }
@@ -573,73 +577,68 @@ impl<const W: usize> Pacemaker<W> {
         step.put(resource.signals.banned, banned);
         if resource.failure_timeout.0 > 0 {
             step.arm(
-                resource.timers.forgive.at(node),
+                resource.timers.failure_expiry.at(node),
                 Delay::Fixed(resource.failure_timeout),
             );
         }
     }
 
-    fn forgiven(&self, index: usize, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn clear_failures(&self, index: usize, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         let banned = step.get(resource.signals.banned) - nodes;
         step.put(resource.signals.banned, banned);
         for node in nodes {
-            step.set_count(resource.cells.fails.at(node), 0);
-            step.cancel(resource.timers.forgive.at(node));
+            step.set_count(resource.vars.fails.at(node), 0);
+            step.cancel(resource.timers.failure_expiry.at(node));
         }
     }
 
     /// crm_resource --cleanup: failures are forgotten and everything is looked at again.
     pub(super) fn clean_up(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for index in 0..self.resources.len() {
-            self.forgiven(index, nodes & self.members, step);
+            self.clear_failures(index, nodes & self.members, step);
             for node in nodes & step.get(self.resources[index].signals.blocked) {
                 step.remove(self.resources[index].signals.blocked, node);
             }
         }
         for controller in self.controllers(step) {
-            self.call(controller, self.settings.failure, step);
+            self.run_scheduler(controller, self.settings.failure, step);
         }
     }
 
     /// What a controller learns of a node that joins.
     pub(super) fn probe(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
-        let cells = &self.resources[index].cells;
-        if step.has(cells.running, node) {
-            step.insert_private(cells.located, node);
+        let vars = &self.resources[index].vars;
+        if step.has(vars.running, node) {
+            step.insert_private(vars.located, node);
         } else {
-            self.is_not_there(index, node, step);
+            self.mark_inactive(index, node, step);
         }
-        self.forgiven(index, NodeSet::single(node), step);
+        self.clear_failures(index, NodeSet::single(node), step);
     }
 
     /// A node has gone down; its peers do not know yet, so `located` stays.
     pub(super) fn ends_with_node(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        step.remove(resource.cells.running, node);
+        step.remove(resource.vars.running, node);
         if step.has(resource.signals.promoted, node) {
-            step.insert_private(resource.cells.lost_promoted, node);
+            step.insert_private(resource.vars.lost_promoted, node);
         }
         step.remove(resource.signals.promoted, node);
         if let Some((life, _)) = &resource.life {
             step.cancel(life.at(node));
         }
-        self.left_alone(index, node, step);
+        self.cancel_operations(index, node, step);
     }
 
     /// Cancels an instance's operations and monitor. An interrupted start counts as active.
-    pub(super) fn left_alone(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
+    pub(super) fn cancel_operations(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let cells = &resource.cells;
-        if step.has(cells.starting, node) {
-            step.insert_private(cells.located, node);
+        let vars = &resource.vars;
+        if step.has(vars.starting, node) {
+            step.insert_private(vars.located, node);
         }
-        for set in [
-            cells.starting,
-            cells.stopping,
-            cells.promoting,
-            cells.demoting,
-        ] {
+        for set in [vars.starting, vars.stopping, vars.promoting, vars.demoting] {
             step.remove_private(set, node);
         }
         for timers in [
@@ -655,8 +654,8 @@ impl<const W: usize> Pacemaker<W> {
     pub(super) fn follow_needs(&self, step: &mut Step<'_, W>) {
         for (index, resource) in self.resources.iter().enumerate() {
             let needs = resource.needs.value(step);
-            for node in step.get(resource.cells.running) - needs {
-                self.dies(index, node, step);
+            for node in step.get(resource.vars.running) - needs {
+                self.fail(index, node, step);
             }
         }
     }

@@ -18,17 +18,17 @@ impl<const W: usize> Pacemaker<W> {
             step.put_private(self.own.ring.at(node), self.ring(node, step));
         }
         for resource in &self.resources {
-            for set in [resource.cells.running, resource.signals.promoted] {
+            for set in [resource.vars.running, resource.signals.promoted] {
                 step.put(set, NodeSet::EMPTY);
             }
-            step.put_private(resource.cells.located, NodeSet::EMPTY);
+            step.put_private(resource.vars.located, NodeSet::EMPTY);
         }
         for controller in self.controllers(step) {
             let places = self.places(controller, step);
             for (resource, placement) in self.resources.iter().zip(places) {
-                let (signals, cells) = (&resource.signals, &resource.cells);
-                step.put_private(cells.located, step.get(cells.located) | placement.nodes);
-                step.put(cells.running, step.get(cells.running) | placement.nodes);
+                let (signals, vars) = (&resource.signals, &resource.vars);
+                step.put_private(vars.located, step.get(vars.located) | placement.nodes);
+                step.put(vars.running, step.get(vars.running) | placement.nodes);
                 step.put(
                     signals.promoted,
                     step.get(signals.promoted) | placement.promoted,
@@ -54,21 +54,21 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// The scheduler of a partition will act when its overhead is over.
-    pub(super) fn call(&self, node: Node, overhead: Delay, step: &mut Step<'_, W>) {
+    pub(super) fn run_scheduler(&self, node: Node, overhead: Delay, step: &mut Step<'_, W>) {
         let partition = self.partition(node, step);
         let Some(controller) = partition.first() else {
             return;
         };
         for other in partition.without(controller) {
-            step.cancel(self.timers.think.at(other));
+            step.cancel(self.timers.scheduler.at(other));
         }
         self.fencing.try_again(controller, step);
-        step.arm(self.timers.think.at(controller), overhead);
+        step.arm(self.timers.scheduler.at(controller), overhead);
     }
 
     /// The overhead after a new membership. Where that has cost the quorum, the CIB is always
     /// asked twice.
-    fn reconsidering(&self, controller: Node, step: &mut Step<'_, W>) -> Delay {
+    fn membership_overhead(&self, controller: Node, step: &mut Step<'_, W>) -> Delay {
         let lost = !self.is_quorate(controller, step);
         let twice = lost || step.chance(self.settings.reask_probability);
         let fixed = if twice {
@@ -83,10 +83,10 @@ impl<const W: usize> Pacemaker<W> {
     pub(super) fn follow_nodes(&self, step: &mut Step<'_, W>) {
         let down = self.members - step.get(self.world.up);
         for index in 0..self.resources.len() {
-            let (signals, cells) = (&self.resources[index].signals, &self.resources[index].cells);
-            let active = step.get(cells.running)
-                | step.get(cells.starting)
-                | step.get(cells.stopping)
+            let (signals, vars) = (&self.resources[index].signals, &self.resources[index].vars);
+            let active = step.get(vars.running)
+                | step.get(vars.starting)
+                | step.get(vars.stopping)
                 | step.get(signals.promoted);
             for node in active & down {
                 self.ends_with_node(index, node, step);
@@ -121,8 +121,8 @@ impl<const W: usize> Pacemaker<W> {
         let concerned = |node: &Node| self.partition(*node, step).intersects(changed);
         let called: NodeSet<W> = self.controllers(step).iter().filter(concerned).collect();
         for controller in called {
-            let overhead = self.reconsidering(controller, step);
-            self.call(controller, overhead, step);
+            let overhead = self.membership_overhead(controller, step);
+            self.run_scheduler(controller, overhead, step);
         }
         for node in step.get(self.own.pending) {
             self.enlist(node, step);
@@ -141,13 +141,13 @@ impl<const W: usize> Pacemaker<W> {
     fn stack_ended(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove_private(self.own.pending, node);
         step.put_private(self.own.unclean.at(node), NodeSet::EMPTY);
-        for timers in [self.timers.think, self.timers.join, self.timers.elect] {
+        for timers in [self.timers.scheduler, self.timers.join, self.timers.elect] {
             step.cancel(timers.at(node));
         }
         self.fencing.forget(node, self.members, step);
         step.remove_private(self.own.had_quorum, node);
         for index in 0..self.resources.len() {
-            self.left_alone(index, node, step);
+            self.cancel_operations(index, node, step);
         }
     }
 
@@ -202,12 +202,12 @@ impl<const W: usize> Pacemaker<W> {
             return self.enlist(node, step);
         };
         let unclean = step.get(self.own.unclean.at(controller));
-        self.takes_part(node, step);
+        self.add_member(node, step);
         step.put_private(self.own.unclean.at(node), unclean);
-        self.call(controller, Delay::Fixed(Nanos::ZERO), step);
+        self.run_scheduler(controller, Delay::Fixed(Nanos::ZERO), step);
     }
 
-    fn takes_part(&self, node: Node, step: &mut Step<'_, W>) {
+    fn add_member(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove_private(self.own.pending, node);
         step.cancel(self.timers.join.at(node));
         step.cancel(self.timers.elect.at(node));
@@ -226,7 +226,7 @@ impl<const W: usize> Pacemaker<W> {
         let ring = self.ring(node, step);
         let fences = self.settings.stonith && self.settings.startup_fencing;
         for other in ring & step.get(self.own.pending) {
-            self.takes_part(other, step);
+            self.add_member(other, step);
             if fences {
                 step.put_private(self.own.unclean.at(other), self.members - ring);
             }
@@ -241,9 +241,9 @@ impl<const W: usize> Pacemaker<W> {
         for node in (stopped & up) - leaving - away {
             if step.has(self.own.members, node) {
                 step.insert_private(self.own.leaving, node);
-                self.call(node, Delay::Fixed(Nanos::ZERO), step);
+                self.run_scheduler(node, Delay::Fixed(Nanos::ZERO), step);
             } else {
-                self.goes_away(node, step);
+                self.leave(node, step);
             }
         }
         for node in (step.get(self.own.leaving) | step.get(self.own.away)) - stopped {
@@ -259,12 +259,12 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Lets a drained node leave cleanly.
-    pub(super) fn goes_away(&self, node: Node, step: &mut Step<'_, W>) {
+    pub(super) fn leave(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove_private(self.own.leaving, node);
         step.insert_private(self.own.away, node);
         step.remove_private(self.own.pending, node);
         step.remove_private(self.own.members, node);
-        for timers in [self.timers.think, self.timers.join, self.timers.elect] {
+        for timers in [self.timers.scheduler, self.timers.join, self.timers.elect] {
             step.cancel(timers.at(node));
         }
         self.fencing.forget(node, self.members, step);
@@ -291,7 +291,7 @@ impl<const W: usize> Pacemaker<W> {
             "manage" => {
                 step.put_private(self.own.maintenance, step.get(self.own.maintenance) - nodes);
                 for index in 0..self.resources.len() {
-                    self.look_again(index, nodes, step);
+                    self.resume_monitors(index, nodes, step);
                 }
             }
             "power_on" => self.power_on(nodes & step.get(self.signals.off), step),

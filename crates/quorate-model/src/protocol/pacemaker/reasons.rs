@@ -14,10 +14,10 @@ impl<const W: usize> Pacemaker<W> {
         for controller in controllers {
             match self.no_quorum(controller, step) {
                 Some(reason) => reasons.push(reason),
-                None => reasons.extend(self.not_shot(controller, step)),
+                None => reasons.extend(self.fencing_reasons(controller, step)),
             }
         }
-        self.not_stopped(&mut reasons, step);
+        self.resource_reasons(&mut reasons, step);
         if reasons.is_empty() {
             let held = |controller| self.no_place(controller, step);
             reasons.extend(controllers.iter().filter_map(held));
@@ -37,19 +37,19 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// A reason for each unclean node that cannot be fenced.
-    fn not_shot(&self, controller: Node, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn fencing_reasons(&self, controller: Node, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let unclean = step.get(self.own.unclean.at(controller));
         let why = |target: Node| {
-            let key = self.fencing.hindrance(controller, target, step)?;
+            let key = self.fencing.obstacle(controller, target, step)?;
             Some(Reason::keyed(key, NodeSet::single(target)))
         };
         unclean.iter().filter_map(why).collect()
     }
 
     /// Resources that block themselves: they could not be stopped, or have failed too often.
-    fn not_stopped<'a>(&'a self, reasons: &mut Vec<Reason<'a, W>>, step: &Step<'_, W>) {
+    fn resource_reasons<'a>(&'a self, reasons: &mut Vec<Reason<'a, W>>, step: &Step<'_, W>) {
         for resource in &self.resources {
-            let (signals, cells) = (&resource.signals, &resource.cells);
+            let (signals, vars) = (&resource.signals, &resource.vars);
             let blocked = step.get(signals.blocked);
             if !blocked.is_empty() {
                 let reason =
@@ -57,7 +57,7 @@ impl<const W: usize> Pacemaker<W> {
                 reasons.push(reason.until_somebody_acts());
             }
             let banned = step.get(signals.banned);
-            let runs = step.get(cells.running) | step.get(cells.starting);
+            let runs = step.get(vars.running) | step.get(vars.starting);
             if !banned.is_empty() && runs.is_empty() {
                 let reason =
                     Reason::keyed("pacemaker.resource_banned", banned).about(&resource.name);

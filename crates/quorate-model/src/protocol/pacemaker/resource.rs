@@ -86,7 +86,7 @@ pub struct Resource<const W: usize> {
     pub preferred: OptionalSet<W>,
     pub software: Option<Software<W>>,
     pub signals: Signals,
-    pub cells: Cells,
+    pub vars: ResourceVariables,
     pub timers: ResourceTimers,
 }
 
@@ -109,7 +109,7 @@ signals! {
 
 variables! {
     /// The private state of a resource.
-    pub struct Cells {
+    pub struct ResourceVariables {
         /// Nodes on which it has started and not ended. Without software, this is its signal.
         pub running: SetId,
         /// The subset of `running` whose software is known to have crashed or to hang.
@@ -138,14 +138,14 @@ variables! {
         pub operation: Timers,
         pub limit: Timers = "timeout",
         pub detect: Timers = "monitor",
-        pub forgive: Timers = "failure_timeout",
+        pub failure_expiry: Timers = "failure_timeout",
     }
 }
 
 impl<const W: usize> Resource<W> {
     /// Where the cluster believes it promoted.
     pub fn believed_promoted(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.signals.promoted) | step.get(self.cells.lost_promoted)
+        step.get(self.signals.promoted) | step.get(self.vars.lost_promoted)
     }
 
     /// Reads `resource.NAME` and registers what it needs.
@@ -188,9 +188,9 @@ impl<const W: usize> Resource<W> {
         let timers = ResourceTimers::register(&full, blueprint);
         let software = Software::of(site, name);
         let signals = Signals::register(&full, members, blueprint);
-        let mut cells = Cells::register(&full, blueprint);
+        let mut vars = ResourceVariables::register(&full, blueprint);
         if software.is_none() {
-            cells.running = signals.works;
+            vars.running = signals.works;
         }
         Ok(Resource {
             name: name.to_owned(),
@@ -223,7 +223,7 @@ impl<const W: usize> Resource<W> {
             preferred: OptionalSet::read(site, &path("preferred"), NodeSet::EMPTY)?,
             software,
             signals,
-            cells,
+            vars,
             timers,
         })
     }
@@ -236,16 +236,16 @@ impl<const W: usize> Resource<W> {
 
     /// The nodes on which a monitor would succeed.
     pub fn healthy(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.cells.running) - step.get(self.cells.ailing)
+        step.get(self.vars.running) - step.get(self.vars.ailing)
     }
 
     pub fn is_hung(&self, node: Node, step: &Step<'_, W>) -> bool {
         let mut software = self.software.iter();
-        step.has(self.cells.hung, node) || software.any(|daemon| daemon.hung(step).contains(node))
+        step.has(self.vars.hung, node) || software.any(|daemon| daemon.hung(step).contains(node))
     }
 
     /// The time until a monitor detects a failure; `None` if the role has no monitor.
-    pub fn noticed(&self, promoted: bool, hangs: bool) -> Option<Delay> {
+    pub fn detection_delay(&self, promoted: bool, hangs: bool) -> Option<Delay> {
         let interval = self.monitor[usize::from(promoted)];
         let takes = if hangs {
             self.monitor_timeout

@@ -16,7 +16,7 @@ use super::constraint::{INFINITY, Score, add};
 use crate::automaton::{Node, NodeSet};
 
 /// The promotion score of an instance with current data (ocf:linbit:drbd); others get almost none.
-const PREFERRED: Score = 10_000;
+const PREFERRED_SCORE: Score = 10_000;
 
 /// The properties of a resource that affect its placement.
 #[derive(Clone, Debug)]
@@ -94,7 +94,7 @@ pub struct Place<const W: usize> {
 }
 
 /// The inputs of a scheduler run, and the placements so far.
-struct Around<'a, const W: usize> {
+struct Context<'a, const W: usize> {
     usable: NodeSet<W>,
     statuses: &'a [Known<W>],
     placed: &'a [Place<W>],
@@ -137,14 +137,14 @@ impl Policy {
         self.turn.clear();
         self.heard = vec![Vec::new(); self.resources.len()];
         for index in 0..self.resources.len() {
-            self.arrange_one(index, &mut Vec::new(), &mut Vec::new(), &mut seen)?;
+            self.visit(index, &mut Vec::new(), &mut Vec::new(), &mut seen)?;
         }
         Ok(())
     }
 
     /// Depth-first search. `path` holds the dependents that wait for `index`, and `resolved` their
     /// colocations whose target is already assigned.
-    fn arrange_one(
+    fn visit(
         &mut self,
         index: usize,
         path: &mut Vec<usize>,
@@ -162,7 +162,7 @@ impl Policy {
                     dependent, with, ..
                 } = self.together[number];
                 if dependent == index {
-                    self.arrange_one(with, path, resolved, seen)?;
+                    self.visit(with, path, resolved, seen)?;
                     resolved.push(number);
                 }
             }
@@ -193,7 +193,7 @@ impl Policy {
                 self.place(index, usable, statuses, &placed)
             };
         }
-        self.drop_unordered(&mut placed);
+        self.drop_unrunnable(&mut placed);
         placed
     }
 
@@ -234,7 +234,7 @@ impl Policy {
         }
         let mut scores = self.scores(index, usable, statuses, placed, true);
         for node in status.preferred & usable {
-            scores[node.index()] = add(scores[node.index()], PREFERRED);
+            scores[node.index()] = add(scores[node.index()], PREFERRED_SCORE);
         }
         let candidates = nodes & status.promotable;
         let promoted = self.best(
@@ -256,19 +256,19 @@ impl Policy {
         placed: &[Place<W>],
         promoted: bool,
     ) -> Vec<Score> {
-        let mut scores = self.own_scores(index, statuses, promoted);
+        let mut scores = self.base_scores(index, statuses, promoted);
         let applies =
             |rule: &&Together| rule.dependent == index && rule.dependent_promoted == promoted;
         for colocation in self.together.iter().filter(applies) {
-            bind(&mut scores, colocation, placed, usable);
+            apply_colocation(&mut scores, colocation, placed, usable);
         }
         let mut path = vec![index];
-        let context = Around {
+        let context = Context {
             usable,
             statuses,
             placed,
         };
-        self.follow_dependents((index, promoted), 1.0, &context, &mut scores, &mut path);
+        self.add_dependent_scores((index, promoted), 1.0, &context, &mut scores, &mut path);
         scores
     }
 
@@ -312,7 +312,7 @@ impl Policy {
     }
 
     /// Location, failures and stickiness.
-    fn own_scores<const W: usize>(
+    fn base_scores<const W: usize>(
         &self,
         index: usize,
         statuses: &[Known<W>],
@@ -339,11 +339,11 @@ impl Policy {
 
     /// Adds the weighted scores of the resources colocated with `with` (index, promoted role),
     /// recursively. Weights multiply along `path`, which starts at the resource being assigned.
-    fn follow_dependents<const W: usize>(
+    fn add_dependent_scores<const W: usize>(
         &self,
         with: (usize, bool),
         weight: f64,
-        context: &Around<'_, W>,
+        context: &Context<'_, W>,
         scores: &mut Vec<Score>,
         path: &mut Vec<usize>,
     ) {
@@ -356,11 +356,11 @@ impl Policy {
                 continue;
             }
             let weight = weight * colocation.score as f64 / INFINITY as f64;
-            let mut dependent_scores = self.own_scores(dependent.0, context.statuses, dependent.1);
+            let mut dependent_scores = self.base_scores(dependent.0, context.statuses, dependent.1);
             let rules = applied.iter().map(|number| &self.together[*number]);
             let rules = rules.filter(|rule| (rule.dependent, rule.dependent_promoted) == dependent);
             for colocation in rules {
-                bind(&mut dependent_scores, colocation, context.placed, usable);
+                apply_colocation(&mut dependent_scores, colocation, context.placed, usable);
             }
             let mut merged = scores.clone();
             for node in usable {
@@ -370,7 +370,7 @@ impl Policy {
             // Ignore a dependent whose preferences would leave no allowed node.
             if usable.iter().any(|node| merged[node.index()] >= 0) {
                 path.push(dependent.0);
-                self.follow_dependents(dependent, weight, context, &mut merged, path);
+                self.add_dependent_scores(dependent, weight, context, &mut merged, path);
                 path.pop();
                 *scores = merged;
             }
@@ -378,7 +378,7 @@ impl Policy {
     }
 
     /// Removes instances that are ordered after one without a placement, up to a fixed point.
-    fn drop_unordered<const W: usize>(&self, placed: &mut [Place<W>]) {
+    fn drop_unrunnable<const W: usize>(&self, placed: &mut [Place<W>]) {
         loop {
             let mut changed = false;
             for ordering in &self.sequences {
@@ -426,7 +426,7 @@ fn weigh(score: Score, weight: f64) -> Score {
 }
 
 /// Adjusts a dependent's scores for one colocation whose target has been assigned.
-fn bind<const W: usize>(
+fn apply_colocation<const W: usize>(
     scores: &mut Vec<Score>,
     colocation: &Together,
     placed: &[Place<W>],

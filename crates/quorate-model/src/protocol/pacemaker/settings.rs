@@ -209,7 +209,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             let then = self.find(&pair[1].name, item)?[0];
             self.check_role(&pair[0], first, policy, item)?;
             self.check_role(&pair[1], then, policy, item)?;
-            let ordering = after((first, pair[0].promoted), (then, pair[1].promoted), policy);
+            let ordering = ordering((first, pair[0].promoted), (then, pair[1].promoted), policy);
             policy.sequences.push(ordering);
         }
         Ok(())
@@ -222,9 +222,13 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
         self.check_role(&spec.dependent, dependent, policy, item)?;
         self.check_role(&spec.with, with, policy, item)?;
         let (promoted, with_promoted) = (spec.dependent.promoted, spec.with.promoted);
-        policy
-            .together
-            .push(beside(dependent, promoted, with, with_promoted, spec.score));
+        policy.together.push(colocation(
+            dependent,
+            promoted,
+            with,
+            with_promoted,
+            spec.score,
+        ));
         Ok(())
     }
 
@@ -241,7 +245,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
 }
 
 /// Builds an ordering from two pairs of resource index and promoted role.
-fn after(
+fn ordering(
     (first, first_promoted): (usize, bool),
     (then, then_promoted): (usize, bool),
     policy: &Policy,
@@ -256,7 +260,7 @@ fn after(
     }
 }
 
-fn beside(
+fn colocation(
     dependent: usize,
     dependent_promoted: bool,
     with: usize,

@@ -13,8 +13,8 @@ impl<const W: usize> Pacemaker<W> {
         let (mut sides, mut reached) = (0, NodeSet::EMPTY);
         for controller in self.controllers(step) {
             let partition = self.partition(controller, step);
-            let is_acting =
-                !step.is_armed(self.timers.think.at(controller)) && self.is_heard(controller, step);
+            let is_acting = !step.is_armed(self.timers.scheduler.at(controller))
+                && self.can_command(controller, step);
             match self.without_quorum(controller, step) {
                 None => {
                     quorate |= partition;

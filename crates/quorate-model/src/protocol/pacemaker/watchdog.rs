@@ -16,7 +16,7 @@ use quorate_core::variables;
 /// The watchdogs of all nodes.
 pub struct Watchdog {
     /// The time after which the others assume that a node is down; `None`: they need a device.
-    pub believed: Option<Delay>,
+    pub assumed_down: Option<Delay>,
     /// From the loss of quorum, or the last sign of the kernel, to the reset.
     resets: Delay,
     timers: Timers,
@@ -33,7 +33,7 @@ impl Watchdog {
         let params = site.parameters;
         let timeout = params.duration("stonith_watchdog_timeout")?;
         Ok(Watchdog {
-            believed: (timeout > Nanos::ZERO).then_some(Delay::Fixed(timeout)),
+            assumed_down: (timeout > Nanos::ZERO).then_some(Delay::Fixed(timeout)),
             resets: Delay::Fixed(params.positive_duration("sbd_watchdog_timeout")?),
             timers: WatchdogTimers::register(site.name, blueprint).watchdog,
         })
@@ -49,7 +49,7 @@ impl<const W: usize> Pacemaker<W> {
     /// Whether SBD is in use, with or without a disk.
     fn has_watchdogs(&self) -> bool {
         let disk = |device: &Device<W>| device.agent == Agent::Disk;
-        let diskless = self.watchdog.believed.is_some();
+        let diskless = self.watchdog.assumed_down.is_some();
         self.settings.stonith && (diskless || self.fencing.devices.iter().any(disk))
     }
 
@@ -82,7 +82,7 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Resets the node whose watchdog has expired. Returns false for any other timer.
-    pub(super) fn bites(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
+    pub(super) fn watchdog_timer(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
         let node = self.watchdog.node(timer);
         if let Some(node) = node {
             self.switch_off(node, step);
