@@ -100,7 +100,7 @@ pub fn read<const W: usize>(
 
 impl<const W: usize> Patroni<W> {
     /// All members of the clusters that contain any of `nodes`.
-    pub(super) fn around(&self, nodes: NodeSet<W>) -> NodeSet<W> {
+    pub(super) fn clusters_of(&self, nodes: NodeSet<W>) -> NodeSet<W> {
         self.clusters.iter().fold(NodeSet::EMPTY, |all, cluster| {
             all | cluster.members.when(cluster.members.intersects(nodes))
         })
@@ -108,7 +108,7 @@ impl<const W: usize> Patroni<W> {
 
     /// The members of a node's cluster.
     pub(super) fn peers(&self, node: Node) -> NodeSet<W> {
-        self.around(NodeSet::single(node))
+        self.clusters_of(NodeSet::single(node))
     }
 
     /// The cluster whose writes count.
@@ -129,7 +129,7 @@ impl<const W: usize> Patroni<W> {
         step: &Step<'_, W>,
     ) -> NodeSet<W> {
         let targets = if nodes.is_empty() { otherwise } else { nodes };
-        self.around(self.around(targets) & step.get(self.own.connected))
+        self.clusters_of(self.clusters_of(targets) & step.get(self.own.connected))
     }
 
     /// Promotes a standby cluster. The other cluster is not told, so its primary keeps running.

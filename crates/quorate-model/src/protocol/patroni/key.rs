@@ -36,7 +36,7 @@ impl<const W: usize> Patroni<W> {
         step.put(own.idle, idle);
         let querying = step.get(own.querying).when(settings.retakes_key > 0.0);
         // An old primary that thaws may overwrite its successor's key.
-        for node in (connected & (step.get(own.dreaming) | querying) & self.db.primaries(step))
+        for node in (connected & (step.get(own.stale_leaders) | querying) & self.db.primaries(step))
             - step.get(self.signals.key)
             - step.get(self.signals.standby)
         {
@@ -49,17 +49,17 @@ impl<const W: usize> Patroni<W> {
         let key = step.get(self.signals.key);
         let believing = (step.get(own.believing) - connected) | key & connected;
         step.put(own.believing, believing);
-        let stale = step.get(own.dreaming) | (believing - self.agents.live(step));
-        step.put(own.dreaming, (stale & believing) - self.looping(step));
+        let stale = step.get(own.stale_leaders) | (believing - self.agents.live(step));
+        step.put(own.stale_leaders, (stale & believing) - self.looping(step));
         step.put(
             own.querying,
-            believing - self.looping(step) - step.get(own.dreaming),
+            believing - self.looping(step) - step.get(own.stale_leaders),
         );
         step.remove_all(own.overdue, connected);
         step.insert_all(own.registered, connected);
         step.insert_all(own.extended, self.agents.members - served);
         step.retain(own.extended, (step.get(own.registered) | key) - renewing);
-        let led = self.around(key & connected);
+        let led = self.clusters_of(key & connected);
         let topology = (step.get(own.topology) - led) | step.get(own.registered) & led;
         step.put(own.topology, topology);
 

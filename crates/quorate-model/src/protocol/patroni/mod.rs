@@ -187,7 +187,7 @@ variables! {
     struct Own {
         /// Where Patroni has started PostgreSQL, and where its process existed at the last
         /// reaction.
-        opened: SetId,
+        started: SetId = "opened",
         present: SetId,
         /// Where Patroni has started it and has not seen it run yet.
         starting: SetId,
@@ -207,7 +207,7 @@ variables! {
         guarded: SetId,
         reset: SetId,
         /// Frozen old leaders with the key in their cache.
-        dreaming: SetId,
+        stale_leaders: SetId = "dreaming",
         /// Old leaders whose loop has read the key and waits for a PostgreSQL that hangs.
         querying: SetId,
         /// Members whose member key exists, now and at the leader's last renewal.
@@ -303,7 +303,7 @@ impl<const W: usize> Patroni<W> {
     }
 
     fn settle(&self, step: &mut Step<'_, W>) {
-        let announced = self.follow_ends(step);
+        let announced = self.follow_exits(step);
         let was_connected = step.get(self.own.connected);
         let ageing = self.follow_store(step);
         self.tend_streams(step);
@@ -411,7 +411,7 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
     fn begin(&self, step: &mut Step<'_, W>) {
         let (own, all) = (&self.own, self.agents.members);
         self.db.begin(self.first, step);
-        for id in [own.opened, own.connected, own.registered, own.topology] {
+        for id in [own.started, own.connected, own.registered, own.topology] {
             step.put(id, all);
         }
         step.insert(own.promoted, self.first);

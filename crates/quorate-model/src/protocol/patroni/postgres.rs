@@ -6,7 +6,7 @@ use crate::automaton::{Command, Delay, KillTarget, Node, NodeSet, ProcessCommand
 impl<const W: usize> Patroni<W> {
     /// Handles exits of Patroni and PostgreSQL. Returns the members that were shut down gracefully
     /// and could tell the store first.
-    pub(super) fn follow_ends(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn follow_exits(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
         let own = &self.own;
         let (paused, up) = (step.get(own.idle), step.get(self.agents.world.up));
         // A Patroni that has just been stopped shuts its PostgreSQL down, unless it is paused.
@@ -16,12 +16,12 @@ impl<const W: usize> Patroni<W> {
         // In a pause, a server that is started by hand comes back in the role that it had.
         let exited = (step.get(own.present) & ended) - (paused & up);
         // A server closes with its process, its Patroni or its node.
-        let closed = exited | leaving | (step.get(own.opened) - up);
+        let closed = exited | leaving | (step.get(own.started) - up);
         step.put(own.present, self.agents.members - ended);
         // Only a requested stop is graceful, but every closed server loses the primary role.
         self.db.step_down(closed & (leaving | stopped), step);
         self.db.demote(closed, step);
-        step.remove_all(own.opened, closed);
+        step.remove_all(own.started, closed);
         let recovering = self.waits.recovery.nodes(step) - closed;
         self.waits
             .recovery
@@ -47,14 +47,14 @@ impl<const W: usize> Patroni<W> {
 
     /// Servers that accept connections.
     pub(super) fn running(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.db.servers.live(step) & step.get(self.own.opened)) - self.waits.recovery.nodes(step)
+        (self.db.servers.live(step) & step.get(self.own.started)) - self.waits.recovery.nodes(step)
     }
 
     /// Schedules a start wherever PostgreSQL does not run. Members in `was_connected` sleep until
     /// their next loop; the others have just reached the store and act at once.
     pub(super) fn tend_postgres(&self, was_connected: NodeSet<W>, step: &mut Step<'_, W>) {
         let (waits, settings, acting) = (&self.waits, &self.settings, self.acting(step));
-        let started = step.get(self.own.opened);
+        let started = step.get(self.own.started);
         step.remove_all(self.own.starting, self.running(step));
         waits.start.keep_each(
             acting - (started & step.get(self.own.present)),
@@ -82,7 +82,7 @@ impl<const W: usize> Patroni<W> {
         }
         self.db.demote(member, step);
         step.insert(self.own.starting, node);
-        step.insert(self.own.opened, node);
+        step.insert(self.own.started, node);
         let recovering = self.waits.recovery.nodes(step).with(node);
         self.waits
             .recovery

@@ -6,7 +6,7 @@ use crate::automaton::{Node, NodeSet, Step};
 
 impl<const W: usize> Patroni<W> {
     /// Members that could be promoted by hand.
-    pub(super) fn able(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn promotable(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let settings = &self.settings;
         ((step.get(self.own.connected) & self.readable(step)) - settings.nofailover)
             .when(!settings.lacks_watchdog)
@@ -14,7 +14,7 @@ impl<const W: usize> Patroni<W> {
 
     /// Promotable members that are neither too far behind nor on an old timeline.
     fn current(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.able(step) - step.get(self.signals.lagging) - step.get(self.own.outdated)
+        self.promotable(step) - step.get(self.signals.lagging) - step.get(self.own.outdated)
     }
 
     /// Members to which a leader may hand over.
@@ -40,7 +40,7 @@ impl<const W: usize> Patroni<W> {
     }
 
     /// The members whose answers a candidate counts, which may include itself.
-    pub(super) fn rivals(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn respondents(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let listed = step.get(self.own.topology) | step.get(self.own.registered);
         let queried = listed & self.peers(node) & self.voters(step);
         let answering = queried & self.agents.reach(node, step) & self.looping(step);
@@ -49,20 +49,23 @@ impl<const W: usize> Patroni<W> {
     }
 
     fn is_healthiest(&self, node: Node, step: &Step<'_, W>) -> bool {
-        let (rivals, priority) = (self.rivals(node, step), &self.settings.failover_priority);
-        let others = (rivals - step.get(self.own.promoted)).without(node);
+        let (respondents, priority) = (
+            self.respondents(node, step),
+            &self.settings.failover_priority,
+        );
+        let others = (respondents - step.get(self.own.promoted)).without(node);
         let compared = match self.settings.mode {
-            Mode::Off => rivals,
+            Mode::Off => respondents,
             _ => others,
         };
         let is_preferred = |other: Node| {
             priority[other.index()] > priority[node.index()]
                 && self.db.ahead(other, NodeSet::single(node), step).is_empty()
         };
-        !rivals.with(node).intersects(self.db.primaries(step))
+        !respondents.with(node).intersects(self.db.primaries(step))
             && self.db.ahead(node, compared, step).is_empty()
             && !others.iter().any(is_preferred)
-            && self.has_votes(node, rivals, step)
+            && self.has_votes(node, respondents, step)
             && !self.is_overtaken(node, others, step)
     }
 
@@ -86,21 +89,21 @@ impl<const W: usize> Patroni<W> {
 
     /// Members that take the key of their cluster, if it is free.
     pub(super) fn contenders(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let vacant = self.agents.members - self.around(step.get(self.signals.key));
+        let vacant = self.agents.members - self.clusters_of(step.get(self.signals.key));
         if vacant.is_empty() {
             return vacant;
         }
-        let primaries = (self.able(step) & self.db.primaries(step)) - self.superseded(step);
+        let primaries = (self.promotable(step) & self.db.primaries(step)) - self.superseded(step);
         let first = (primaries | step.get(self.own.candidate)) & vacant;
-        let racers = (self.racers(step) & vacant) - self.around(first);
+        let racers = (self.racers(step) & vacant) - self.clusters_of(first);
         first | racers.filter(|node| self.is_healthiest(node, step))
     }
 
     /// A member that loses a race tries again in its next loop, and follows no primary until then.
     /// Returns those that have just closed their replication connection.
     pub(super) fn tend_losers(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
-        let trying =
-            (self.acting(step) & self.readable(step)) - self.around(step.get(self.signals.key));
+        let trying = (self.acting(step) & self.readable(step))
+            - self.clusters_of(step.get(self.signals.key));
         step.retain(self.own.beaten, trying);
         if trying.is_empty() {
             return trying;
@@ -123,7 +126,7 @@ impl<const W: usize> Patroni<W> {
     pub(super) fn tend_race(&self, detached: NodeSet<W>, step: &mut Step<'_, W>) {
         let (waits, settings) = (&self.waits, &self.settings);
         let (key, standby) = (step.get(self.signals.key), step.get(self.signals.standby));
-        step.retain(self.own.candidate, self.able(step) - (key & standby));
+        step.retain(self.own.candidate, self.promotable(step) - (key & standby));
         let candidates = step.get(self.own.candidate);
         let race_delay = |node, step: &Step<'_, W>| {
             if candidates.contains(node) {
@@ -143,7 +146,8 @@ impl<const W: usize> Patroni<W> {
         waits
             .race
             .keep_each(self.contenders(step), &race_delay, step);
-        let leaving = (key & step.get(self.own.connected) & self.around(candidates)) - candidates;
+        let leaving =
+            (key & step.get(self.own.connected) & self.clusters_of(candidates)) - candidates;
         // A graceful shutdown writes a checkpoint.
         let parting = step.get(self.own.parting);
         waits.shutdown.keep(
@@ -212,7 +216,7 @@ impl<const W: usize> Patroni<W> {
         let possible = match (leader.first(), by_force) {
             (Some(leader), true) => self.current(step) & self.agents.reach(leader, step),
             (Some(leader), false) => self.eligible(step) & self.agents.reach(leader, step),
-            (None, _) => self.able(step).when(by_force),
+            (None, _) => self.promotable(step).when(by_force),
         };
         let chosen = self.best((possible & peers & targets) - leader, step);
         step.remove_all(self.own.candidate, peers);

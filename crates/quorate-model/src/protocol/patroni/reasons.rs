@@ -11,7 +11,7 @@ impl<const W: usize> Patroni<W> {
             let reason = Reason::keyed("patroni.no_primary_cluster", self.agents.members);
             return vec![reason.until_somebody_acts()];
         }
-        let mut reasons = Vec::from_iter(self.tell_of(main, step));
+        let mut reasons = Vec::from_iter(self.explain_cluster(main, step));
         let ready = step.get(self.signals.standby_leader);
         if !ready.is_empty() && !main.intersects(step.get(self.db.signals.primary)) {
             reasons.push(Reason::keyed("patroni.standby_not_promoted", ready).follows());
@@ -19,7 +19,7 @@ impl<const W: usize> Patroni<W> {
         reasons
     }
 
-    fn tell_of(&self, cluster: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+    fn explain_cluster(&self, cluster: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let (newest, live) = (self.db.newest(step), self.looping(step) & cluster);
         let leader = step.get(self.signals.key) & step.get(self.own.connected) & cluster;
         if leader.intersects(self.db.full(step)) {
@@ -64,12 +64,12 @@ impl<const W: usize> Patroni<W> {
 
     /// The first rule, in Patroni's order, that none of these running members passes.
     fn why_no_race_is_won(&self, running: NodeSet<W>, step: &Step<'_, W>) -> Reason<'_, W> {
-        let able = self.able(step) & running;
+        let able = self.promotable(step) & running;
         let admitted = able & self.admitted(step);
         let near = admitted - step.get(self.signals.lagging);
         let current = near - step.get(self.own.outdated);
         let racers = current & self.racers(step);
-        let voted = racers.filter(|node| self.has_votes(node, self.rivals(node, step), step));
+        let voted = racers.filter(|node| self.has_votes(node, self.respondents(node, step), step));
         if able.is_empty() {
             Reason::keyed("patroni.all_nofailover", running)
         } else if admitted.is_empty() {

@@ -65,9 +65,9 @@ impl<const W: usize> Patroni<W> {
             }
         }
         // A standby cluster finds a new primary through its connection string, without the store.
-        let told = (step.get(self.own.connected) | standby) & step.get(self.own.opened);
+        let told = (step.get(self.own.connected) | standby) & step.get(self.own.started);
         let primaries = self.db.primaries(step);
-        let deposed = primaries & ((self.around(key) - key) | standby) | self.superseded(step);
+        let deposed = primaries & ((self.clusters_of(key) - key) | standby) | self.superseded(step);
         self.waits.follow.keep(
             ((astray & told) - primaries) | deposed & self.acting(step),
             self.settings.cycle,

@@ -37,14 +37,19 @@ impl<const W: usize> Patroni<W> {
         let leaders = step
             .get(self.own.promoted)
             .when(self.settings.mode != Mode::Off);
-        let unlisted = self.agents.members - self.around(leaders);
+        let unlisted = self.agents.members - self.clusters_of(leaders);
         leaders.iter().fold(unlisted, |all, leader| {
             all | step.get(self.own.standbys.at(leader)).with(leader)
         })
     }
 
-    /// Whether one of the `rivals` that a candidate has caught up with must have every commit.
-    pub(super) fn has_votes(&self, node: Node, rivals: NodeSet<W>, step: &Step<'_, W>) -> bool {
+    /// Whether one of the `respondents` that a candidate has caught up with must have every commit.
+    pub(super) fn has_votes(
+        &self,
+        node: Node,
+        respondents: NodeSet<W>,
+        step: &Step<'_, W>,
+    ) -> bool {
         let leader = self.last_promoted(node, step);
         let Some(leader) =
             leader.filter(|last| self.settings.mode == Mode::Quorum && *last != node)
@@ -52,7 +57,7 @@ impl<const W: usize> Patroni<W> {
             return true;
         };
         let named = step.get(self.own.standbys.at(leader));
-        let votes = rivals - self.db.ahead(node, rivals, step);
+        let votes = respondents - self.db.ahead(node, respondents, step);
         votes.len() > named.len() - self.awaited(leader, step)
     }
 
