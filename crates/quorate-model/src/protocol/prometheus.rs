@@ -34,7 +34,7 @@ use crate::world::process::ProcessSignals;
 use quorate_core::{signals, variables};
 
 /// The first stage of a target's alert: the server knows of no failure.
-const FINE: u64 = 0;
+const INACTIVE: u64 = 0;
 /// The next scrape will find it down.
 const UNSCRAPED: u64 = 1;
 /// Scraped as down; the next evaluation makes the alert pending.
@@ -45,7 +45,7 @@ const PENDING: u64 = 3;
 const FIRING: u64 = 4;
 /// Waits for a path to the operators.
 const UNSENT: u64 = 5;
-const KNOWN: u64 = 6;
+const NOTIFIED: u64 = 6;
 /// Healthy again: waits for the next scrape, and then (`RESOLVING`) for the next evaluation.
 const RECOVERED: u64 = 7;
 const RESOLVING: u64 = 8;
@@ -63,7 +63,7 @@ pub struct Prometheus<const W: usize> {
     pending: Nanos,
     group_wait: Nanos,
     group_interval: Nanos,
-    alone: bool,
+    groups_by_instance: bool,
     world: WorldSignals,
     process: ProcessSignals,
     views: Vec<View>,
@@ -99,9 +99,9 @@ variables! {
     /// What one server knows.
     struct View(node: Node) {
         /// Targets that a scrape would find healthy now.
-        seen_well: SetId = "well",
+        seen_healthy: SetId = "well",
         /// Targets whose alert has been sent.
-        told: SetId,
+        notified: SetId = "told",
         stage: Counters,
         timer: Timers = "",
         /// The scrape that ends an alert which has not been sent.
@@ -158,7 +158,8 @@ impl<const W: usize> Prometheus<W> {
             pending: evaluation_interval.times(rounds),
             group_wait: params.duration("group_wait")?,
             group_interval: params.positive_duration("group_interval")?,
-            alone: params.word("group_by", &[("alertname", false), ("instance", true)])?,
+            groups_by_instance: params
+                .word("group_by", &[("alertname", false), ("instance", true)])?,
             world: site.signals,
             process: site.process("process")?,
             views,
@@ -173,7 +174,7 @@ impl<const W: usize> Prometheus<W> {
         self.targets & reach & step.get(self.world.running)
     }
 
-    fn well(&self, view: &View, step: &Step<'_, W>) -> NodeSet<W> {
+    fn healthy(&self, view: &View, step: &Step<'_, W>) -> NodeSet<W> {
         self.reached(view, step) & self.watches.value(step)
     }
 
@@ -183,28 +184,32 @@ impl<const W: usize> Prometheus<W> {
 
     fn lay_out(&self, step: &mut Step<'_, W>) {
         for view in &self.views {
-            let well = self.well(view, step);
-            let told = if self.works(view, step) {
-                self.targets - well
+            let healthy = self.healthy(view, step);
+            let notified = if self.works(view, step) {
+                self.targets - healthy
             } else {
                 NodeSet::EMPTY
             };
-            step.put_private(view.seen_well, well);
-            step.put_private(view.told, told);
+            step.put_private(view.seen_healthy, healthy);
+            step.put_private(view.notified, notified);
             for node in self.targets {
-                let stage = if told.contains(node) { KNOWN } else { FINE };
+                let stage = if notified.contains(node) {
+                    NOTIFIED
+                } else {
+                    INACTIVE
+                };
                 step.set_count(view.stage.at(node), stage);
             }
         }
-        self.show(step);
+        self.publish(step);
     }
 
-    fn show(&self, step: &mut Step<'_, W>) {
-        let told = self
+    fn publish(&self, step: &mut Step<'_, W>) {
+        let notified = self
             .views
             .iter()
-            .fold(NodeSet::EMPTY, |all, view| all | step.get(view.told));
-        step.put(self.signals.alert, told);
+            .fold(NodeSet::EMPTY, |all, view| all | step.get(view.notified));
+        step.put(self.signals.alert, notified);
         let live = self.live(step);
         step.put_private(self.seen_live, live);
         step.put(self.signals.working, live & step.get(self.world.clients));
@@ -216,7 +221,7 @@ impl<const W: usize> Prometheus<W> {
     }
 
     /// Why no alert can be sent.
-    fn tell_why(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         if !step.get(self.signals.working).is_empty() {
             return Vec::new();
         }
@@ -240,9 +245,13 @@ impl<const W: usize> Prometheus<W> {
 
     /// Drops the unsent alerts of a server that has stopped working.
     fn forget(&self, view: &View, step: &mut Step<'_, W>) {
-        let told = step.get(view.told);
+        let notified = step.get(view.notified);
         for node in self.targets {
-            let stage = if told.contains(node) { KNOWN } else { FINE };
+            let stage = if notified.contains(node) {
+                NOTIFIED
+            } else {
+                INACTIVE
+            };
             self.enter(view, node, stage, None, step);
             step.cancel(view.clear.at(node));
         }
@@ -252,7 +261,7 @@ impl<const W: usize> Prometheus<W> {
     /// Adds an alert to its group. The first waits for `group_wait`, the others for the next
     /// message. An idle group has no timer, so its phase is drawn anew.
     fn join(&self, view: &View, node: Node, step: &mut Step<'_, W>) {
-        if self.alone {
+        if self.groups_by_instance {
             let wait = Delay::Fixed(self.group_wait);
             return self.enter(view, node, FIRING, Some(wait), step);
         }
@@ -260,7 +269,7 @@ impl<const W: usize> Prometheus<W> {
         if step.is_armed(view.flush) {
             return;
         }
-        let has_notified = !step.get(view.told).is_empty();
+        let has_notified = !step.get(view.notified).is_empty();
         let wait = match has_notified {
             true => Delay::phase(self.group_interval),
             false => Delay::Fixed(self.group_wait),
@@ -269,11 +278,11 @@ impl<const W: usize> Prometheus<W> {
     }
 
     /// Sends the firing alerts of the group.
-    fn flushed(&self, view: &View, step: &mut Step<'_, W>) {
+    fn flush(&self, view: &View, step: &mut Step<'_, W>) {
         let firing = |node: &Node| step.count(view.stage.at(*node)) == FIRING;
         let firing: NodeSet<W> = self.targets.iter().filter(firing).collect();
         for node in firing {
-            self.tell(view, node, step);
+            self.notify(view, node, step);
         }
         if !firing.is_empty() {
             step.arm(view.flush, Delay::Fixed(self.group_interval));
@@ -281,31 +290,31 @@ impl<const W: usize> Prometheus<W> {
     }
 
     /// Updates the stage of an alert from the actual health of its target.
-    fn follow(&self, view: &View, node: Node, well: bool, step: &mut Step<'_, W>) {
+    fn follow(&self, view: &View, node: Node, healthy: bool, step: &mut Step<'_, W>) {
         let stage = step.count(view.stage.at(node));
         let scrape = Delay::phase(self.scrape_interval);
         // An alert keeps advancing until a scrape finds the target healthy.
         let clear = view.clear.at(node);
-        if !well || !(SCRAPED..=UNSENT).contains(&stage) {
+        if !healthy || !(SCRAPED..=UNSENT).contains(&stage) {
             step.cancel(clear);
         } else if !step.is_armed(clear) {
             step.arm(clear, scrape);
         }
-        match (stage, well) {
-            (FINE, false) => self.enter(view, node, UNSCRAPED, Some(scrape), step),
+        match (stage, healthy) {
+            (INACTIVE, false) => self.enter(view, node, UNSCRAPED, Some(scrape), step),
             // Over before a scrape has seen it.
-            (UNSCRAPED, true) => self.enter(view, node, FINE, None, step),
-            (KNOWN, true) => self.enter(view, node, RECOVERED, Some(scrape), step),
-            (RECOVERED | RESOLVING, false) => self.enter(view, node, KNOWN, None, step),
-            (UNSENT, false) => self.tell(view, node, step),
+            (UNSCRAPED, true) => self.enter(view, node, INACTIVE, None, step),
+            (NOTIFIED, true) => self.enter(view, node, RECOVERED, Some(scrape), step),
+            (RECOVERED | RESOLVING, false) => self.enter(view, node, NOTIFIED, None, step),
+            (UNSENT, false) => self.notify(view, node, step),
             _ => {}
         }
     }
 
-    fn tell(&self, view: &View, node: Node, step: &mut Step<'_, W>) {
+    fn notify(&self, view: &View, node: Node, step: &mut Step<'_, W>) {
         if step.has(self.world.clients, view.node) {
-            self.enter(view, node, KNOWN, None, step);
-            step.insert(view.told, node);
+            self.enter(view, node, NOTIFIED, None, step);
+            step.insert(view.notified, node);
         } else {
             self.enter(view, node, UNSENT, None, step);
         }
@@ -328,11 +337,11 @@ impl<const W: usize> Prometheus<W> {
             }
             SCRAPED => self.enter(view, node, PENDING, fixed(self.pending), step),
             PENDING => self.join(view, node, step),
-            FIRING => self.tell(view, node, step),
+            FIRING => self.notify(view, node, step),
             RECOVERED => self.enter(view, node, RESOLVING, Some(evaluation), step),
             RESOLVING => {
-                step.remove(view.told, node);
-                self.enter(view, node, FINE, None, step);
+                step.remove(view.notified, node);
+                self.enter(view, node, INACTIVE, None, step);
             }
             _ => {}
         }
@@ -340,17 +349,17 @@ impl<const W: usize> Prometheus<W> {
 
     fn settle(&self, step: &mut Step<'_, W>) {
         for view in &self.views {
-            let well = self.well(view, step);
-            step.put_private(view.seen_well, well);
+            let healthy = self.healthy(view, step);
+            step.put_private(view.seen_healthy, healthy);
             if self.works(view, step) {
                 for node in self.targets {
-                    self.follow(view, node, well.contains(node), step);
+                    self.follow(view, node, healthy.contains(node), step);
                 }
             } else {
                 self.forget(view, step);
             }
         }
-        self.show(step);
+        self.publish(step);
     }
 }
 
@@ -385,7 +394,7 @@ impl<const W: usize> Automaton<W> for Prometheus<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell_why(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
@@ -394,7 +403,7 @@ impl<const W: usize> Automaton<W> for Prometheus<W> {
             && self
                 .views
                 .iter()
-                .all(|view| self.well(view, step) == step.get(view.seen_well));
+                .all(|view| self.healthy(view, step) == step.get(view.seen_healthy));
         if !same {
             self.settle(step);
         }
@@ -408,9 +417,9 @@ impl<const W: usize> Automaton<W> for Prometheus<W> {
             if let Some(node) = view.timer.node(timer) {
                 self.advance(view, node, step);
             } else if let Some(node) = view.clear.node(timer) {
-                self.enter(view, node, FINE, None, step);
+                self.enter(view, node, INACTIVE, None, step);
             } else if timer == view.flush {
-                self.flushed(view, step);
+                self.flush(view, step);
             }
         }
         self.settle(step);
