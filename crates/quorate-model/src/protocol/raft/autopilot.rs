@@ -24,11 +24,11 @@ pub(super) struct Autopilot {
     /// None if no follower is ever healthy, because messages take too long.
     promotes_after: Option<Delay>,
     leave_on_terminate: bool,
-    timers: PilotTimers,
+    timers: AutopilotTimers,
 }
 
 variables! {
-    struct PilotTimers {
+    struct AutopilotTimers {
         cleanup: Timers,
         stabilization: Timers,
     }
@@ -46,19 +46,19 @@ impl Autopilot {
             removes_after: site.delay("autopilot.removes_after", blueprint)?,
             promotes_after: is_healthy.then_some(Delay::after(stable, RECONCILE)),
             leave_on_terminate: params.flag("leave_on_terminate")?,
-            timers: PilotTimers::register(site.name, blueprint),
+            timers: AutopilotTimers::register(site.name, blueprint),
         })
     }
 }
 
 impl<const W: usize> Raft<W> {
     /// Admits the servers that have returned, and keeps the timers of removals and promotions.
-    pub(super) fn steer(&self, pilot: &Autopilot, step: &mut Step<'_, W>) {
-        if let Some(leader) = self.in_charge(step) {
+    pub(super) fn update_autopilot(&self, pilot: &Autopilot, step: &mut Step<'_, W>) {
+        if let Some(leader) = self.active_leader(step) {
             self.admit(leader, step);
         }
         let (mut failed, mut healthy) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        if let Some(leader) = self.in_charge(step) {
+        if let Some(leader) = self.active_leader(step) {
             failed = self.removable(pilot, leader, step);
             healthy = self.group_of(leader, step) & step.get(self.signals.pending);
         }
@@ -107,7 +107,7 @@ impl<const W: usize> Raft<W> {
         failed & non_voting | others
     }
 
-    pub(super) fn reconcile(&self, pilot: &Autopilot, timer: Timer, step: &mut Step<'_, W>) {
+    pub(super) fn autopilot_timer(&self, pilot: &Autopilot, timer: Timer, step: &mut Step<'_, W>) {
         if let Some(node) = pilot.timers.cleanup.node(timer) {
             self.drop_member(node, step);
             step.insert(self.signals.pending, node);
@@ -118,7 +118,10 @@ impl<const W: usize> Raft<W> {
 
     /// Servers that shut down gracefully leave, if the remaining ones can commit that.
     pub(super) fn leave(&self, pilot: &Autopilot, stopped: NodeSet<W>, step: &mut Step<'_, W>) {
-        let Some(leader) = self.in_charge(step).filter(|_| pilot.leave_on_terminate) else {
+        let Some(leader) = self
+            .active_leader(step)
+            .filter(|_| pilot.leave_on_terminate)
+        else {
             return;
         };
         let group = self.group_of(leader, step);

@@ -14,9 +14,9 @@ impl<const W: usize> Raft<W> {
     pub(super) fn follow_processes(&self, step: &mut Step<'_, W>) -> bool {
         let (before, now) = (step.get(self.own.live), self.working(step));
         let frozen = step.get(self.process.frozen) | step.get(self.world.frozen);
-        let dormant = step.get(self.own.dormant);
+        let dormant = step.get(self.own.hung_leaders);
         let hung_leaders = (step.get(self.signals.leader) - step.get(self.own.syncing)) & frozen;
-        step.put_private(self.own.dormant, dormant & frozen | hung_leaders);
+        step.put_private(self.own.hung_leaders, dormant & frozen | hung_leaders);
         if before == now {
             return false;
         }
@@ -76,7 +76,7 @@ impl<const W: usize> Raft<W> {
 
     /// Makes a node forget its leader, before it gets a new timeout.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
-        step.set_count(self.own.heard.at(node), 0);
+        step.set_count(self.own.known_leader.at(node), 0);
         step.set_count(self.own.slot.at(node), 0);
         step.remove_private(self.own.awaiting, node);
         step.remove_private(self.own.parked, node);
@@ -86,7 +86,7 @@ impl<const W: usize> Raft<W> {
     fn step_down(&self, node: Node, step: &mut Step<'_, W>) {
         let timers = &self.timers;
         if step.has(self.signals.leader, node) {
-            for row in [timers.quit, timers.overruled, timers.takeover] {
+            for row in [timers.check_quorum, timers.overruled, timers.takeover] {
                 step.cancel(row.at(node));
             }
             step.remove(self.signals.leader, node);
@@ -94,7 +94,7 @@ impl<const W: usize> Raft<W> {
             step.put_private(self.own.followers.at(node), NodeSet::EMPTY);
         }
         if step.has(self.signals.candidate, node) {
-            step.cancel(timers.ask.at(node));
+            step.cancel(timers.request.at(node));
             step.cancel(timers.answer.at(node));
             step.remove(self.signals.candidate, node);
         }
@@ -142,7 +142,7 @@ impl<const W: usize> Raft<W> {
         for node in joining | self.listeners(leader, step) {
             self.adopt_term(node, leader, step);
             self.reset(node, step);
-            step.set_count(self.own.heard.at(node), code(leader));
+            step.set_count(self.own.known_leader.at(node), code(leader));
         }
         if self.has_quorum(leader, now, step) {
             // What is committed from now on is newer than the log of those that have gone, also
@@ -153,11 +153,11 @@ impl<const W: usize> Raft<W> {
                 self.own.logs.copy(leader, now, step);
             }
             step.put(self.own.level, now.with(leader));
-            step.cancel(timers.quit.at(leader));
+            step.cancel(timers.check_quorum.at(leader));
         } else if self.hears_quorum(leader, step) {
-            step.cancel(timers.quit.at(leader));
-        } else if self.settings.check_quorum && !step.is_armed(timers.quit.at(leader)) {
-            step.arm(timers.quit.at(leader), self.timing.resign);
+            step.cancel(timers.check_quorum.at(leader));
+        } else if self.settings.check_quorum && !step.is_armed(timers.check_quorum.at(leader)) {
+            step.arm(timers.check_quorum.at(leader), self.timing.resign);
         }
     }
 
@@ -178,7 +178,7 @@ impl<const W: usize> Raft<W> {
                 true => self.timing.startup,
                 false => Nanos::ZERO,
             };
-            for node in self.with_prospects(parked, led, step) {
+            for node in self.effective_candidates(parked, led, step) {
                 step.remove_private(self.own.parked, node);
                 let timer = self.timers.election.at(node);
                 step.arm(timer, self.timing.rest_of_wait.plus(startup));
@@ -190,7 +190,7 @@ impl<const W: usize> Raft<W> {
             if step.is_armed(timer) {
                 continue;
             }
-            let Some(leader) = step.count(self.own.heard.at(node)).checked_sub(1) else {
+            let Some(leader) = step.count(self.own.known_leader.at(node)).checked_sub(1) else {
                 step.arm(timer, self.timing.wait);
                 continue;
             };
@@ -220,7 +220,7 @@ impl<const W: usize> Raft<W> {
             true => leader,
             false => free.first().unwrap_or(leader),
         };
-        step.arm(self.timers.beat.at(slot), self.timing.silence);
+        step.arm(self.timers.heartbeat.at(slot), self.timing.silence);
         slot
     }
 
@@ -241,10 +241,10 @@ impl<const W: usize> Raft<W> {
     pub(super) fn miss_leader(&self, slot: Node, step: &mut Step<'_, W>) {
         for node in step.get(self.own.awaiting) {
             if step.count(self.own.slot.at(node)) == code(slot) {
-                let leader = step.count(self.own.heard.at(node));
+                let leader = step.count(self.own.known_leader.at(node));
                 self.forget(node, step);
                 if self.settings.has_own_timer {
-                    step.set_count(self.own.heard.at(node), leader);
+                    step.set_count(self.own.known_leader.at(node), leader);
                 }
                 step.arm(self.timers.election.at(node), self.timing.after_silence);
             }
@@ -263,7 +263,12 @@ impl<const W: usize> Raft<W> {
     }
 
     /// The `nodes` whose next election could succeed or disturb another member.
-    fn with_prospects(&self, nodes: NodeSet<W>, led: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    fn effective_candidates(
+        &self,
+        nodes: NodeSet<W>,
+        led: NodeSet<W>,
+        step: &Step<'_, W>,
+    ) -> NodeSet<W> {
         let nodes = nodes - self.abstaining(nodes, step);
         let deaf = match self.settings.is_sticky {
             true => led,
@@ -284,7 +289,7 @@ impl<const W: usize> Raft<W> {
 
     /// Whether a member ignores a candidate because it believes in another leader.
     fn ignores(&self, member: Node, candidate: Node, step: &Step<'_, W>) -> bool {
-        let believed = step.count(self.own.heard.at(member));
+        let believed = step.count(self.own.known_leader.at(member));
         self.settings.is_sticky
             && (step.has(self.signals.leader, member)
                 || believed != 0 && believed != code(candidate))
@@ -294,7 +299,10 @@ impl<const W: usize> Raft<W> {
     pub(super) fn time_out(&self, node: Node, step: &mut Step<'_, W>) {
         self.forget(node, step);
         let alone = NodeSet::single(node);
-        if self.with_prospects(alone, self.led(step), step).is_empty() {
+        if self
+            .effective_candidates(alone, self.led(step), step)
+            .is_empty()
+        {
             self.step_down(node, step);
             step.insert_private(self.own.parked, node);
             if !self.settings.pre_vote && self.abstaining(alone, step).is_empty() {
@@ -328,7 +336,7 @@ impl<const W: usize> Raft<W> {
         step.insert(self.signals.candidate, node);
         step.arm(self.timers.election.at(node), self.timing.retry);
         step.cancel(self.timers.answer.at(node));
-        step.arm(self.timers.ask.at(node), self.vote_delay(node, step));
+        step.arm(self.timers.request.at(node), self.vote_delay(node, step));
     }
 
     /// The requests of a candidate arrive.
@@ -344,7 +352,7 @@ impl<const W: usize> Raft<W> {
                 // becomeFollower of etcd resets the timer, even if the vote is then refused.
                 restarts_wait = self.settings.system == System::Etcd
                     || !step.is_armed(timer)
-                    || step.count(self.own.heard.at(peer)) != 0;
+                    || step.count(self.own.known_leader.at(peer)) != 0;
                 self.step_down(peer, step);
             }
             if step.count(self.own.vote.at(peer)) == 0 && !logs.is_newer(peer, node, step) {

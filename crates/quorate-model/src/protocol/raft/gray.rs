@@ -176,7 +176,7 @@ impl<const W: usize> Raft<W> {
     /// Why a connected majority commits nothing.
     pub(super) fn why_too_slow(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let faults = self.impairments.as_ref()?;
-        if self.in_charge(step).is_some() {
+        if self.active_leader(step).is_some() {
             return None;
         }
         let working = step.get(self.signals.voter) & step.get(self.own.live);

@@ -76,7 +76,7 @@ impl<const W: usize> Raft<W> {
 
     /// Running servers that could be added.
     fn spare(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let running = match self.in_charge(step) {
+        let running = match self.active_leader(step) {
             Some(leader) => self.in_reach(leader, step),
             None => step.get(self.own.live),
         };
@@ -85,7 +85,7 @@ impl<const W: usize> Raft<W> {
 
     /// The members that do not follow the leader, or without one those that do not work.
     fn unreachable(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let working = match self.in_charge(step) {
+        let working = match self.active_leader(step) {
             Some(leader) => self.group_of(leader, step),
             None => step.get(self.own.live),
         };
@@ -93,7 +93,7 @@ impl<const W: usize> Raft<W> {
     }
 
     fn add(&self, node: Node, votes: bool, step: &mut Step<'_, W>) -> bool {
-        let Some(leader) = self.in_charge(step) else {
+        let Some(leader) = self.active_leader(step) else {
             return false;
         };
         let (voters, learners) = (self.signals.voter, self.signals.learner);
@@ -135,7 +135,7 @@ impl<const W: usize> Raft<W> {
         self.reset(node, step);
         step.remove(self.own.abandoned, node);
         step.remove_private(self.own.inflated, node);
-        step.remove_private(self.own.dormant, node);
+        step.remove_private(self.own.hung_leaders, node);
         step.set_count(self.own.vote.at(node), 0);
         for numbers in [self.own.terms, self.own.logs] {
             numbers.copy(member, NodeSet::single(node), step);
@@ -144,7 +144,7 @@ impl<const W: usize> Raft<W> {
 
     /// Only a learner that is in step with the leader gets a vote.
     pub(super) fn promote(&self, node: Node, step: &mut Step<'_, W>) -> bool {
-        let is_ready = self.in_charge(step).is_some()
+        let is_ready = self.active_leader(step).is_some()
             && (step.get(self.signals.learner) - self.unreachable(step)).contains(node);
         if is_ready {
             step.remove(self.signals.learner, node);
@@ -156,7 +156,7 @@ impl<const W: usize> Raft<W> {
     }
 
     fn remove(&self, node: Node, step: &mut Step<'_, W>) -> bool {
-        let Some(leader) = self.in_charge(step) else {
+        let Some(leader) = self.active_leader(step) else {
             return false;
         };
         let remaining = step.get(self.signals.voter).without(node);
@@ -176,7 +176,7 @@ impl<const W: usize> Raft<W> {
     pub(super) fn drop_member(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.voter, node);
         step.remove(self.signals.learner, node);
-        step.remove_private(self.own.dormant, node);
+        step.remove_private(self.own.hung_leaders, node);
         self.reset(node, step);
     }
 
@@ -210,7 +210,9 @@ impl<const W: usize> Raft<W> {
     fn survivors(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let live = step.get(self.own.live);
         let newest = self.own.logs.newest(live & self.members(step), step);
-        let best = newest.first().filter(|_| self.in_charge(step).is_none());
+        let best = newest
+            .first()
+            .filter(|_| self.active_leader(step).is_none());
         best.map_or(NodeSet::EMPTY, |best| match self.settings.system {
             // Their files can list several servers.
             System::Consul | System::ZooKeeper => {

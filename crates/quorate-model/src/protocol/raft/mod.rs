@@ -179,7 +179,7 @@ variables! {
         parked: SetId,
         /// Members whose term has grown in such elections, and has not been passed on yet.
         inflated: SetId,
-        dormant: SetId,
+        hung_leaders: SetId = "dormant",
         /// New leaders that cannot commit yet.
         syncing: SetId,
         /// For each leader: those that hear it.
@@ -198,7 +198,7 @@ variables! {
         /// For whom a node has voted in its term, plus one.
         vote: Counters,
         /// The leader that a node still believes in, plus one.
-        heard: Counters,
+        known_leader: Counters = "heard",
         /// Servers that are meant to stay without a vote.
         non_voting: SetId,
         /// The voters before a forced new cluster, and those of them that still run the old one.
@@ -210,14 +210,14 @@ variables! {
 variables! {
     struct RaftTimers {
         /// Followers that lost a leader at the same instant miss it together.
-        beat: Timers = "heartbeat",
+        heartbeat: Timers,
         /// Per non-leader: the election timeout.
         election: Timers,
         /// Per candidate: until its requests arrive, and until the answers do.
-        ask: Timers = "request",
+        request: Timers,
         answer: Timers,
         /// Per leader: until it steps down without a majority, and until it hears of a higher term.
-        quit: Timers = "check_quorum",
+        check_quorum: Timers,
         overruled: Timers,
         /// Per new leader: until its followers are in sync.
         takeover: Timers,
@@ -326,7 +326,7 @@ impl<const W: usize> Raft<W> {
     }
 
     /// The leader that can change the membership.
-    fn in_charge(&self, step: &Step<'_, W>) -> Option<Node> {
+    fn active_leader(&self, step: &Step<'_, W>) -> Option<Node> {
         (step.get(self.signals.committing) - step.get(self.own.abandoned)).first()
     }
 
@@ -360,7 +360,10 @@ impl<const W: usize> Raft<W> {
             let led = followers.when(leader == Some(node));
             step.put_private(self.own.followers.at(node), led);
             let follows = leader.filter(|_| followers.contains(node));
-            step.set_count(self.own.heard.at(node), follows.map_or(0, election::code));
+            step.set_count(
+                self.own.known_leader.at(node),
+                follows.map_or(0, election::code),
+            );
         }
         self.publish(step);
     }
@@ -414,7 +417,7 @@ impl<const W: usize> Raft<W> {
         self.follow_abandoned(step);
         self.follow_leaders(step);
         if let Some(autopilot) = &self.autopilot {
-            self.steer(autopilot, step);
+            self.update_autopilot(autopilot, step);
         }
         self.follow_silence(has_started, step);
         self.place_leader(step);
@@ -494,20 +497,24 @@ impl<const W: usize> Automaton<W> for Raft<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         let timers = &self.timers;
-        if let Some(slot) = timers.beat.node(timer) {
+        if let Some(slot) = timers.heartbeat.node(timer) {
             self.miss_leader(slot, step);
         } else if let Some(node) = timers.election.node(timer) {
             self.time_out(node, step);
-        } else if let Some(node) = timers.ask.node(timer) {
+        } else if let Some(node) = timers.request.node(timer) {
             self.deliver_requests(node, step);
         } else if let Some(node) = timers.answer.node(timer) {
             self.count_votes(node, step);
-        } else if let Some(leader) = timers.quit.node(timer).or(timers.overruled.node(timer)) {
+        } else if let Some(leader) = timers
+            .check_quorum
+            .node(timer)
+            .or(timers.overruled.node(timer))
+        {
             self.resign(leader, step);
         } else if let Some(leader) = timers.takeover.node(timer) {
             step.remove_private(self.own.syncing, leader);
         } else if let Some(autopilot) = &self.autopilot {
-            self.reconcile(autopilot, timer, step);
+            self.autopilot_timer(autopilot, timer, step);
         } else if let Some(leases) = &self.leases {
             leases.fire(timer, step);
         }

@@ -20,7 +20,7 @@ impl<const W: usize> Raft<W> {
             if let Some(reason) = self.why_too_slow(step) {
                 return Some(reason);
             }
-            let is_stuck = self.in_charge(step).is_none()
+            let is_stuck = self.active_leader(step).is_none()
                 && !working
                     .iter()
                     .any(|node| self.can_win(node, NodeSet::EMPTY, step));
