@@ -1,6 +1,6 @@
 //! Failure detection: links, PFAIL, gossip, FAIL and recovery. `i` observes its peer `x`.
 
-use super::layout::MOST;
+use super::layout::MAX_INSTANCES;
 use super::{Instance, RedisCluster};
 use crate::automaton::{Delay, NodeSet, Step};
 
@@ -37,7 +37,7 @@ impl<const W: usize> RedisCluster<W> {
 
     /// Updates the recorded processes and links. Returns whether anything changed.
     pub(super) fn observe(&self, step: &mut Step<'_, W>) -> bool {
-        let vars = &self.known;
+        let vars = &self.vars;
         let (alive, present) = self.processes(step);
         let (was_alive, was_present) = (step.get(vars.alive), step.get(vars.present));
         step.put(vars.alive, alive);
@@ -52,7 +52,7 @@ impl<const W: usize> RedisCluster<W> {
             self.forget(i, step);
         }
         for i in (was_alive - alive) & present {
-            self.stand_still(i, step);
+            self.suspend(i, step);
         }
         let fresh = alive - was_present;
         let thawed = (alive - was_alive) - fresh;
@@ -131,8 +131,8 @@ impl<const W: usize> RedisCluster<W> {
 
     /// A process has ended: what it had in memory is gone.
     fn forget(&self, i: Instance, step: &mut Step<'_, W>) {
-        let vars = &self.known;
-        self.stand_still(i, step);
+        let vars = &self.vars;
+        self.suspend(i, step);
         for id in [
             vars.ok,
             vars.minority,
@@ -156,8 +156,8 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// Drops the links and timers of a process that has ended or is frozen.
-    fn stand_still(&self, i: Instance, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+    fn suspend(&self, i: Instance, step: &mut Step<'_, W>) {
+        let vars = &self.vars;
         step.put(self.opinions.linked.at(i), NodeSet::EMPTY);
         step.put(self.opinions.contact.at(i), NodeSet::EMPTY);
         for x in self.all {
@@ -259,7 +259,7 @@ impl<const W: usize> RedisCluster<W> {
     fn informers(&self, to: Instance, accused: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let (opinions, mut informers) = (&self.opinions, NodeSet::EMPTY);
         let masters =
-            step.get(self.known.alive) & self.owners(to, step) & step.get(opinions.contact.at(to));
+            step.get(self.vars.alive) & self.owners(to, step) & step.get(opinions.contact.at(to));
         for x in accused {
             let is_proven = step.has(opinions.pfail.at(to), x) && self.is_proven(to, x, step);
             for from in masters - step.get(self.reports(to, x)).when(!is_proven) {
@@ -273,14 +273,14 @@ impl<const W: usize> RedisCluster<W> {
 
     /// Keeps an exchange on its way between every pair that has news.
     pub(super) fn tend_gossip(&self, step: &mut Step<'_, W>) {
-        let (opinions, alive) = (&self.opinions, step.get(self.known.alive));
+        let (opinions, alive) = (&self.opinions, step.get(self.vars.alive));
         let mut accused = NodeSet::EMPTY;
         for i in alive {
             accused |= self.accused(i, step);
         }
         // A pair is stored under its lower index: `news` holds the higher peers as bits, and
         // `first` the instances that have or had any.
-        let (mut news, mut first) = ([0u64; MOST], step.get(self.known.gossiping));
+        let (mut news, mut first) = ([0u64; MAX_INSTANCES], step.get(self.vars.gossiping));
         for to in alive.when(!accused.is_empty()) {
             let open = accused.without(to) - step.get(opinions.fail.at(to));
             if open.is_empty() {
@@ -309,7 +309,7 @@ impl<const W: usize> RedisCluster<W> {
                 first.remove(i);
             }
         }
-        step.put_private(self.known.gossiping, first);
+        step.put_private(self.vars.gossiping, first);
     }
 
     /// A ping and its pong carry what both know.

@@ -40,12 +40,12 @@ impl<const W: usize> RedisCluster<W> {
         View(step.count(self.view_at(i, shard)))
     }
 
-    pub(super) fn believe(&self, i: Instance, shard: usize, view: View, step: &mut Step<'_, W>) {
+    pub(super) fn set_view(&self, i: Instance, shard: usize, view: View, step: &mut Step<'_, W>) {
         step.set_count(self.view_at(i, shard), view.0);
-        self.note_owners(i, step);
+        self.update_owners(i, step);
     }
 
-    pub(super) fn note_owners(&self, i: Instance, step: &mut Step<'_, W>) {
+    pub(super) fn update_owners(&self, i: Instance, step: &mut Step<'_, W>) {
         let shards = 0..self.layout.shards;
         let owners = shards.map(|shard| self.view(i, shard, step).owner());
         let owners = owners.collect();
@@ -116,14 +116,14 @@ impl<const W: usize> RedisCluster<W> {
             return;
         }
         let was_owner = self.is_owner(i, step);
-        self.believe(i, shard, claim, step);
+        self.set_view(i, shard, claim, step);
         if claim.owner() == before.owner() {
             return;
         }
         if claim.owner() == i && !was_owner {
-            self.is_replica_no_more(i, step);
+            self.become_master(i, step);
         }
-        let vars = &self.known;
+        let vars = &self.vars;
         if before.owner() == i && !self.is_owner(i, step) {
             step.set_count(self.shard.at(i), shard as u64);
             step.insert(vars.expired, i);
@@ -144,7 +144,7 @@ impl<const W: usize> RedisCluster<W> {
         }
     }
 
-    fn is_replica_no_more(&self, i: Instance, step: &mut Step<'_, W>) {
+    fn become_master(&self, i: Instance, step: &mut Step<'_, W>) {
         let timers = &self.timers;
         for row in [
             timers.sync,
@@ -161,7 +161,7 @@ impl<const W: usize> RedisCluster<W> {
 
     /// Keeps a replica's synchronisation, data age and election in line with what it sees.
     pub(super) fn tend_replica(&self, i: Instance, step: &mut Step<'_, W>) {
-        let (vars, timers) = (&self.known, &self.timers);
+        let (vars, timers) = (&self.vars, &self.timers);
         if self.is_owner(i, step) {
             for id in [vars.synced, vars.expired, vars.resting, vars.requesting] {
                 step.remove(id, i);
@@ -194,7 +194,7 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     fn tend_election(&self, i: Instance, master: Instance, step: &mut Step<'_, W>) {
-        let (vars, timers) = (&self.known, &self.timers);
+        let (vars, timers) = (&self.vars, &self.timers);
         if !step.has(self.opinions.fail.at(i), master) {
             for row in [timers.election, timers.vote] {
                 step.cancel(row.at(i));
@@ -220,16 +220,16 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     fn is_too_old(&self, i: Instance, step: &Step<'_, W>) -> bool {
-        self.settings.data_age.is_some() && step.has(self.known.expired, i)
+        self.settings.data_age.is_some() && step.has(self.vars.expired, i)
     }
 
     /// Old data rank after those siblings that have newer ones.
     fn rank(&self, i: Instance, step: &Step<'_, W>) -> u64 {
-        if !step.has(self.known.expired, i) {
+        if !step.has(self.vars.expired, i) {
             return 0;
         }
         let shard = step.count(self.shard.at(i));
-        let newer = step.get(self.opinions.contact.at(i)) - step.get(self.known.expired);
+        let newer = step.get(self.opinions.contact.at(i)) - step.get(self.vars.expired);
         newer
             .iter()
             .filter(|x| step.count(self.shard.at(*x)) == shard && !self.is_owner(*x, step))
@@ -251,7 +251,7 @@ impl<const W: usize> RedisCluster<W> {
     /// The election delay is over.
     pub(super) fn ask_for_votes(&self, i: Instance, step: &mut Step<'_, W>) {
         if !self.is_too_old(i, step) {
-            let vars = &self.known;
+            let vars = &self.vars;
             step.insert(vars.requesting, i);
             step.arm(self.timers.vote.at(i), self.settings.vote);
             // A candidate that has not heard of an earlier one takes the same epoch, in which each
@@ -267,7 +267,7 @@ impl<const W: usize> RedisCluster<W> {
 
     /// The votes are in, or the pause after a lost election is over.
     pub(super) fn vote_ends(&self, i: Instance, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         if step.has(vars.requesting, i) {
             step.remove(vars.requesting, i);
             let master = self.master(i, step);
@@ -397,8 +397,8 @@ impl<const W: usize> RedisCluster<W> {
 
     /// A replica is in sync with its master.
     pub(super) fn synchronised(&self, i: Instance, step: &mut Step<'_, W>) {
-        step.insert(self.known.synced, i);
-        step.remove(self.known.expired, i);
+        step.insert(self.vars.synced, i);
+        step.remove(self.vars.expired, i);
     }
 
     /// The duration of a manual failover.

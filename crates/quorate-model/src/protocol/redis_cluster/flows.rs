@@ -6,7 +6,7 @@ use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Vo
 
 impl<const W: usize> Replication<W> for RedisCluster<W> {
     fn watched(&self) -> Vec<SetId> {
-        let vars = &self.known;
+        let vars = &self.vars;
         let mut watched = vec![
             vars.alive,
             vars.ok,
@@ -22,7 +22,7 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
     }
 
     fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let alive = state.set(vars.alive);
         let accepting = state.set(vars.ok) - state.set(vars.refusing);
         for shard in 0..self.layout.shards {

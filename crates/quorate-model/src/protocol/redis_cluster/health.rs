@@ -5,8 +5,8 @@ use crate::automaton::{Node, NodeSet, Step};
 
 impl<const W: usize> RedisCluster<W> {
     /// `clusterUpdateState`.
-    pub(super) fn judge_state(&self, i: Instance, step: &mut Step<'_, W>) {
-        let (vars, timers) = (&self.known, &self.timers);
+    pub(super) fn update_state(&self, i: Instance, step: &mut Step<'_, W>) {
+        let (vars, timers) = (&self.vars, &self.timers);
         let owners = self.owners(i, step);
         let (pfail, fail) = (
             step.get(self.opinions.pfail.at(i)),
@@ -38,12 +38,12 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     pub(super) fn reset_replicas(&self, i: Instance, to: NodeSet<W>, step: &mut Step<'_, W>) {
-        let refusing = (self.known.refusing, self.timers.lag.at(i));
+        let refusing = (self.vars.refusing, self.timers.lag.at(i));
         self.good_replicas.reset(i, to, refusing, step);
     }
 
     pub(super) fn count_replicas(&self, i: Instance, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let all = self.siblings(i, step);
         let linked = all & step.get(vars.synced) & step.get(self.opinions.linked.at(i));
         // A replica closes its connection when it ends, is promoted or follows another master.
@@ -59,23 +59,23 @@ impl<const W: usize> RedisCluster<W> {
     /// The instances that reject writes, for lack of replicas or of disk space.
     #[inline]
     fn read_only(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let refusing = step.get(self.known.refusing);
+        let refusing = step.get(self.vars.refusing);
         (self.full_disks.seen).map_or(refusing, |full| refusing | self.on(step.get(full)))
     }
 
     /// Whether `i` accepts writes for this shard.
     fn accepts(&self, i: Instance, shard: usize, step: &Step<'_, W>) -> bool {
-        let vars = &self.known;
+        let vars = &self.vars;
         self.serves(i, shard, step) && step.has(vars.ok, i) && !self.read_only(step).contains(i)
     }
 
     /// Whether `i` runs and believes that it owns the shard.
     fn serves(&self, i: Instance, shard: usize, step: &Step<'_, W>) -> bool {
-        step.has(self.known.alive, i) && self.view(i, shard, step).owner() == i
+        step.has(self.vars.alive, i) && self.view(i, shard, step).owner() == i
     }
 
     pub(super) fn publish(&self, step: &mut Step<'_, W>) {
-        let (vars, signals) = (&self.known, &self.signals);
+        let (vars, signals) = (&self.vars, &self.signals);
         let alive = step.get(vars.alive);
         // Usually all running instances agree, which saves `knows_owners` for each.
         let agree = (alive.first()).is_some_and(|first| self.all_agree(first, alive, step));
@@ -120,7 +120,7 @@ impl<const W: usize> RedisCluster<W> {
 
     pub(super) fn publish_accused(&self, step: &mut Step<'_, W>) {
         let (mut suspected, mut failed) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        for i in step.get(self.known.alive) {
+        for i in step.get(self.vars.alive) {
             suspected |= step.get(self.opinions.pfail.at(i));
             failed |= step.get(self.opinions.fail.at(i));
         }
@@ -144,7 +144,7 @@ impl<const W: usize> RedisCluster<W> {
     /// Whether all owners in the view of `i` answer at its node.
     #[inline]
     fn reaches_owners(&self, i: Instance, reads: bool, step: &Step<'_, W>) -> bool {
-        let vars = &self.known;
+        let vars = &self.vars;
         let mut answering = step.get(vars.alive) & self.on(step.get(self.reach.at(self.node(i))));
         if !reads {
             answering = (answering & step.get(vars.ok)) - step.get(vars.refusing);
@@ -162,7 +162,7 @@ impl<const W: usize> RedisCluster<W> {
 
     /// Whether every key is within reach for clients that also ask replicas (READONLY).
     fn reads_every_key(&self, i: Instance, step: &Step<'_, W>) -> bool {
-        let vars = &self.known;
+        let vars = &self.vars;
         let reach = step.get(self.reach.at(self.node(i)));
         let mut answering = step.get(vars.alive);
         if !self.settings.reads_when_down {
@@ -181,13 +181,13 @@ impl<const W: usize> RedisCluster<W> {
     /// An owner whose writes will be lost: beyond its reach runs a replica that has
     /// its slots, or can get them while `i` itself sees no majority.
     fn takes_doomed_writes(&self, i: Instance, step: &Step<'_, W>) -> bool {
-        if !step.has(self.known.ok, i) || self.read_only(step).contains(i) {
+        if !step.has(self.vars.ok, i) || self.read_only(step).contains(i) {
             return false;
         }
         let linked = step.get(self.opinions.linked.at(i)).with(i);
         let owners = self.owners(i, step);
         let alone = (owners & linked).len() <= owners.len() / 2;
-        let beyond = step.get(self.known.alive) - linked;
+        let beyond = step.get(self.vars.alive) - linked;
         for shard in 0..self.layout.shards {
             let claim = self.view(i, shard, step);
             if claim.owner() != i {

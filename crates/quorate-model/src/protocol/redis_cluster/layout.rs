@@ -9,7 +9,7 @@ use crate::scenario::reader;
 use crate::world::process::ProcessSignals;
 
 /// The model keeps state for every pair of instances, and gossip peers in a `u64` mask.
-pub const MOST: usize = 64;
+pub const MAX_INSTANCES: usize = 64;
 
 /// One redis-server: where it runs, its process, and the shard that it begins with.
 pub struct Instance {
@@ -36,8 +36,11 @@ impl Layout {
             homes.push(node);
             shard_of.push(shard);
         }
-        if homes.len() > MOST {
-            let message = format!("{} instances; at most {MOST} can be modelled", homes.len());
+        if homes.len() > MAX_INSTANCES {
+            let message = format!(
+                "{} instances; at most {MAX_INSTANCES} can be modelled",
+                homes.len()
+            );
             return Err(site.parameters.error("masters", message));
         }
         let processes = processes(site)?;

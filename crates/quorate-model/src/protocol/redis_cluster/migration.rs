@@ -29,7 +29,7 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// Whether `i` is the first replica of a master that has the most, and can spare one.
-    fn goes(&self, i: Instance, step: &Step<'_, W>) -> bool {
+    fn should_migrate(&self, i: Instance, step: &Step<'_, W>) -> bool {
         let home = step.count(self.shard.at(i)) as usize;
         let (siblings, _) = self.replicas_of(home, i, step);
         let max_replicas = || {
@@ -48,7 +48,7 @@ impl<const W: usize> RedisCluster<W> {
             return;
         }
         let timer = self.timers.migration.at(i);
-        let possible = self.settings.migration && self.goes(i, step);
+        let possible = self.settings.migration && self.should_migrate(i, step);
         if !possible || self.orphan(i, step).is_none() {
             step.cancel(timer);
         } else if !step.is_armed(timer) {
@@ -57,11 +57,11 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// `i` follows the orphaned master from now on, and needs all its data.
-    pub(super) fn migrates(&self, i: Instance, step: &mut Step<'_, W>) {
+    pub(super) fn migrate(&self, i: Instance, step: &mut Step<'_, W>) {
         if let Some(shard) = self.orphan(i, step) {
             step.set_count(self.shard.at(i), shard as u64);
-            step.remove(self.known.synced, i);
-            step.insert(self.known.expired, i);
+            step.remove(self.vars.synced, i);
+            step.insert(self.vars.expired, i);
             step.cancel(self.timers.sync.at(i));
         }
     }

@@ -130,7 +130,7 @@ pub struct RedisCluster<const W: usize> {
     /// Nodes whose replicas never ask for votes.
     never_promoted: NodeSet<W>,
     opinions: Opinions,
-    known: Known,
+    vars: Variables,
     /// What instance i believes of shard s, at i x shards + s: see `election::View`.
     views: Counters,
     /// The shard of which each instance is an owner or a replica.
@@ -219,7 +219,7 @@ const ACTIONS: [&str; 6] = names(ABOUT.actions);
 
 variables! {
     /// Sets of instances, not of nodes.
-    struct Known {
+    struct Variables {
         /// Instances that execute, as seen at the last reaction, and those that exist.
         alive: SetId,
         present: SetId,
@@ -357,7 +357,7 @@ impl<const W: usize> RedisCluster<W> {
             persistence.declare_disk_rule(instance.process.works, blueprint);
         }
         let opinions = Opinions::register(site.name, &layout, blueprint);
-        let known = Known::register(site.name, blueprint);
+        let vars = Variables::register(site.name, blueprint);
         let timers = AllTimers::register(site.name, blueprint, &layout);
         let signals = Signals::register(site.name, layout.nodes(), blueprint);
         Ok(RedisCluster {
@@ -378,7 +378,7 @@ impl<const W: usize> RedisCluster<W> {
             hosts: layout.nodes(),
             never_promoted: site.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
             opinions,
-            known,
+            vars,
             views: blueprint.counters(count * layout.shards),
             shard: blueprint.counters(count),
             voted: blueprint.counters(count),
@@ -418,12 +418,12 @@ impl<const W: usize> RedisCluster<W> {
 
     /// Everything that follows from a change of links, opinions or views.
     fn follow_up(&self, step: &mut Step<'_, W>) {
-        let alive = step.get(self.known.alive);
+        let alive = step.get(self.vars.alive);
         for i in alive {
-            self.judge_state(i, step);
+            self.update_state(i, step);
         }
         if self.good_replicas.matter() {
-            let frozen = step.get(self.known.present) - alive;
+            let frozen = step.get(self.vars.present) - alive;
             for i in frozen.filter(|i| self.is_owner(i, step)) {
                 self.count_replicas(i, step);
             }
@@ -441,12 +441,12 @@ impl<const W: usize> RedisCluster<W> {
     /// A fast path of `follow_up` for when only reports, or the contacts and flags of `i`, have
     /// changed. Most events are of that kind, and their number is quadratic in the instances.
     fn follow_opinion(&self, i: Instance, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         if self.good_replicas.matter() {
             return self.follow_up(step);
         }
         let was_ok = step.has(vars.ok, i);
-        self.judge_state(i, step);
+        self.update_state(i, step);
         self.tend_replica(i, step);
         self.tend_migration(i, step);
         self.fail_back(step);
@@ -496,12 +496,12 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
                 let view = election::View::first(shard);
                 step.set_count(self.view_at(i, shard), view.0);
             }
-            self.note_owners(i, step);
+            self.update_owners(i, step);
             let shard = self.layout.instances[i.index()].shard;
             step.set_count(self.shard.at(i), shard as u64);
         }
         let (alive, present) = self.processes(step);
-        let vars = &self.known;
+        let vars = &self.vars;
         step.put(vars.alive, alive);
         step.put(vars.present, present);
         step.put(vars.ok, alive);
@@ -566,21 +566,21 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
         } else if let Some(i) = timers.sync.node(timer) {
             self.synchronised(i, step);
         } else if let Some(i) = timers.age.node(timer) {
-            step.insert(self.known.expired, i);
+            step.insert(self.vars.expired, i);
         } else if let Some(i) = timers.manual.node(timer) {
             self.manual_failover(i, step);
         } else if let Some(master) = timers.bar.node(timer) {
             return step.put(self.opinions.barred.at(master), NodeSet::EMPTY);
         } else if let Some(i) = timers.heard.node(timer) {
-            return step.remove(self.known.unheard, i);
+            return step.remove(self.vars.unheard, i);
         } else if let Some(i) = timers.migration.node(timer) {
-            self.migrates(i, step);
+            self.migrate(i, step);
         } else if let Some(i) = timers.lag.node(timer) {
-            step.insert(self.known.refusing, i);
+            step.insert(self.vars.refusing, i);
         } else if timer == timers.fix {
             self.fix(step);
         }
-        // What remains is the end of a delay that `judge_state` asks about.
+        // What remains is the end of a delay that `update_state` asks about.
         self.follow_up(step);
     }
 

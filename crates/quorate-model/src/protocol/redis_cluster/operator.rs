@@ -6,7 +6,7 @@ use crate::automaton::{NodeSet, Step};
 impl<const W: usize> RedisCluster<W> {
     /// `nodes` are those that the operator named; empty: the operator chooses.
     pub(super) fn operate(&self, action: &str, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let alive = step.get(vars.alive);
         if action == "fix" {
             let on = if nodes.is_empty() {
@@ -46,9 +46,9 @@ impl<const W: usize> RedisCluster<W> {
 
     /// Marks the masters among these instances as drained, and returns a replica of each.
     fn drain(&self, leaving: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
-        let alive = step.get(self.known.alive);
+        let alive = step.get(self.vars.alive);
         let masters = (leaving & alive).filter(|i| self.is_owner(i, step));
-        step.insert_all(self.known.drained, masters);
+        step.insert_all(self.vars.drained, masters);
         let ready = (alive - leaving).filter(|i| self.may_take_over(i, false, step));
         masters
             .iter()
@@ -59,24 +59,24 @@ impl<const W: usize> RedisCluster<W> {
     /// Gives drained masters their shards back after their restart. Otherwise a round of maintenance
     /// could leave most masters on one node.
     pub(super) fn fail_back(&self, step: &mut Step<'_, W>) {
-        let known = &self.known;
-        if (step.get(known.drained) | step.get(known.returning)).is_empty() {
+        let vars = &self.vars;
+        if (step.get(vars.drained) | step.get(vars.returning)).is_empty() {
             return;
         }
-        let alive = step.get(known.alive);
-        let stopped = step.get(known.drained) - alive;
-        step.remove_all(known.drained, stopped);
+        let alive = step.get(vars.alive);
+        let stopped = step.get(vars.drained) - alive;
+        step.remove_all(vars.drained, stopped);
         step.insert_all(
-            known.returning,
+            vars.returning,
             stopped.filter(|i| i.index() < self.layout.shards),
         );
         step.remove_all(
-            known.returning,
-            (alive & step.get(known.ok)).filter(|i| self.is_owner(i, step)),
+            vars.returning,
+            (alive & step.get(vars.ok)).filter(|i| self.is_owner(i, step)),
         );
         let back =
-            (alive & step.get(known.returning)).filter(|i| self.may_take_over(i, false, step));
-        step.remove_all(known.returning, back);
+            (alive & step.get(vars.returning)).filter(|i| self.may_take_over(i, false, step));
+        step.remove_all(vars.returning, back);
         for replica in back {
             step.arm(self.timers.manual.at(replica), self.manual_delay());
         }
@@ -85,7 +85,7 @@ impl<const W: usize> RedisCluster<W> {
     /// Replicas on nodes without a master whose own master shares its node with another:
     /// one from each such node, and one to each free one.
     fn spreading(&self, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let alive = step.get(self.known.alive);
+        let alive = step.get(self.vars.alive);
         let mut taken = NodeSet::<W>::EMPTY;
         let mut crowded = NodeSet::<W>::EMPTY;
         for owner in alive.iter().filter(|i| self.is_owner(*i, step)) {
@@ -117,16 +117,16 @@ impl<const W: usize> RedisCluster<W> {
         if forced {
             !step.has(self.opinions.contact.at(i), master)
         } else {
-            step.has(self.known.synced, i) && step.has(self.opinions.contact.at(master), i)
+            step.has(self.vars.synced, i) && step.has(self.opinions.contact.at(master), i)
         }
     }
 
     /// The replica takes over now, if it still can.
     pub(super) fn manual_failover(&self, i: Instance, step: &mut Step<'_, W>) {
-        let forced = step.has(self.known.forced, i);
-        step.remove(self.known.forced, i);
-        let takeover = step.has(self.known.takeover, i);
-        step.remove(self.known.takeover, i);
+        let forced = step.has(self.vars.forced, i);
+        step.remove(self.vars.forced, i);
+        let takeover = step.has(self.vars.takeover, i);
+        step.remove(self.vars.takeover, i);
         if !self.may_take_over(i, forced, step) {
             return;
         }
@@ -142,7 +142,7 @@ impl<const W: usize> RedisCluster<W> {
 
     /// Shards whose owner is out of reach go to owners within reach, one after the other.
     pub(super) fn fix(&self, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let from = step.get(vars.fixing) & step.get(vars.alive);
         step.put(vars.fixing, NodeSet::EMPTY);
         let size = |i: &Instance| step.get(self.opinions.contact.at(*i)).len();

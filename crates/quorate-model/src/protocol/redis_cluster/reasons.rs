@@ -5,7 +5,7 @@ use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> RedisCluster<W> {
     pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let alive = step.get(self.known.alive);
+        let alive = step.get(self.vars.alive);
         let sees = |i: Instance| {
             let owners = self.owners(i, step);
             (
@@ -39,7 +39,7 @@ impl<const W: usize> RedisCluster<W> {
             } else if self.nodes_of(replicas).is_subset(self.never_promoted) {
                 barred.insert(owner);
             } else if self.settings.data_age.is_some()
-                && replicas.is_subset(step.get(self.known.expired))
+                && replicas.is_subset(step.get(self.vars.expired))
             {
                 old.insert(owner);
             }
