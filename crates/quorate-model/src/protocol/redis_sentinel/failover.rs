@@ -6,13 +6,13 @@ use crate::automaton::{Node, NodeSet, Step};
 impl<const W: usize> RedisSentinel<W> {
     pub(super) fn hears_master(&self, sentinel: Node, step: &Step<'_, W>) -> bool {
         let master = claimed(self.config(sentinel, step));
-        let loading = step.get(self.known.loading) & step.get(self.pings.at(sentinel));
+        let loading = step.get(self.vars.loading) & step.get(self.pings.at(sentinel));
         (self.answering(sentinel, step) | loading).contains(master)
     }
 
     /// The data nodes that give a valid reply to a sentinel's pings.
     fn answering(&self, sentinel: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        (step.get(self.known.redis) & step.get(self.pings.at(sentinel)))
+        (step.get(self.vars.redis) & step.get(self.pings.at(sentinel)))
             - self.full_disks.nodes(step)
     }
 
@@ -20,7 +20,7 @@ impl<const W: usize> RedisSentinel<W> {
     pub(super) fn watch_master(&self, sentinel: Node, step: &mut Step<'_, W>) {
         let watch = self.timers.watch.at(sentinel);
         let hears = self.hears_master(sentinel, step);
-        if hears != step.has(self.known.sdown, sentinel) {
+        if hears != step.has(self.vars.sdown, sentinel) {
             // The SDOWN flag is already right.
             return step.cancel(watch);
         }
@@ -40,8 +40,8 @@ impl<const W: usize> RedisSentinel<W> {
     }
 
     /// The master answers again, or has been silent for too long.
-    pub(super) fn judge_master(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+    pub(super) fn update_sdown(&self, sentinel: Node, step: &mut Step<'_, W>) {
+        let vars = &self.vars;
         let hears = self.hears_master(sentinel, step);
         step.assign(vars.sdown, sentinel, !hears);
         if !hears {
@@ -52,8 +52,8 @@ impl<const W: usize> RedisSentinel<W> {
     }
 
     /// Schedules a vote request once a quorum agrees that the master is down.
-    pub(super) fn consider(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+    pub(super) fn schedule_election(&self, sentinel: Node, step: &mut Step<'_, W>) {
+        let vars = &self.vars;
         let (attempt, pause) = (
             self.timers.attempt.at(sentinel),
             self.timers.pause.at(sentinel),
@@ -86,7 +86,7 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// The running replicas within reach: those in sync first, and old masters last.
     pub(super) fn best_replicas(&self, sentinel: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let vars = &self.known;
+        let vars = &self.vars;
         let running = self.answering(sentinel, step) & step.get(self.reach.at(sentinel));
         // A replica that has restarted or reconnected since reports a new link age.
         let too_old = step.get(vars.too_old.at(sentinel)) & step.get(vars.old_links);
@@ -115,13 +115,13 @@ impl<const W: usize> RedisSentinel<W> {
             [only] => only,
             _ => best[step.choose(&vec![1.0; best.len()])],
         };
-        step.set_count(self.known.chosen.at(sentinel), u64::from(replica.0) + 1);
+        step.set_count(self.vars.chosen.at(sentinel), u64::from(replica.0) + 1);
         step.arm(self.timers.promote.at(sentinel), self.settings.promote);
     }
 
     /// A sentinel begins an election and votes for itself.
-    pub(super) fn ask(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+    pub(super) fn request_votes(&self, sentinel: Node, step: &mut Step<'_, W>) {
+        let vars = &self.vars;
         if step.get(vars.asking).is_empty() {
             // A new epoch, in which everybody has a vote again.
             step.put(vars.voted, NodeSet::EMPTY);
@@ -134,7 +134,7 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// Collects the votes of the peers that have not voted in this epoch, which then back off.
     pub(super) fn count_votes(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         step.remove(vars.asking, sentinel);
         let voters = self.peers(sentinel, step) - step.get(vars.voted);
         step.put(vars.voted, step.get(vars.voted) | voters);
@@ -149,9 +149,9 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// Promotes the chosen replica, if it is still reachable.
     pub(super) fn promoted(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
-        let chosen = step.count(self.known.chosen.at(sentinel));
-        step.set_count(self.known.chosen.at(sentinel), 0);
+        let vars = &self.vars;
+        let chosen = step.count(self.vars.chosen.at(sentinel));
+        step.set_count(self.vars.chosen.at(sentinel), 0);
         if chosen == 0 {
             return;
         }
@@ -162,7 +162,7 @@ impl<const W: usize> RedisSentinel<W> {
         }
         let epoch = (self.newest(step) >> OWNER_BITS) + 1;
         step.set_count(
-            self.known.config.at(sentinel),
+            self.vars.config.at(sentinel),
             epoch << OWNER_BITS | u64::from(node.0),
         );
         self.forget_master(sentinel, step);

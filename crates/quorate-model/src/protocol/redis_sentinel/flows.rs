@@ -20,10 +20,10 @@ impl<const W: usize> Replication<W> for RedisSentinel<W> {
         let newest = self
             .sentinels
             .iter()
-            .map(|node| state.counter(self.known.config.at(node)))
+            .map(|node| state.counter(self.vars.config.at(node)))
             .max();
         let newest = claimed(newest.unwrap_or(0));
-        flows.extend(self.last_writes.flows(state.set(self.known.redis), state));
+        flows.extend(self.last_writes.flows(state.set(self.vars.redis), state));
         for master in state.set(signals.master) {
             let replicas = state.set(signals.replicas).when(master == newest);
             flows.push(Flow {

@@ -93,7 +93,7 @@ pub struct RedisSentinel<const W: usize> {
     first: Node,
     never_promoted: NodeSet<W>,
     settings: Settings,
-    known: Known,
+    vars: Variables,
     timers: SentinelTimers,
     signals: Signals,
 }
@@ -146,7 +146,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 2] = names(ABOUT.actions);
 
 variables! {
-    struct Known {
+    struct Variables {
         /// Processes that run, as seen at the last reaction.
         redis: SetId = "seen_redis",
         sentinel: SetId = "seen_sentinel",
@@ -252,14 +252,14 @@ impl<const W: usize> RedisSentinel<W> {
             first,
             never_promoted: site.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
             settings,
-            known: Known::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             timers: SentinelTimers::register(name, blueprint),
             signals,
         })
     }
 
     fn config(&self, sentinel: Node, step: &Step<'_, W>) -> u64 {
-        step.count(self.known.config.at(sentinel))
+        step.count(self.vars.config.at(sentinel))
     }
 
     /// The newest configuration that any sentinel has, running or not.
@@ -287,7 +287,7 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// Updates the recorded processes and paths. Returns whether anything changed.
     fn observe(&self, step: &mut Step<'_, W>) -> bool {
-        let vars = &self.known;
+        let vars = &self.vars;
         let (redis, sentinel) = (self.live_redis(step), self.live_sentinels(step));
         let (was_redis, was_sentinel) = (step.get(vars.redis), step.get(vars.sentinel));
         let mut changed = redis != was_redis || sentinel != was_sentinel;
@@ -329,7 +329,7 @@ impl<const W: usize> RedisSentinel<W> {
             self.watch_master(sentinel, step);
         }
         for sentinel in live {
-            self.consider(sentinel, step);
+            self.schedule_election(sentinel, step);
         }
         for node in self.data {
             self.tend_node(node, step);
@@ -344,7 +344,7 @@ impl<const W: usize> RedisSentinel<W> {
             let heard = self.peers(sentinel, step).iter();
             let newest = heard.map(|peer| self.config(peer, step)).max().unwrap_or(0);
             if newest > self.config(sentinel, step) {
-                step.set_count(self.known.config.at(sentinel), newest);
+                step.set_count(self.vars.config.at(sentinel), newest);
                 self.forget_master(sentinel, step);
             }
         }
@@ -361,7 +361,7 @@ impl<const W: usize> RedisSentinel<W> {
         ] {
             step.cancel(timers.at(sentinel));
         }
-        for id in [self.known.sdown, self.known.resting, self.known.asking] {
+        for id in [self.vars.sdown, self.vars.resting, self.vars.asking] {
             step.remove(id, sentinel);
         }
     }
@@ -370,13 +370,13 @@ impl<const W: usize> RedisSentinel<W> {
     fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let (live, needed) = (self.live_sentinels(step), self.votes_needed());
         let master = claimed(self.newest(step));
-        if (self.full_disks.nodes(step) & step.get(self.known.redis)).contains(master) {
+        if (self.full_disks.nodes(step) & step.get(self.vars.redis)).contains(master) {
             return vec![Reason::keyed(
                 "redis_sentinel.full_disk",
                 NodeSet::single(master),
             )];
         }
-        if step.has(self.known.redis, master) || live.is_empty() {
+        if step.has(self.vars.redis, master) || live.is_empty() {
             return Vec::new();
         }
         let votes = live
@@ -406,7 +406,7 @@ impl<const W: usize> RedisSentinel<W> {
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
-        let (vars, signals) = (&self.known, &self.signals);
+        let (vars, signals) = (&self.vars, &self.signals);
         let running = step.get(vars.redis);
         let masters = running & step.get(vars.masters);
         let newest = NodeSet::single(claimed(self.newest(step)));
@@ -424,8 +424,8 @@ impl<const W: usize> RedisSentinel<W> {
             masters - step.get(vars.paused) - step.get(vars.refusing) - self.full_disks.nodes(step);
         step.put(signals.writable, takes_writes & newest);
         step.put(signals.stale, takes_writes - newest);
-        if !step.get(self.known.synced).is_empty() {
-            step.put_private(self.known.freshest, step.get(self.known.synced));
+        if !step.get(self.vars.synced).is_empty() {
+            step.put_private(self.vars.freshest, step.get(self.vars.synced));
         }
         step.put(signals.acknowledging, takes_writes);
         step.put(signals.replicas, running & step.get(vars.synced));
@@ -463,10 +463,10 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         for sentinel in self.sentinels {
             let config = 1 << OWNER_BITS | u64::from(self.first.0);
-            step.set_count(self.known.config.at(sentinel), config);
+            step.set_count(self.vars.config.at(sentinel), config);
         }
         let replicas = self.data.without(self.first);
         step.put(vars.masters, NodeSet::single(self.first));
@@ -488,11 +488,11 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         self.last_writes.clear(step);
-        let vars = &self.known;
+        let vars = &self.vars;
         if let Some(sentinel) = self.timers.watch.node(timer) {
-            self.judge_master(sentinel, step);
+            self.update_sdown(sentinel, step);
         } else if let Some(sentinel) = self.timers.attempt.node(timer) {
-            self.ask(sentinel, step);
+            self.request_votes(sentinel, step);
         } else if let Some(sentinel) = self.timers.vote.node(timer) {
             self.count_votes(sentinel, step);
         } else if let Some(sentinel) = self.timers.pause.node(timer) {
@@ -533,7 +533,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
             self.promote_one(sentinel, step);
             if action == "switchover" {
                 step.arm(self.timers.promote.at(sentinel), self.settings.switchover);
-                step.put_private(self.known.paused, step.get(self.signals.writable));
+                step.put_private(self.vars.paused, step.get(self.signals.writable));
                 self.publish(step);
             }
         }

@@ -6,7 +6,7 @@ use crate::automaton::{Node, NodeSet, Step};
 impl<const W: usize> RedisSentinel<W> {
     /// Keeps the configuration and the synchronisation of a data node going.
     pub(super) fn tend_node(&self, node: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let (convert, sync) = (self.timers.convert.at(node), self.timers.sync.at(node));
         let newest = self.newest(step);
         let master = claimed(newest);
@@ -57,7 +57,7 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// Makes a node a replica of the newest master. Writes that it accepted as a master are lost.
     pub(super) fn converted(&self, node: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         if step.has(vars.masters, node) {
             step.remove(vars.masters, node);
             step.insert(vars.full, node);
@@ -67,7 +67,7 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// The operator demotes the paused master once it has been replaced, and resumes it if that failed.
     pub(super) fn end_switchover(&self, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let Some(old) = step.get(vars.paused).first() else {
             return;
         };
@@ -87,7 +87,7 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// Times each replica's broken link, and checks that masters have enough replicas for writes.
     pub(super) fn follow_links(&self, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let master = claimed(self.newest(step));
         let running = step.get(vars.redis);
         let reached = match running.contains(master) {
@@ -119,12 +119,12 @@ impl<const W: usize> RedisSentinel<W> {
     }
 
     pub(super) fn reset_replicas(&self, master: Node, to: NodeSet<W>, step: &mut Step<'_, W>) {
-        let refusing = (self.known.refusing, self.timers.lag.at(master));
+        let refusing = (self.vars.refusing, self.timers.lag.at(master));
         self.good_replicas.reset(master, to, refusing, step);
     }
 
     fn count_replicas(&self, master: Node, step: &mut Step<'_, W>) {
-        let vars = &self.known;
+        let vars = &self.vars;
         let reached = step.get(self.reach.at(master));
         let others = self.data - step.get(vars.masters);
         // Replicas that have not heard of the failover still acknowledge their old master.
