@@ -157,7 +157,7 @@ impl<const W: usize> Router<W> {
     }
 
     /// The primaries that answer a router.
-    fn found(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
+    fn primaries(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
         self.primary.value(step) & self.answering(router, step)
     }
 
@@ -196,7 +196,7 @@ impl<const W: usize> Router<W> {
         self.settings.walks_list()
             && self.settings.connect_to_hung.is_none()
             && self
-                .ahead(router, self.found(router, step), step)
+                .ahead(router, self.primaries(router, step), step)
                 .intersects(self.hung(router, step))
     }
 
@@ -205,7 +205,7 @@ impl<const W: usize> Router<W> {
         let settings = &self.settings;
         let attempts = |count: usize| settings.connect_to_dead.times(count as u64);
         if settings.walks_list() {
-            let ahead = self.ahead(router, self.found(router, step), step);
+            let ahead = self.ahead(router, self.primaries(router, step), step);
             return Delay::after(attempts(ahead.len()), settings.retry);
         }
         let last = step.get(self.own.servers.at(router)) & self.servers.silent(router, step);
@@ -221,7 +221,7 @@ impl<const W: usize> Router<W> {
         };
         step.put(
             self.own.servers.at(router),
-            self.found(router, step).at_most(limit),
+            self.primaries(router, step).at_most(limit),
         );
     }
 
@@ -229,7 +229,7 @@ impl<const W: usize> Router<W> {
     fn has_moved(&self, router: Node, step: &Step<'_, W>) -> bool {
         let (kept, primaries) = (
             step.get(self.own.servers.at(router)),
-            self.found(router, step),
+            self.primaries(router, step),
         );
         self.settings.endpoint == Endpoint::VirtualIp
             && !primaries.is_empty()
@@ -243,7 +243,7 @@ impl<const W: usize> Router<W> {
         let kept = step.get(id).when(step.has(self.works, router));
         let stalled = kept & (self.dead(router, step) | self.unacknowledged(router, step));
         let hung = kept & self.hung(router, step);
-        step.put(id, stalled | hung | (kept & self.found(router, step)));
+        step.put(id, stalled | hung | (kept & self.primaries(router, step)));
         // A monitor opens new connections, and does not wait for a retransmission.
         let retransmitted = stalled.when(!self.settings.monitors);
         step.put(self.own.unacknowledged.at(router), retransmitted);
@@ -257,7 +257,9 @@ impl<const W: usize> Router<W> {
         for router in self.members {
             let [stalled, hung] = self.tend_connections(router, step);
             let (kept, this) = (step.get(own.servers.at(router)), NodeSet::single(router));
-            let primaries = self.found(router, step).when(step.has(self.works, router));
+            let primaries = self
+                .primaries(router, step)
+                .when(step.has(self.works, router));
             let usable = kept - stalled - hung;
             target |= usable.when(step.has(self.servers.world.clients, router));
             connected |= this.when(!usable.is_empty());
@@ -316,7 +318,7 @@ impl<const W: usize> Router<W> {
 
     fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let running = step.get(self.works) & self.members;
-        let seeing = running.filter(|router| !self.found(router, step).is_empty());
+        let seeing = running.filter(|router| !self.primaries(router, step).is_empty());
         if seeing.is_empty() && !running.is_empty() {
             let reason = Reason::keyed("router.no_primary", running);
             return vec![reason.with([self.servers.members.len()]).follows()];
@@ -434,7 +436,7 @@ impl<const W: usize> Automaton<W> for Router<W> {
         } else if let Some(node) =
             (vars.silent_timeout.over(timer, step)).or_else(|| vars.query_timeout.over(timer, step))
         {
-            let usable = self.found(node, step) - self.unacknowledged(node, step);
+            let usable = self.primaries(node, step) - self.unacknowledged(node, step);
             step.retain(vars.servers.at(node), usable);
         }
         self.settle(step);

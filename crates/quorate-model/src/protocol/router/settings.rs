@@ -31,7 +31,7 @@ pub struct Settings {
 }
 
 const OFF: Delay = Delay::Fixed(Nanos::ZERO);
-const MOST_ATTEMPTS: i64 = 1000;
+const MAX_ATTEMPTS: i64 = 1000;
 
 impl Settings {
     pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
@@ -51,7 +51,7 @@ impl Settings {
         }
         let connect_timeout = params.duration("connect_timeout")?;
         let check_timeout = params.duration("check_timeout")?;
-        let checks = params.integer("failed_checks", 0, MOST_ATTEMPTS)? as u64;
+        let checks = params.integer("failed_checks", 0, MAX_ATTEMPTS)? as u64;
         let monitors = params.flag("monitors")?;
         let verdict = checks.checked_sub(1).filter(|_| monitors).map(|earlier| {
             let check = check_timeout + connect_timeout;
@@ -75,7 +75,7 @@ impl Settings {
             monitors,
             every_primary: params.flag("every_primary")?,
             retry,
-            serial_attempts: params.integer("serial_attempts", 0, MOST_ATTEMPTS)? as u64,
+            serial_attempts: params.integer("serial_attempts", 0, MAX_ATTEMPTS)? as u64,
             connect_to_dead,
             connect_to_hung,
             silent_timeout,
