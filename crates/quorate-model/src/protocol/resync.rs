@@ -30,12 +30,12 @@ use crate::scenario::error::Result;
 use quorate_core::{signals, variables};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Total {
+enum TotalLoss {
     Last,
     Lost,
 }
 
-const TOTAL: [(&str, Total); 2] = [("last", Total::Last), ("lost", Total::Lost)];
+const TOTAL_LOSS: [(&str, TotalLoss); 2] = [("last", TotalLoss::Last), ("lost", TotalLoss::Lost)];
 
 /// Copies of the same data.
 pub struct Resync<const W: usize> {
@@ -45,7 +45,7 @@ pub struct Resync<const W: usize> {
     alive: OptionalSet<W>,
     copy: Delay,
     at_a_time: usize,
-    total: Total,
+    total: TotalLoss,
     damaged: f64,
     signals: Signals,
     own: Own,
@@ -110,7 +110,7 @@ impl<const W: usize> Resync<W> {
             alive,
             copy: blueprint.delay(&params.distribution("copy", site.files)?),
             at_a_time: params.integer("at_a_time", 1, 1024)? as usize,
-            total: params.word("after_total_loss", &TOTAL)?,
+            total: params.word("after_total_loss", &TOTAL_LOSS)?,
             damaged: params.share("damaged")?,
             signals: Signals::register(name, members, blueprint),
             own: Own::register(name, blueprint),
@@ -142,8 +142,8 @@ impl<const W: usize> Resync<W> {
         let mut current = before & alive;
         if current.is_empty() && !before.is_empty() {
             match self.total {
-                Total::Last => step.put_private(self.own.last, before),
-                Total::Lost => step.put(self.signals.lost, self.members),
+                TotalLoss::Last => step.put_private(self.own.last, before),
+                TotalLoss::Lost => step.put(self.signals.lost, self.members),
             }
         }
         let back = step.get(self.own.last) & alive;
@@ -183,7 +183,7 @@ impl<const W: usize> Resync<W> {
     }
 
     /// Completes a copy. A latent error on the donor loses the data if no second copy is current.
-    fn has_copied(&self, node: Node, step: &mut Step<'_, W>) {
+    fn finish_copy(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.copying, node);
         let single = step.get(self.signals.current).len() == 1;
         if single && self.damaged > 0.0 && step.chance(self.damaged) {
@@ -260,7 +260,7 @@ impl<const W: usize> Automaton<W> for Resync<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         if let Some(node) = self.own.copied.node(timer) {
-            self.has_copied(node, step);
+            self.finish_copy(node, step);
         }
         self.follow(step);
     }

@@ -115,7 +115,7 @@ impl<const W: usize> Standby<W> {
         inside.take(count).collect()
     }
 
-    fn has_luck(&self, step: &mut Step<'_, W>) -> bool {
+    fn start_succeeds(&self, step: &mut Step<'_, W>) -> bool {
         !step.chance_has_a_say(self.luck) || step.chance(self.starts)
     }
 
@@ -128,7 +128,7 @@ impl<const W: usize> Standby<W> {
 
     /// The spares to start: with preemption those among the first `wanted` live nodes, and
     /// otherwise one for each missing active node.
-    fn called(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    fn next_spares(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let alive = self.alive(step);
         let busy = step.get(self.signals.active) | step.get(self.signals.starting);
         if self.preempt {
@@ -138,12 +138,12 @@ impl<const W: usize> Standby<W> {
     }
 
     /// Starts a spare. One that fails on demand crashes at once.
-    fn call(&self, node: Node, step: &mut Step<'_, W>) {
-        if self.starts < 1.0 && !self.has_luck(step) {
+    fn start_spare(&self, node: Node, step: &mut Step<'_, W>) {
+        if self.starts < 1.0 && !self.start_succeeds(step) {
             let failed = NodeSet::single(node);
             step.order(Command::Nodes(NodeCommand::Crash, failed));
         } else if self.takes_over == Delay::Fixed(Nanos::ZERO) {
-            self.works(node, step);
+            self.activate(node, step);
         } else {
             step.insert(self.signals.starting, node);
             step.arm(self.take_over.at(node), self.takes_over);
@@ -151,7 +151,7 @@ impl<const W: usize> Standby<W> {
     }
 
     /// Activates a node, which displaces the last in order if there are too many.
-    fn works(&self, node: Node, step: &mut Step<'_, W>) {
+    fn activate(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.starting, node);
         step.insert(self.signals.active, node);
         let kept = self.first(step.get(self.signals.active), self.wanted);
@@ -176,8 +176,8 @@ impl<const W: usize> Standby<W> {
         }
         let active = step.get(self.signals.active) & alive;
         step.put(self.signals.active, active);
-        for node in self.called(step) {
-            self.call(node, step);
+        for node in self.next_spares(step) {
+            self.start_spare(node, step);
         }
         let busy = step.get(self.signals.active) | step.get(self.signals.starting);
         step.put(self.signals.spare, alive - busy);
@@ -231,7 +231,7 @@ impl<const W: usize> Automaton<W> for Standby<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         if let Some(node) = self.take_over.node(timer) {
-            self.works(node, step);
+            self.activate(node, step);
         }
         self.follow(step);
     }
