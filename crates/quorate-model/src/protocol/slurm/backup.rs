@@ -152,7 +152,7 @@ impl<const W: usize> Slurm<W> {
     }
 
     /// Sends a ping that will go unanswered, and schedules its failure.
-    pub(super) fn pinged(&self, node: Node, step: &mut Step<'_, W>) {
+    pub(super) fn send_ping(&self, node: Node, step: &mut Step<'_, W>) {
         let earlier = self.before[self.rank(node)];
         let reached = self.reached(node, step);
         let cost = if (earlier & reached).intersects(step.get(self.process.frozen)) {
@@ -173,7 +173,7 @@ impl<const W: usize> Slurm<W> {
     }
 
     /// Takes over if the timeout has passed and the heartbeat allows it, or else pings again.
-    pub(super) fn judge(&self, node: Node, step: &mut Step<'_, W>) {
+    pub(super) fn ping_failed(&self, node: Node, step: &mut Step<'_, W>) {
         let cost = Nanos(step.count(self.own.ping_cost.at(node)));
         let silent = Nanos(step.count(self.own.silent.at(node))) + cost;
         let beyond = silent.seconds() - self.settings.timeout.seconds();

@@ -4,9 +4,9 @@ use super::Slurm;
 use crate::automaton::{Delay, Nanos, Node, Step};
 
 /// A command gives up at its first try after 1.5 time-outs.
-const PATIENCE_IN_HALVES: u64 = 3;
+const CALL_LIMIT_HALVES: u64 = 3;
 /// After this many calls have given up, only the phase of the retries is kept.
-const CALLS_PLAYED: u64 = 2;
+const MAX_SIMULATED_CALLS: u64 = 2;
 
 /// The reply of the first controller that accepts a connection.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -57,7 +57,7 @@ impl<const W: usize> Slurm<W> {
         match self.try_all(node, step) {
             Reply::Nothing => {
                 step.remove(responding, node);
-                self.hangs_no_more(node, step);
+                self.end_hang(node, step);
                 step.cancel(retry);
             }
             Reply::Answer(cost) => {
@@ -78,7 +78,7 @@ impl<const W: usize> Slurm<W> {
         }
     }
 
-    fn hangs_no_more(&self, node: Node, step: &mut Step<'_, W>) {
+    fn end_hang(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.hanging, node);
         for counters in [self.own.waited, self.own.calls] {
             step.set_count(counters.at(node), 0);
@@ -98,14 +98,14 @@ impl<const W: usize> Slurm<W> {
     /// A try of the oldest call.
     pub(super) fn retried(&self, node: Node, step: &mut Step<'_, W>) {
         match self.try_all(node, step) {
-            Reply::Nothing => self.hangs_no_more(node, step),
+            Reply::Nothing => self.end_hang(node, step),
             Reply::Answer(_) => {
-                self.hangs_no_more(node, step);
+                self.end_hang(node, step);
                 step.insert(self.signals.responding, node);
             }
             Reply::Standby(cost) => {
                 let waited = Nanos(step.count(self.own.waited.at(node)));
-                let limit = Nanos(self.settings.timeout.0 / 2).times(PATIENCE_IN_HALVES);
+                let limit = Nanos(self.settings.timeout.0 / 2).times(CALL_LIMIT_HALVES);
                 if waited < limit {
                     let cycle = self.cycle(cost);
                     step.set_count(self.own.waited.at(node), (waited + cycle).0);
@@ -114,7 +114,7 @@ impl<const W: usize> Slurm<W> {
                 }
                 let calls = step.count(self.own.calls.at(node)) + 1;
                 step.set_count(self.own.calls.at(node), calls);
-                if calls < CALLS_PLAYED {
+                if calls < MAX_SIMULATED_CALLS {
                     self.call(node, cost, step);
                 }
             }

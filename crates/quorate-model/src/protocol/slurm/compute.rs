@@ -9,7 +9,7 @@ const LATE_REPLIES: f64 = 0.15;
 /// From the last sign of life to DOWN. Rounds of pings are a third of SlurmdTimeout apart. A node
 /// that answered within a third is left out of a round, so that every second one asks it, and its
 /// last answer is compared with the round before: four rounds after it, or five.
-fn patience(timeout: Nanos, late: bool) -> Delay {
+fn time_to_down(timeout: Nanos, late: bool) -> Delay {
     let third = Nanos(timeout.0 / 3);
     let rounds = 2 + u64::from(late);
     Delay::Uniform {
@@ -59,7 +59,7 @@ impl<const W: usize> Slurm<W> {
                 && let Some(timeout) = self.settings.slurmd_timeout
             {
                 let late = step.chance(LATE_REPLIES);
-                step.arm(timer, patience(timeout, late));
+                step.arm(timer, time_to_down(timeout, late));
             }
         }
         step.put(self.signals.compute, works - down);

@@ -13,7 +13,7 @@ const READING: u64 = 3;
 impl<const W: usize> Slurm<W> {
     /// Handles the daemons that have ended, started or thawed since the last reaction.
     pub(super) fn follow_daemons(&self, step: &mut Step<'_, W>) {
-        let daemons = self.known(step);
+        let daemons = self.daemons(step);
         // Ended, or on its way down or up again.
         let moving = step.get(self.process.works) | step.get(self.process.frozen);
         let gone = (daemons - step.get(self.process.present))
@@ -22,7 +22,7 @@ impl<const W: usize> Slurm<W> {
             self.forget(node, step);
         }
         let live = self.live(step);
-        for node in live - self.known(step) {
+        for node in live - self.daemons(step) {
             self.load(node, step);
         }
         for node in live & step.get(self.own.overdue) {
@@ -95,7 +95,7 @@ impl<const W: usize> Slurm<W> {
         match step.count(self.own.stage.at(node)) {
             LOADING => self.loaded(node, step),
             ASKING => self.answered_for_control(node, step),
-            _ => self.controls(node, step),
+            _ => self.become_active(node, step),
         }
     }
 
@@ -144,7 +144,7 @@ impl<const W: usize> Slurm<W> {
         step.set_count(self.own.stage.at(node), ASKING);
         let mute = others & reached & step.get(self.process.frozen);
         let delay = if hangs {
-            self.settings.patience
+            self.settings.hung_backup_wait
         } else if !mute.is_empty() {
             Delay::Fixed(self.settings.control_timeout)
         } else if !(others - reached).is_empty() {
@@ -186,7 +186,7 @@ impl<const W: usize> Slurm<W> {
     }
 
     /// "Running as primary controller".
-    fn controls(&self, node: Node, step: &mut Step<'_, W>) {
+    fn become_active(&self, node: Node, step: &mut Step<'_, W>) {
         if !self.state.value(step).contains(node) {
             let configured = self.accounting.is_given() || self.slurmdbd.is_some();
             if configured && !self.accounted(step).contains(node) {

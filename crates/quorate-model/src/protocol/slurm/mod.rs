@@ -271,7 +271,7 @@ impl<const W: usize> Slurm<W> {
     }
 
     /// Nodes with a daemon, frozen or not, as far as this automaton knows.
-    fn known(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    fn daemons(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.own.acting)
             | step.get(self.own.waits)
             | step.get(self.signals.taking_over)
@@ -308,13 +308,13 @@ impl<const W: usize> Slurm<W> {
             None => NodeSet::EMPTY,
         };
         step.put(self.signals.responding, served);
-        self.show(step);
+        self.publish(step);
         let alive = self.slurmd_works(step);
         step.put(self.signals.compute, alive);
     }
 
     /// Writes the signals that follow from what the daemons know.
-    fn show(&self, step: &mut Step<'_, W>) {
+    fn publish(&self, step: &mut Step<'_, W>) {
         let live = self.live(step);
         let acting = step.get(self.own.acting) & live;
         step.put(self.signals.controller, acting);
@@ -329,7 +329,7 @@ impl<const W: usize> Slurm<W> {
 
     /// Updates the signals, backups, clients and compute nodes.
     fn settle(&self, step: &mut Step<'_, W>) {
-        self.show(step);
+        self.publish(step);
         for node in step.get(self.own.waits) {
             self.watch(node, step);
         }
@@ -339,12 +339,12 @@ impl<const W: usize> Slurm<W> {
         self.follow_compute(step);
     }
 
-    fn ran_out(&self, timer: Timer, step: &mut Step<'_, W>) {
+    fn handle_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
         let timers = &self.timers;
         if let Some(node) = timers.ping.node(timer) {
-            self.pinged(node, step);
+            self.send_ping(node, step);
         } else if let Some(node) = timers.verdict.node(timer) {
-            self.judge(node, step);
+            self.ping_failed(node, step);
         } else if let Some(node) = timers.heartbeat.node(timer) {
             self.heartbeat_ages(node, step);
         } else if let Some(node) = timers.control.node(timer) {
@@ -438,7 +438,7 @@ impl<const W: usize> Automaton<W> for Slurm<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        self.ran_out(timer, step);
+        self.handle_timer(timer, step);
         self.settle(step);
     }
 

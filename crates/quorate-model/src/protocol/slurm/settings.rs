@@ -5,7 +5,7 @@ use crate::protocol::Site;
 use crate::scenario::error::Result;
 
 /// The cap on the time between two heartbeats (SS heartbeat.c).
-const LONGEST_BEAT: u64 = 30;
+const MAX_HEARTBEAT_INTERVAL_S: u64 = 30;
 /// A fresh backup sleeps 5 s and then 1 s before its first ping (SS run_backup).
 pub const FIRST_PING: Nanos = Nanos(6 * Nanos::SECOND.0);
 
@@ -28,7 +28,7 @@ pub struct Settings {
     pub standby_delays: bool,
     /// The chance to hang at the 1st, 2nd ... give-back, given that it has not yet.
     pub hang: Vec<f64>,
-    pub patience: Delay,
+    pub hung_backup_wait: Delay,
     pub start: Delay,
     pub control: Delay,
     pub takeover: Delay,
@@ -57,7 +57,7 @@ impl Settings {
         Ok(Settings {
             timeout,
             ping: whole(seconds / 3),
-            beat: whole((seconds / 4).min(LONGEST_BEAT)),
+            beat: whole((seconds / 4).min(MAX_HEARTBEAT_INTERVAL_S)),
             slurmd_timeout: Some(params.duration("slurmd_timeout")?)
                 .filter(|time| *time > Nanos::ZERO),
             message_timeout,
@@ -68,7 +68,7 @@ impl Settings {
                 .word("unreadable_state", &[("empty", false), ("refuse", true)])?,
             standby_delays: params.word("clients.standby", &[("wait", true), ("next", false)])?,
             hang: hang_chances(site)?,
-            patience: delay("give_back.patience")?,
+            hung_backup_wait: delay("give_back.patience")?,
             start: delay("overhead.start")?,
             control: delay("overhead.control")?,
             takeover: delay("overhead.takeover")?,
