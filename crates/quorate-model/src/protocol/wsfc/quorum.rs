@@ -361,7 +361,7 @@ impl<const W: usize> Wsfc<W> {
                 self.rejoin_static(cluster, step);
             }
             self.form(cluster, step);
-            self.welcome(cluster - before, step);
+            self.on_join(cluster - before, step);
         } else if let Some(node) = own.hang.node(timer) {
             let kill = ProcessCommand::Kill(KillTarget::All);
             step.order(Command::Process(

@@ -37,7 +37,7 @@ variables! {
 
 /// At most `max` attempts in a `period` that begins with the first.
 struct Limit {
-    most: u64,
+    max: u64,
     period: Nanos,
     count: Counter,
     timer: Timer,
@@ -47,11 +47,11 @@ impl Limit {
     /// Counts an attempt, if one is left.
     fn admits<const W: usize>(&self, step: &mut Step<'_, W>) -> bool {
         let count = step.count(self.count);
-        if count < self.most {
+        if count < self.max {
             step.set_count(self.count, count + 1);
             keep(self.timer, true, Delay::Fixed(self.period), step);
         }
-        count < self.most
+        count < self.max
     }
 
     fn clear<const W: usize>(&self, step: &mut Step<'_, W>) {
@@ -97,13 +97,13 @@ impl<const W: usize> Role<W> {
             failback: params.flag(&path("auto_failback"))?,
             looks_alive: params.positive_duration(&path("looks_alive_poll_interval"))?,
             restarts: Limit {
-                most: params.integer(&path("restart_threshold"), 0, max)? as u64,
+                max: params.integer(&path("restart_threshold"), 0, max)? as u64,
                 period: params.duration(&path("restart_period"))?,
                 count: own.restarts,
                 timer: own.restart_period,
             },
             failovers: Limit {
-                most: failovers,
+                max: failovers,
                 period: params.duration(&path("failover_period"))?,
                 count: own.failovers,
                 timer: own.failover_period,
@@ -204,7 +204,7 @@ impl<const W: usize> Wsfc<W> {
     }
 
     /// Nodes have joined. Failback is decided at this moment only.
-    pub(super) fn welcome(&self, joined: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub(super) fn on_join(&self, joined: NodeSet<W>, step: &mut Step<'_, W>) {
         step.remove_all(self.signals.isolated, joined);
         for role in &self.roles {
             let hosted = &role.hosted;
@@ -246,7 +246,7 @@ impl<const W: usize> Wsfc<W> {
     }
 
     /// The nodes on which a health check would find that a role has failed.
-    fn ailing(&self, role: &Role<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    fn failing(&self, role: &Role<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let hosted = &role.hosted;
         let watched = step.get(self.signals.member) & step.get(self.process.works);
         let online = step.get(hosted.cells.home)
@@ -284,7 +284,7 @@ impl<const W: usize> Wsfc<W> {
                 }
             }
             hosted.publish(member & step.get(self.world.running), step);
-            let is_failing = !self.ailing(role, step).is_empty();
+            let is_failing = !self.failing(role, step).is_empty();
             keep(
                 role.own.health_check,
                 is_failing,
@@ -334,7 +334,7 @@ impl<const W: usize> Wsfc<W> {
             let own = &role.own;
             let failing = match role.hosted.fire(timer, step) {
                 Some(node) => NodeSet::single(node).when(role.hosted.start_fails(node, step)),
-                None => self.ailing(role, step).when(timer == own.health_check),
+                None => self.failing(role, step).when(timer == own.health_check),
             };
             for node in failing {
                 self.recover(role, node, step);
