@@ -22,7 +22,7 @@ struct Calendar<const W: usize> {
     /// The seconds of the week at which working hours begin (true) or end (false).
     changes: Vec<(u64, bool)>,
     /// An index into `changes`.
-    place: Counter,
+    next_change: Counter,
     timer: Timer,
 }
 
@@ -39,7 +39,7 @@ impl<const W: usize> Calendars<W> {
             .map(|(index, (hours, nodes))| Calendar {
                 nodes: nodes.iter().map(|&i| Node(i as u16)).collect(),
                 changes: hours.changes(),
-                place: blueprint.counter(),
+                next_change: blueprint.counter(),
                 timer: blueprint.timer("calendar", &format!("change.{index}"), TimerClass::Chance),
             })
             .collect();
@@ -52,7 +52,7 @@ impl<const W: usize> Calendars<W> {
 
     /// Waits from one change of the week to the next.
     fn wait(&self, calendar: &Calendar<W>, now_s: u64, step: &mut Step<'_, W>) {
-        let (next_s, _) = calendar.changes[step.count(calendar.place) as usize];
+        let (next_s, _) = calendar.changes[step.count(calendar.next_change) as usize];
         let wait_s = (next_s + WEEK_S - now_s - 1) % WEEK_S + 1;
         step.arm(
             calendar.timer,
@@ -92,7 +92,7 @@ impl<const W: usize> Automaton<W> for Calendars<W> {
             if !open {
                 attended -= calendar.nodes;
             }
-            step.set_count(calendar.place, index as u64);
+            step.set_count(calendar.next_change, index as u64);
             self.wait(calendar, 0, step);
         }
         step.put(self.attended, attended);
@@ -102,7 +102,7 @@ impl<const W: usize> Automaton<W> for Calendars<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         for calendar in self.calendars.iter().filter(|entry| entry.timer == timer) {
-            let index = step.count(calendar.place) as usize;
+            let index = step.count(calendar.next_change) as usize;
             let (now_s, open) = calendar.changes[index];
             let attended = step.get(self.attended);
             let attended = match open {
@@ -111,7 +111,7 @@ impl<const W: usize> Automaton<W> for Calendars<W> {
             };
             step.put(self.attended, attended);
             let next = (index + 1) % calendar.changes.len();
-            step.set_count(calendar.place, next as u64);
+            step.set_count(calendar.next_change, next as u64);
             self.wait(calendar, now_s, step);
         }
     }

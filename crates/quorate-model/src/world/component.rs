@@ -28,7 +28,7 @@ struct Part<const W: usize> {
     /// Not empty while it supplies its nodes, possibly from a battery.
     gives: SetId,
     /// Failure while it works, repair while not.
-    fate: Timer,
+    next_event: Timer,
     failure: Life,
     repair: Delay,
     repair_stream: StreamId,
@@ -64,7 +64,7 @@ impl<const W: usize> Components<W> {
                         .unwrap_or(index),
                     works: blueprint.signal(&format!("component.{name}"), nodes),
                     gives: blueprint.private_set(&format!("{name}.gives")),
-                    fate: blueprint.timer(name, "failure", TimerClass::Chance),
+                    next_event: blueprint.timer(name, "failure", TimerClass::Chance),
                     failure: blueprint.life(&component.failure, component.ages),
                     repair: blueprint.delay(&component.repair),
                     repair_stream: blueprint.stream(name, "repair"),
@@ -111,28 +111,28 @@ impl<const W: usize> Components<W> {
         step.put(self.connected, connected);
     }
 
-    fn turn(&self, part: &Part<W>, step: &mut Step<'_, W>) {
+    fn toggle(&self, part: &Part<W>, step: &mut Step<'_, W>) {
         if step.get(part.works).is_empty() {
             step.put(part.works, part.nodes);
             step.put(part.gives, part.nodes);
             if let Some((_, timer)) = part.battery {
                 step.cancel(timer);
             }
-            step.arm(part.fate, part.failure.next);
+            step.arm(part.next_event, part.failure.next);
             step.mark(Mark::Return);
             return;
         }
         step.put(part.works, NodeSet::EMPTY);
-        step.arm_from(part.fate, &part.repair, part.repair_stream);
+        step.arm_from(part.next_event, &part.repair, part.repair_stream);
         match part.battery {
             Some((battery, timer)) if !step.chance(battery.fail_on_demand) => {
                 step.arm(timer, Delay::Fixed(battery.autonomy));
             }
-            _ => self.take_away(part, step),
+            _ => self.cut_supply(part, step),
         }
     }
 
-    fn take_away(&self, part: &Part<W>, step: &mut Step<'_, W>) {
+    fn cut_supply(&self, part: &Part<W>, step: &mut Step<'_, W>) {
         step.put(part.gives, NodeSet::EMPTY);
         step.mark(Mark::Fault);
     }
@@ -155,7 +155,7 @@ impl<const W: usize> Automaton<W> for Components<W> {
         for part in &self.parts {
             step.put(part.works, part.nodes);
             step.put(part.gives, part.nodes);
-            step.arm(part.fate, part.failure.first);
+            step.arm(part.next_event, part.failure.first);
         }
         self.update(step);
     }
@@ -164,10 +164,10 @@ impl<const W: usize> Automaton<W> for Components<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         for part in &self.parts {
-            if part.fate == timer {
-                self.turn(part, step);
+            if part.next_event == timer {
+                self.toggle(part, step);
             } else if part.battery.is_some_and(|(_, battery)| battery == timer) {
-                self.take_away(part, step);
+                self.cut_supply(part, step);
             }
         }
         self.update(step);

@@ -58,9 +58,9 @@ pub struct Coverage<const W: usize> {
     /// The value of `of` at the last reaction.
     seen: SetId,
     /// Not empty if the next take-over is to fail.
-    rigged: SetId,
+    must_fail: SetId,
     switch: Timer,
-    help: Timer,
+    intervention: Timer,
     /// Never expires: it tells whether random events are enabled.
     luck: Timer,
     all: NodeSet<W>,
@@ -86,9 +86,9 @@ impl<const W: usize> Coverage<W> {
             intervenes: blueprint.delay(&spec.intervenes),
             signals,
             seen: blueprint.private_set(&format!("{name}.seen")),
-            rigged: blueprint.private_set(&format!("{name}.rigged")),
+            must_fail: blueprint.private_set(&format!("{name}.rigged")),
             switch: blueprint.timer(name, "switching", TimerClass::Reaction),
-            help: blueprint.timer(name, "intervention", TimerClass::Chance),
+            intervention: blueprint.timer(name, "intervention", TimerClass::Chance),
             luck: blueprint.timer(name, "luck", TimerClass::Chance),
             all: blueprint.all_nodes(),
             name: name.clone(),
@@ -97,8 +97,8 @@ impl<const W: usize> Coverage<W> {
 
     /// Draws the outcome of a takeover from the `lost` members.
     fn take_over(&self, lost: NodeSet<W>, step: &mut Step<'_, W>) {
-        let mut fails = !step.get(self.rigged).is_empty();
-        step.put_private(self.rigged, NodeSet::EMPTY);
+        let mut fails = !step.get(self.must_fail).is_empty();
+        step.put_private(self.must_fail, NodeSet::EMPTY);
         if self.works < 1.0 && step.chance_has_a_say(self.luck) {
             for _ in lost {
                 fails |= step.chance(1.0 - self.works);
@@ -108,7 +108,7 @@ impl<const W: usize> Coverage<W> {
             step.cancel(self.switch);
             step.put(self.signals.switching, NodeSet::EMPTY);
             step.put(self.signals.uncovered, lost);
-            step.arm(self.help, self.intervenes);
+            step.arm(self.intervention, self.intervenes);
         } else if self.switching != Delay::Fixed(Nanos::ZERO) {
             let switching = step.get(self.signals.switching) | lost;
             step.put(self.signals.switching, switching);
@@ -118,7 +118,7 @@ impl<const W: usize> Coverage<W> {
 
     fn intervene(&self, step: &mut Step<'_, W>) {
         if !step.get(self.signals.uncovered).is_empty() {
-            step.cancel(self.help);
+            step.cancel(self.intervention);
             step.put(self.signals.uncovered, NodeSet::EMPTY);
             // A recovery by an operator is not counted as a failover.
             step.mark(Mark::Return);
@@ -172,7 +172,7 @@ impl<const W: usize> Automaton<W> for Coverage<W> {
                 self.take_over(lost, step);
             }
         } else if self.ends == Ends::Return && now.intersects(uncovered) {
-            step.cancel(self.help);
+            step.cancel(self.intervention);
             step.put(self.signals.uncovered, NodeSet::EMPTY);
         }
         self.serve(step);
@@ -182,7 +182,7 @@ impl<const W: usize> Automaton<W> for Coverage<W> {
         if timer == self.switch {
             step.put(self.signals.switching, NodeSet::EMPTY);
             self.serve(step);
-        } else if timer == self.help {
+        } else if timer == self.intervention {
             self.intervene(step);
         }
     }
@@ -194,7 +194,7 @@ impl<const W: usize> Automaton<W> for Coverage<W> {
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         match command.action_for(&self.name) {
             Some(("intervene", _)) => self.intervene(step),
-            Some(("fail_next", _)) => step.put_private(self.rigged, self.all),
+            Some(("fail_next", _)) => step.put_private(self.must_fail, self.all),
             _ => {}
         }
     }

@@ -17,7 +17,7 @@ pub(crate) struct ExternalService<const W: usize> {
     all: NodeSet<W>,
     works: SetId,
     /// The next outage while it works, the recovery while not.
-    fate: Timer,
+    next_event: Timer,
     failure: Life,
     repair: Delay,
     repair_stream: StreamId,
@@ -33,7 +33,7 @@ impl<const W: usize> ExternalService<W> {
             name,
             all,
             works,
-            fate: blueprint.timer(&spec.name, purpose, TimerClass::Chance),
+            next_event: blueprint.timer(&spec.name, purpose, TimerClass::Chance),
             failure: blueprint.life(&spec.failure, spec.ages),
             repair: blueprint.delay(&spec.repair),
             repair_stream: blueprint.stream(&spec.name, "repair"),
@@ -47,11 +47,11 @@ impl<const W: usize> ExternalService<W> {
     fn toggle(&self, step: &mut Step<'_, W>) {
         if self.is_down(step) {
             step.put(self.works, self.all);
-            step.arm(self.fate, self.failure.next);
+            step.arm(self.next_event, self.failure.next);
             step.mark(Mark::Return);
         } else {
             step.put(self.works, NodeSet::EMPTY);
-            step.arm_from(self.fate, &self.repair, self.repair_stream);
+            step.arm_from(self.next_event, &self.repair, self.repair_stream);
             step.mark(Mark::Fault);
         }
     }
@@ -68,7 +68,7 @@ impl<const W: usize> Automaton<W> for ExternalService<W> {
 
     fn begin(&self, step: &mut Step<'_, W>) {
         step.put(self.works, self.all);
-        step.arm(self.fate, self.failure.first);
+        step.arm(self.next_event, self.failure.first);
     }
 
     fn react(&self, _step: &mut Step<'_, W>) {}
@@ -84,7 +84,7 @@ impl<const W: usize> Automaton<W> for ExternalService<W> {
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         let due = if self.is_down(step) { START } else { STOP };
         if matches!(command.action_for(&self.name), Some((action, _)) if action == due) {
-            step.cancel(self.fate);
+            step.cancel(self.next_event);
             self.toggle(step);
         }
     }

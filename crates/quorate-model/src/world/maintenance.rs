@@ -18,7 +18,7 @@
 //! scripts, in which no round begins by itself.
 
 use super::planned::{FaultSigns, MaintenanceSignals};
-use super::runbook::{Runbook, ask};
+use super::runbook::{Runbook, send_action};
 use super::vms::Guests;
 use crate::automaton::evaluate::{Set, Test};
 use crate::automaton::narration::Narrator;
@@ -74,7 +74,7 @@ const BAD: u64 = 1;
 const SCRIPTED: u64 = 2;
 
 /// A new version that may not work.
-struct Bad {
+struct BadRelease {
     probability: f64,
     shows: Shows,
     processes: Vec<String>,
@@ -103,7 +103,7 @@ pub struct Maintenance<const W: usize> {
     affected: Vec<(String, NodeSet<W>, SetId)>,
     check: Option<Test<W>>,
     begins_if: Option<Test<W>>,
-    bad: Option<Bad>,
+    bad: Option<BadRelease>,
     drain: Option<Drain<W>>,
     runbook: Option<Runbook<W>>,
     /// The nodes on which there is something to restart, if not all.
@@ -130,9 +130,9 @@ pub struct Maintenance<const W: usize> {
     limit: Timer,
     phase: Counter,
     /// How many nodes of the order have had their turn.
-    place: Counter,
+    position: Counter,
     /// The bits [`BAD`] and [`SCRIPTED`] of this round.
-    nature: Counter,
+    flags: Counter,
     /// Nodes that are stopped now.
     stopped: SetId,
     rounds: RoundCounters,
@@ -173,7 +173,7 @@ impl<const W: usize> Maintenance<W> {
             timer("job", TimerClass::Reaction),
             timer("limit", TimerClass::Reaction),
         );
-        let bad = spec.bad.as_ref().map(|bad| Bad {
+        let bad = spec.bad.as_ref().map(|bad| BadRelease {
             probability: bad.probability,
             shows: bad.shows,
             processes: bad.processes.clone(),
@@ -208,8 +208,8 @@ impl<const W: usize> Maintenance<W> {
             job,
             limit,
             phase: blueprint.counter(),
-            place: blueprint.counter(),
-            nature: blueprint.counter(),
+            position: blueprint.counter(),
+            flags: blueprint.counter(),
             stopped: blueprint.private_set(&format!("{name}.stopped")),
             rounds: context.rounds,
             own: context.own,
@@ -262,7 +262,7 @@ impl<const W: usize> Maintenance<W> {
         step.put_private(drain.next, next);
         let done = step.get(drain.cordoned) - next - step.get(self.own.at_work);
         step.remove_all(drain.cordoned, done);
-        ask(&drain.protocol, "uncordon", done, step);
+        send_action(&drain.protocol, "uncordon", done, step);
         let is_empty =
             |(nodes, drained): &(_, SetId)| (next & *nodes).is_subset(step.get(*drained));
         if !next.is_empty() && drain.drained.iter().all(is_empty) {
@@ -293,12 +293,12 @@ impl<const W: usize> Maintenance<W> {
         self.begin_round(if bad { BAD } else { 0 }, step);
     }
 
-    fn begin_round(&self, nature: u64, step: &mut Step<'_, W>) {
+    fn begin_round(&self, flags: u64, step: &mut Step<'_, W>) {
         step.cancel(self.again);
         step.put(self.own.under_way, self.trouble.all);
         self.add_one(self.rounds.begun, step);
-        step.set_count(self.nature, nature);
-        step.set_count(self.place, 0);
+        step.set_count(self.flags, flags);
+        step.set_count(self.position, 0);
         self.next_batch(step);
     }
 
@@ -318,16 +318,16 @@ impl<const W: usize> Maintenance<W> {
     /// The next nodes that are up have their turn.
     fn next_batch(&self, step: &mut Step<'_, W>) {
         let up = step.get(self.trouble.up);
-        let mut place = step.count(self.place) as usize;
+        let mut position = step.count(self.position) as usize;
         let mut nodes = NodeSet::EMPTY;
-        while nodes.is_empty() && place < self.order.len() {
-            let end = (place + self.batch).min(self.order.len());
+        while nodes.is_empty() && position < self.order.len() {
+            let end = (position + self.batch).min(self.order.len());
             nodes = up
                 & match &self.runbook {
-                    Some(runbook) => runbook.next(&self.order, end - place, step),
-                    None => self.order[place..end].iter().copied().collect(),
+                    Some(runbook) => runbook.next(&self.order, end - position, step),
+                    None => self.order[position..end].iter().copied().collect(),
                 };
-            place = end;
+            position = end;
             let idle =
                 (self.occupied.as_ref()).map_or(NodeSet::EMPTY, |set| nodes - step.value(set));
             if !idle.is_empty() {
@@ -335,7 +335,7 @@ impl<const W: usize> Maintenance<W> {
                 nodes -= idle;
             }
         }
-        step.set_count(self.place, place as u64);
+        step.set_count(self.position, position as u64);
         if nodes.is_empty() {
             self.end_round(self.rounds.completed, step);
             return;
@@ -357,7 +357,7 @@ impl<const W: usize> Maintenance<W> {
             self.act(step);
             if let Some(nodes) = runbook.hand_over(step) {
                 match nodes & step.get(self.trouble.up) {
-                    up if up.is_empty() => self.rest(step),
+                    up if up.is_empty() => self.begin_pause(step),
                     up => self.begin_drain(up, step),
                 }
             }
@@ -373,18 +373,18 @@ impl<const W: usize> Maintenance<W> {
         step.put_private(drain.next, nodes);
         step.insert_all(drain.cordoned, nodes);
         step.arm(self.limit, self.gives_up);
-        ask(&drain.protocol, "drain", nodes, step);
+        send_action(&drain.protocol, "drain", nodes, step);
         self.follow_drain(step);
     }
 
     fn work_on(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let wrong = self.slip(nodes, step);
+        let wrong = self.pick_wrong_node(nodes, step);
         step.put(self.own.wrong, wrong);
         self.stop(nodes | wrong, step);
     }
 
     /// Draws the node, if any, that the operator stops by mistake.
-    fn slip(&self, intended: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
+    fn pick_wrong_node(&self, intended: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
         let up = step.get(self.trouble.up);
         let others: Vec<Node> = self
             .order
@@ -392,7 +392,7 @@ impl<const W: usize> Maintenance<W> {
             .copied()
             .filter(|node| up.contains(*node) && !intended.contains(*node))
             .collect();
-        let scripted = step.count(self.nature) & SCRIPTED != 0;
+        let scripted = step.count(self.flags) & SCRIPTED != 0;
         if others.is_empty() || scripted || !step.chance(self.wrong_node) {
             return NodeSet::EMPTY;
         }
@@ -426,7 +426,7 @@ impl<const W: usize> Maintenance<W> {
         } else if self.takes == Delay::Fixed(Nanos::ZERO) {
             self.install(nodes, step);
             self.order(ProcessCommand::Restart, &self.processes, nodes, step);
-            self.rest(step);
+            self.begin_pause(step);
             return;
         } else {
             self.order(ProcessCommand::Stop, &self.processes, nodes, step);
@@ -451,7 +451,7 @@ impl<const W: usize> Maintenance<W> {
         let Some(bad) = self
             .bad
             .as_ref()
-            .filter(|_| step.count(self.nature) & BAD != 0)
+            .filter(|_| step.count(self.flags) & BAD != 0)
         else {
             return;
         };
@@ -482,7 +482,7 @@ impl<const W: usize> Maintenance<W> {
         }
     }
 
-    fn rest(&self, step: &mut Step<'_, W>) {
+    fn begin_pause(&self, step: &mut Step<'_, W>) {
         step.put_private(self.stopped, NodeSet::EMPTY);
         step.set_count(self.phase, PAUSE);
         step.arm_from(self.job, &self.pause, self.pause_stream);
@@ -495,14 +495,14 @@ impl<const W: usize> Maintenance<W> {
                 self.install(nodes, step);
                 self.act(step);
                 self.start(nodes, step);
-                self.rest(step);
+                self.begin_pause(step);
             }
-            PAUSE if (step.count(self.place) as usize) < self.order.len() => {
+            PAUSE if (step.count(self.position) as usize) < self.order.len() => {
                 step.set_count(self.phase, CHECK);
                 if self.check.is_some() {
                     step.arm(self.limit, self.gives_up);
                 }
-                self.look(step);
+                self.run_check(step);
             }
             PAUSE => self.end_round(self.rounds.completed, step),
             _ => {}
@@ -510,7 +510,7 @@ impl<const W: usize> Maintenance<W> {
     }
 
     /// Goes on if the check holds.
-    fn look(&self, step: &mut Step<'_, W>) {
+    fn run_check(&self, step: &mut Step<'_, W>) {
         let holds = |test: &Test<W>| step.holds(test);
         if step.count(self.phase) == CHECK && self.check.as_ref().is_none_or(holds) {
             step.cancel(self.limit);
@@ -622,7 +622,7 @@ impl<const W: usize> Automaton<W> for Maintenance<W> {
         self.follow(step);
         self.follow_handover(step);
         self.follow_drain(step);
-        self.look(step);
+        self.run_check(step);
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {

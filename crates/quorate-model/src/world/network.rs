@@ -23,7 +23,7 @@ pub struct Network<const W: usize> {
     /// Nodes behind a working switch; kept by the shared components.
     connected: SetId,
     /// The sides of random partitions, for each node and for the clients; written by `Partitions`.
-    weather: (Sets, SetId),
+    random_sides: (Sets, SetId),
     /// Nodes whose cable is pulled.
     unplugged: SetId,
     /// Nodes whose packets are dropped on the way, with the link still up.
@@ -44,7 +44,7 @@ struct Hosting<const W: usize> {
     /// The VMs that the partition of a script lists.
     listed: SetId,
     /// The nodes with a side of their own in the spontaneous partitions; empty while there is none.
-    listed_by_weather: SetId,
+    listed_at_random: SetId,
 }
 
 impl<const W: usize> Network<W> {
@@ -63,7 +63,7 @@ impl<const W: usize> Network<W> {
             carrier: signals.carrier,
             clients: signals.clients,
             connected,
-            weather: random_sides,
+            random_sides,
             unplugged: blueprint.private_set("net.unplugged"),
             filtered: blueprint.private_set("net.filtered"),
             side: blueprint.private_sets("net.side"),
@@ -79,9 +79,9 @@ impl<const W: usize> Network<W> {
         let hosting = self.hosting.insert(Hosting {
             guests,
             listed: blueprint.private_set("net.listed"),
-            listed_by_weather: blueprint.private_set("net.listed_by_weather"),
+            listed_at_random: blueprint.private_set("net.listed_by_weather"),
         });
-        hosting.listed_by_weather
+        hosting.listed_at_random
     }
 
     fn update_with_vms(&self, hosting: &Hosting<W>, open: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -90,9 +90,9 @@ impl<const W: usize> Network<W> {
         let followed = |set: NodeSet<W>, anchored: NodeSet<W>, step: &Step<'_, W>| {
             (set & anchored) | (guests.on(set, step) - anchored)
         };
-        let listed = [hosting.listed, hosting.listed_by_weather].map(|id| step.get(id) | machines);
+        let listed = [hosting.listed, hosting.listed_at_random].map(|id| step.get(id) | machines);
         let side = |node: Node, host: Node, step: &Step<'_, W>| {
-            let layers = [self.side, self.weather.0].into_iter().zip(listed);
+            let layers = [self.side, self.random_sides.0].into_iter().zip(listed);
             layers.fold(open, |both, (sides, anchored)| {
                 let anchor = if anchored.contains(node) { node } else { host };
                 both & followed(step.get(sides.at(anchor)), anchored, step)
@@ -115,7 +115,9 @@ impl<const W: usize> Network<W> {
             }
         }
         let open = open - step.get(self.client_blocked);
-        let layers = [self.client_side, self.weather.1].into_iter().zip(listed);
+        let layers = [self.client_side, self.random_sides.1]
+            .into_iter()
+            .zip(listed);
         let clients = layers.fold(
             open & followed(open, machines, step),
             |all, (side, anchored)| all & followed(step.get(side), anchored, step),
@@ -131,7 +133,7 @@ impl<const W: usize> Network<W> {
 
     /// Whether every path worked and still does, so that a move of a VM changes nothing.
     fn stays_whole(&self, hosting: &Hosting<W>, step: &Step<'_, W>) -> bool {
-        (step.get(self.severed) | step.get(hosting.listed_by_weather)).is_empty()
+        (step.get(self.severed) | step.get(hosting.listed_at_random)).is_empty()
             && step.get(self.clients) & step.get(self.connected) == self.all
     }
 
@@ -143,11 +145,11 @@ impl<const W: usize> Network<W> {
             return self.update_with_vms(hosting, open, step);
         }
         for node in self.all {
-            let side = step.get(self.side.at(node)) & step.get(self.weather.0.at(node));
+            let side = step.get(self.side.at(node)) & step.get(self.random_sides.0.at(node));
             let others = (side & open) - step.get(self.blocked.at(node));
             self.set_reach(node, others.when(open.contains(node)), step);
         }
-        let clients = step.get(self.client_side) & step.get(self.weather.1) & open;
+        let clients = step.get(self.client_side) & step.get(self.random_sides.1) & open;
         step.put(self.clients, clients - step.get(self.client_blocked));
     }
 
@@ -228,11 +230,14 @@ impl<const W: usize> Automaton<W> for Network<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let sides = self.all.iter().map(|node| self.weather.0.at(node));
+        let sides = self.all.iter().map(|node| self.random_sides.0.at(node));
         let hosting = self.hosting.iter();
         let of_vms =
-            hosting.flat_map(|hosting| hosting.guests.sets().chain([hosting.listed_by_weather]));
-        (sides.chain([self.connected, self.weather.1]).chain(of_vms)).collect()
+            hosting.flat_map(|hosting| hosting.guests.sets().chain([hosting.listed_at_random]));
+        (sides
+            .chain([self.connected, self.random_sides.1])
+            .chain(of_vms))
+        .collect()
     }
 
     fn writes(&self) -> Vec<SetId> {
@@ -244,10 +249,10 @@ impl<const W: usize> Automaton<W> for Network<W> {
     fn begin(&self, step: &mut Step<'_, W>) {
         for node in self.all {
             step.put(self.side.at(node), self.all);
-            step.put(self.weather.0.at(node), self.all);
+            step.put(self.random_sides.0.at(node), self.all);
         }
         step.put(self.client_side, self.all);
-        step.put(self.weather.1, self.all);
+        step.put(self.random_sides.1, self.all);
         step.put(self.connected, self.all);
         self.update(step);
     }

@@ -35,7 +35,7 @@ pub struct Nodes<const W: usize> {
     powered: SetId,
     unplugged: SetId,
     /// Failure while healthy, end of the repair while not: a node never waits for both.
-    fate: Timers,
+    next_event: Timers,
     /// End of the boot; `None` if all nodes boot instantly.
     boot: Option<Timers>,
     /// Each node's time to failure, and its random stream.
@@ -80,7 +80,7 @@ impl<const W: usize> Nodes<W> {
         nodes: &[NodeSpec],
         crews: &[Crew],
     ) -> Self {
-        let fate = blueprint.timers_per_node("fate", TimerClass::Chance);
+        let next_event = blueprint.timers_per_node("fate", TimerClass::Chance);
         let instant_boot = nodes.iter().all(|spec| spec.boot.mean() == 0.0);
         let boot = (!instant_boot).then(|| blueprint.timers_per_node("boot", TimerClass::Reaction));
         let streams = ["failure", "repair"].map(|purpose| blueprint.streams_per_node(purpose));
@@ -103,7 +103,7 @@ impl<const W: usize> Nodes<W> {
             booting: blueprint.private_set("node.booting"),
             powered,
             unplugged: signals.unplugged,
-            fate,
+            next_event,
             boot,
             failure,
             first_failure: lives.iter().map(|life| life.first).collect(),
@@ -138,7 +138,7 @@ impl<const W: usize> Nodes<W> {
     #[inline(always)]
     fn arm_life(&self, step: &mut Step<'_, W>, node: Node) {
         let (delay, stream) = &self.failure[node.index()];
-        step.arm_from(self.fate.at(node), delay, *stream);
+        step.arm_from(self.next_event.at(node), delay, *stream);
         if self.paces.is_some() {
             self.follow_pace(step, node);
         }
@@ -147,7 +147,7 @@ impl<const W: usize> Nodes<W> {
     #[inline(always)]
     fn arm_repair(&self, step: &mut Step<'_, W>, node: Node) {
         let (delay, stream) = &self.repair[node.index()];
-        step.arm_from(self.fate.at(node), delay, *stream);
+        step.arm_from(self.next_event.at(node), delay, *stream);
         if self.attended.is_some() || self.paces.is_some() {
             self.follow_pace(step, node);
         }
@@ -166,7 +166,7 @@ impl<const W: usize> Nodes<W> {
             Some(paces) if healthy => paces.failure[node.index()].of(node, step.state()),
             Some(paces) => paces.repair[node.index()].of(node, step.state()),
         };
-        step.pace(self.fate.at(node), pace);
+        step.pace(self.next_event.at(node), pace);
     }
 
     /// Pauses or resumes repairs when working hours end or begin.
@@ -216,7 +216,7 @@ impl<const W: usize> Nodes<W> {
             self.arm_repair(step, node);
             return;
         }
-        step.cancel(self.fate.at(node));
+        step.cancel(self.next_event.at(node));
         let length = step.count(row.nth(LENGTH)) as usize;
         let listed_later = |k: &usize| step.count(row.nth(QUEUE + k)) > u64::from(node.0);
         let position = match order {
@@ -308,7 +308,7 @@ impl<const W: usize> Nodes<W> {
         let Some(crew) = self.crew_of[node.index()] else {
             return;
         };
-        if step.is_armed(self.fate.at(node)) {
+        if step.is_armed(self.next_event.at(node)) {
             self.next_in_queue(step, crew);
             return;
         }
@@ -320,7 +320,7 @@ impl<const W: usize> Nodes<W> {
         }
     }
 
-    fn ordered(&self, order: NodeCommand, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn handle_command(&self, order: NodeCommand, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for node in nodes {
             match order {
                 NodeCommand::PowerOff | NodeCommand::Crash | NodeCommand::Stop => {
@@ -400,7 +400,7 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
         }
         for (node, first) in self.all.iter().zip(&self.first_failure) {
             let (_, stream) = self.failure[node.index()];
-            step.arm_from(self.fate.at(node), first, stream);
+            step.arm_from(self.next_event.at(node), first, stream);
             if self.paces.is_some() {
                 self.follow_pace(step, node);
             }
@@ -430,7 +430,7 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
 
     #[inline]
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if let Some(node) = self.fate.node(timer) {
+        if let Some(node) = self.next_event.node(timer) {
             if step.has(self.healthy, node) {
                 self.fail(step, node);
             } else {
@@ -448,7 +448,7 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
 
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Command::Nodes(order, nodes) = command {
-            self.ordered(*order, *nodes, step);
+            self.handle_command(*order, *nodes, step);
         }
     }
 
@@ -482,7 +482,7 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
             let slots = crew.row.nth(QUEUE);
             alike.queues.push((crew.row.nth(LENGTH), Counters(slots.0)));
         }
-        alike.timers.push(self.fate);
+        alike.timers.push(self.next_event);
         alike.timers.extend(self.boot);
         alike
             .sets

@@ -17,11 +17,11 @@ pub struct Operator<const W: usize> {
     timer: Timer,
     notices: Delay,
     /// The next inspection, for an operator who is not alerted.
-    look: Option<Timer>,
+    inspection: Option<Timer>,
     acts: Delay,
     acts_stream: StreamId,
     /// Not empty once the trouble has been noticed.
-    knows: SetId,
+    noticed: SetId,
     task: Task<W>,
     /// Where the process of the task hangs, if the operator kills it first.
     hung: Option<SetId>,
@@ -84,13 +84,13 @@ impl<const W: usize> Operator<W> {
             notices: match &spec.notices {
                 Notice::After(time) | Notice::Looking(time) => blueprint.delay(time),
             },
-            look: match spec.notices {
+            inspection: match spec.notices {
                 Notice::After(_) => None,
                 Notice::Looking(_) => Some(blueprint.timer(&name, "look", TimerClass::Chance)),
             },
             acts: blueprint.delay(&spec.acts),
             acts_stream: blueprint.stream(&name, "act"),
-            knows: blueprint.private_set(&format!("{name}.knows")),
+            noticed: blueprint.private_set(&format!("{name}.knows")),
             task,
             hung: None,
             all: blueprint.all_nodes(),
@@ -105,8 +105,8 @@ impl<const W: usize> Operator<W> {
         Operator { hung, ..self }
     }
 
-    fn know(&self, step: &mut Step<'_, W>) {
-        step.put(self.knows, self.all);
+    fn notice(&self, step: &mut Step<'_, W>) {
+        step.put(self.noticed, self.all);
         step.arm_from(self.timer, &self.acts, self.acts_stream);
     }
 }
@@ -133,8 +133,8 @@ impl<const W: usize> Automaton<W> for Operator<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        if let Some(look) = self.look {
-            step.arm(look, self.notices);
+        if let Some(inspection) = self.inspection {
+            step.arm(inspection, self.notices);
         }
     }
 
@@ -142,25 +142,25 @@ impl<const W: usize> Automaton<W> for Operator<W> {
         let trouble = step.holds(&self.when);
         if !trouble {
             step.cancel(self.timer);
-            step.put(self.knows, NodeSet::EMPTY);
-        } else if self.look.is_none() && !step.is_armed(self.timer) {
+            step.put(self.noticed, NodeSet::EMPTY);
+        } else if self.inspection.is_none() && !step.is_armed(self.timer) {
             step.arm(self.timer, self.notices);
         }
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if self.look == Some(timer) {
+        if self.inspection == Some(timer) {
             step.arm(timer, self.notices);
-            if step.holds(&self.when) && step.get(self.knows).is_empty() {
-                self.know(step);
+            if step.holds(&self.when) && step.get(self.noticed).is_empty() {
+                self.notice(step);
             }
             return;
         }
-        if step.get(self.knows).is_empty() {
-            self.know(step);
+        if step.get(self.noticed).is_empty() {
+            self.notice(step);
             return;
         }
-        step.put(self.knows, NodeSet::EMPTY);
+        step.put(self.noticed, NodeSet::EMPTY);
         // A recovery by an operator is not counted as a failover.
         step.mark(Mark::Return);
         if let (Some(hung), Task::Process { name, .. }) = (self.hung, &self.task) {
@@ -168,7 +168,7 @@ impl<const W: usize> Automaton<W> for Operator<W> {
             step.order(Command::Process(kill, name.clone(), step.get(hung)));
         }
         step.order(self.task.order(step));
-        if self.look.is_none() {
+        if self.inspection.is_none() {
             // The operator tries again if the condition persists.
             step.arm(self.timer, self.notices);
         }

@@ -30,7 +30,7 @@ mod signals;
 use super::WorldSignals;
 use super::pace::Pace;
 use super::start_limit::{BootWindow, StartLimit};
-use super::versions::{Spoilt, install};
+use super::versions::{Defects, install};
 use crate::automaton::evaluate::Set;
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Life, Mark, Nanos, Node, NodeCommand, NodeSet,
@@ -63,14 +63,14 @@ struct Process<const W: usize> {
     /// Being stopped.
     stopping: SetId,
     /// Waits for the restart delay.
-    resting: SetId,
+    backoff: SetId,
     /// Waits for what it requires.
     queued: SetId,
     /// To be started again once it has stopped.
     again: SetId,
-    spoilt: Option<Spoilt>,
+    spoilt: Option<Defects>,
     /// Defects from gray failures, which a release does not end.
-    impaired: Option<Spoilt>,
+    impaired: Option<Defects>,
     requires: Vec<usize>,
     after: Vec<usize>,
     required_by: Vec<usize>,
@@ -124,7 +124,7 @@ impl<const W: usize> Processes<W> {
                 let name = &spec.name;
                 let mut set = |what: &str| blueprint.private_set(&format!("proc.{name}.{what}"));
                 let (starting, launched) = (set("starting"), set("launched"));
-                let (stopping, resting) = (set("stopping"), set("resting"));
+                let (stopping, backoff) = (set("stopping"), set("resting"));
                 let (queued, again) = (set("queued"), set("again"));
                 let booted = is_on_vms(spec).then(|| set("booted"));
                 let purpose = |what: &str| format!("{name}.{what}");
@@ -145,7 +145,7 @@ impl<const W: usize> Processes<W> {
                     launched,
                     booted,
                     stopping,
-                    resting,
+                    backoff,
                     queued,
                     again,
                     spoilt: None,
@@ -185,7 +185,7 @@ impl<const W: usize> Processes<W> {
         }
     }
 
-    fn ran_out(&self, timer: Timer, step: &mut Step<'_, W>) {
+    fn handle_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
         for (index, unit) in self.processes.iter().enumerate() {
             if let Some(node) = unit.job.node(timer) {
                 return self.fire_job(index, node, step);
@@ -217,13 +217,13 @@ impl<const W: usize> Processes<W> {
     pub fn may_be_spoilt(&mut self, index: usize, blueprint: &mut Blueprint<W>) {
         let unit = &mut self.processes[index];
         let mut set = |what: &str| blueprint.private_set(&format!("proc.{}.{what}", unit.name));
-        unit.spoilt.get_or_insert(Spoilt {
+        unit.spoilt.get_or_insert(Defects {
             useless: set("useless"),
             crashes: set("crashes"),
         });
     }
 
-    pub(crate) fn impair(&mut self, index: usize, sets: Spoilt) {
+    pub(crate) fn impair(&mut self, index: usize, sets: Defects) {
         self.processes[index].impaired = Some(sets);
     }
 
@@ -245,7 +245,7 @@ impl<const W: usize> Processes<W> {
     fn request_start(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let mut jobs = Vec::new();
         self.enqueue(index, node, &mut jobs, step);
-        self.work_off(&jobs, node, step);
+        self.run_jobs(&jobs, node, step);
     }
 
     /// Queues a unit and all that it requires, each once. All are queued before any starts, or a
@@ -262,7 +262,7 @@ impl<const W: usize> Processes<W> {
             return;
         }
         step.insert(unit.queued, node);
-        step.remove(unit.resting, node);
+        step.remove(unit.backoff, node);
         step.cancel(unit.job.at(node));
         for &required in &unit.requires {
             self.enqueue(required, node, jobs, step);
@@ -270,7 +270,7 @@ impl<const W: usize> Processes<W> {
         jobs.push(index);
     }
 
-    fn work_off(&self, jobs: &[usize], node: Node, step: &mut Step<'_, W>) {
+    fn run_jobs(&self, jobs: &[usize], node: Node, step: &mut Step<'_, W>) {
         for &index in jobs {
             self.start_if_possible(index, node, step);
         }
@@ -300,7 +300,7 @@ impl<const W: usize> Processes<W> {
         }
         if failed {
             step.remove(unit.queued, node);
-            self.tell_waiting(index, node, step);
+            self.wake_waiting(index, node, step);
             return;
         }
         if unit
@@ -318,7 +318,7 @@ impl<const W: usize> Processes<W> {
         let unit = &self.processes[index];
         let at_boot = !step.has(self.seen_up, node);
         if !unit.start_limit.admits(node, at_boot, step) {
-            return self.tell_waiting(index, node, step);
+            return self.wake_waiting(index, node, step);
         }
         step.insert(unit.starting, node);
         step.insert(unit.signals.present, node);
@@ -336,7 +336,7 @@ impl<const W: usize> Processes<W> {
     /// The program runs; it is active at once unless it has to wait for `ready`.
     fn launched(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let unit = &self.processes[index];
-        let crashes = |bad: Spoilt| step.has(bad.crashes, node);
+        let crashes = |bad: Defects| step.has(bad.crashes, node);
         if unit.spoilt.is_some_and(crashes) || unit.impaired.is_some_and(crashes) {
             self.end(index, node, End::Failure, step);
             return;
@@ -364,11 +364,11 @@ impl<const W: usize> Processes<W> {
         if let Some((timers, _)) = unit.timeout {
             step.cancel(timers.at(node));
         }
-        self.tell_waiting(index, node, step);
+        self.wake_waiting(index, node, step);
     }
 
     /// A unit has finished its start, one way or the other: others may wait for that.
-    fn tell_waiting(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
+    fn wake_waiting(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         for (other, unit) in self.processes.iter().enumerate() {
             if unit.requires.contains(&index) || unit.after.contains(&index) {
                 self.start_if_possible(other, node, step);
@@ -381,13 +381,13 @@ impl<const W: usize> Processes<W> {
         let unit = &self.processes[index];
         for &dependent in &unit.required_by {
             let other = &self.processes[dependent];
-            let alive = [other.signals.present, other.queued, other.resting];
+            let alive = [other.signals.present, other.queued, other.backoff];
             if alive.iter().any(|id| step.has(*id, node)) {
                 self.request_stop(dependent, node, again, step);
             }
         }
         step.assign(unit.again, node, again);
-        step.remove(unit.resting, node);
+        step.remove(unit.backoff, node);
         step.remove(unit.queued, node);
         if !step.has(unit.signals.present, node) {
             step.cancel(unit.job.at(node));
@@ -424,7 +424,7 @@ impl<const W: usize> Processes<W> {
         let unit = &self.processes[index];
         if step.has(unit.again, node) {
             step.remove(unit.again, node);
-            step.insert(unit.resting, node);
+            step.insert(unit.backoff, node);
             step.arm(unit.job.at(node), Delay::Fixed(Nanos::ZERO));
         }
     }
@@ -442,7 +442,7 @@ impl<const W: usize> Processes<W> {
             step.mark(Mark::Fault);
         }
         if again {
-            step.insert(unit.resting, node);
+            step.insert(unit.backoff, node);
             step.arm(unit.job.at(node), Delay::Fixed(unit.restart_delay));
         }
         for &bound in &unit.bound {
@@ -450,7 +450,7 @@ impl<const W: usize> Processes<W> {
                 self.request_stop(bound, node, false, step);
             }
         }
-        self.tell_waiting(index, node, step);
+        self.wake_waiting(index, node, step);
     }
 
     /// Forgets everything about a process on these nodes.
@@ -462,7 +462,7 @@ impl<const W: usize> Processes<W> {
             unit.starting,
             unit.launched,
             unit.stopping,
-            unit.resting,
+            unit.backoff,
             unit.queued,
         ] {
             step.put(id, step.get(id) - nodes);
@@ -497,9 +497,9 @@ impl<const W: usize> Processes<W> {
 
     /// The restart delay is over. systemd restarts the unit and, with it, the
     /// running units that require it.
-    fn rested(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
+    fn auto_restart(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let unit = &self.processes[index];
-        step.remove(unit.resting, node);
+        step.remove(unit.backoff, node);
         for &dependent in &unit.required_by {
             if step.has(self.processes[dependent].signals.present, node) {
                 self.request_stop(dependent, node, true, step);
@@ -512,14 +512,14 @@ impl<const W: usize> Processes<W> {
         let unit = &self.processes[index];
         if step.has(unit.stopping, node) {
             self.stopped(index, node, step);
-        } else if step.has(unit.resting, node) {
-            self.rested(index, node, step);
+        } else if step.has(unit.backoff, node) {
+            self.auto_restart(index, node, step);
         } else if step.has(unit.starting, node) {
             self.launched(index, node, step);
         }
     }
 
-    fn ordered(
+    fn handle_command(
         &self,
         order: ProcessCommand,
         index: usize,
@@ -645,7 +645,7 @@ impl<const W: usize> Automaton<W> for Processes<W> {
                         self.enqueue(index, node, &mut jobs, step);
                     }
                 }
-                self.work_off(&jobs, node, step);
+                self.run_jobs(&jobs, node, step);
             }
             step.put(self.seen_up, up);
         }
@@ -663,7 +663,7 @@ impl<const W: usize> Automaton<W> for Processes<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        self.ran_out(timer, step);
+        self.handle_timer(timer, step);
         self.update_dead(step);
     }
 
@@ -676,7 +676,7 @@ impl<const W: usize> Automaton<W> for Processes<W> {
             Command::Process(order, name, nodes) => {
                 for (index, unit) in self.processes.iter().enumerate() {
                     if unit.name == *name {
-                        self.ordered(*order, index, *nodes, step);
+                        self.handle_command(*order, index, *nodes, step);
                     }
                 }
             }

@@ -14,7 +14,7 @@ pub(crate) struct Role<const W: usize> {
     pub active: SetId,
     pub ready: SetId,
     /// The nodes that it has been asked to leave.
-    pub asked: SetId,
+    pub requested: SetId,
 }
 
 pub(crate) struct Balancer<const W: usize> {
@@ -38,11 +38,11 @@ variables! {
 pub(crate) struct Runbook<const W: usize> {
     roles: Vec<Role<W>>,
     balancers: Vec<Balancer<W>>,
-    patience: Delay,
+    timeout: Delay,
     progress: Progress,
 }
 
-pub(super) fn ask<const W: usize>(
+pub(super) fn send_action<const W: usize>(
     protocol: &str,
     action: &str,
     nodes: NodeSet<W>,
@@ -62,13 +62,13 @@ impl<const W: usize> Runbook<W> {
         name: &str,
         roles: Vec<Role<W>>,
         balancers: Vec<Balancer<W>>,
-        patience: Delay,
+        timeout: Delay,
         blueprint: &mut Blueprint<W>,
     ) -> Self {
         Runbook {
             roles,
             balancers,
-            patience,
+            timeout,
             progress: Progress::register(name, blueprint),
         }
     }
@@ -110,7 +110,7 @@ impl<const W: usize> Runbook<W> {
 
     pub fn begin_handover(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.put_private(self.progress.leaving, nodes);
-        step.arm(self.progress.switchover, self.patience);
+        step.arm(self.progress.switchover, self.timeout);
     }
 
     /// Asks for the switchovers that are possible now. Returns the nodes once they may be stopped.
@@ -128,7 +128,7 @@ impl<const W: usize> Runbook<W> {
         self.end_handover(step);
         for balancer in &self.balancers {
             step.insert_all(self.progress.disabled, leaving & balancer.servers);
-            ask(
+            send_action(
                 &balancer.protocol,
                 &balancer.actions[0],
                 leaving & balancer.servers,
@@ -140,7 +140,7 @@ impl<const W: usize> Runbook<W> {
 
     /// Whether a role has yet to arrive on another node.
     fn moves(&self, role: &Role<W>, leaving: NodeSet<W>, step: &mut Step<'_, W>) -> bool {
-        let (active, is_asked) = (step.get(role.active), !step.get(role.asked).is_empty());
+        let (active, is_asked) = (step.get(role.active), !step.get(role.requested).is_empty());
         let is_leaving = if role.is_sharded {
             active.intersects(leaving)
         } else {
@@ -162,8 +162,8 @@ impl<const W: usize> Runbook<W> {
         } else {
             done
         };
-        ask(&role.protocol, role.action, named, step);
-        step.put_private(role.asked, leaving.when(!ready.is_empty()));
+        send_action(&role.protocol, role.action, named, step);
+        step.put_private(role.requested, leaving.when(!ready.is_empty()));
         true
     }
 
@@ -171,7 +171,7 @@ impl<const W: usize> Runbook<W> {
         step.cancel(self.progress.switchover);
         step.put_private(self.progress.leaving, NodeSet::EMPTY);
         for role in &self.roles {
-            step.put_private(role.asked, NodeSet::EMPTY);
+            step.put_private(role.requested, NodeSet::EMPTY);
         }
     }
 
@@ -180,7 +180,7 @@ impl<const W: usize> Runbook<W> {
         let back = step.get(self.progress.disabled) - away;
         step.remove_all(self.progress.disabled, back);
         for balancer in &self.balancers {
-            ask(
+            send_action(
                 &balancer.protocol,
                 &balancer.actions[1],
                 back & balancer.servers,

@@ -103,10 +103,10 @@ pub struct Partitions<const W: usize> {
     clients: SetId,
     /// With VMs: the nodes that have a side of their own, while the network is split.
     listed: Option<SetId>,
-    partitions: Vec<Weather<W>>,
+    partitions: Vec<RandomPartition<W>>,
 }
 
-struct Weather<const W: usize> {
+struct RandomPartition<const W: usize> {
     /// The next partition, or its end.
     timer: Timer,
     every: Delay,
@@ -137,7 +137,7 @@ impl<const W: usize> Partitions<W> {
         let all = blueprint.all_nodes();
         let partitions = partitions
             .iter()
-            .map(|spec| Weather {
+            .map(|spec| RandomPartition {
                 timer: blueprint.timer(&spec.name, "partition", TimerClass::Chance),
                 every: blueprint.delay(&spec.every),
                 lasts: blueprint.delay(&spec.lasts),
@@ -178,7 +178,7 @@ impl<const W: usize> Partitions<W> {
         self
     }
 
-    fn begin_split(&self, partition: &Weather<W>, step: &mut Step<'_, W>) {
+    fn begin_split(&self, partition: &RandomPartition<W>, step: &mut Step<'_, W>) {
         step.arm_from(partition.timer, &partition.lasts, partition.lasts_stream);
         let mark = match partition.split {
             Split::OneNode => {

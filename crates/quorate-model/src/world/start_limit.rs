@@ -9,7 +9,7 @@ use crate::automaton::{
 use crate::scenario::ProcessSpec;
 
 /// Fewer units with one interval do not pay for another row of timers.
-const FEWEST_SHARING: usize = 3;
+const MIN_SHARING_UNITS: usize = 3;
 
 /// The timers of the windows that begin with a boot, for the commonest interval.
 #[derive(Clone, Copy)]
@@ -31,7 +31,7 @@ impl BootWindow {
         };
         let units = |interval: &Nanos| intervals().filter(|other| other == interval).count();
         let interval = intervals().max_by_key(units)?;
-        (units(&interval) >= FEWEST_SHARING).then(|| BootWindow {
+        (units(&interval) >= MIN_SHARING_UNITS).then(|| BootWindow {
             timers: blueprint.timers_per_node("every unit.start_limit", TimerClass::Reaction),
             interval,
         })

@@ -5,7 +5,7 @@ use crate::automaton::{NodeSet, ProcessCommand, SetId, Step};
 /// Nodes with a version of a process that does not work; only scenarios in which
 /// such versions are rolled out pay for it.
 #[derive(Clone, Copy)]
-pub(crate) struct Spoilt {
+pub(crate) struct Defects {
     /// It runs and does nothing useful.
     pub useless: SetId,
     /// It ends as soon as it has started.
@@ -15,7 +15,7 @@ pub(crate) struct Spoilt {
 /// Installs or removes a bad release on these nodes, whether they are up or not.
 pub(super) fn install<const W: usize>(
     order: ProcessCommand,
-    bad: Spoilt,
+    bad: Defects,
     nodes: NodeSet<W>,
     step: &mut Step<'_, W>,
 ) {

@@ -58,7 +58,7 @@ impl<const W: usize> Builder<'_, W> {
                     members: self.blueprint.set_info(active).domain,
                     active,
                     ready,
-                    asked: self.blueprint.private_set(&format!("{name}.asked")),
+                    requested: self.blueprint.private_set(&format!("{name}.asked")),
                 });
             }
         }

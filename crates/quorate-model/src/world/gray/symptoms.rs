@@ -9,7 +9,7 @@ use crate::automaton::{
 use crate::scenario::ProcessSpec;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
-use crate::world::versions::Spoilt;
+use crate::world::versions::Defects;
 use quorate_core::variables;
 
 variables! {
@@ -111,8 +111,8 @@ impl Affected {
     }
 
     /// The sets that tell the process where it fails.
-    pub fn impaired(&self) -> Spoilt {
-        Spoilt {
+    pub fn impaired(&self) -> Defects {
+        Defects {
             useless: self.own.failing,
             crashes: self.own.unstartable,
         }

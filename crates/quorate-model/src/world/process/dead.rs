@@ -15,7 +15,7 @@ impl<const W: usize> Processes<W> {
         for (dead, indices) in &self.dead {
             let mut nodes = NodeSet::EMPTY;
             for unit in indices.iter().map(|&index| &self.processes[index]) {
-                let coming = step.get(unit.resting) | step.get(unit.queued);
+                let coming = step.get(unit.backoff) | step.get(unit.queued);
                 nodes |= unit.nodes - step.get(unit.signals.present) - coming;
             }
             step.put(*dead, nodes & step.get(self.seen_up));

@@ -321,7 +321,7 @@ impl<const W: usize> VirtualMachines<W> {
     }
 
     /// The hosts on which a VM of a group could work.
-    fn able(&self, group: &Group<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    fn usable_hosts(&self, group: &Group<W>, step: &Step<'_, W>) -> NodeSet<W> {
         (group.hosts & step.get(self.world.running)) - group.without_storage(step)
     }
 
@@ -333,7 +333,7 @@ impl<const W: usize> VirtualMachines<W> {
     fn start(&self, step: &mut Step<'_, W>) {
         let stopped = self.stopped(step);
         for group in (self.groups.iter()).filter(|group| group.nodes.intersects(stopped)) {
-            let mut hosts = self.able(group, step);
+            let mut hosts = self.usable_hosts(group, step);
             if let Some(manager) = group.manager {
                 hosts &= step.get(manager.starting) - step.get(manager.stopping);
             }
@@ -391,7 +391,10 @@ impl<const W: usize> VirtualMachines<W> {
         let [mut hanging, mut migrating] = [NodeSet::EMPTY; 2];
         for group in &self.groups {
             migrating |= group.nodes.when(group.migrates);
-            hanging |= group.nodes & self.guests.on(group.hosts - self.able(group, step), step);
+            hanging |= group.nodes
+                & self
+                    .guests
+                    .on(group.hosts - self.usable_hosts(group, step), step);
         }
         step.put_private(self.own.hanging, hanging & started);
         self.stall(step);
@@ -409,7 +412,7 @@ impl<const W: usize> VirtualMachines<W> {
             let mut waiting = NodeSet::EMPTY;
             for group in (self.groups.iter()).filter(|group| group.nodes.intersects(*vms & stopped))
             {
-                let hosts = self.able(group, step);
+                let hosts = self.usable_hosts(group, step);
                 waiting |= self
                     .guests
                     .hosts_of(group.nodes & stopped, hosts, step.state());
@@ -459,7 +462,7 @@ impl<const W: usize> VirtualMachines<W> {
             (
                 "common.vm_no_host",
                 homeless.when(!has_target)
-                    | on(group.hosts - running).when(self.able(group, step).is_empty()),
+                    | on(group.hosts - running).when(self.usable_hosts(group, step).is_empty()),
             ),
         ];
         let reason = |(key, vms): (&'static str, NodeSet<W>)| {

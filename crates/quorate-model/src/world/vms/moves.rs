@@ -15,7 +15,7 @@ impl<const W: usize> VirtualMachines<W> {
         let eligible = group
             .manager
             .map_or(self.world.clients, |sets| sets.eligible);
-        self.able(group, step) & step.get(eligible)
+        self.usable_hosts(group, step) & step.get(eligible)
     }
 
     fn allocation(&self, step: &Step<'_, W>) -> Allocation<'_> {
