@@ -23,7 +23,7 @@ pub(crate) struct Hosted<const W: usize> {
     life: Option<(Timer, Life)>,
     pub software: Option<Software<W>>,
     pub signals: Signals,
-    pub cells: Cells,
+    pub vars: Variables,
 }
 
 signals! {
@@ -36,7 +36,7 @@ signals! {
 }
 
 variables! {
-    pub(crate) struct Cells {
+    pub(crate) struct Variables {
         /// The node that it is assigned to; one in each partition that acts as a cluster.
         pub home: SetId,
         /// Nodes on which it exists, including those on which it is still starting.
@@ -117,7 +117,7 @@ impl<const W: usize> Hosted<W> {
             life,
             software: Software::of(site, name),
             signals: Signals::register(&full, members, blueprint),
-            cells: Cells::register(&full, blueprint),
+            vars: Variables::register(&full, blueprint),
         })
     }
 
@@ -128,8 +128,8 @@ impl<const W: usize> Hosted<W> {
 
     /// Sets up the steady state, in which it runs on `nodes`.
     pub fn lay_out(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.put_private(self.cells.home, nodes);
-        step.put_private(self.cells.alive, nodes);
+        step.put_private(self.vars.home, nodes);
+        step.put_private(self.vars.alive, nodes);
         if let Some((timer, life)) = self.life {
             keep(timer, !nodes.is_empty(), life.first, step);
         }
@@ -137,13 +137,13 @@ impl<const W: usize> Hosted<W> {
 
     /// Starts it; it works after `delay`.
     pub fn launch(&self, node: Node, delay: Delay, step: &mut Step<'_, W>) {
-        step.insert_private(self.cells.alive, node);
+        step.insert_private(self.vars.alive, node);
         if let Some(software) = &self.software {
             software.reset(NodeSet::single(node), step);
         }
         if delay != Delay::Fixed(Nanos::ZERO) {
-            step.insert_private(self.cells.starting, node);
-            step.arm(self.cells.start.at(node), delay);
+            step.insert_private(self.vars.starting, node);
+            step.arm(self.vars.start.at(node), delay);
         }
     }
 
@@ -154,37 +154,37 @@ impl<const W: usize> Hosted<W> {
 
     /// Ends its instances on `nodes`.
     pub fn end(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        for node in nodes & step.get(self.cells.alive) {
-            for id in [self.cells.alive, self.cells.starting, self.cells.hung] {
+        for node in nodes & step.get(self.vars.alive) {
+            for id in [self.vars.alive, self.vars.starting, self.vars.hung] {
                 step.remove_private(id, node);
             }
-            step.cancel(self.cells.start.at(node));
+            step.cancel(self.vars.start.at(node));
         }
     }
 
     /// Ends it on `from` and assigns it to `to` instead.
     pub fn assign(&self, from: NodeSet<W>, to: Option<Node>, step: &mut Step<'_, W>) {
         self.end(from, step);
-        change(self.cells.home, to.into_iter().collect(), from, step);
+        change(self.vars.home, to.into_iter().collect(), from, step);
     }
 
     /// Nodes on which it has started, responds and has what it needs.
     pub fn healthy(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let started = step.get(self.cells.alive) - step.get(self.cells.starting);
-        (started - step.get(self.cells.hung)) & self.needs.value(step)
+        let started = step.get(self.vars.alive) - step.get(self.vars.starting);
+        (started - step.get(self.vars.hung)) & self.needs.value(step)
     }
 
     /// Writes its signal; it can only work on the nodes of `usable`.
     pub fn publish(&self, mut usable: NodeSet<W>, step: &mut Step<'_, W>) {
         if let Some(software) = &self.software {
-            software.reset_except(step.get(self.cells.alive), step);
+            software.reset_except(step.get(self.vars.alive), step);
             usable -= software.broken(step);
         }
         step.put(self.signals.works, self.healthy(step) & usable);
         if let Some((timer, life)) = self.life {
             keep(
                 timer,
-                !step.get(self.cells.alive).is_empty(),
+                !step.get(self.vars.alive).is_empty(),
                 life.next,
                 step,
             );
@@ -195,10 +195,10 @@ impl<const W: usize> Hosted<W> {
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
         if self.life.is_some_and(|(failure, _)| failure == timer) {
             step.mark(Mark::Fault);
-            self.end(step.get(self.cells.alive), step);
+            self.end(step.get(self.vars.alive), step);
         }
-        let node = self.cells.start.node(timer)?;
-        step.remove_private(self.cells.starting, node);
+        let node = self.vars.start.node(timer)?;
+        step.remove_private(self.vars.starting, node);
         Some(node)
     }
 
@@ -207,14 +207,14 @@ impl<const W: usize> Hosted<W> {
         let Command::Process(order, name, nodes) = command else {
             return;
         };
-        let nodes = *nodes & step.get(self.cells.alive);
+        let nodes = *nodes & step.get(self.vars.alive);
         if *name != self.name || nodes.is_empty() {
             return;
         }
         match order {
-            ProcessCommand::Freeze => change(self.cells.hung, nodes, NodeSet::EMPTY, step),
+            ProcessCommand::Freeze => change(self.vars.hung, nodes, NodeSet::EMPTY, step),
             ProcessCommand::Thaw => {
-                change(self.cells.hung, NodeSet::EMPTY, nodes, step);
+                change(self.vars.hung, NodeSet::EMPTY, nodes, step);
                 return step.mark(Mark::Return);
             }
             ProcessCommand::Kill(_)
@@ -241,7 +241,7 @@ pub(crate) fn least_loaded<'a, const W: usize>(
 ) -> Option<Node> {
     let load = |node: &Node| {
         all.clone()
-            .filter(|hosted| step.has(hosted.cells.home, *node))
+            .filter(|hosted| step.has(hosted.vars.home, *node))
             .count()
     };
     nodes.iter().min_by_key(load)

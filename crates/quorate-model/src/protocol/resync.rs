@@ -48,7 +48,7 @@ pub struct Resync<const W: usize> {
     total: TotalLoss,
     damaged: f64,
     signals: Signals,
-    own: Own,
+    vars: Variables,
 }
 
 signals! {
@@ -83,7 +83,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 1] = names(ABOUT.actions);
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The copies that were current just before the last one went down.
         last: SetId,
         copied: Timers = "copy",
@@ -113,7 +113,7 @@ impl<const W: usize> Resync<W> {
             total: params.word("after_total_loss", &TOTAL_LOSS)?,
             damaged: params.share("damaged")?,
             signals: Signals::register(name, members, blueprint),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
         })
     }
 
@@ -142,14 +142,14 @@ impl<const W: usize> Resync<W> {
         let mut current = before & alive;
         if current.is_empty() && !before.is_empty() {
             match self.total {
-                TotalLoss::Last => step.put_private(self.own.last, before),
+                TotalLoss::Last => step.put_private(self.vars.last, before),
                 TotalLoss::Lost => step.put(self.signals.lost, self.members),
             }
         }
-        let back = step.get(self.own.last) & alive;
+        let back = step.get(self.vars.last) & alive;
         if current.is_empty() && !back.is_empty() {
             current = back;
-            step.put_private(self.own.last, NodeSet::EMPTY);
+            step.put_private(self.vars.last, NodeSet::EMPTY);
         }
         step.put(self.signals.current, current);
     }
@@ -163,12 +163,12 @@ impl<const W: usize> Resync<W> {
         };
         let before = step.get(self.signals.copying);
         for node in before - stale {
-            step.cancel(self.own.copied.at(node));
+            step.cancel(self.vars.copied.at(node));
         }
         let kept = before & stale;
         let more = self.first(stale - kept, self.at_a_time.saturating_sub(kept.len()));
         for node in more {
-            step.arm(self.own.copied.at(node), self.copy);
+            step.arm(self.vars.copied.at(node), self.copy);
         }
         step.put(self.signals.copying, kept | more);
         step.put(
@@ -202,7 +202,7 @@ impl<const W: usize> Resync<W> {
                 Reason::keyed("resync.no_current_copy", self.members).until_somebody_acts(),
             ];
         }
-        let last = step.get(self.own.last);
+        let last = step.get(self.vars.last);
         if !step.get(self.signals.current).is_empty() || last.is_empty() {
             return Vec::new();
         }
@@ -213,7 +213,7 @@ impl<const W: usize> Resync<W> {
         // A backup needs a live node to be restored to.
         if step.get(self.signals.current).is_empty() && !self.alive(step).is_empty() {
             step.put(self.signals.lost, NodeSet::EMPTY);
-            step.put_private(self.own.last, NodeSet::EMPTY);
+            step.put_private(self.vars.last, NodeSet::EMPTY);
             step.put(self.signals.current, self.alive(step));
             step.mark(Mark::Return);
             self.follow(step);
@@ -259,7 +259,7 @@ impl<const W: usize> Automaton<W> for Resync<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if let Some(node) = self.own.copied.node(timer) {
+        if let Some(node) = self.vars.copied.node(timer) {
             self.finish_copy(node, step);
         }
         self.follow(step);

@@ -19,11 +19,11 @@ pub(crate) struct StartDeadline<const W: usize> {
     limit: Nanos,
     /// From an exit until the daemon waits again, if systemd restarts it without end.
     absence: Option<Nanos>,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Nodes whose last start ran out of time.
         exited: SetId,
         /// Nodes whose exits and restarts are being skipped.
@@ -45,7 +45,7 @@ impl<const W: usize> StartDeadline<W> {
             daemons,
             limit,
             absence: None,
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
         })
     }
 
@@ -68,7 +68,7 @@ impl<const W: usize> StartDeadline<W> {
 
     /// Nodes whose last start ran out of time, whether or not they were started again.
     pub fn exited(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.exited)
+        step.get(self.vars.exited)
     }
 
     /// Runs the limit for the `waiting` nodes, and returns those among `able` that join now. Every exit of
@@ -80,33 +80,33 @@ impl<const W: usize> StartDeadline<W> {
         hopeful: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) -> NodeSet<W> {
-        let own = &self.own;
-        let mut absent = own.relaunch.nodes(step) & able;
+        let vars = &self.vars;
+        let mut absent = vars.relaunch.nodes(step) & able;
         let absence = self.absence.unwrap_or(Nanos::ZERO);
-        for node in (step.get(own.cycling) & able).when(absence > Nanos::ZERO) {
+        for node in (step.get(vars.cycling) & able).when(absence > Nanos::ZERO) {
             if step.chance(absence.seconds() / (absence + self.limit).seconds()) {
                 absent.insert(node);
             }
         }
-        own.relaunch.keep(absent, Delay::phase(absence), step);
+        vars.relaunch.keep(absent, Delay::phase(absence), step);
         let (blocked, joining) = (waiting - able, able - absent);
-        step.retain(own.exited, step.get(self.daemons.world.running) - joining);
+        step.retain(vars.exited, step.get(self.daemons.world.running) - joining);
         let cycling = ((blocked & self.exited(step)) - hopeful).when(self.absence.is_some());
-        step.put(own.cycling, cycling);
-        own.start_deadline
+        step.put(vars.cycling, cycling);
+        vars.start_deadline
             .keep(blocked - cycling, Delay::Fixed(self.limit), step);
         joining
     }
 
     /// Handles a timer if it is one of these; returns the node whose time has run out.
     pub fn expire(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
-        self.own.relaunch.over(timer, step);
-        self.own.start_deadline.over(timer, step)
+        self.vars.relaunch.over(timer, step);
+        self.vars.start_deadline.over(timer, step)
     }
 
     /// The daemon exits with an error.
     pub fn exit(&self, node: Node, step: &mut Step<'_, W>) {
-        step.insert(self.own.exited, node);
+        step.insert(self.vars.exited, node);
         self.order(ProcessCommand::Exit, NodeSet::single(node), step);
     }
 

@@ -223,7 +223,7 @@ impl<const W: usize> Pacemaker<W> {
             return;
         }
         let partition = self.partition(controller, step);
-        let unclean = step.get(self.own.unclean.at(controller));
+        let unclean = step.get(self.vars.unclean.at(controller));
         let given_up = step.get(self.fencing.vars.given_up.at(controller)) & unclean;
         step.put_private(self.fencing.vars.given_up.at(controller), given_up);
         let targets = match self.without_quorum(controller, step) {
@@ -317,7 +317,7 @@ impl<const W: usize> Pacemaker<W> {
         };
         let controller = Node(number as u16);
         let suicide = self.without_quorum(controller, step) == Some(NoQuorum::Suicide);
-        if !step.has(self.own.unclean.at(controller), target) && !suicide {
+        if !step.has(self.vars.unclean.at(controller), target) && !suicide {
             return fencing.cancel_request(target, step);
         }
         let tries = step.count(fencing.vars.tries.at(target));
@@ -409,8 +409,8 @@ impl<const W: usize> Pacemaker<W> {
     fn mark_fenced(&self, node: Node, target: Node, step: &mut Step<'_, W>) {
         let partition = self.partition(node, step);
         for other in partition {
-            let unclean = step.get(self.own.unclean.at(other)).without(target);
-            step.put_private(self.own.unclean.at(other), unclean);
+            let unclean = step.get(self.vars.unclean.at(other)).without(target);
+            step.put_private(self.vars.unclean.at(other), unclean);
         }
         if partition.is_empty() {
             return;
@@ -419,7 +419,7 @@ impl<const W: usize> Pacemaker<W> {
             self.mark_inactive(index, target, step);
         }
         if partition.contains(target) {
-            step.insert_private(self.own.shot, target);
+            step.insert_private(self.vars.shot, target);
         }
         self.run_scheduler(node, self.settings.fenced, step);
     }
@@ -427,7 +427,7 @@ impl<const W: usize> Pacemaker<W> {
     /// An operator confirms that these nodes are down.
     pub(super) fn confirm(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for controller in self.controllers(step) {
-            for target in nodes & step.get(self.own.unclean.at(controller)) {
+            for target in nodes & step.get(self.vars.unclean.at(controller)) {
                 self.mark_fenced(controller, target, step);
             }
         }

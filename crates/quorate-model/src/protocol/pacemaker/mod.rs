@@ -100,7 +100,7 @@ pub struct Pacemaker<const W: usize> {
     membership: Membership,
     process: ProcessSignals,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     timers: ClusterTimers,
 }
 
@@ -158,7 +158,7 @@ pub const ABOUT: About = About {
 };
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The hosts of the partitions that each run all VMs.
         vms_twice: SetId,
         /// Each node's ring at the last reaction.
@@ -244,7 +244,7 @@ impl<const W: usize> Pacemaker<W> {
             world: site.signals,
             membership: site.membership("cluster")?,
             process: site.process("process")?,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             signals,
             timers,
         })
@@ -259,12 +259,12 @@ impl<const W: usize> Pacemaker<W> {
     fn stacks(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let runs = |node: &Node| !self.ring(*node, step).is_empty();
         let up = self.members.iter().filter(runs).collect::<NodeSet<W>>();
-        up - step.get(self.own.away)
+        up - step.get(self.vars.away)
     }
 
     /// The members of a node's partition.
     fn partition(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        self.ring(node, step) & step.get(self.own.members)
+        self.ring(node, step) & step.get(self.vars.members)
     }
 
     /// The designated controller of a node's partition.
@@ -274,7 +274,7 @@ impl<const W: usize> Pacemaker<W> {
 
     /// The designated controllers of all partitions.
     fn controllers(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let online = step.get(self.own.members) & self.stacks(step);
+        let online = step.get(self.vars.members) & self.stacks(step);
         let leads = |node: &Node| self.controller(*node, step) == Some(*node);
         online.iter().filter(leads).collect()
     }
@@ -282,12 +282,12 @@ impl<const W: usize> Pacemaker<W> {
     /// Writes the signals that follow from what the nodes know.
     fn publish(&self, step: &mut Step<'_, W>) {
         self.follow_software(step);
-        let online = step.get(self.own.members) & self.stacks(step);
+        let online = step.get(self.vars.members) & self.stacks(step);
         step.put(self.signals.online, online);
         step.put(self.signals.controller, self.controllers(step));
         let mut unclean = NodeSet::EMPTY;
         for node in step.get(self.signals.online) {
-            unclean |= step.get(self.own.unclean.at(node));
+            unclean |= step.get(self.vars.unclean.at(node));
         }
         step.put(self.signals.unclean, unclean);
         step.put(

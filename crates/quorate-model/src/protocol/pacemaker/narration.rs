@@ -46,7 +46,7 @@ impl<const W: usize> Narrator<W> for Pacemaker<W> {
         remarks
             .chain(Remark::if_several(
                 "vms-active-twice",
-                state.set(self.own.vms_twice),
+                state.set(self.vars.vms_twice),
             ))
             .collect()
     }

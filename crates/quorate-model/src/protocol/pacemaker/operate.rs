@@ -20,10 +20,10 @@ impl<const W: usize> Pacemaker<W> {
             return nowhere();
         }
         let partition = self.partition(controller, step);
-        let barred = step.get(self.own.standby)
-            | step.get(self.own.leaving)
-            | step.get(self.own.shot)
-            | step.get(self.own.unclean.at(controller));
+        let barred = step.get(self.vars.standby)
+            | step.get(self.vars.leaving)
+            | step.get(self.vars.shot)
+            | step.get(self.vars.unclean.at(controller));
         let policy = self.without_quorum(controller, step);
         if matches!(policy, Some(NoQuorum::Stop | NoQuorum::Suicide)) {
             return nowhere();
@@ -66,28 +66,28 @@ impl<const W: usize> Pacemaker<W> {
     /// Begins every operation that is runnable.
     pub(super) fn act(&self, controller: Node, step: &mut Step<'_, W>) {
         let partition = self.partition(controller, step);
-        if partition.is_subset(step.get(self.own.maintenance)) {
+        if partition.is_subset(step.get(self.vars.maintenance)) {
             return;
         }
         self.fence(controller, step);
         // A fenced node is still in the ring: the transition waits for Corosync.
-        if step.get(self.own.shot).intersects(partition) {
+        if step.get(self.vars.shot).intersects(partition) {
             return;
         }
         let placements = self.places(controller, step);
         self.resolve_multiple_active(partition, &placements, step);
         let ends = self.plan_teardown(partition, &placements, step);
-        let managed = partition - step.get(self.own.maintenance);
+        let managed = partition - step.get(self.vars.maintenance);
         for (index, placement) in placements.iter().enumerate() {
             self.begin_stops(index, (partition, managed), (&ends, placement), step);
         }
         // All starts wait for pending fencing.
-        if step.get(self.own.unclean.at(controller)).is_empty() {
+        if step.get(self.vars.unclean.at(controller)).is_empty() {
             for index in 0..self.resources.len() {
                 self.begin_starts(index, (partition, managed), &placements, &ends, step);
             }
         }
-        for node in step.get(self.own.leaving) & partition {
+        for node in step.get(self.vars.leaving) & partition {
             if !self.holds_anything(node, step) {
                 self.leave(node, step);
             }
@@ -427,8 +427,8 @@ impl<const W: usize> Pacemaker<W> {
     /// Makes a node's partition fence it.
     fn mark_unclean(&self, node: Node, step: &mut Step<'_, W>) {
         for other in self.partition(node, step) {
-            let unclean = step.get(self.own.unclean.at(other)).with(node);
-            step.put_private(self.own.unclean.at(other), unclean);
+            let unclean = step.get(self.vars.unclean.at(other)).with(node);
+            step.put_private(self.vars.unclean.at(other), unclean);
         }
     }
 
@@ -473,7 +473,7 @@ impl<const W: usize> Pacemaker<W> {
     /// Schedules the detection of a failed instance, if its role has a monitor.
     fn arm_monitor(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let managed = !step.has(self.own.maintenance, node);
+        let managed = !step.has(self.vars.maintenance, node);
         let watched = managed && !self.ring(node, step).is_empty();
         let promoted = step.has(resource.signals.promoted, node);
         let noticed = resource.detection_delay(promoted, resource.is_hung(node, step));

@@ -8,14 +8,14 @@ impl<const W: usize> Pacemaker<W> {
     /// The state of a cluster that has been running for a long time.
     pub(super) fn lay_out(&self, step: &mut Step<'_, W>) {
         let away = step.get(self.process.stopped) & self.members;
-        step.put_private(self.own.away, away);
+        step.put_private(self.vars.away, away);
         let stacks = self.stacks(step);
-        step.put_private(self.own.members, stacks);
+        step.put_private(self.vars.members, stacks);
         let quorate = step.get(self.membership.quorate);
-        step.put_private(self.own.quorate, quorate);
-        step.put_private(self.own.had_quorum, quorate);
+        step.put_private(self.vars.quorate, quorate);
+        step.put_private(self.vars.had_quorum, quorate);
         for node in self.members {
-            step.put_private(self.own.ring.at(node), self.ring(node, step));
+            step.put_private(self.vars.ring.at(node), self.ring(node, step));
         }
         for resource in &self.resources {
             for set in [resource.vars.running, resource.signals.promoted] {
@@ -47,7 +47,7 @@ impl<const W: usize> Pacemaker<W> {
         let policy = match self.settings.no_quorum {
             _ if self.is_quorate(controller, step) => return None,
             // A node that has never had quorum does not self-fence.
-            NoQuorum::Suicide if !step.has(self.own.had_quorum, controller) => NoQuorum::Stop,
+            NoQuorum::Suicide if !step.has(self.vars.had_quorum, controller) => NoQuorum::Stop,
             policy => policy,
         };
         Some(policy)
@@ -92,31 +92,34 @@ impl<const W: usize> Pacemaker<W> {
                 self.ends_with_node(index, node, step);
             }
         }
-        step.put_private(self.own.leaving, step.get(self.own.leaving) - down);
-        step.put_private(self.own.away, step.get(self.own.away) - down);
+        step.put_private(self.vars.leaving, step.get(self.vars.leaving) - down);
+        step.put_private(self.vars.away, step.get(self.vars.away) - down);
     }
 
     /// Rings that have changed, and stacks that have started or ended.
     pub(super) fn follow_rings(&self, step: &mut Step<'_, W>) {
         let mut changed = NodeSet::EMPTY;
         for node in self.members {
-            let (before, now) = (step.get(self.own.ring.at(node)), self.ring(node, step));
+            let (before, now) = (step.get(self.vars.ring.at(node)), self.ring(node, step));
             if before != now {
-                step.put_private(self.own.ring.at(node), now);
+                step.put_private(self.vars.ring.at(node), now);
                 changed.insert(node);
                 if now.is_empty() {
                     self.stack_ended(node, step);
                 } else if before.is_empty() {
                     self.stack_started(node, step);
-                } else if step.has(self.own.members, node) {
+                } else if step.has(self.vars.members, node) {
                     self.ring_changed(node, before, now, step);
                 }
             }
         }
         let quorate = step.get(self.membership.quorate) & self.members;
-        changed |= quorate ^ step.get(self.own.quorate);
-        step.put_private(self.own.quorate, quorate);
-        step.put_private(self.own.had_quorum, step.get(self.own.had_quorum) | quorate);
+        changed |= quorate ^ step.get(self.vars.quorate);
+        step.put_private(self.vars.quorate, quorate);
+        step.put_private(
+            self.vars.had_quorum,
+            step.get(self.vars.had_quorum) | quorate,
+        );
         self.forget_lost(step);
         let concerned = |node: &Node| self.partition(*node, step).intersects(changed);
         let called: NodeSet<W> = self.controllers(step).iter().filter(concerned).collect();
@@ -124,7 +127,7 @@ impl<const W: usize> Pacemaker<W> {
             let overhead = self.membership_overhead(controller, step);
             self.run_scheduler(controller, overhead, step);
         }
-        for node in step.get(self.own.pending) {
+        for node in step.get(self.vars.pending) {
             self.enlist(node, step);
         }
     }
@@ -135,27 +138,27 @@ impl<const W: usize> Pacemaker<W> {
         for node in self.members {
             in_rings |= self.ring(node, step);
         }
-        step.put_private(self.own.members, step.get(self.own.members) & in_rings);
+        step.put_private(self.vars.members, step.get(self.vars.members) & in_rings);
     }
 
     fn stack_ended(&self, node: Node, step: &mut Step<'_, W>) {
-        step.remove_private(self.own.pending, node);
-        step.put_private(self.own.unclean.at(node), NodeSet::EMPTY);
+        step.remove_private(self.vars.pending, node);
+        step.put_private(self.vars.unclean.at(node), NodeSet::EMPTY);
         for timers in [self.timers.scheduler, self.timers.join, self.timers.elect] {
             step.cancel(timers.at(node));
         }
         self.fencing.forget(node, self.members, step);
-        step.remove_private(self.own.had_quorum, node);
+        step.remove_private(self.vars.had_quorum, node);
         for index in 0..self.resources.len() {
             self.cancel_operations(index, node, step);
         }
     }
 
     fn stack_started(&self, node: Node, step: &mut Step<'_, W>) {
-        step.remove_private(self.own.shot, node);
-        step.remove_private(self.own.members, node);
-        if !step.has(self.own.away, node) {
-            step.insert_private(self.own.pending, node);
+        step.remove_private(self.vars.shot, node);
+        step.remove_private(self.vars.members, node);
+        if !step.has(self.vars.away, node) {
+            step.insert_private(self.vars.pending, node);
         }
     }
 
@@ -168,14 +171,14 @@ impl<const W: usize> Pacemaker<W> {
         step: &mut Step<'_, W>,
     ) {
         let lost = before - now;
-        let shot = step.get(self.own.shot);
-        let clean = step.get(self.membership.left) | step.get(self.own.away) | shot;
-        step.put_private(self.own.shot, shot - lost);
-        let mut unclean = step.get(self.own.unclean.at(node)) - now;
+        let shot = step.get(self.vars.shot);
+        let clean = step.get(self.membership.left) | step.get(self.vars.away) | shot;
+        step.put_private(self.vars.shot, shot - lost);
+        let mut unclean = step.get(self.vars.unclean.at(node)) - now;
         if self.settings.stonith {
             unclean |= lost - clean;
         }
-        step.put_private(self.own.unclean.at(node), unclean);
+        step.put_private(self.vars.unclean.at(node), unclean);
     }
 
     /// Lets a pending stack join a controller, or wait for an election.
@@ -201,17 +204,17 @@ impl<const W: usize> Pacemaker<W> {
         let Some(controller) = self.controller(node, step) else {
             return self.enlist(node, step);
         };
-        let unclean = step.get(self.own.unclean.at(controller));
+        let unclean = step.get(self.vars.unclean.at(controller));
         self.add_member(node, step);
-        step.put_private(self.own.unclean.at(node), unclean);
+        step.put_private(self.vars.unclean.at(node), unclean);
         self.run_scheduler(controller, Delay::Fixed(Nanos::ZERO), step);
     }
 
     fn add_member(&self, node: Node, step: &mut Step<'_, W>) {
-        step.remove_private(self.own.pending, node);
+        step.remove_private(self.vars.pending, node);
         step.cancel(self.timers.join.at(node));
         step.cancel(self.timers.elect.at(node));
-        step.insert_private(self.own.members, node);
+        step.insert_private(self.vars.members, node);
         for index in 0..self.resources.len() {
             self.probe(index, node, step);
         }
@@ -225,10 +228,10 @@ impl<const W: usize> Pacemaker<W> {
         }
         let ring = self.ring(node, step);
         let fences = self.settings.stonith && self.settings.startup_fencing;
-        for other in ring & step.get(self.own.pending) {
+        for other in ring & step.get(self.vars.pending) {
             self.add_member(other, step);
             if fences {
-                step.put_private(self.own.unclean.at(other), self.members - ring);
+                step.put_private(self.vars.unclean.at(other), self.members - ring);
             }
         }
     }
@@ -237,19 +240,19 @@ impl<const W: usize> Pacemaker<W> {
     pub(super) fn follow_process(&self, step: &mut Step<'_, W>) {
         let stopped = step.get(self.process.stopped) & self.members;
         let up = step.get(self.world.up);
-        let (leaving, away) = (step.get(self.own.leaving), step.get(self.own.away));
+        let (leaving, away) = (step.get(self.vars.leaving), step.get(self.vars.away));
         for node in (stopped & up) - leaving - away {
-            if step.has(self.own.members, node) {
-                step.insert_private(self.own.leaving, node);
+            if step.has(self.vars.members, node) {
+                step.insert_private(self.vars.leaving, node);
                 self.run_scheduler(node, Delay::Fixed(Nanos::ZERO), step);
             } else {
                 self.leave(node, step);
             }
         }
-        for node in (step.get(self.own.leaving) | step.get(self.own.away)) - stopped {
-            step.remove_private(self.own.leaving, node);
-            if step.has(self.own.away, node) {
-                step.remove_private(self.own.away, node);
+        for node in (step.get(self.vars.leaving) | step.get(self.vars.away)) - stopped {
+            step.remove_private(self.vars.leaving, node);
+            if step.has(self.vars.away, node) {
+                step.remove_private(self.vars.away, node);
                 if !self.ring(node, step).is_empty() {
                     self.stack_started(node, step);
                     self.enlist(node, step);
@@ -260,10 +263,10 @@ impl<const W: usize> Pacemaker<W> {
 
     /// Lets a drained node leave cleanly.
     pub(super) fn leave(&self, node: Node, step: &mut Step<'_, W>) {
-        step.remove_private(self.own.leaving, node);
-        step.insert_private(self.own.away, node);
-        step.remove_private(self.own.pending, node);
-        step.remove_private(self.own.members, node);
+        step.remove_private(self.vars.leaving, node);
+        step.insert_private(self.vars.away, node);
+        step.remove_private(self.vars.pending, node);
+        step.remove_private(self.vars.members, node);
         for timers in [self.timers.scheduler, self.timers.join, self.timers.elect] {
             step.cancel(timers.at(node));
         }
@@ -279,17 +282,23 @@ impl<const W: usize> Pacemaker<W> {
             "confirm" => self.confirm(nodes - step.get(self.signals.online), step),
             "cleanup" => self.clean_up(nodes, step),
             "standby" => {
-                step.put_private(self.own.standby, step.get(self.own.standby) | nodes);
+                step.put_private(self.vars.standby, step.get(self.vars.standby) | nodes);
                 step.plan();
             }
             "unstandby" => {
-                step.put_private(self.own.standby, step.get(self.own.standby) - nodes);
+                step.put_private(self.vars.standby, step.get(self.vars.standby) - nodes);
             }
             "maintenance" => {
-                step.put_private(self.own.maintenance, step.get(self.own.maintenance) | nodes);
+                step.put_private(
+                    self.vars.maintenance,
+                    step.get(self.vars.maintenance) | nodes,
+                );
             }
             "manage" => {
-                step.put_private(self.own.maintenance, step.get(self.own.maintenance) - nodes);
+                step.put_private(
+                    self.vars.maintenance,
+                    step.get(self.vars.maintenance) - nodes,
+                );
                 for index in 0..self.resources.len() {
                     self.resume_monitors(index, nodes, step);
                 }

@@ -38,7 +38,7 @@ impl<const W: usize> Pacemaker<W> {
 
     /// A reason for each unclean node that cannot be fenced.
     fn fencing_reasons(&self, controller: Node, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let unclean = step.get(self.own.unclean.at(controller));
+        let unclean = step.get(self.vars.unclean.at(controller));
         let why = |target: Node| {
             let key = self.fencing.obstacle(controller, target, step)?;
             Some(Reason::keyed(key, NodeSet::single(target)))

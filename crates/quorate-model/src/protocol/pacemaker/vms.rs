@@ -18,8 +18,8 @@ impl<const W: usize> Pacemaker<W> {
             match self.without_quorum(controller, step) {
                 None => {
                     quorate |= partition;
-                    let is_fencing = !step.get(self.own.unclean.at(controller)).is_empty()
-                        || step.get(self.own.shot).intersects(partition);
+                    let is_fencing = !step.get(self.vars.unclean.at(controller)).is_empty()
+                        || step.get(self.vars.shot).intersects(partition);
                     if is_acting && !is_fencing {
                         sides += usize::from(!eligible.intersects(partition));
                         eligible |= partition;
@@ -31,13 +31,13 @@ impl<const W: usize> Pacemaker<W> {
                 Some(_) => stopping |= partition.when(is_acting),
             }
         }
-        step.put(self.own.vms_twice, eligible.when(sides > 1));
+        step.put(self.vars.vms_twice, eligible.when(sides > 1));
         // Each side starts all VMs. A VM's node stands for a copy that clients reach.
         if !reached.is_empty() {
             (quorate, eligible) = (quorate - (eligible - reached), reached);
         }
-        let unmanaged = step.get(self.own.maintenance);
-        let vacated = (step.get(self.own.standby) | step.get(self.own.leaving)) - unmanaged;
+        let unmanaged = step.get(self.vars.maintenance);
+        let vacated = (step.get(self.vars.standby) | step.get(self.vars.leaving)) - unmanaged;
         eligible -= vacated | unmanaged;
         let gone = (self.members - quorate - unmanaged) | vacated;
         let released = (gone & step.get(vms.occupied)).when(sides > 0);

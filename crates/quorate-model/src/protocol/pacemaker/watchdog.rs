@@ -66,9 +66,9 @@ impl<const W: usize> Pacemaker<W> {
             }
         }
         // A clean stop of the cluster disarms the watchdog first.
-        let in_use = (step.get(self.world.up) & step.get(self.own.had_quorum))
+        let in_use = (step.get(self.world.up) & step.get(self.vars.had_quorum))
             - step.get(self.membership.left)
-            - step.get(self.own.away);
+            - step.get(self.vars.away);
         let fed = step.get(self.membership.quorate) | reads_disk;
         for node in self.members {
             let timer = self.watchdog.timers.at(node);

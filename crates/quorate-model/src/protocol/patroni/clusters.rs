@@ -118,7 +118,7 @@ impl<const W: usize> Patroni<W> {
 
     /// The member of a node's cluster that was promoted last; none in a standby cluster.
     pub(super) fn last_promoted(&self, peer: Node, step: &Step<'_, W>) -> Option<Node> {
-        (step.get(self.own.promoted) & self.peers(peer)).first()
+        (step.get(self.vars.promoted) & self.peers(peer)).first()
     }
 
     /// The clusters of these nodes, or `otherwise`, as far as their DCS accepts a change.
@@ -129,7 +129,7 @@ impl<const W: usize> Patroni<W> {
         step: &Step<'_, W>,
     ) -> NodeSet<W> {
         let targets = if nodes.is_empty() { otherwise } else { nodes };
-        self.clusters_of(self.clusters_of(targets) & step.get(self.own.connected))
+        self.clusters_of(self.clusters_of(targets) & step.get(self.vars.connected))
     }
 
     /// Promotes a standby cluster. The other cluster is not told, so its primary keeps running.
@@ -148,7 +148,11 @@ impl<const W: usize> Patroni<W> {
             .addressed(nodes, step.get(self.signals.replaced), step)
             .when(self.clusters.len() > 1);
         step.insert_all(self.signals.standby, chosen);
-        for id in [self.signals.replaced, self.own.promoted, self.own.outdated] {
+        for id in [
+            self.signals.replaced,
+            self.vars.promoted,
+            self.vars.outdated,
+        ] {
             step.remove_all(id, chosen);
         }
     }

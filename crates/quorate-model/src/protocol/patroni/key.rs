@@ -8,13 +8,13 @@ impl<const W: usize> Patroni<W> {
     /// Members that reach the store renew their keys and learn who leads. Returns the members whose
     /// keys are expiring.
     pub(super) fn follow_store(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
-        let (own, settings) = (&self.own, &self.settings);
+        let (vars, settings) = (&self.vars, &self.settings);
         let (mut reaching, mut served) = (NodeSet::EMPTY, NodeSet::EMPTY);
         for cluster in &self.clusters {
             let store = cluster.store.value(step);
             if settings.store == Store::Etcd && cluster.notices_revocation(step) {
                 self.release(cluster.members, step);
-                step.remove_all(own.registered, cluster.members);
+                step.remove_all(vars.registered, cluster.members);
             }
             reaching |= match &self.requests {
                 Some(requests) => {
@@ -31,14 +31,15 @@ impl<const W: usize> Patroni<W> {
             _ => connected,
         };
 
-        step.put(own.connected, connected);
-        let idle = (step.get(own.idle) - connected) | step.get(self.signals.paused) & connected;
-        step.put(own.idle, idle);
-        let querying = step.get(own.querying).when(settings.retakes_key > 0.0);
+        step.put(vars.connected, connected);
+        let idle = (step.get(vars.idle) - connected) | step.get(self.signals.paused) & connected;
+        step.put(vars.idle, idle);
+        let querying = step.get(vars.querying).when(settings.retakes_key > 0.0);
         // An old primary that thaws may overwrite its successor's key.
-        for node in (connected & (step.get(own.stale_leaders) | querying) & self.db.primaries(step))
-            - step.get(self.signals.key)
-            - step.get(self.signals.standby)
+        for node in
+            (connected & (step.get(vars.stale_leaders) | querying) & self.db.primaries(step))
+                - step.get(self.signals.key)
+                - step.get(self.signals.standby)
         {
             if querying.contains(node) || step.chance(settings.retakes_key) {
                 self.release(self.peers(node), step);
@@ -47,21 +48,21 @@ impl<const W: usize> Patroni<W> {
             }
         }
         let key = step.get(self.signals.key);
-        let believing = (step.get(own.believing) - connected) | key & connected;
-        step.put(own.believing, believing);
-        let stale = step.get(own.stale_leaders) | (believing - self.agents.live(step));
-        step.put(own.stale_leaders, (stale & believing) - self.looping(step));
+        let believing = (step.get(vars.believing) - connected) | key & connected;
+        step.put(vars.believing, believing);
+        let stale = step.get(vars.stale_leaders) | (believing - self.agents.live(step));
+        step.put(vars.stale_leaders, (stale & believing) - self.looping(step));
         step.put(
-            own.querying,
-            believing - self.looping(step) - step.get(own.stale_leaders),
+            vars.querying,
+            believing - self.looping(step) - step.get(vars.stale_leaders),
         );
-        step.remove_all(own.overdue, connected);
-        step.insert_all(own.registered, connected);
-        step.insert_all(own.extended, self.agents.members - served);
-        step.retain(own.extended, (step.get(own.registered) | key) - renewing);
+        step.remove_all(vars.overdue, connected);
+        step.insert_all(vars.registered, connected);
+        step.insert_all(vars.extended, self.agents.members - served);
+        step.retain(vars.extended, (step.get(vars.registered) | key) - renewing);
         let led = self.clusters_of(key & connected);
-        let topology = (step.get(own.topology) - led) | step.get(own.registered) & led;
-        step.put(own.topology, topology);
+        let topology = (step.get(vars.topology) - led) | step.get(vars.registered) & led;
+        step.put(vars.topology, topology);
 
         // Kubernetes expires nothing: the members count for themselves, whatever the store does.
         match settings.store {
@@ -78,16 +79,16 @@ impl<const W: usize> Patroni<W> {
     /// Runs the timers of expiry, demotion and the watchdog. All count from the loop that missed a
     /// renewal, which preserves their offsets. Only a ZooKeeper session is timed separately.
     pub(super) fn tend_key(&self, ageing: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (own, waits, settings) = (&self.own, &self.waits, &self.settings);
-        let (key, connected) = (step.get(self.signals.key), step.get(own.connected));
-        let (overdue, idle) = (step.get(own.overdue), step.get(own.idle));
-        let leading = key | self.db.primaries(step) | step.get(own.believing);
+        let (vars, waits, settings) = (&self.vars, &self.waits, &self.settings);
+        let (key, connected) = (step.get(self.signals.key), step.get(vars.connected));
+        let (overdue, idle) = (step.get(vars.overdue), step.get(vars.idle));
+        let leading = key | self.db.primaries(step) | step.get(vars.believing);
         waits
             .renewal
             .keep(leading - connected - overdue, settings.next_loop(), step);
 
         let extended = step
-            .get(own.extended)
+            .get(vars.extended)
             .when(settings.store != Store::Kubernetes);
         let remaining = |node, usual: Delay, step: &Step<'_, W>| match &self.requests {
             _ if extended.contains(node) => settings.expiry.extended,
@@ -102,33 +103,33 @@ impl<const W: usize> Patroni<W> {
             step,
         );
         waits.member_ttl.keep_each(
-            step.get(own.registered) & ageing,
+            step.get(vars.registered) & ageing,
             &|node, step| remaining(node, settings.expiry.member, step),
             step,
         );
 
         let trying = (overdue & self.looping(step)) - idle;
-        let safe = (trying & self.db.primaries(step) & step.get(own.promoted)).filter(|node| {
-            let topology = step.get(own.topology) & self.peers(node);
+        let safe = (trying & self.db.primaries(step) & step.get(vars.promoted)).filter(|node| {
+            let topology = step.get(vars.topology) & self.peers(node);
             let refusing = self.refusals.nodes(step).without(node);
             settings.failsafe && topology.is_subset(self.agents.answering(node, step) - refusing)
         });
-        let unsafe_leaders = (trying & (self.db.primaries(step) | step.get(own.believing))) - safe;
+        let unsafe_leaders = (trying & (self.db.primaries(step) | step.get(vars.believing))) - safe;
         waits
             .retry
             .keep(unsafe_leaders, Delay::Fixed(settings.retry_timeout), step);
 
         let readable = self.readable(step);
         let serving = step.get(self.db.signals.primary) | step.get(self.signals.standby) & readable;
-        let useless = (key & connected & idle) - serving - step.get(own.candidate);
+        let useless = (key & connected & idle) - serving - step.get(vars.candidate);
         waits.release.keep(useless, settings.next_loop(), step);
 
         if let Some(limit) = settings.watchdog {
             // Only a running Patroni closes the device, and a frozen machine's watchdog pauses.
             let (primaries, world) = (self.db.primaries(step), &self.agents.world);
-            let open = primaries | (step.get(own.guarded) - self.looping(step));
+            let open = primaries | (step.get(vars.guarded) - self.looping(step));
             let guarded = (open & step.get(world.up)) - idle;
-            step.put(own.guarded, guarded);
+            step.put(vars.guarded, guarded);
             let unfed = (guarded & overdue & step.get(world.running)) - safe;
             waits
                 .watchdog
@@ -142,14 +143,14 @@ impl<const W: usize> Patroni<W> {
             NodeCommand::SwitchOff,
             NodeSet::single(node),
         ));
-        step.insert(self.own.reset, node);
+        step.insert(self.vars.reset, node);
     }
 
     /// Boots the reset nodes, once all automata have seen them go down.
     pub(super) fn boot(&self, step: &mut Step<'_, W>) {
-        let off = step.get(self.own.reset) - step.get(self.agents.world.up);
+        let off = step.get(self.vars.reset) - step.get(self.agents.world.up);
         if !off.is_empty() {
-            step.remove_all(self.own.reset, off);
+            step.remove_all(self.vars.reset, off);
             step.act_by_itself();
             step.order(Command::Nodes(NodeCommand::Release, off));
         }

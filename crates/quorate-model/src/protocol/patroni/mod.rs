@@ -109,7 +109,7 @@ pub struct Patroni<const W: usize> {
     has_relays: bool,
     settings: Settings<W>,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     waits: PatroniWaits,
 }
 
@@ -184,7 +184,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 7] = names(ABOUT.actions);
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Where Patroni has started PostgreSQL, and where its process existed at the last
         /// reaction.
         started: SetId = "opened",
@@ -283,7 +283,7 @@ impl<const W: usize> Patroni<W> {
             clusters,
             settings,
             signals: Signals::register(name, agents.members, blueprint),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             waits: PatroniWaits::register(name, blueprint),
         })
     }
@@ -295,7 +295,7 @@ impl<const W: usize> Patroni<W> {
 
     /// Members that reach the store and are not paused.
     fn acting(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.connected) - step.get(self.own.idle)
+        step.get(self.vars.connected) - step.get(self.vars.idle)
     }
 
     fn readable(&self, step: &Step<'_, W>) -> NodeSet<W> {
@@ -304,7 +304,7 @@ impl<const W: usize> Patroni<W> {
 
     fn settle(&self, step: &mut Step<'_, W>) {
         let announced = self.follow_exits(step);
-        let was_connected = step.get(self.own.connected);
+        let was_connected = step.get(self.vars.connected);
         let ageing = self.follow_store(step);
         self.tend_streams(step);
         self.release_standbys(announced, was_connected, step);
@@ -337,7 +337,7 @@ impl<const W: usize> Patroni<W> {
             self.looping(step) - self.refusals.nodes(step),
         );
         let (leading, standby) = (
-            answering & step.get(self.own.believing),
+            answering & step.get(self.vars.believing),
             step.get(signals.standby),
         );
         let replicas = self.readable(step) - self.db.primaries(step);
@@ -409,12 +409,12 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        let (own, all) = (&self.own, self.agents.members);
+        let (vars, all) = (&self.vars, self.agents.members);
         self.db.begin(self.first, step);
-        for id in [own.started, own.connected, own.registered, own.topology] {
+        for id in [vars.started, vars.connected, vars.registered, vars.topology] {
             step.put(id, all);
         }
-        step.insert(own.promoted, self.first);
+        step.insert(vars.promoted, self.first);
         step.put(self.signals.standby, all - self.peers(self.first));
         for cluster in &self.clusters {
             let others = (cluster.members - self.settings.nofailover).first();
@@ -428,10 +428,10 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
             self.db.demote(all, step);
             self.release(all, step);
         }
-        for id in [self.signals.paused, own.idle] {
+        for id in [self.signals.paused, vars.idle] {
             step.put(id, all.when(self.settings.paused));
         }
-        step.put(own.believing, step.get(self.signals.key));
+        step.put(vars.believing, step.get(self.signals.key));
         self.name_standbys(self.first, step);
         self.settle(step);
     }
@@ -447,17 +447,17 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
             .as_ref()
             .and_then(|requests| requests.fire(timer, step));
         if let Some(node) = failed.or_else(|| waits.renewal.over(timer, step)) {
-            step.insert(self.own.overdue, node);
+            step.insert(self.vars.overdue, node);
         } else if let Some(node) = [waits.ttl, waits.shutdown, waits.release]
             .iter()
             .find_map(|wait| wait.over(timer, step))
         {
             step.remove(self.signals.key, node);
         } else if let Some(node) = waits.member_ttl.over(timer, step) {
-            step.remove(self.own.registered, node);
+            step.remove(self.vars.registered, node);
         } else if let Some(node) = waits.retry.over(timer, step) {
             self.db.step_down(NodeSet::single(node), step);
-            step.remove(self.own.believing, node);
+            step.remove(self.vars.believing, node);
         } else if let Some(node) = waits.watchdog.over(timer, step) {
             self.reset(node, step);
         } else if let Some(node) = waits.lag.over(timer, step) {
@@ -467,14 +467,14 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
         } else if let Some(node) = waits.start_timeout.over(timer, step) {
             self.give_up(node, step);
         } else if let Some(node) = waits.race.over(timer, step) {
-            step.remove_all(self.own.parting, self.peers(node));
+            step.remove_all(self.vars.parting, self.peers(node));
             step.insert(self.signals.key, node);
         } else if let Some(node) = waits.promote.over(timer, step) {
             self.promote(node, step);
         } else if let Some(node) = waits.follow.over(timer, step) {
             self.follow(node, step);
         } else if let Some(node) = waits.sync_lag.over(timer, step) {
-            step.insert(self.own.trailing, node);
+            step.insert(self.vars.trailing, node);
         } else if let Some(node) = waits.slot.over(timer, step) {
             step.insert(self.db.signals.broken, node);
         } else if let Some(node) = waits.synchronous.over(timer, step) {

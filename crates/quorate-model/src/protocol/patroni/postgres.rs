@@ -7,32 +7,32 @@ impl<const W: usize> Patroni<W> {
     /// Handles exits of Patroni and PostgreSQL. Returns the members that were shut down gracefully
     /// and could tell the store first.
     pub(super) fn follow_exits(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
-        let own = &self.own;
-        let (paused, up) = (step.get(own.idle), step.get(self.agents.world.up));
+        let vars = &self.vars;
+        let (paused, up) = (step.get(vars.idle), step.get(self.agents.world.up));
         // A Patroni that has just been stopped shuts its PostgreSQL down, unless it is paused.
-        let leaving = self.agents.stopped(step) - step.get(own.left) - paused;
-        step.put(own.left, self.agents.stopped(step));
+        let leaving = self.agents.stopped(step) - step.get(vars.left) - paused;
+        step.put(vars.left, self.agents.stopped(step));
         let (ended, stopped) = (self.db.servers.ended(step), self.db.servers.stopped(step));
         // In a pause, a server that is started by hand comes back in the role that it had.
-        let exited = (step.get(own.present) & ended) - (paused & up);
+        let exited = (step.get(vars.present) & ended) - (paused & up);
         // A server closes with its process, its Patroni or its node.
-        let closed = exited | leaving | (step.get(own.started) - up);
-        step.put(own.present, self.agents.members - ended);
+        let closed = exited | leaving | (step.get(vars.started) - up);
+        step.put(vars.present, self.agents.members - ended);
         // Only a requested stop is graceful, but every closed server loses the primary role.
         self.db.step_down(closed & (leaving | stopped), step);
         self.db.demote(closed, step);
-        step.remove_all(own.started, closed);
+        step.remove_all(vars.started, closed);
         let recovering = self.waits.recovery.nodes(step) - closed;
         self.waits
             .recovery
             .keep(recovering, self.settings.recovery, step);
-        let announced = leaving & step.get(own.connected);
+        let announced = leaving & step.get(vars.connected);
         // A departing leader deletes its key when the `shutdown` wait ends.
-        step.insert_all(own.parting, announced & step.get(self.signals.key));
+        step.insert_all(vars.parting, announced & step.get(self.signals.key));
         // Only a clean stop closes the watchdog, but any exit of Patroni loses its memory.
-        step.remove_all(own.guarded, leaving);
-        step.remove_all(own.believing, self.agents.ended(step));
-        step.remove_all(own.starting, self.agents.ended(step) | paused);
+        step.remove_all(vars.guarded, leaving);
+        step.remove_all(vars.believing, self.agents.ended(step));
+        step.remove_all(vars.starting, self.agents.ended(step) | paused);
         announced
     }
 
@@ -47,17 +47,17 @@ impl<const W: usize> Patroni<W> {
 
     /// Servers that accept connections.
     pub(super) fn running(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.db.servers.live(step) & step.get(self.own.started)) - self.waits.recovery.nodes(step)
+        (self.db.servers.live(step) & step.get(self.vars.started)) - self.waits.recovery.nodes(step)
     }
 
     /// Schedules a start wherever PostgreSQL does not run. Members in `was_connected` sleep until
     /// their next loop; the others have just reached the store and act at once.
     pub(super) fn tend_postgres(&self, was_connected: NodeSet<W>, step: &mut Step<'_, W>) {
         let (waits, settings, acting) = (&self.waits, &self.settings, self.acting(step));
-        let started = step.get(self.own.started);
-        step.remove_all(self.own.starting, self.running(step));
+        let started = step.get(self.vars.started);
+        step.remove_all(self.vars.starting, self.running(step));
         waits.start.keep_each(
-            acting - (started & step.get(self.own.present)),
+            acting - (started & step.get(self.vars.present)),
             &|node, _| match was_connected.contains(node) {
                 true => settings.next_loop(),
                 false => settings.cycle,
@@ -76,13 +76,13 @@ impl<const W: usize> Patroni<W> {
     /// Starts PostgreSQL as a replica. If the previous start has failed, only gives up the key.
     pub(super) fn recover(&self, node: Node, step: &mut Step<'_, W>) {
         let member = NodeSet::single(node);
-        if step.has(self.own.starting, node) {
-            step.remove(self.own.starting, node);
+        if step.has(self.vars.starting, node) {
+            step.remove(self.vars.starting, node);
             return self.release(member, step);
         }
         self.db.demote(member, step);
-        step.insert(self.own.starting, node);
-        step.insert(self.own.started, node);
+        step.insert(self.vars.starting, node);
+        step.insert(self.vars.started, node);
         let recovering = self.waits.recovery.nodes(step).with(node);
         self.waits
             .recovery

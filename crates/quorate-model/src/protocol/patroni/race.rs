@@ -8,13 +8,13 @@ impl<const W: usize> Patroni<W> {
     /// Members that could be promoted by hand.
     pub(super) fn promotable(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let settings = &self.settings;
-        ((step.get(self.own.connected) & self.readable(step)) - settings.nofailover)
+        ((step.get(self.vars.connected) & self.readable(step)) - settings.nofailover)
             .when(!settings.lacks_watchdog)
     }
 
     /// Promotable members that are neither too far behind nor on an old timeline.
     fn current(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.promotable(step) - step.get(self.signals.lagging) - step.get(self.own.outdated)
+        self.promotable(step) - step.get(self.signals.lagging) - step.get(self.vars.outdated)
     }
 
     /// Members to which a leader may hand over.
@@ -34,14 +34,14 @@ impl<const W: usize> Patroni<W> {
     pub(super) fn racers(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let racers = self.current(step) & self.admitted(step) & self.acting(step);
         match self.settings.failsafe {
-            true => racers & step.get(self.own.topology),
+            true => racers & step.get(self.vars.topology),
             false => racers,
         }
     }
 
     /// The members whose answers a candidate counts, which may include itself.
     pub(super) fn respondents(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let listed = step.get(self.own.topology) | step.get(self.own.registered);
+        let listed = step.get(self.vars.topology) | step.get(self.vars.registered);
         let queried = listed & self.peers(node) & self.voters(step);
         let answering = queried & self.agents.reach(node, step) & self.looping(step);
         let refusing = self.refusals.nodes(step).without(node);
@@ -53,7 +53,7 @@ impl<const W: usize> Patroni<W> {
             self.respondents(node, step),
             &self.settings.failover_priority,
         );
-        let others = (respondents - step.get(self.own.promoted)).without(node);
+        let others = (respondents - step.get(self.vars.promoted)).without(node);
         let compared = match self.settings.mode {
             Mode::Off => respondents,
             _ => others,
@@ -84,7 +84,7 @@ impl<const W: usize> Patroni<W> {
 
     /// Old primaries that can tell from the store that another one has been promoted since.
     pub(super) fn superseded(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.db.primaries(step) - step.get(self.own.promoted)).when(self.settings.knows_timeline)
+        (self.db.primaries(step) - step.get(self.vars.promoted)).when(self.settings.knows_timeline)
     }
 
     /// Members that take the key of their cluster, if it is free.
@@ -94,7 +94,7 @@ impl<const W: usize> Patroni<W> {
             return vacant;
         }
         let primaries = (self.promotable(step) & self.db.primaries(step)) - self.superseded(step);
-        let first = (primaries | step.get(self.own.candidate)) & vacant;
+        let first = (primaries | step.get(self.vars.candidate)) & vacant;
         let racers = (self.racers(step) & vacant) - self.clusters_of(first);
         first | racers.filter(|node| self.is_healthiest(node, step))
     }
@@ -104,12 +104,12 @@ impl<const W: usize> Patroni<W> {
     pub(super) fn tend_losers(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
         let trying = (self.acting(step) & self.readable(step))
             - self.clusters_of(step.get(self.signals.key));
-        step.retain(self.own.beaten, trying);
+        step.retain(self.vars.beaten, trying);
         if trying.is_empty() {
             return trying;
         }
         let losers = trying - self.contenders(step);
-        step.insert_all(self.own.beaten, losers);
+        step.insert_all(self.vars.beaten, losers);
         // A primary whose Patroni answers takes the key again, or keeps them in failsafe mode.
         let managed = self.db.primaries(step) & self.looping(step);
         let running = step.get(self.db.signals.primary).iter();
@@ -126,17 +126,17 @@ impl<const W: usize> Patroni<W> {
     pub(super) fn tend_race(&self, detached: NodeSet<W>, step: &mut Step<'_, W>) {
         let (waits, settings) = (&self.waits, &self.settings);
         let (key, standby) = (step.get(self.signals.key), step.get(self.signals.standby));
-        step.retain(self.own.candidate, self.promotable(step) - (key & standby));
-        let candidates = step.get(self.own.candidate);
+        step.retain(self.vars.candidate, self.promotable(step) - (key & standby));
+        let candidates = step.get(self.vars.candidate);
         let race_delay = |node, step: &Step<'_, W>| {
             if candidates.contains(node) {
                 return settings.cycle;
             }
-            let listed = step.get(self.own.topology) & self.voters(step) & self.peers(node);
+            let listed = step.get(self.vars.topology) & self.voters(step) & self.peers(node);
             let silent = self.agents.silent(node, step) | step.get(self.db.servers.process.frozen);
             let times_out =
-                (listed - settings.nofailover - step.get(self.own.parting)).intersects(silent);
-            let pause = match (detached.contains(node), step.has(self.own.beaten, node)) {
+                (listed - settings.nofailover - step.get(self.vars.parting)).intersects(silent);
+            let pause = match (detached.contains(node), step.has(self.vars.beaten, node)) {
                 (true, _) => settings.cycle.plus(settings.loop_wait),
                 (false, true) => settings.next_loop(),
                 (false, false) => settings.cycle,
@@ -147,16 +147,16 @@ impl<const W: usize> Patroni<W> {
             .race
             .keep_each(self.contenders(step), &race_delay, step);
         let leaving =
-            (key & step.get(self.own.connected) & self.clusters_of(candidates)) - candidates;
+            (key & step.get(self.vars.connected) & self.clusters_of(candidates)) - candidates;
         // A graceful shutdown writes a checkpoint.
-        let parting = step.get(self.own.parting);
+        let parting = step.get(self.vars.parting);
         waits.shutdown.keep(
             (leaving - self.db.stalled(step)) | (parting & key),
             settings.shutdown,
             step,
         );
         let leads = step.get(self.db.signals.primary)
-            & step.get(self.own.promoted)
+            & step.get(self.vars.promoted)
             & step.get(self.signals.replaced).with(self.db.newest(step));
         let promoting = key & self.readable(step) & (self.acting(step) | candidates);
         waits.promote.keep(
@@ -167,18 +167,18 @@ impl<const W: usize> Patroni<W> {
     }
 
     pub(super) fn promote(&self, node: Node, step: &mut Step<'_, W>) {
-        let (own, peers) = (&self.own, self.peers(node));
+        let (vars, peers) = (&self.vars, self.peers(node));
         match step.has(self.signals.replaced, node) {
             true => self.db.promote_aside(node, step),
             false => self.db.promote(node, step),
         }
         self.inherit_standbys(node, step);
-        for id in [own.promoted, own.candidate, own.outdated] {
+        for id in [vars.promoted, vars.candidate, vars.outdated] {
             step.remove_all(id, peers);
         }
-        step.insert(own.promoted, node);
+        step.insert(vars.promoted, node);
         let others = peers.without(node);
-        step.insert_all(own.outdated, others.when(self.settings.check_timeline));
+        step.insert_all(vars.outdated, others.when(self.settings.check_timeline));
     }
 
     /// The most advanced of these members, and among equals the one with the highest priority.
@@ -195,8 +195,8 @@ impl<const W: usize> Patroni<W> {
     pub(super) fn give_up(&self, leader: Node, step: &mut Step<'_, W>) {
         let peers = self.peers(leader);
         let successor = self.best(self.eligible(step) & peers, step);
-        step.remove_all(self.own.candidate, peers);
-        step.insert_all(self.own.candidate, successor);
+        step.remove_all(self.vars.candidate, peers);
+        step.insert_all(self.vars.candidate, successor);
         self.release(NodeSet::single(leader), step);
     }
 
@@ -212,15 +212,15 @@ impl<const W: usize> Patroni<W> {
             return;
         };
         let peers = self.peers(member);
-        let leader = step.get(self.signals.key) & step.get(self.own.connected) & peers;
+        let leader = step.get(self.signals.key) & step.get(self.vars.connected) & peers;
         let possible = match (leader.first(), by_force) {
             (Some(leader), true) => self.current(step) & self.agents.reach(leader, step),
             (Some(leader), false) => self.eligible(step) & self.agents.reach(leader, step),
             (None, _) => self.promotable(step).when(by_force),
         };
         let chosen = self.best((possible & peers & targets) - leader, step);
-        step.remove_all(self.own.candidate, peers);
-        step.insert_all(self.own.candidate, chosen);
+        step.remove_all(self.vars.candidate, peers);
+        step.insert_all(self.vars.candidate, chosen);
         self.db.step_down(leader.when(!chosen.is_empty()), step);
     }
 }

@@ -21,7 +21,7 @@ impl<const W: usize> Patroni<W> {
 
     fn explain_cluster(&self, cluster: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let (newest, live) = (self.db.newest(step), self.looping(step) & cluster);
-        let leader = step.get(self.signals.key) & step.get(self.own.connected) & cluster;
+        let leader = step.get(self.signals.key) & step.get(self.vars.connected) & cluster;
         if leader.intersects(self.db.full(step)) {
             return Some(Reason::keyed("patroni.leader_disk_full", leader));
         }
@@ -42,7 +42,7 @@ impl<const W: usize> Patroni<W> {
         if !(key - live - self.waits.shutdown.nodes(step)).is_empty() {
             let is_renewed = self.settings.store == Store::Zookeeper
                 && key.is_subset(self.agents.live(step))
-                && !key.intersects(self.waits.ttl.nodes(step) | step.get(self.own.extended));
+                && !key.intersects(self.waits.ttl.nodes(step) | step.get(self.vars.extended));
             return Some(match is_renewed {
                 true => Reason::keyed("patroni.session_of_hung_leader", key),
                 false => Reason::keyed("patroni.stale_leader_key", key).follows(),
@@ -51,7 +51,7 @@ impl<const W: usize> Patroni<W> {
         if key.intersects(self.waits.shutdown.nodes(step)) {
             return Some(Reason::keyed("patroni.leader_shuts_down", key).follows());
         }
-        if !step.get(self.own.connected).intersects(cluster) {
+        if !step.get(self.vars.connected).intersects(cluster) {
             return Some(Reason::keyed("patroni.no_store", live).follows());
         }
         if !self.acting(step).intersects(cluster) {
@@ -67,7 +67,7 @@ impl<const W: usize> Patroni<W> {
         let able = self.promotable(step) & running;
         let admitted = able & self.admitted(step);
         let near = admitted - step.get(self.signals.lagging);
-        let current = near - step.get(self.own.outdated);
+        let current = near - step.get(self.vars.outdated);
         let racers = current & self.racers(step);
         let voted = racers.filter(|node| self.has_votes(node, self.respondents(node, step), step));
         if able.is_empty() {

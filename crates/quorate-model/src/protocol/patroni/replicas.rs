@@ -14,7 +14,7 @@ impl<const W: usize> Patroni<W> {
         }
         let named = self.settings.replicate_from[node.index()];
         named
-            .filter(|from| step.has(self.own.registered, *from))
+            .filter(|from| step.has(self.vars.registered, *from))
             .or(leader.filter(|_| is_standby))
     }
 
@@ -65,7 +65,7 @@ impl<const W: usize> Patroni<W> {
             }
         }
         // A standby cluster finds a new primary through its connection string, without the store.
-        let told = (step.get(self.own.connected) | standby) & step.get(self.own.started);
+        let told = (step.get(self.vars.connected) | standby) & step.get(self.vars.started);
         let primaries = self.db.primaries(step);
         let deposed = primaries & ((self.clusters_of(key) - key) | standby) | self.superseded(step);
         self.waits.follow.keep(
@@ -89,8 +89,8 @@ impl<const W: usize> Patroni<W> {
     pub(super) fn tend_lag(&self, step: &mut Step<'_, W>) {
         let (db, key) = (&self.db.signals, step.get(self.signals.key));
         if self.settings.check_timeline {
-            for leader in step.get(self.own.promoted) {
-                step.remove_all(self.own.outdated, self.db.replicas(leader, step));
+            for leader in step.get(self.vars.promoted) {
+                step.remove_all(self.vars.outdated, self.db.replicas(leader, step));
             }
         }
         let Some(longest) = self.settings.longest_lag else {
@@ -112,7 +112,7 @@ impl<const W: usize> Patroni<W> {
                 && (self.requests.as_ref())
                     .is_some_and(|requests| requests.has_lost_clients(leader, step));
             let publishes =
-                advancing.contains(leader) && !is_idle && step.has(self.own.connected, leader);
+                advancing.contains(leader) && !is_idle && step.has(self.vars.connected, leader);
             falling |= (peers - near - step.get(self.signals.lagging)).when(publishes);
         }
         self.waits.lag.keep(
@@ -130,7 +130,7 @@ impl<const W: usize> Patroni<W> {
         let standby = step.get(self.signals.standby);
         let slotted = (self.agents.members - standby.when(!retention.has_standby_slot))
             .when(retention.uses_slots);
-        let held = slotted & (step.get(self.own.registered) | standby);
+        let held = slotted & (step.get(self.vars.registered) | standby);
         let away = self.db.away(step) - held;
         let is_written = step.has(self.db.signals.primary, self.db.newest(step));
         self.waits.slot.keep_each(

@@ -24,7 +24,7 @@ const RECONNECTIONS: f64 = 2.0;
 const NEGLIGIBLE: f64 = 1e-10;
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Members whose requests arrive although no answer does.
         unanswered: SetId,
         failed_loop: Timers,
@@ -44,7 +44,7 @@ pub(super) struct Requests<const W: usize> {
     reconnect: Delay,
     /// An exponential `loop_wait`, which is scaled to the rate of failed loops.
     unit: Delay,
-    own: Own,
+    vars: Variables,
 }
 
 impl<const W: usize> Requests<W> {
@@ -71,7 +71,7 @@ impl<const W: usize> Requests<W> {
             unit: blueprint.delay(&Distribution::Exponential {
                 mean: loop_wait.seconds(),
             }),
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
         })
     }
 
@@ -104,8 +104,8 @@ impl<const W: usize> Requests<W> {
         store: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) -> NodeSet<W> {
-        let own = &self.own;
-        let (mut reaching, mut failing) = (NodeSet::EMPTY, own.reconnect.nodes(step));
+        let vars = &self.vars;
+        let (mut reaching, mut failing) = (NodeSet::EMPTY, vars.reconnect.nodes(step));
         for node in members {
             let store = store.when(live.contains(node));
             // Patroni stays with an endpoint that answers, so it ends up at the best one.
@@ -119,16 +119,16 @@ impl<const W: usize> Requests<W> {
             let is_heard = store
                 .iter()
                 .any(|to| step.has(self.packets.hears.at(to), node));
-            step.assign(own.unanswered, node, is_cut && is_heard);
+            step.assign(vars.unanswered, node, is_cut && is_heard);
             if !is_lossy {
                 failing = failing.without(node);
-            } else if step.has(own.tried, node) && step.chance(fails_again) {
+            } else if step.has(vars.tried, node) && step.chance(fails_again) {
                 failing.insert(node);
             }
             if !is_cut && !failing.contains(node) {
                 reaching.insert(node);
             }
-            let timer = own.failed_loop.at(node);
+            let timer = vars.failed_loop.at(node);
             if is_lossy && reaching.contains(node) {
                 // The wait is memoryless, so it may start again.
                 step.arm(timer, self.unit);
@@ -137,20 +137,20 @@ impl<const W: usize> Requests<W> {
                 step.cancel(timer);
             }
         }
-        step.remove_all(own.tried, members);
-        own.reconnect.keep(failing, self.reconnect, step);
+        step.remove_all(vars.tried, members);
+        vars.reconnect.keep(failing, self.reconnect, step);
         reaching
     }
 
     /// Handles the request timers. Returns the member in whose loop the requests begin to fail.
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) -> Option<Node> {
-        let own = &self.own;
-        if let Some(node) = own.reconnect.over(timer, step) {
-            step.insert(own.tried, node);
+        let vars = &self.vars;
+        if let Some(node) = vars.reconnect.over(timer, step) {
+            step.insert(vars.tried, node);
         }
-        let node = own.failed_loop.node(timer)?;
-        own.reconnect
-            .keep(own.reconnect.nodes(step).with(node), self.reconnect, step);
+        let node = vars.failed_loop.node(timer)?;
+        vars.reconnect
+            .keep(vars.reconnect.nodes(step).with(node), self.reconnect, step);
         step.mark(Mark::Fault);
         Some(node)
     }
@@ -158,7 +158,7 @@ impl<const W: usize> Requests<W> {
     /// A member that gets no answers still renews its lease once, over the open connection (M).
     pub fn extension(&self, node: Node, step: &Step<'_, W>) -> Nanos {
         self.loop_wait
-            .times(u64::from(step.has(self.own.unanswered, node)))
+            .times(u64::from(step.has(self.vars.unanswered, node)))
     }
 
     /// Whether a gray failure keeps the clients from writing to a member.

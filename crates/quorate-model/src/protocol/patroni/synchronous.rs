@@ -8,7 +8,7 @@ use crate::protocol::streaming::Quorum;
 impl<const W: usize> Patroni<W> {
     /// The standbys that the commits of a primary wait for.
     pub(super) fn quorum(&self, primary: Node, step: &Step<'_, W>) -> Quorum<W> {
-        let (settings, named) = (&self.settings, step.get(self.own.standbys.at(primary)));
+        let (settings, named) = (&self.settings, step.get(self.vars.standbys.at(primary)));
         let direct = self.direct(primary, step);
         match settings.mode {
             Mode::Off => settings
@@ -27,19 +27,19 @@ impl<const W: usize> Patroni<W> {
 
     /// How many of its named standbys a primary waits for.
     fn awaited(&self, primary: Node, step: &Step<'_, W>) -> usize {
-        let more = usize::from(step.has(self.own.outsider, primary));
-        let named = step.get(self.own.standbys.at(primary));
+        let more = usize::from(step.has(self.vars.outsider, primary));
+        let named = step.get(self.vars.standbys.at(primary));
         named.len().min(self.settings.node_count + more)
     }
 
     /// The members queried in a race: those in the key `/sync`, or all if there is no such key.
     pub(super) fn voters(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let leaders = step
-            .get(self.own.promoted)
+            .get(self.vars.promoted)
             .when(self.settings.mode != Mode::Off);
         let unlisted = self.agents.members - self.clusters_of(leaders);
         leaders.iter().fold(unlisted, |all, leader| {
-            all | step.get(self.own.standbys.at(leader)).with(leader)
+            all | step.get(self.vars.standbys.at(leader)).with(leader)
         })
     }
 
@@ -56,7 +56,7 @@ impl<const W: usize> Patroni<W> {
         else {
             return true;
         };
-        let named = step.get(self.own.standbys.at(leader));
+        let named = step.get(self.vars.standbys.at(leader));
         let votes = respondents - self.db.ahead(node, respondents, step);
         votes.len() > named.len() - self.awaited(leader, step)
     }
@@ -64,23 +64,23 @@ impl<const W: usize> Patroni<W> {
     /// In quorum mode a new primary waits for the same members as its predecessor, that one
     /// included. In the other mode it begins alone.
     pub(super) fn inherit_standbys(&self, node: Node, step: &mut Step<'_, W>) {
-        let (own, peers) = (&self.own, self.peers(node));
+        let (vars, peers) = (&self.vars, self.peers(node));
         let before = self
             .last_promoted(node, step)
             .filter(|_| self.settings.mode == Mode::Quorum);
         let voters = before.map_or(NodeSet::EMPTY, |last| {
-            step.get(own.standbys.at(last)).with(last)
+            step.get(vars.standbys.at(last)).with(last)
         });
         for other in peers - self.db.primaries(step) {
-            step.put(own.standbys.at(other), NodeSet::EMPTY);
+            step.put(vars.standbys.at(other), NodeSet::EMPTY);
         }
-        step.put(own.standbys.at(node), voters.without(node));
+        step.put(vars.standbys.at(node), voters.without(node));
         if before != Some(node) {
-            step.remove_all(own.settling, peers);
-            step.remove_all(own.outsider, peers);
-            step.assign(own.settling, node, before.is_some());
+            step.remove_all(vars.settling, peers);
+            step.remove_all(vars.outsider, peers);
+            step.assign(vars.settling, node, before.is_some());
             step.assign(
-                own.outsider,
+                vars.outsider,
                 node,
                 before.is_some() && !voters.contains(node),
             );
@@ -89,11 +89,11 @@ impl<const W: usize> Patroni<W> {
 
     /// The replicas that a leader may name. A named one stays so while it seems to be there.
     fn possible_standbys(&self, leader: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let named = step.get(self.own.standbys.at(leader));
+        let named = step.get(self.vars.standbys.at(leader));
         let present = named & self.db.connected(leader, step) | self.db.replicas(leader, step);
-        let fit = (present & step.get(self.own.registered) & self.peers(leader))
+        let fit = (present & step.get(self.vars.registered) & self.peers(leader))
             - self.settings.nosync
-            - step.get(self.own.trailing);
+            - step.get(self.vars.trailing);
         let fit = fit & self.direct(leader, step);
         let Some(longest) = self.settings.longest_sync_lag else {
             return fit;
@@ -115,7 +115,7 @@ impl<const W: usize> Patroni<W> {
             return NodeSet::EMPTY;
         }
         let possible = self.possible_standbys(leader, step);
-        let kept = step.get(self.own.standbys.at(leader));
+        let kept = step.get(self.vars.standbys.at(leader));
         let mut wanted = (possible - settings.nofailover).when(settings.mode == Mode::Quorum);
         for rank in &settings.sync_ranks {
             let equals = (possible & *rank) - wanted;
@@ -128,11 +128,11 @@ impl<const W: usize> Patroni<W> {
 
     pub(super) fn name_standbys(&self, leader: Node, step: &mut Step<'_, W>) {
         step.put(
-            self.own.standbys.at(leader),
+            self.vars.standbys.at(leader),
             self.wanted_standbys(leader, step),
         );
-        step.remove(self.own.settling, leader);
-        step.remove(self.own.outsider, leader);
+        step.remove(self.vars.settling, leader);
+        step.remove(self.vars.outsider, leader);
     }
 
     /// A standby that shuts down waits until the leader has released it, so no commit waits.
@@ -144,7 +144,7 @@ impl<const W: usize> Patroni<W> {
         step: &mut Step<'_, W>,
     ) {
         for leader in step.get(self.signals.key) & step.get(self.db.signals.primary) & connected {
-            if step.get(self.own.standbys.at(leader)).intersects(leaving) {
+            if step.get(self.vars.standbys.at(leader)).intersects(leaving) {
                 self.name_standbys(leader, step);
             }
         }
@@ -161,20 +161,20 @@ impl<const W: usize> Patroni<W> {
             let (mut silent, mut falling) = (NodeSet::EMPTY, NodeSet::EMPTY);
             for leader in leaders {
                 let missing =
-                    step.get(self.own.standbys.at(leader)) - self.db.replicas(leader, step);
+                    step.get(self.vars.standbys.at(leader)) - self.db.replicas(leader, step);
                 silent |= missing;
                 falling |= missing.when(step.has(db.writable, leader));
             }
-            step.retain(self.own.trailing, silent);
-            let falling = falling - step.get(self.own.trailing);
+            step.retain(self.vars.trailing, silent);
+            let falling = falling - step.get(self.vars.trailing);
             self.waits
                 .sync_lag
                 .keep(falling, Delay::Fixed(longest), step);
         }
-        let settling = step.get(self.own.settling);
-        let changing = (leaders & step.get(self.own.connected)).filter(|node| {
+        let settling = step.get(self.vars.settling);
+        let changing = (leaders & step.get(self.vars.connected)).filter(|node| {
             settling.contains(node)
-                || self.wanted_standbys(node, step) != step.get(self.own.standbys.at(node))
+                || self.wanted_standbys(node, step) != step.get(self.vars.standbys.at(node))
         });
         let delay = |node, _: &Step<'_, W>| match settling.contains(node) {
             true => Delay::Fixed(settings.loop_wait),

@@ -21,11 +21,11 @@ pub(super) struct Guest<const W: usize> {
     max_restart: u64,
     max_relocate: u64,
     migration: Delay,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Its node, while it is in the state `freeze`.
         frozen: SetId,
         /// The node that it was migrated from for a shutdown, and returns to.
@@ -64,7 +64,7 @@ impl<const W: usize> Guest<W> {
             max_restart: params.integer(&path("max_restart"), 0, 1000)? as u64,
             max_relocate: params.integer(&path("max_relocate"), 0, 1000)? as u64,
             migration: site.delay(&path("migration"), blueprint)?,
-            own: Own::register(&format!("{}.{name}", site.name), blueprint),
+            vars: Variables::register(&format!("{}.{name}", site.name), blueprint),
         })
     }
 
@@ -81,25 +81,25 @@ impl<const W: usize> Guest<W> {
 
     fn managed_in(&self, state: &State<W>) -> NodeSet<W> {
         let hosted = &self.hosted;
-        state.set(hosted.cells.home) - state.set(self.own.frozen) - state.set(hosted.signals.failed)
+        state.set(hosted.vars.home) - state.set(self.vars.frozen) - state.set(hosted.signals.failed)
     }
 
     /// Its node, if the LRM there has to start it.
     fn to_start(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.managed(step) - step.get(self.hosted.cells.alive) - step.get(self.own.refused)
+        self.managed(step) - step.get(self.hosted.vars.alive) - step.get(self.vars.refused)
     }
 
     fn forget_failures(&self, step: &mut Step<'_, W>) {
-        step.put_private(self.own.tried, NodeSet::EMPTY);
-        step.set_count(self.own.restarts, 0);
-        step.set_count(self.own.relocations, 0);
+        step.put_private(self.vars.tried, NodeSet::EMPTY);
+        step.set_count(self.vars.restarts, 0);
+        step.set_count(self.vars.relocations, 0);
     }
 
     /// A running guest is migrated, and any other is only assigned to the target.
     fn migrate(&self, from: Node, to: Node, step: &mut Step<'_, W>) {
-        let cells = &self.hosted.cells;
-        let (runs, boots) = (step.has(cells.alive, from), step.has(cells.starting, from));
-        let hung = step.has(cells.hung, from);
+        let vars = &self.hosted.vars;
+        let (runs, boots) = (step.has(vars.alive, from), step.has(vars.starting, from));
+        let hung = step.has(vars.hung, from);
         self.hosted.assign(NodeSet::single(from), Some(to), step);
         if runs {
             let delay = if boots {
@@ -109,7 +109,7 @@ impl<const W: usize> Guest<W> {
             };
             self.hosted.launch(to, delay, step);
             change(
-                cells.hung,
+                vars.hung,
                 NodeSet::single(to).when(hung),
                 NodeSet::EMPTY,
                 step,
@@ -143,10 +143,10 @@ impl<const W: usize> Proxmox<W> {
 
     pub(super) fn freeze(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let frozen = nodes & self.with_vms(step);
-        change(self.own.frozen_vms, frozen, NodeSet::EMPTY, step);
+        change(self.vars.frozen_vms, frozen, NodeSet::EMPTY, step);
         for guest in &self.guests {
             change(
-                guest.own.frozen,
+                guest.vars.frozen,
                 guest.managed(step) & nodes,
                 NodeSet::EMPTY,
                 step,
@@ -162,14 +162,14 @@ impl<const W: usize> Proxmox<W> {
         leaving: NodeSet<W>,
         state: &State<W>,
     ) -> NodeSet<W> {
-        let online = state.set(self.membership.views.at(node)) & state.set(self.own.reporting);
+        let online = state.set(self.membership.views.at(node)) & state.set(self.vars.reporting);
         let unavailable = state.set(self.signals.fence) | state.set(self.signals.shutting_down);
         guest.best(online - leaving - unavailable) & guest.hosted.needs.in_state(state)
     }
 
     /// The `nodes` whose shutdown waits for a guest without a target, or for VMs to migrate.
     pub(super) fn held_up(&self, nodes: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
-        let waiting = (nodes & state.set(self.own.reporting)) - state.set(self.own.forced);
+        let waiting = (nodes & state.set(self.vars.reporting)) - state.set(self.vars.forced);
         waiting.when(self.policy == Policy::Migrate).filter(|node| {
             self.vms.is_some_and(|vms| state.has(vms.migratable, node))
                 || self.guests.iter().any(|guest| {
@@ -187,8 +187,8 @@ impl<const W: usize> Proxmox<W> {
             return;
         }
         // An LRM without quorum cannot get rid of its guests.
-        let free = (hanging & step.get(self.own.reporting)) - self.held_up(hanging, step.state());
-        let going = free | step.get(self.own.forced);
+        let free = (hanging & step.get(self.vars.reporting)) - self.held_up(hanging, step.state());
+        let going = free | step.get(self.vars.forced);
         if !going.is_empty() {
             step.remove_all(self.signals.shutting_down, going);
             step.order(Command::Nodes(NodeCommand::Stop, going));
@@ -197,11 +197,11 @@ impl<const W: usize> Proxmox<W> {
 
     /// Nodes shut down gracefully. Those without quorum cannot tell anyone.
     pub(super) fn shut_down(&self, nodes: NodeSet<W>, reboot: bool, step: &mut Step<'_, W>) {
-        let leaving = nodes & step.get(self.own.reporting);
+        let leaving = nodes & step.get(self.vars.reporting);
         // The nodes have heard the command first, so those that are still up were held up.
         let hanging = leaving & step.get(self.world.up);
         step.insert_all(self.signals.shutting_down, hanging);
-        change(self.own.forced, NodeSet::EMPTY, nodes, step);
+        change(self.vars.forced, NodeSet::EMPTY, nodes, step);
         if self.policy == Policy::Freeze || self.policy == Policy::Conditional && reboot {
             self.freeze(leaving, step);
         }
@@ -214,7 +214,7 @@ impl<const W: usize> Proxmox<W> {
                 let targets = self.targets(guest, node, nodes, step.state());
                 if let Some(target) = least_loaded(targets, self.hosted(), step) {
                     guest.migrate(node, target, step);
-                    step.put_private(guest.own.fallback, NodeSet::single(node));
+                    step.put_private(guest.vars.fallback, NodeSet::single(node));
                 }
             }
         }
@@ -233,7 +233,7 @@ impl<const W: usize> Proxmox<W> {
             missed |= self.with_managed_vms(step) - self.ring(master, step);
             for guest in &self.guests {
                 let seen = step
-                    .get(guest.hosted.cells.home)
+                    .get(guest.hosted.vars.home)
                     .intersects(self.ring(master, step));
                 missed |= guest.managed(step).when(!seen);
             }
@@ -247,29 +247,24 @@ impl<const W: usize> Proxmox<W> {
         let fence = step.get(self.signals.fence);
         let lrm = self.writing(self.lrm, step);
         // A mark on a node of its own ring that others do not see is another partition's.
-        let fenced = fence - step.get(self.own.agent_locked) - (ring - self.heard(step));
+        let fenced = fence - step.get(self.vars.agent_locked) - (ring - self.heard(step));
         let online = ring - fence - step.get(self.signals.shutting_down);
-        let thawed = step.get(self.own.frozen_vms) & ring & lrm;
+        let thawed = step.get(self.vars.frozen_vms) & ring & lrm;
         let mut busy = !(fenced | thawed).is_empty();
         if acts {
             self.release_vms(fenced, step);
-            change(self.own.frozen_vms, NodeSet::EMPTY, thawed, step);
+            change(self.vars.frozen_vms, NodeSet::EMPTY, thawed, step);
             step.remove_all(self.signals.fence, fenced);
             // The master now holds their locks, and lets them expire.
-            change(self.own.agent_locked, fenced, NodeSet::EMPTY, step);
+            change(self.vars.agent_locked, fenced, NodeSet::EMPTY, step);
         }
         for guest in &self.guests {
-            let (hosted, own) = (&guest.hosted, &guest.own);
+            let (hosted, vars) = (&guest.hosted, &guest.vars);
             let taken = (guest.managed(step) & fenced).when(acts);
             // The node may still run it, if it hangs or has a quorum of its own.
-            change(
-                hosted.cells.home,
-                NodeSet::EMPTY,
-                taken - (lrm - ring),
-                step,
-            );
-            change(own.refused, NodeSet::EMPTY, taken, step);
-            let home = step.get(hosted.cells.home);
+            change(hosted.vars.home, NodeSet::EMPTY, taken - (lrm - ring), step);
+            change(vars.refused, NodeSet::EMPTY, taken, step);
+            let home = step.get(hosted.vars.home);
             let best = guest.best(online);
             let Some(node) = (home & ring).first() else {
                 if (home.is_empty() || !taken.is_empty()) && !best.is_empty() {
@@ -286,23 +281,23 @@ impl<const W: usize> Proxmox<W> {
             };
             let here = NodeSet::single(node);
             let copies =
-                ((home | step.get(hosted.cells.alive)) & ring) - here - step.get(self.own.expired);
-            let thaws = step.has(own.frozen, node) && lrm.contains(node);
-            let refused = step.has(own.refused, node) && !fence.contains(node);
-            let back = step.get(own.fallback) & online & lrm;
+                ((home | step.get(hosted.vars.alive)) & ring) - here - step.get(self.vars.expired);
+            let thaws = step.has(vars.frozen, node) && lrm.contains(node);
+            let refused = step.has(vars.refused, node) && !fence.contains(node);
+            let back = step.get(vars.fallback) & online & lrm;
             let better = match (back & best).is_empty() {
                 true => best.when(guest.failback && !best.contains(node)),
                 false => back - here,
             };
-            let movable = guest.managed(step) & step.get(hosted.cells.alive) & self.unfenced(step);
+            let movable = guest.managed(step) & step.get(hosted.vars.alive) & self.unfenced(step);
             let better = (better & hosted.needs.value(step)).when(movable.contains(node));
             busy |= thaws || refused || !(copies | back | better).is_empty();
             if !acts {
                 continue;
             }
             hosted.assign(copies, None, step);
-            change(own.frozen, NodeSet::EMPTY, here.when(thaws) | copies, step);
-            change(own.fallback, NodeSet::EMPTY, back, step);
+            change(vars.frozen, NodeSet::EMPTY, here.when(thaws) | copies, step);
+            change(vars.fallback, NodeSet::EMPTY, back, step);
             if refused {
                 self.relocate(guest, node, best, step);
             } else if let Some(target) = least_loaded(better, self.hosted(), step) {
@@ -314,15 +309,15 @@ impl<const W: usize> Proxmox<W> {
 
     /// The LRM of `node` has given up starting a guest.
     fn relocate(&self, guest: &Guest<W>, node: Node, best: NodeSet<W>, step: &mut Step<'_, W>) {
-        let own = &guest.own;
-        step.remove_private(own.refused, node);
-        step.insert_private(own.tried, node);
-        let relocations = step.count(own.relocations) + 1;
-        step.set_count(own.relocations, relocations);
+        let vars = &guest.vars;
+        step.remove_private(vars.refused, node);
+        step.insert_private(vars.tried, node);
+        let relocations = step.count(vars.relocations) + 1;
+        step.set_count(vars.relocations, relocations);
         if relocations > guest.max_relocate {
             guest.forget_failures(step);
             step.insert(guest.hosted.signals.failed, node);
-        } else if let Some(next) = least_loaded(best - step.get(own.tried), self.hosted(), step) {
+        } else if let Some(next) = least_loaded(best - step.get(vars.tried), self.hosted(), step) {
             guest.migrate(node, next, step);
         }
     }
@@ -335,25 +330,25 @@ impl<const W: usize> Proxmox<W> {
             if !guest.to_start(step).contains(node) {
                 continue;
             }
-            let restarts = step.count(guest.own.restarts);
+            let restarts = step.count(guest.vars.restarts);
             if !guest.hosted.start_fails(node, step) {
-                if step.has(guest.own.was_running, node) {
+                if step.has(guest.vars.was_running, node) {
                     step.mark(Mark::Return);
                 }
                 guest.forget_failures(step);
                 guest.hosted.launch(node, guest.hosted.boot, step);
             } else if restarts < guest.max_restart {
-                step.set_count(guest.own.restarts, restarts + 1);
-                step.arm(self.own.lrm_round.at(node), Delay::Fixed(self.times.round));
+                step.set_count(guest.vars.restarts, restarts + 1);
+                step.arm(self.vars.lrm_round.at(node), Delay::Fixed(self.times.round));
             } else {
-                step.set_count(guest.own.restarts, 0);
-                step.insert_private(guest.own.refused, node);
+                step.set_count(guest.vars.restarts, 0);
+                step.insert_private(guest.vars.refused, node);
             }
         }
     }
 
     pub(super) fn tend_guests(&self, step: &mut Step<'_, W>) {
-        let (own, times) = (&self.own, &self.times);
+        let (vars, times) = (&self.vars, &self.times);
         let up = step.get(self.world.up);
         let (mut homes, mut managed) = (self.with_vms(step), self.with_managed_vms(step));
         let mut to_start = self.with_waiting_vms(step);
@@ -361,9 +356,9 @@ impl<const W: usize> Proxmox<W> {
             let hosted = &guest.hosted;
             hosted.end(self.members - up, step);
             hosted.publish(step.get(self.world.running), step);
-            let home = step.get(hosted.cells.home);
-            let ran = step.get(guest.own.was_running) | step.get(hosted.cells.alive);
-            step.put_private(guest.own.was_running, ran & home & up);
+            let home = step.get(hosted.vars.home);
+            let ran = step.get(guest.vars.was_running) | step.get(hosted.vars.alive);
+            step.put_private(guest.vars.was_running, ran & home & up);
             homes |= home;
             managed |= guest.managed(step);
             to_start |= guest.to_start(step);
@@ -372,13 +367,18 @@ impl<const W: usize> Proxmox<W> {
         let missed = self.missed(masters & step.get(self.crm.works), step);
         let masters = masters & self.writing(self.crm, step);
         let (active, lrm) = (step.get(self.signals.active), self.unfenced(step));
-        let due = lrm & ((to_start & active) | (managed - active - step.get(own.agent_locked)));
+        let due = lrm & ((to_start & active) | (managed - active - step.get(vars.agent_locked)));
         let idle = (active - homes) & step.get(self.lrm.works) & step.get(self.membership.quorate);
         for node in self.members {
             let delay = times.rest_of(times.fence_delay);
-            keep(own.fence_delay.at(node), missed.contains(node), delay, step);
             keep(
-                own.idle.at(node),
+                vars.fence_delay.at(node),
+                missed.contains(node),
+                delay,
+                step,
+            );
+            keep(
+                vars.idle.at(node),
                 idle.contains(node),
                 Delay::Fixed(times.idle),
                 step,
@@ -387,24 +387,24 @@ impl<const W: usize> Proxmox<W> {
             let is_due = due.contains(node) && self.ring(node, step).intersects(masters);
             // An idle LRM looks twice as often.
             let round = Nanos(times.round.0 >> u32::from(!active.contains(node)));
-            keep(own.lrm_round.at(node), is_due, Delay::phase(round), step);
+            keep(vars.lrm_round.at(node), is_due, Delay::phase(round), step);
         }
         let busy = masters
             .iter()
             .any(|master| self.manage(master, false, step));
-        keep(own.crm_round, busy, Delay::phase(times.round), step);
+        keep(vars.crm_round, busy, Delay::phase(times.round), step);
     }
 
     pub(super) fn guest_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let marked = self.own.fence_delay.node(timer);
+        let marked = self.vars.fence_delay.node(timer);
         if let Some(node) = marked {
             step.insert(self.signals.fence, node);
         }
-        if marked.is_some() || timer == self.own.crm_round {
+        if marked.is_some() || timer == self.vars.crm_round {
             for master in step.get(self.signals.master) & self.writing(self.crm, step) {
                 self.manage(master, true, step);
             }
-        } else if let Some(node) = self.own.lrm_round.node(timer) {
+        } else if let Some(node) = self.vars.lrm_round.node(timer) {
             self.start_guests(node, step);
         }
         for hosted in self.hosted() {
@@ -422,19 +422,19 @@ impl<const W: usize> Proxmox<W> {
         if !step.get(hosted.signals.works).is_empty() {
             return None;
         }
-        let home = step.get(hosted.cells.home);
-        let alive = step.get(hosted.cells.alive) & step.get(self.world.running);
+        let home = step.get(hosted.vars.home);
+        let alive = step.get(hosted.vars.alive) & step.get(self.world.running);
         let quorate = step.get(self.membership.quorate) & step.get(self.answering);
         let keyed = |key| Reason::keyed(key, home);
         let reason = if !step.get(hosted.signals.failed).is_empty() {
             keyed("proxmox.error_state").until_somebody_acts()
-        } else if alive.intersects(step.get(hosted.cells.hung)) {
+        } else if alive.intersects(step.get(hosted.vars.hung)) {
             keyed("proxmox.guest_hangs").until_somebody_acts()
         } else if !alive.is_empty() {
             (!alive.intersects(hosted.needs.value(step))).then(|| keyed("proxmox.no_storage"))?
         } else if quorate.is_empty() {
             Reason::keyed("proxmox.no_quorum", step.get(self.signals.no_quorum)).follows()
-        } else if !step.get(guest.own.frozen).is_empty() {
+        } else if !step.get(guest.vars.frozen).is_empty() {
             keyed("proxmox.frozen")
         } else if !quorate.intersects(step.get(self.crm.works)) {
             Reason::keyed("proxmox.no_crm", quorate).follows()

@@ -7,41 +7,41 @@ use crate::protocol::hosted::{any_of, change, keep};
 impl<const W: usize> Proxmox<W> {
     /// Takes in nodes that went down, and daemons that were stopped or crashed.
     pub(super) fn follow_daemons(&self, step: &mut Step<'_, W>) {
-        let (own, none) = (&self.own, NodeSet::EMPTY);
+        let (vars, none) = (&self.vars, NodeSet::EMPTY);
         let up = step.get(self.world.up) & self.members;
-        let off = step.get(own.resetting) - up;
+        let off = step.get(vars.resetting) - up;
         if !off.is_empty() {
-            step.put_private(own.resetting, none);
+            step.put_private(vars.resetting, none);
             step.act_by_itself();
             step.order(Command::Nodes(NodeCommand::Release, off));
         }
 
         let lrm_stopped = step.get(self.lrm.stopped);
-        let restarting = step.get(own.reporting) & lrm_stopped & up;
+        let restarting = step.get(vars.reporting) & lrm_stopped & up;
         self.freeze(restarting, step);
         self.release(restarting, step);
-        step.put_private(own.reporting, self.writing(self.lrm, step));
+        step.put_private(vars.reporting, self.writing(self.lrm, step));
 
         let crm_stopped = step.get(self.crm.stopped);
-        let resigning = step.get(own.elected) & crm_stopped;
-        let renewed = resigning.filter(|node| !step.is_armed(own.manager_lock.at(node)));
-        change(own.manager_locked, none, renewed, step);
+        let resigning = step.get(vars.elected) & crm_stopped;
+        let renewed = resigning.filter(|node| !step.is_armed(vars.manager_lock.at(node)));
+        change(vars.manager_locked, none, renewed, step);
 
         // A client that disconnects without closing the watchdog ends its updates at once.
         let (lrm, crm) = (step.get(self.lrm.present), step.get(self.crm.present));
         let crashed = (step.get(self.signals.active) - lrm - lrm_stopped)
             | (step.get(self.signals.master) - crm - crm_stopped);
-        step.put_private(own.expired, (step.get(own.expired) | crashed) & up);
+        step.put_private(vars.expired, (step.get(vars.expired) | crashed) & up);
         step.retain(self.signals.active, up);
 
-        let mut elected = (step.get(own.elected) & crm) - crm_stopped;
+        let mut elected = (step.get(vars.elected) & crm) - crm_stopped;
         // Of the masters of two partitions that merge, one keeps the lock.
         for node in elected & self.writing(self.crm, step) {
             if elected.contains(node) {
                 elected -= self.ring(node, step).without(node);
             }
         }
-        step.put_private(own.elected, elected);
+        step.put_private(vars.elected, elected);
         // A master that hangs cannot close its watchdog.
         let hung = step.get(self.signals.master) - step.get(self.crm.works);
         let quorate = step.get(self.membership.quorate);
@@ -51,7 +51,7 @@ impl<const W: usize> Proxmox<W> {
     /// These LRMs close their watchdogs and give up their locks.
     pub(super) fn release(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let active = nodes & step.get(self.signals.active);
-        change(self.own.agent_locked, NodeSet::EMPTY, active, step);
+        change(self.vars.agent_locked, NodeSet::EMPTY, active, step);
         step.remove_all(self.signals.active, active);
     }
 
@@ -62,15 +62,15 @@ impl<const W: usize> Proxmox<W> {
 
     /// CRMs that can take the manager lock.
     fn candidates(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let elected = step.get(self.own.elected);
+        let elected = step.get(self.vars.elected);
         let crm = self.writing(self.crm, step);
-        let free = step.get(self.own.manager_locked).is_empty();
+        let free = step.get(self.vars.manager_locked).is_empty();
         crm.when(free)
             .filter(|node| !self.ring(node, step).intersects(elected))
     }
 
     pub(super) fn tend_locks(&self, step: &mut Step<'_, W>) {
-        let (own, times) = (&self.own, &self.times);
+        let (vars, times) = (&self.vars, &self.times);
         let heard = self.heard(step);
         let (master, active) = (step.get(self.signals.master), step.get(self.signals.active));
         let crm = master & self.writing(self.crm, step);
@@ -79,8 +79,8 @@ impl<const W: usize> Proxmox<W> {
         // The age of a lock is kept in memory only.
         let ageing = running.intersects(self.members);
         for (locked, timers, renewed) in [
-            (own.manager_locked, own.manager_lock, crm & heard),
-            (own.agent_locked, own.agent_lock, lrm & heard),
+            (vars.manager_locked, vars.manager_lock, crm & heard),
+            (vars.agent_locked, vars.agent_lock, lrm & heard),
         ] {
             change(locked, renewed, NodeSet::EMPTY, step);
             let expiring = (step.get(locked) - renewed).when(ageing);
@@ -93,7 +93,7 @@ impl<const W: usize> Proxmox<W> {
                 );
             }
         }
-        let expired = step.get(own.expired);
+        let expired = step.get(vars.expired);
         let unfed = ((master - crm) | (active - lrm)) - expired;
         let resets = match self.hardware_watchdog {
             true => expired | (step.get(self.world.up) - running),
@@ -101,13 +101,13 @@ impl<const W: usize> Proxmox<W> {
         };
         for node in self.members {
             keep(
-                own.watchdog.at(node),
+                vars.watchdog.at(node),
                 unfed.contains(node),
                 times.rest_of(times.watchdog),
                 step,
             );
             keep(
-                own.reset.at(node),
+                vars.reset.at(node),
                 resets.contains(node),
                 Delay::Fixed(times.reset),
                 step,
@@ -115,36 +115,36 @@ impl<const W: usize> Proxmox<W> {
         }
         // The other CRMs try to take the lock once a second.
         let elects = !self.candidates(step).is_empty();
-        keep(own.election, elects, Delay::Fixed(Nanos::SECOND), step);
+        keep(vars.election, elects, Delay::Fixed(Nanos::SECOND), step);
     }
 
     pub(super) fn lock_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        if let Some(node) = own.manager_lock.node(timer) {
-            step.remove_private(own.manager_locked, node);
+        let vars = &self.vars;
+        if let Some(node) = vars.manager_lock.node(timer) {
+            step.remove_private(vars.manager_locked, node);
             if !self.writing(self.crm, step).contains(node) {
-                step.remove_private(own.elected, node);
+                step.remove_private(vars.elected, node);
             }
-        } else if let Some(node) = own.agent_lock.node(timer) {
-            step.remove_private(own.agent_locked, node);
-        } else if let Some(node) = own.watchdog.node(timer) {
-            step.insert_private(own.expired, node);
-        } else if let Some(node) = own.reset.node(timer) {
-            step.insert_private(own.resetting, node);
+        } else if let Some(node) = vars.agent_lock.node(timer) {
+            step.remove_private(vars.agent_locked, node);
+        } else if let Some(node) = vars.watchdog.node(timer) {
+            step.insert_private(vars.expired, node);
+        } else if let Some(node) = vars.reset.node(timer) {
+            step.insert_private(vars.resetting, node);
             step.order(Command::Nodes(
                 NodeCommand::SwitchOff,
                 NodeSet::single(node),
             ));
-        } else if let Some(node) = own.idle.node(timer) {
+        } else if let Some(node) = vars.idle.node(timer) {
             self.release(NodeSet::single(node), step);
-        } else if timer == own.election
+        } else if timer == vars.election
             && let Some(master) = any_of(self.candidates(step), step)
         {
-            step.insert_private(own.elected, master);
+            step.insert_private(vars.elected, master);
             // A new master does not know how long a node has been offline.
             for node in self.missed(NodeSet::single(master), step) {
                 step.arm(
-                    own.fence_delay.at(node),
+                    vars.fence_delay.at(node),
                     Delay::Fixed(self.times.fence_delay),
                 );
             }

@@ -103,7 +103,7 @@ pub(crate) struct Proxmox<const W: usize> {
     guests: Vec<Guest<W>>,
     vms: Option<ManagedVms>,
     signals: Signals,
-    own: Own,
+    vars: Variables,
 }
 
 struct Times {
@@ -141,7 +141,7 @@ signals! {
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// CRMs that will be master whenever they have quorum, because their lock is still valid.
         elected: SetId,
         /// Nodes whose locks have not expired.
@@ -250,7 +250,7 @@ impl<const W: usize> Proxmox<W> {
             guests,
             vms,
             signals,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
         })
     }
 
@@ -330,11 +330,11 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
 
     fn begin(&self, step: &mut Step<'_, W>) {
         let master = self.writing(self.crm, step).at_most(1);
-        step.put_private(self.own.elected, master);
-        step.put_private(self.own.manager_locked, master);
+        step.put_private(self.vars.elected, master);
+        step.put_private(self.vars.manager_locked, master);
         let active = self.lay_out(step) | self.with_vms(step);
         step.put(self.signals.active, active);
-        step.put_private(self.own.agent_locked, active);
+        step.put_private(self.vars.agent_locked, active);
         self.update(step);
     }
 
@@ -378,7 +378,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
             Some(("force_shutdown", nodes)) => {
                 let hanging = step.get(self.signals.shutting_down);
                 let named = if nodes.is_empty() { hanging } else { nodes };
-                step.put_private(self.own.forced, hanging & named);
+                step.put_private(self.vars.forced, hanging & named);
             }
             Some(("enable", _)) => {
                 step.mark(Mark::Return);
@@ -422,7 +422,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
 
 impl<const W: usize> Narrator<W> for Proxmox<W> {
     fn fencing(&self, timer: Timer, before: &State<W>, _: &State<W>) -> Option<Remark<'_, W>> {
-        let node = self.own.reset.node(timer)?;
+        let node = self.vars.reset.node(timer)?;
         let code = if !before.has(self.world.running, node) {
             "watchdog-fences-hung-node"
         } else if !before.has(self.membership.quorate, node) {

@@ -12,13 +12,13 @@ impl<const W: usize> Proxmox<W> {
 
     /// Nodes with VMs that are not frozen.
     pub(super) fn with_managed_vms(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.with_vms(step) - step.get(self.own.frozen_vms)
+        self.with_vms(step) - step.get(self.vars.frozen_vms)
     }
 
     /// Nodes whose LRM has VMs to start.
     pub(super) fn with_waiting_vms(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let waiting = (self.vms).map_or(NodeSet::EMPTY, |vms| step.get(vms.waiting));
-        waiting - step.get(self.own.frozen_vms)
+        waiting - step.get(self.vars.frozen_vms)
     }
 
     pub(super) fn release_vms(&self, fenced: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -43,11 +43,11 @@ impl<const W: usize> Proxmox<W> {
         let empty = self.members - step.get(vms.occupied);
         step.remove_all(vms.released, empty);
         step.retain(vms.starting, step.get(vms.waiting));
-        change(self.own.frozen_vms, NodeSet::EMPTY, empty, step);
+        change(self.vars.frozen_vms, NodeSet::EMPTY, empty, step);
         let masters = step.get(self.signals.master) & self.writing(self.crm, step);
         let online = (masters.iter()).fold(NodeSet::EMPTY, |all, crm| all | self.ring(crm, step));
         let leaving = step.get(self.signals.shutting_down);
-        step.put(vms.vacated, leaving & step.get(self.own.reporting));
+        step.put(vms.vacated, leaving & step.get(self.vars.reporting));
         let unavailable = step.get(self.signals.fence) | step.get(vms.released) | leaving;
         let eligible = (online & step.get(self.lrm.works)) - unavailable;
         step.put(vms.eligible, eligible);
@@ -57,7 +57,7 @@ impl<const W: usize> Proxmox<W> {
     pub(super) fn reason_for_vms(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         self.vms?;
         let no_quorum = step.get(self.signals.no_quorum);
-        let frozen = step.get(self.own.frozen_vms) - step.get(self.world.up);
+        let frozen = step.get(self.vars.frozen_vms) - step.get(self.world.up);
         match (no_quorum.is_empty(), frozen.is_empty()) {
             (false, _) => Some(Reason::keyed("proxmox.vms_without_quorum", no_quorum).follows()),
             (true, false) => Some(Reason::keyed("proxmox.vms_frozen", frozen)),

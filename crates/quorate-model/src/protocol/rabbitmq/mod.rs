@@ -72,7 +72,7 @@ pub struct Rabbitmq<const W: usize> {
     resume: Delay,
     boot: StartDeadline<W>,
     signals: Signals,
-    own: Own,
+    vars: Variables,
 }
 
 signals! {
@@ -121,7 +121,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 2] = names(ABOUT.actions);
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Nodes whose application runs, even if they hang.
         started: SetId,
         /// Nodes that wait for their metadata; those among them whose process was not restarted.
@@ -194,7 +194,7 @@ impl<const W: usize> Rabbitmq<W> {
             tick: Delay::after(quarter.times(3), quarter.times(2)),
             resume: site.delay("resume", blueprint)?,
             signals: Signals::register(name, site.members(), blueprint),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             boot: StartDeadline::new(site, nodes, limit, blueprint)?,
         })
     }
@@ -210,11 +210,11 @@ impl<const W: usize> Rabbitmq<W> {
     }
 
     fn running(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.started) & self.nodes.live(step)
+        step.get(self.vars.started) & self.nodes.live(step)
     }
 
     fn settle(&self, step: &mut Step<'_, W>) {
-        let (own, signals) = (&self.own, &self.signals);
+        let (vars, signals) = (&self.vars, &self.signals);
         self.follow_exits(step);
         if !self.has_khepri {
             self.follow_links(step);
@@ -224,23 +224,23 @@ impl<const W: usize> Rabbitmq<W> {
             self.recover(step);
         }
         let (live, running) = (self.nodes.live(step), self.running(step));
-        own.resume
-            .keep(step.get(own.restarting) & live, self.resume, step);
+        vars.resume
+            .keep(step.get(vars.restarting) & live, self.resume, step);
         step.put(signals.running, running);
         let blocked =
-            (step.get(own.booting) & live) | self.boot.exited(step) | step.get(signals.halted);
+            (step.get(vars.booting) & live) | self.boot.exited(step) | step.get(signals.halted);
         step.put(signals.waiting, blocked);
         step.put(signals.partitioned, self.partitioned(step));
         // A Mnesia transaction waits for every node that has not been given up.
         let writable = running.filter(|node| match self.has_khepri {
             true => self.reaches_quorum(node, step),
-            false => (step.get(own.peers.at(node))).is_subset(self.nodes.answering(node, step)),
+            false => (step.get(vars.peers.at(node))).is_subset(self.nodes.answering(node, step)),
         });
         step.put(signals.metadata_writable, writable);
     }
 
     fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let (own, signals) = (&self.own, &self.signals);
+        let (vars, signals) = (&self.vars, &self.signals);
         let mut reasons = Vec::new();
         let mut add =
             |nodes: NodeSet<W>, reason| reasons.extend((!nodes.is_empty()).then_some(reason));
@@ -255,8 +255,8 @@ impl<const W: usize> Rabbitmq<W> {
             halted,
             Reason::keyed("rabbitmq.halted", halted).until_somebody_acts(),
         );
-        let paused = step.get(signals.paused) - step.get(own.restarting);
-        let partial = paused & step.get(own.wants_all);
+        let paused = step.get(signals.paused) - step.get(vars.restarting);
+        let partial = paused & step.get(vars.wants_all);
         add(
             partial,
             Reason::keyed("rabbitmq.partial_partition", partial),
@@ -311,10 +311,10 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
 
     fn begin(&self, step: &mut Step<'_, W>) {
         let live = self.nodes.live(step);
-        step.put(self.own.started, live);
+        step.put(self.vars.started, live);
         for node in self.nodes.members.when(!self.has_khepri) {
-            step.put(self.own.linked.at(node), live);
-            step.put(self.own.peers.at(node), live.without(node));
+            step.put(self.vars.linked.at(node), live);
+            step.put(self.vars.peers.at(node), live.without(node));
         }
         self.settle(step);
     }
@@ -324,10 +324,10 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if let Some(node) = self.own.resume.over(timer, step) {
-            step.remove(self.own.restarting, node);
+        if let Some(node) = self.vars.resume.over(timer, step) {
+            step.remove(self.vars.restarting, node);
             step.remove(self.signals.paused, node);
-            step.insert(self.own.resumed, node);
+            step.insert(self.vars.resumed, node);
         } else if let Some(node) = self.boot.expire(timer, step) {
             self.fail_boot(node, step);
         } else {

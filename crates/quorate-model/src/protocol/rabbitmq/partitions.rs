@@ -11,29 +11,32 @@ impl<const W: usize> Rabbitmq<W> {
 
     /// A node times two groups of silent nodes. A third joins one of them.
     fn silences(&self) -> [(Sets, Timers); 2] {
-        let own = &self.own;
-        [(own.silent, own.tick), (own.also_silent, own.second_tick)]
+        let vars = &self.vars;
+        [
+            (vars.silent, vars.tick),
+            (vars.also_silent, vars.second_tick),
+        ]
     }
 
     /// Closes and opens connections, and times those that are silent.
     pub(super) fn follow_links(&self, step: &mut Step<'_, W>) {
-        let (own, live) = (&self.own, self.nodes.live(step));
+        let (vars, live) = (&self.vars, self.nodes.live(step));
         for node in self.nodes.ended(step) {
-            step.put(own.linked.at(node), NodeSet::EMPTY);
+            step.put(vars.linked.at(node), NodeSet::EMPTY);
         }
         for node in live {
             // A connection that the other end has given up is reset when the two meet again.
             let kept = (self.nodes.answering(node, step))
-                .filter(|other| step.has(own.linked.at(other), node));
-            let closed = step.get(own.linked.at(node)) - kept - self.silent(node, step);
+                .filter(|other| step.has(vars.linked.at(other), node));
+            let closed = step.get(vars.linked.at(node)) - kept - self.silent(node, step);
             self.lose(node, closed, step);
         }
         for node in self.nodes.members {
             let mut silent = NodeSet::EMPTY;
             if live.contains(node) {
                 let answering = self.nodes.answering(node, step);
-                step.insert_all(own.linked.at(node), answering);
-                silent = step.get(own.linked.at(node)) - answering;
+                step.insert_all(vars.linked.at(node), answering);
+                silent = step.get(vars.linked.at(node)) - answering;
             }
             self.time_silence(node, silent, step);
         }
@@ -58,7 +61,7 @@ impl<const W: usize> Rabbitmq<W> {
                 step.put(group.at(node), new);
                 step.arm(timers.at(node), self.tick);
             }
-            None => step.insert_all(self.own.also_silent.at(node), new),
+            None => step.insert_all(self.vars.also_silent.at(node), new),
         }
     }
 
@@ -73,27 +76,27 @@ impl<const W: usize> Rabbitmq<W> {
 
     /// Erlang reports `nodedown`, the only moment at which a node decides to pause.
     fn lose(&self, node: Node, lost: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (own, running) = (&self.own, self.running(step));
-        step.remove_all(own.linked.at(node), lost);
+        let (vars, running) = (&self.vars, self.running(step));
+        step.remove_all(vars.linked.at(node), lost);
         if lost.is_empty() || !running.contains(node) {
             return;
         }
-        step.remove_all(own.peers.at(node), lost);
+        step.remove_all(vars.peers.at(node), lost);
         let runs_with_lost = |third: Node| {
-            let peers = step.get(own.peers.at(third)) & self.nodes.answering(third, step);
+            let peers = step.get(vars.peers.at(third)) & self.nodes.answering(third, step);
             peers.intersects(lost & running)
         };
-        let thirds = step.get(own.peers.at(node)) & self.nodes.answering(node, step) & running;
+        let thirds = step.get(vars.peers.at(node)) & self.nodes.answering(node, step) & running;
         let thirds = thirds.filter(runs_with_lost);
         let wants_all = self.pause == Pause::InMinority && !thirds.is_empty();
-        if wants_all || !self.may_run(step.get(own.linked.at(node))) {
+        if wants_all || !self.may_run(step.get(vars.linked.at(node))) {
             self.stop_app(node, step);
             step.insert(self.signals.paused, node);
-            step.assign(own.wants_all, node, wants_all);
+            step.assign(vars.wants_all, node, wants_all);
         } else {
-            step.remove_all(own.peers.at(node), thirds);
+            step.remove_all(vars.peers.at(node), thirds);
             for third in thirds {
-                step.remove(own.peers.at(third), node);
+                step.remove(vars.peers.at(third), node);
             }
         }
     }
@@ -109,11 +112,11 @@ impl<const W: usize> Rabbitmq<W> {
 
     /// Ends pauses, and heals a split brain.
     pub(super) fn recover(&self, step: &mut Step<'_, W>) {
-        let (own, all) = (&self.own, self.nodes.members);
-        let paused = step.get(self.signals.paused) - step.get(own.restarting);
+        let (vars, all) = (&self.vars, self.nodes.members);
+        let paused = step.get(self.signals.paused) - step.get(vars.restarting);
         let resuming = (paused & self.nodes.live(step)).filter(|node| {
             let seen = self.nodes.answering(node, step);
-            seen == all || !step.has(own.wants_all, node) && self.may_run(seen)
+            seen == all || !step.has(vars.wants_all, node) && self.may_run(seen)
         });
         self.restart_app(resuming, step);
         if self.autoheals
@@ -130,7 +133,7 @@ impl<const W: usize> Rabbitmq<W> {
         let running = self.running(step).when(!self.has_khepri);
         running.filter(|node| {
             let seen = (self.nodes.answering(node, step) & running).without(node);
-            !seen.is_subset(step.get(self.own.peers.at(node)))
+            !seen.is_subset(step.get(self.vars.peers.at(node)))
         })
     }
 
@@ -145,7 +148,7 @@ impl<const W: usize> Rabbitmq<W> {
         let side_of = |first: Node| {
             let mut side = NodeSet::single(first);
             for node in among.without(first) {
-                if side.is_subset(step.get(self.own.peers.at(node))) {
+                if side.is_subset(step.get(self.vars.peers.at(node))) {
                     side.insert(node);
                 }
             }

@@ -83,11 +83,11 @@ impl<const W: usize> Raft<W> {
         if back.is_empty() {
             return;
         }
-        for node in back & step.get(self.own.abandoned) {
+        for node in back & step.get(self.vars.abandoned) {
             self.rejoin_history(node, leader, step);
         }
         step.insert_all(self.signals.learner, back);
-        step.remove_all(self.signals.pending, back & step.get(self.own.non_voting));
+        step.remove_all(self.signals.pending, back & step.get(self.vars.non_voting));
         self.follow_abandoned(step);
         self.follow_leaders(step);
     }
@@ -101,7 +101,7 @@ impl<const W: usize> Raft<W> {
         }
         let seen = |all, node| all | self.in_reach(node, step);
         let failed = members - group.iter().fold(NodeSet::EMPTY, seen);
-        let (voters, non_voting) = (step.get(self.signals.voter), step.get(self.own.non_voting));
+        let (voters, non_voting) = (step.get(self.signals.voter), step.get(self.vars.non_voting));
         let potential = (members - non_voting).len();
         let others = (failed - voters.when(potential < 3)).when(potential > pilot.min_quorum);
         failed & non_voting | others
@@ -125,7 +125,7 @@ impl<const W: usize> Raft<W> {
             return;
         };
         let group = self.group_of(leader, step);
-        let staying = group & step.get(self.own.live);
+        let staying = group & step.get(self.vars.live);
         for node in stopped & group {
             let rest = step.get(self.signals.voter).without(node);
             if self.quorum.is_met(staying, rest) {

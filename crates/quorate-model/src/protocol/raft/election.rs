@@ -12,20 +12,20 @@ pub(super) fn code(node: Node) -> u64 {
 impl<const W: usize> Raft<W> {
     /// Handles the processes that have ended or started. Returns whether any has started.
     pub(super) fn follow_processes(&self, step: &mut Step<'_, W>) -> bool {
-        let (before, now) = (step.get(self.own.live), self.working(step));
+        let (before, now) = (step.get(self.vars.live), self.working(step));
         let frozen = step.get(self.process.frozen) | step.get(self.world.frozen);
-        let dormant = step.get(self.own.hung_leaders);
-        let hung_leaders = (step.get(self.signals.leader) - step.get(self.own.syncing)) & frozen;
-        step.put_private(self.own.hung_leaders, dormant & frozen | hung_leaders);
+        let dormant = step.get(self.vars.hung_leaders);
+        let hung_leaders = (step.get(self.signals.leader) - step.get(self.vars.syncing)) & frozen;
+        step.put_private(self.vars.hung_leaders, dormant & frozen | hung_leaders);
         if before == now {
             return false;
         }
-        step.put_private(self.own.live, now);
+        step.put_private(self.vars.live, now);
         let stopped = (before - now) & step.get(self.process.stopped);
         let mut successors = NodeSet::<W>::EMPTY;
         if self.settings.hands_over {
             for leader in stopped & step.get(self.signals.committing) {
-                let followers = step.get(self.own.followers.at(leader)) & now;
+                let followers = step.get(self.vars.followers.at(leader)) & now;
                 let successor =
                     ((followers & self.voters_of(leader, step)) - self.stalled(step)).first();
                 successors |= successor.map_or(NodeSet::EMPTY, NodeSet::single);
@@ -64,7 +64,7 @@ impl<const W: usize> Raft<W> {
 
     /// The servers that consider themselves voters.
     fn electors(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.signals.voter) | step.get(self.own.abandoned)
+        step.get(self.signals.voter) | step.get(self.vars.abandoned)
     }
 
     /// Clears a node's volatile state.
@@ -76,10 +76,10 @@ impl<const W: usize> Raft<W> {
 
     /// Makes a node forget its leader, before it gets a new timeout.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
-        step.set_count(self.own.known_leader.at(node), 0);
-        step.set_count(self.own.slot.at(node), 0);
-        step.remove_private(self.own.awaiting, node);
-        step.remove_private(self.own.parked, node);
+        step.set_count(self.vars.known_leader.at(node), 0);
+        step.set_count(self.vars.slot.at(node), 0);
+        step.remove_private(self.vars.awaiting, node);
+        step.remove_private(self.vars.parked, node);
     }
 
     /// Ends a node's role as leader or candidate.
@@ -90,8 +90,8 @@ impl<const W: usize> Raft<W> {
                 step.cancel(row.at(node));
             }
             step.remove(self.signals.leader, node);
-            step.remove_private(self.own.syncing, node);
-            step.put_private(self.own.followers.at(node), NodeSet::EMPTY);
+            step.remove_private(self.vars.syncing, node);
+            step.put_private(self.vars.followers.at(node), NodeSet::EMPTY);
         }
         if step.has(self.signals.candidate, node) {
             step.cancel(timers.request.at(node));
@@ -102,9 +102,9 @@ impl<const W: usize> Raft<W> {
 
     /// Raises the term of `node` to that of `other`. Returns whether it was lower.
     fn adopt_term(&self, node: Node, other: Node, step: &mut Step<'_, W>) -> bool {
-        let is_higher = self.own.terms.follow(node, other, step);
+        let is_higher = self.vars.terms.follow(node, other, step);
         if is_higher {
-            step.set_count(self.own.vote.at(node), 0);
+            step.set_count(self.vars.vote.at(node), 0);
         }
         is_higher
     }
@@ -116,7 +116,7 @@ impl<const W: usize> Raft<W> {
                 self.lead(leader, step);
             }
         }
-        step.put_private(self.own.stirred, NodeSet::EMPTY);
+        step.put_private(self.vars.stirred, NodeSet::EMPTY);
         self.publish(step);
     }
 
@@ -126,7 +126,7 @@ impl<const W: usize> Raft<W> {
             return self.resign(leader, step);
         }
         let (timers, peers) = (&self.timers, self.peers(leader, step));
-        let (newer, same) = self.own.terms.against(leader, peers, step);
+        let (newer, same) = self.vars.terms.against(leader, peers, step);
         if newer.is_empty() {
             step.cancel(timers.overruled.at(leader));
         } else if !step.is_armed(timers.overruled.at(leader)) {
@@ -135,24 +135,24 @@ impl<const W: usize> Raft<W> {
                 Delay::phase(self.timing.heartbeat),
             );
         }
-        let before = step.get(self.own.followers.at(leader));
+        let before = step.get(self.vars.followers.at(leader));
         let now = peers - newer - (same & step.get(self.signals.leader));
-        step.put_private(self.own.followers.at(leader), now);
-        let joining = now - (before - step.get(self.own.stirred));
+        step.put_private(self.vars.followers.at(leader), now);
+        let joining = now - (before - step.get(self.vars.stirred));
         for node in joining | self.listeners(leader, step) {
             self.adopt_term(node, leader, step);
             self.reset(node, step);
-            step.set_count(self.own.known_leader.at(node), code(leader));
+            step.set_count(self.vars.known_leader.at(node), code(leader));
         }
         if self.has_quorum(leader, now, step) {
             // What is committed from now on is newer than the log of those that have gone, also
             // if they went while there was no majority.
             if !(before - now).is_empty() || !self.has_quorum(leader, before, step) {
-                self.own.logs.renew(now.with(leader), self.servers, step);
+                self.vars.logs.renew(now.with(leader), self.servers, step);
             } else {
-                self.own.logs.copy(leader, now, step);
+                self.vars.logs.copy(leader, now, step);
             }
-            step.put(self.own.level, now.with(leader));
+            step.put(self.vars.level, now.with(leader));
             step.cancel(timers.check_quorum.at(leader));
         } else if self.hears_quorum(leader, step) {
             step.cancel(timers.check_quorum.at(leader));
@@ -172,25 +172,25 @@ impl<const W: usize> Raft<W> {
     /// Voters that hear no leader begin to wait.
     pub(super) fn follow_silence(&self, has_started: bool, step: &mut Step<'_, W>) {
         let led = self.led(step);
-        let parked = step.get(self.own.parked);
+        let parked = step.get(self.vars.parked);
         if !parked.is_empty() {
             let startup = match has_started {
                 true => self.timing.startup,
                 false => Nanos::ZERO,
             };
             for node in self.effective_candidates(parked, led, step) {
-                step.remove_private(self.own.parked, node);
+                step.remove_private(self.vars.parked, node);
                 let timer = self.timers.election.at(node);
                 step.arm(timer, self.timing.rest_of_wait.plus(startup));
             }
         }
         let mut batch = None;
-        for node in (step.get(self.own.live) & self.electors(step)) - led - parked {
+        for node in (step.get(self.vars.live) & self.electors(step)) - led - parked {
             let timer = self.timers.election.at(node);
             if step.is_armed(timer) {
                 continue;
             }
-            let Some(leader) = step.count(self.own.known_leader.at(node)).checked_sub(1) else {
+            let Some(leader) = step.count(self.vars.known_leader.at(node)).checked_sub(1) else {
                 step.arm(timer, self.timing.wait);
                 continue;
             };
@@ -198,14 +198,14 @@ impl<const W: usize> Raft<W> {
             if let Some(wait) = self.after_close(leader, node, step) {
                 self.forget(node, step);
                 step.arm(timer, wait);
-            } else if !step.has(self.own.awaiting, node) {
+            } else if !step.has(self.vars.awaiting, node) {
                 let slot = match batch {
                     Some((lost, slot)) if lost == leader => slot,
                     _ => self.begin_silence(leader, step),
                 };
                 batch = Some((leader, slot));
-                step.insert_private(self.own.awaiting, node);
-                step.set_count(self.own.slot.at(node), code(slot));
+                step.insert_private(self.vars.awaiting, node);
+                step.set_count(self.vars.slot.at(node), code(slot));
             }
         }
     }
@@ -213,8 +213,8 @@ impl<const W: usize> Raft<W> {
     /// Arms a timer that no follower of an earlier loss is waiting for, and returns its slot.
     fn begin_silence(&self, leader: Node, step: &mut Step<'_, W>) -> Node {
         let mut free = self.servers;
-        for node in step.get(self.own.awaiting) {
-            free.remove(Node(step.count(self.own.slot.at(node)) as u16 - 1));
+        for node in step.get(self.vars.awaiting) {
+            free.remove(Node(step.count(self.vars.slot.at(node)) as u16 - 1));
         }
         let slot = match free.contains(leader) {
             true => leader,
@@ -239,12 +239,12 @@ impl<const W: usize> Raft<W> {
 
     /// The followers that wait for this slot have missed their leader.
     pub(super) fn miss_leader(&self, slot: Node, step: &mut Step<'_, W>) {
-        for node in step.get(self.own.awaiting) {
-            if step.count(self.own.slot.at(node)) == code(slot) {
-                let leader = step.count(self.own.known_leader.at(node));
+        for node in step.get(self.vars.awaiting) {
+            if step.count(self.vars.slot.at(node)) == code(slot) {
+                let leader = step.count(self.vars.known_leader.at(node));
                 self.forget(node, step);
                 if self.settings.has_own_timer {
-                    step.set_count(self.own.known_leader.at(node), leader);
+                    step.set_count(self.vars.known_leader.at(node), leader);
                 }
                 step.arm(self.timers.election.at(node), self.timing.after_silence);
             }
@@ -254,7 +254,7 @@ impl<const W: usize> Raft<W> {
     /// The peers that would vote for a node, except for `deaf` ones.
     fn supporters(&self, node: Node, deaf: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let peers = self.peers(node, step) - deaf - self.stalled(step);
-        peers - self.own.logs.against(node, peers, step).0
+        peers - self.vars.logs.against(node, peers, step).0
     }
 
     pub(super) fn can_win(&self, node: Node, deaf: NodeSet<W>, step: &Step<'_, W>) -> bool {
@@ -289,7 +289,7 @@ impl<const W: usize> Raft<W> {
 
     /// Whether a member ignores a candidate because it believes in another leader.
     fn ignores(&self, member: Node, candidate: Node, step: &Step<'_, W>) -> bool {
-        let believed = step.count(self.own.known_leader.at(member));
+        let believed = step.count(self.vars.known_leader.at(member));
         self.settings.is_sticky
             && (step.has(self.signals.leader, member)
                 || believed != 0 && believed != code(candidate))
@@ -304,11 +304,11 @@ impl<const W: usize> Raft<W> {
             .is_empty()
         {
             self.step_down(node, step);
-            step.insert_private(self.own.parked, node);
+            step.insert_private(self.vars.parked, node);
             if !self.settings.pre_vote && self.abstaining(alone, step).is_empty() {
-                self.own.terms.renew(alone, self.servers, step);
-                step.set_count(self.own.vote.at(node), code(node));
-                step.insert_private(self.own.inflated, node);
+                self.vars.terms.renew(alone, self.servers, step);
+                step.set_count(self.vars.vote.at(node), code(node));
+                step.insert_private(self.vars.inflated, node);
                 step.insert(self.signals.candidate, node);
             }
             return;
@@ -325,14 +325,14 @@ impl<const W: usize> Raft<W> {
 
     /// A node requests votes in a new term.
     fn campaign(&self, node: Node, step: &mut Step<'_, W>) {
-        step.insert_private(self.own.stirred, node);
-        self.own.terms.advance(node, self.servers, step);
-        let ahead = step.get(self.own.inflated) - self.peers(node, step).with(node);
-        step.put_private(self.own.inflated, ahead);
+        step.insert_private(self.vars.stirred, node);
+        self.vars.terms.advance(node, self.servers, step);
+        let ahead = step.get(self.vars.inflated) - self.peers(node, step).with(node);
+        step.put_private(self.vars.inflated, ahead);
         if !ahead.is_empty() {
-            self.own.terms.renew(ahead, self.servers, step);
+            self.vars.terms.renew(ahead, self.servers, step);
         }
-        step.set_count(self.own.vote.at(node), code(node));
+        step.set_count(self.vars.vote.at(node), code(node));
         step.insert(self.signals.candidate, node);
         step.arm(self.timers.election.at(node), self.timing.retry);
         step.cancel(self.timers.answer.at(node));
@@ -341,7 +341,7 @@ impl<const W: usize> Raft<W> {
 
     /// The requests of a candidate arrive.
     pub(super) fn deliver_requests(&self, node: Node, step: &mut Step<'_, W>) {
-        let (terms, logs) = (self.own.terms, self.own.logs);
+        let (terms, logs) = (self.vars.terms, self.vars.logs);
         for peer in (self.peers(node, step) & self.voters_of(node, step)) - self.stalled(step) {
             if self.ignores(peer, node, step) || terms.is_newer(peer, node, step) {
                 continue;
@@ -352,15 +352,15 @@ impl<const W: usize> Raft<W> {
                 // becomeFollower of etcd resets the timer, even if the vote is then refused.
                 restarts_wait = self.settings.system == System::Etcd
                     || !step.is_armed(timer)
-                    || step.count(self.own.known_leader.at(peer)) != 0;
+                    || step.count(self.vars.known_leader.at(peer)) != 0;
                 self.step_down(peer, step);
             }
-            if step.count(self.own.vote.at(peer)) == 0 && !logs.is_newer(peer, node, step) {
-                step.set_count(self.own.vote.at(peer), code(node));
+            if step.count(self.vars.vote.at(peer)) == 0 && !logs.is_newer(peer, node, step) {
+                step.set_count(self.vars.vote.at(peer), code(node));
                 restarts_wait = true;
             }
             if restarts_wait {
-                step.insert_private(self.own.stirred, peer);
+                step.insert_private(self.vars.stirred, peer);
                 self.forget(peer, step);
                 step.arm(timer, self.timing.wait);
             }
@@ -371,11 +371,11 @@ impl<const W: usize> Raft<W> {
     /// The answers have arrived: a majority makes a leader.
     pub(super) fn count_votes(&self, node: Node, step: &mut Step<'_, W>) {
         let peers = self.peers(node, step);
-        let (newer, same) = self.own.terms.against(node, peers, step);
-        let votes = same.filter(|peer| step.count(self.own.vote.at(peer)) == code(node));
+        let (newer, same) = self.vars.terms.against(node, peers, step);
+        let votes = same.filter(|peer| step.count(self.vars.vote.at(peer)) == code(node));
         if !self.has_quorum(node, votes, step) {
             // A refusal carries the higher term.
-            if let Some(ahead) = self.own.terms.newest(newer, step).first() {
+            if let Some(ahead) = self.vars.terms.newest(newer, step).first() {
                 self.adopt_term(node, ahead, step);
                 self.step_down(node, step);
             }
@@ -385,9 +385,9 @@ impl<const W: usize> Raft<W> {
         step.insert(self.signals.leader, node);
         // The first entry of a new term is newer than any other.
         let alone = NodeSet::single(node);
-        self.own.logs.renew(alone, self.servers, step);
+        self.vars.logs.renew(alone, self.servers, step);
         if self.timing.takeover != Some(Nanos::ZERO) {
-            step.insert_private(self.own.syncing, node);
+            step.insert_private(self.vars.syncing, node);
             if let Some(time) = self.timing.takeover {
                 step.arm(self.timers.takeover.at(node), Delay::Fixed(time));
             }
@@ -396,7 +396,7 @@ impl<const W: usize> Raft<W> {
 
     /// A leader steps down, because it has no majority or has learnt of a higher term.
     pub(super) fn resign(&self, leader: Node, step: &mut Step<'_, W>) {
-        let newest = self.own.terms.newest(self.peers(leader, step), step);
+        let newest = self.vars.terms.newest(self.peers(leader, step), step);
         if let Some(other) = newest.first() {
             self.adopt_term(leader, other, step);
         }

@@ -88,9 +88,9 @@ impl<const W: usize> Impairments<W> {
 impl<const W: usize> Raft<W> {
     /// The working members with which a leader cannot exchange messages, and that would follow it.
     fn out_of_reach(&self, leader: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let working = self.cluster_of(leader, step) & step.get(self.own.live);
+        let working = self.cluster_of(leader, step) & step.get(self.vars.live);
         let others = working - self.in_reach(leader, step);
-        let (newer, same) = self.own.terms.against(leader, others, step);
+        let (newer, same) = self.vars.terms.against(leader, others, step);
         others - newer - (same & step.get(self.signals.leader))
     }
 
@@ -179,9 +179,9 @@ impl<const W: usize> Raft<W> {
         if self.active_leader(step).is_some() {
             return None;
         }
-        let working = step.get(self.signals.voter) & step.get(self.own.live);
+        let working = step.get(self.signals.voter) & step.get(self.vars.live);
         let late = working & faults.late_disks(step);
-        let leaders = (step.get(self.signals.leader) - step.get(self.own.syncing))
+        let leaders = (step.get(self.signals.leader) - step.get(self.vars.syncing))
             .filter(|leader| self.has_quorum(leader, self.group_of(leader, step), step));
         if leaders.intersects(late) && self.settings.system != System::ZooKeeper {
             return Some(Reason::keyed("raft.leader_disk", leaders));

@@ -19,7 +19,7 @@ pub(super) struct Leases<const W: usize> {
     /// Whether a deposed leader revokes leases.
     revokes: bool,
     pub signals: Signals,
-    own: Own,
+    vars: Variables,
 }
 
 signals! {
@@ -32,7 +32,7 @@ signals! {
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The committing leaders at the last reaction.
         lessor: SetId,
         /// Voters whose clients have lost their leases.
@@ -60,61 +60,61 @@ impl<const W: usize> Leases<W> {
             gray,
             revokes: (site.parameters.release()).is_some_and(|release| has_bug(release.order().1)),
             signals: Signals::register(site.name, site.members(), blueprint),
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
         })
     }
 
     pub fn why_revoked(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let expired = step.get(self.own.expired);
+        let expired = step.get(self.vars.expired);
         let is_revoked = self.revokes && step.get(self.signals.leases).is_empty();
         is_revoked.then(|| Reason::keyed("raft.leases_revoked", expired))
     }
 
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let own = &self.own;
-        if let Some(node) = own.lease_expiry.over(timer, step) {
-            step.insert(own.expired, node);
-        } else if let Some(node) = own.stale_expiry.over(timer, step) {
-            step.insert(own.revoking, node);
-        } else if let Some(node) = own.lease_grant.over(timer, step) {
-            step.remove(own.expired, node);
+        let vars = &self.vars;
+        if let Some(node) = vars.lease_expiry.over(timer, step) {
+            step.insert(vars.expired, node);
+        } else if let Some(node) = vars.stale_expiry.over(timer, step) {
+            step.insert(vars.revoking, node);
+        } else if let Some(node) = vars.lease_grant.over(timer, step) {
+            step.remove(vars.expired, node);
         }
     }
 }
 
 impl<const W: usize> Raft<W> {
     pub(super) fn follow_leases(&self, leases: &Leases<W>, step: &mut Step<'_, W>) {
-        let (own, ttl) = (&leases.own, leases.gray.lease_ttl);
+        let (vars, ttl) = (&leases.vars, leases.gray.lease_ttl);
         let (voters, writable) = (
             step.get(self.signals.voter),
             step.get(self.signals.writable),
         );
-        let (before, lessor) = (step.get(own.lessor), step.get(self.signals.committing));
-        step.put(own.lessor, lessor);
+        let (before, lessor) = (step.get(vars.lessor), step.get(self.signals.committing));
+        step.put(vars.lessor, lessor);
         let renewal = Nanos(ttl.0 / 3);
         let remaining = Delay::after(ttl.since(renewal), renewal);
 
         if leases.revokes {
             let present = step.get(self.process.present);
             let blocked = leases.gray.disks_slower_than(ttl, step) & present;
-            let stuck = (step.get(own.stuck) | before) & blocked;
-            step.put(own.stuck, stuck);
-            let revoking = step.get(own.revoking) & present;
-            step.insert_all(own.expired, voters.when(revoking.intersects(writable)));
-            step.put(own.revoking, revoking - writable);
+            let stuck = (step.get(vars.stuck) | before) & blocked;
+            step.put(vars.stuck, stuck);
+            let revoking = step.get(vars.revoking) & present;
+            step.insert_all(vars.expired, voters.when(revoking.intersects(writable)));
+            step.put(vars.revoking, revoking - writable);
             let deposed = (stuck - lessor - revoking).when(!lessor.is_empty());
-            own.stale_expiry.keep(deposed, remaining, step);
+            vars.stale_expiry.keep(deposed, remaining, step);
         }
 
-        step.retain(own.expired, voters);
-        let expired = step.get(own.expired);
+        step.retain(vars.expired, voters);
+        let expired = step.get(vars.expired);
         let expiry = match before == lessor {
             true => remaining,
             false => Delay::Fixed(ttl + self.timing.timeout),
         };
         let unrenewed = (voters - writable - expired).when(!lessor.is_empty());
-        own.lease_expiry.keep(unrenewed, expiry, step);
-        (own.lease_grant).keep(expired & writable, Delay::Fixed(renewal), step);
+        vars.lease_expiry.keep(unrenewed, expiry, step);
+        (vars.lease_grant).keep(expired & writable, Delay::Fixed(renewal), step);
         step.put(leases.signals.leases, voters - expired);
     }
 }

@@ -31,7 +31,7 @@ impl<const W: usize> Raft<W> {
                     outside => outside,
                 };
                 // By default a server gets its former role.
-                let learners = step.get(self.own.non_voting).when(named.is_empty());
+                let learners = step.get(self.vars.non_voting).when(named.is_empty());
                 let add =
                     |node, step: &mut Step<'_, W>| self.add(node, !learners.contains(node), step);
                 self.change_each(or(nodes), add, step);
@@ -78,7 +78,7 @@ impl<const W: usize> Raft<W> {
     fn spare(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let running = match self.active_leader(step) {
             Some(leader) => self.in_reach(leader, step),
-            None => step.get(self.own.live),
+            None => step.get(self.vars.live),
         };
         running - self.members(step) - step.get(self.signals.pending)
     }
@@ -87,7 +87,7 @@ impl<const W: usize> Raft<W> {
     fn unreachable(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let working = match self.active_leader(step) {
             Some(leader) => self.group_of(leader, step),
-            None => step.get(self.own.live),
+            None => step.get(self.vars.live),
         };
         self.members(step) - working
     }
@@ -114,10 +114,10 @@ impl<const W: usize> Raft<W> {
         }
         // It starts with an empty data directory.
         self.rejoin_history(node, leader, step);
-        self.own.logs.renew(group, self.servers, step);
-        let non_voting = step.get(self.own.non_voting).without(node);
+        self.vars.logs.renew(group, self.servers, step);
+        let non_voting = step.get(self.vars.non_voting).without(node);
         step.put_private(
-            self.own.non_voting,
+            self.vars.non_voting,
             non_voting | NodeSet::single(node).when(!votes),
         );
         match self.autopilot {
@@ -133,11 +133,11 @@ impl<const W: usize> Raft<W> {
     /// A server gives up its own terms and log for those of a member.
     pub(super) fn rejoin_history(&self, node: Node, member: Node, step: &mut Step<'_, W>) {
         self.reset(node, step);
-        step.remove(self.own.abandoned, node);
-        step.remove_private(self.own.inflated, node);
-        step.remove_private(self.own.hung_leaders, node);
-        step.set_count(self.own.vote.at(node), 0);
-        for numbers in [self.own.terms, self.own.logs] {
+        step.remove(self.vars.abandoned, node);
+        step.remove_private(self.vars.inflated, node);
+        step.remove_private(self.vars.hung_leaders, node);
+        step.set_count(self.vars.vote.at(node), 0);
+        for numbers in [self.vars.terms, self.vars.logs] {
             numbers.copy(member, NodeSet::single(node), step);
         }
     }
@@ -149,7 +149,7 @@ impl<const W: usize> Raft<W> {
         if is_ready {
             step.remove(self.signals.learner, node);
             step.remove(self.signals.pending, node);
-            step.remove_private(self.own.non_voting, node);
+            step.remove_private(self.vars.non_voting, node);
             step.insert(self.signals.voter, node);
         }
         is_ready
@@ -168,7 +168,7 @@ impl<const W: usize> Raft<W> {
         if is_accepted {
             self.drop_member(node, step);
             step.remove(self.signals.pending, node);
-            step.remove_private(self.own.non_voting, node);
+            step.remove_private(self.vars.non_voting, node);
         }
         is_accepted
     }
@@ -176,7 +176,7 @@ impl<const W: usize> Raft<W> {
     pub(super) fn drop_member(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.voter, node);
         step.remove(self.signals.learner, node);
-        step.remove_private(self.own.hung_leaders, node);
+        step.remove_private(self.vars.hung_leaders, node);
         self.reset(node, step);
     }
 
@@ -185,7 +185,7 @@ impl<const W: usize> Raft<W> {
         let (members, pending) = (self.members(step), step.get(self.signals.pending));
         let old = match named & (members | pending) {
             nodes if nodes.is_empty() => {
-                let gone = pending - step.get(self.own.live);
+                let gone = pending - step.get(self.vars.live);
                 self.unreachable(step) & step.get(self.signals.voter) | gone
             }
             nodes => nodes,
@@ -195,7 +195,7 @@ impl<const W: usize> Raft<W> {
             new = self.spare(step).at_most(old.len());
         }
         if new.is_empty() {
-            new = named & step.get(self.own.live);
+            new = named & step.get(self.vars.live);
         }
         if new.is_empty() || old.is_empty() {
             return step.put(self.signals.refused, old | named);
@@ -208,8 +208,8 @@ impl<const W: usize> Raft<W> {
 
     /// The servers from which an operator would rebuild a cluster that has lost its quorum.
     fn survivors(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let live = step.get(self.own.live);
-        let newest = self.own.logs.newest(live & self.members(step), step);
+        let live = step.get(self.vars.live);
+        let newest = self.vars.logs.newest(live & self.members(step), step);
         let best = newest
             .first()
             .filter(|_| self.active_leader(step).is_none());
@@ -217,7 +217,8 @@ impl<const W: usize> Raft<W> {
             // Their files can list several servers.
             System::Consul | System::ZooKeeper => {
                 let listed = step.get(self.signals.voter) | step.get(self.signals.pending);
-                let voters = listed - step.get(self.own.non_voting) - step.get(self.own.abandoned);
+                let voters =
+                    listed - step.get(self.vars.non_voting) - step.get(self.vars.abandoned);
                 (self.in_reach(best, step) & voters).with(best)
             }
             _ => NodeSet::single(best),
@@ -225,20 +226,23 @@ impl<const W: usize> Raft<W> {
     }
 
     fn force(&self, chosen: NodeSet<W>, step: &mut Step<'_, W>) {
-        let live = step.get(self.own.live);
+        let live = step.get(self.vars.live);
         if !chosen.intersects(live) {
             return step.put(self.signals.refused, chosen);
         }
         let (members, former) = (self.members(step), step.get(self.signals.voter));
-        for node in (members - former) | chosen | step.get(self.own.abandoned) {
+        for node in (members - former) | chosen | step.get(self.vars.abandoned) {
             self.drop_member(node, step);
         }
         let pending = (step.get(self.signals.pending) | members) - chosen;
         step.put(self.signals.pending, pending);
         step.put(self.signals.voter, chosen);
-        step.put(self.own.abandoned, former - chosen);
-        step.put_private(self.own.former, former);
-        step.put_private(self.own.non_voting, step.get(self.own.non_voting) - chosen);
+        step.put(self.vars.abandoned, former - chosen);
+        step.put_private(self.vars.former, former);
+        step.put_private(
+            self.vars.non_voting,
+            step.get(self.vars.non_voting) - chosen,
+        );
         for node in chosen & live {
             self.arm_first_timeout(node, step);
         }
@@ -247,9 +251,9 @@ impl<const W: usize> Raft<W> {
 
     /// Ends the old cluster where it meets the new one, or can never have a quorum again.
     pub(super) fn follow_abandoned(&self, step: &mut Step<'_, W>) {
-        let (former, live) = (step.get(self.own.former), step.get(self.own.live));
+        let (former, live) = (step.get(self.vars.former), step.get(self.vars.live));
         if !former.is_empty() {
-            let (before, voters) = (step.get(self.own.abandoned), step.get(self.signals.voter));
+            let (before, voters) = (step.get(self.vars.abandoned), step.get(self.signals.voter));
             let is_told = |node| {
                 self.settings.system == System::Etcd && self.in_reach(node, step).intersects(voters)
             };
@@ -258,8 +262,8 @@ impl<const W: usize> Raft<W> {
             for node in before - remaining {
                 self.drop_member(node, step);
             }
-            step.put(self.own.abandoned, remaining);
-            step.put_private(self.own.former, former.when(!remaining.is_empty()));
+            step.put(self.vars.abandoned, remaining);
+            step.put_private(self.vars.former, former.when(!remaining.is_empty()));
         }
         if self.autopilot.is_none() {
             step.put(self.signals.outside, step.get(self.signals.pending) & live);

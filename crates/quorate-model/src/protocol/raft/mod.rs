@@ -88,7 +88,7 @@ pub struct Raft<const W: usize> {
     world: WorldSignals,
     process: ProcessSignals,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     timers: RaftTimers,
 }
 
@@ -169,7 +169,7 @@ pub const ABOUT: About = About {
 const ACTIONS: [&str; 6] = names(ABOUT.actions);
 
 variables! {
-    struct Own {
+    struct Variables {
         live: SetId,
         /// Followers that have not yet missed the leader that they lost.
         awaiting: SetId,
@@ -247,7 +247,7 @@ impl<const W: usize> Raft<W> {
             world: site.signals,
             process: site.process("process")?,
             signals: Signals::register(name, servers, blueprint),
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
         };
         let (system, mut hears) = (raft.settings.system, [raft.world.reach; 2]);
         if let Some(detector) = raft.timing.detector {
@@ -296,7 +296,7 @@ impl<const W: usize> Raft<W> {
 
     /// The working servers that a node has a path to, itself included.
     fn in_reach(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.world.reach.at(node)) & step.get(self.own.live)
+        step.get(self.world.reach.at(node)) & step.get(self.vars.live)
     }
 
     /// The other members of its cluster with which a node can exchange messages.
@@ -305,16 +305,16 @@ impl<const W: usize> Raft<W> {
     }
 
     fn cluster_of(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        match step.has(self.own.abandoned, node) {
-            true => step.get(self.own.abandoned),
+        match step.has(self.vars.abandoned, node) {
+            true => step.get(self.vars.abandoned),
             false => self.members(step),
         }
     }
 
     /// The voters in the configuration of a node.
     fn voters_of(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        match step.has(self.own.abandoned, node) {
-            true => step.get(self.own.former),
+        match step.has(self.vars.abandoned, node) {
+            true => step.get(self.vars.former),
             false => step.get(self.signals.voter),
         }
     }
@@ -327,21 +327,21 @@ impl<const W: usize> Raft<W> {
 
     /// The leader that can change the membership.
     fn active_leader(&self, step: &Step<'_, W>) -> Option<Node> {
-        (step.get(self.signals.committing) - step.get(self.own.abandoned)).first()
+        (step.get(self.signals.committing) - step.get(self.vars.abandoned)).first()
     }
 
     /// A leader with its followers.
     fn group_of(&self, leader: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.followers.at(leader)).with(leader)
+        step.get(self.vars.followers.at(leader)).with(leader)
     }
 
     /// The state of a group that has been running for a long time.
     fn lay_out(&self, step: &mut Step<'_, W>) {
         let live = self.working(step);
-        step.put_private(self.own.live, live);
+        step.put_private(self.vars.live, live);
         step.put(self.signals.voter, self.settings.voters);
         step.put(self.signals.learner, self.settings.learners);
-        step.put_private(self.own.non_voting, self.settings.learners);
+        step.put_private(self.vars.non_voting, self.settings.learners);
         let can_lead = |node: &Node| self.has_quorum(*node, self.peers(*node, step), step);
         self.appoint((live & self.settings.voters).iter().find(can_lead), step);
         if let Some(leases) = &self.leases {
@@ -358,10 +358,10 @@ impl<const W: usize> Raft<W> {
         let followers = leader.map_or(NodeSet::EMPTY, |leader| self.peers(leader, step));
         for node in self.servers {
             let led = followers.when(leader == Some(node));
-            step.put_private(self.own.followers.at(node), led);
+            step.put_private(self.vars.followers.at(node), led);
             let follows = leader.filter(|_| followers.contains(node));
             step.set_count(
-                self.own.known_leader.at(node),
+                self.vars.known_leader.at(node),
                 follows.map_or(0, election::code),
             );
         }
@@ -378,21 +378,21 @@ impl<const W: usize> Raft<W> {
                 .servers
                 .iter()
                 .all(|node| self.peers(node, step) == self.servers.without(node));
-        step.retain(self.own.former_source, self.servers.when(is_whole));
+        step.retain(self.vars.former_source, self.servers.when(is_whole));
         let present = (step.get(self.process.works)
             | step.get(self.process.frozen)
             | step.get(self.world.frozen))
             & self.servers;
         if let Some(node) = placement.draw(present, is_whole && self.stalled(step).is_empty(), step)
         {
-            step.put(self.own.former_source, step.get(self.signals.leader));
+            step.put(self.vars.former_source, step.get(self.signals.leader));
             self.appoint(Some(node), step);
         }
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
         let [mut committing, mut copies, mut writable] = [NodeSet::<W>::EMPTY; 3];
-        for leader in step.get(self.signals.leader) - step.get(self.own.syncing) {
+        for leader in step.get(self.signals.leader) - step.get(self.vars.syncing) {
             let group = self.group_of(leader, step);
             let timely = self.timely(leader, group, step);
             if !timely.is_empty() && self.has_quorum(leader, group, step) {
@@ -408,7 +408,7 @@ impl<const W: usize> Raft<W> {
                 .when(self.settings.system == System::Etcd);
         step.put(self.signals.committing, committing);
         step.put(self.signals.writable, writable);
-        step.put(self.own.silent_copies, copies - writable);
+        step.put(self.vars.silent_copies, copies - writable);
     }
 
     /// Brings every server's view up to date.
@@ -424,8 +424,8 @@ impl<const W: usize> Raft<W> {
         if let Some(leases) = &self.leases {
             self.follow_leases(leases, step);
         }
-        self.own.terms.close_gaps(self.servers, step);
-        self.own.logs.close_gaps(self.servers, step);
+        self.vars.terms.close_gaps(self.servers, step);
+        self.vars.logs.close_gaps(self.servers, step);
     }
 }
 
@@ -512,7 +512,7 @@ impl<const W: usize> Automaton<W> for Raft<W> {
         {
             self.resign(leader, step);
         } else if let Some(leader) = timers.takeover.node(timer) {
-            step.remove_private(self.own.syncing, leader);
+            step.remove_private(self.vars.syncing, leader);
         } else if let Some(autopilot) = &self.autopilot {
             self.autopilot_timer(autopilot, timer, step);
         } else if let Some(leases) = &self.leases {
@@ -542,27 +542,27 @@ impl<const W: usize> Automaton<W> for Raft<W> {
 
 impl<const W: usize> Replication<W> for Raft<W> {
     fn watched(&self) -> Vec<SetId> {
-        let (signals, own) = (&self.signals, &self.own);
+        let (signals, vars) = (&self.signals, &self.vars);
         vec![
             signals.committing,
             signals.writable,
-            own.silent_copies,
-            own.level,
-            own.former_source,
-            own.abandoned,
+            vars.silent_copies,
+            vars.level,
+            vars.former_source,
+            vars.abandoned,
         ]
     }
 
     fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
-        let level = state.set(self.own.level);
+        let level = state.set(self.vars.level);
         if !level.intersects(state.set(self.signals.committing)) {
             flows.push(Flow::among(level, NodeSet::EMPTY));
         }
         for leader in state.set(self.signals.committing) {
-            let copies = state.set(self.own.followers.at(leader)).with(leader);
+            let copies = state.set(self.vars.followers.at(leader)).with(leader);
             flows.push(Flow {
-                from: NodeSet::single(state.set(self.own.former_source).first().unwrap_or(leader)),
-                is_stale: state.has(self.own.abandoned, leader),
+                from: NodeSet::single(state.set(self.vars.former_source).first().unwrap_or(leader)),
+                is_stale: state.has(self.vars.abandoned, leader),
                 ..Flow::among(copies, copies & state.set(self.signals.writable))
             });
         }

@@ -5,8 +5,8 @@ use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Raft<W> {
     pub(super) fn why_no_leader(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let (voters, live) = (step.get(self.signals.voter), step.get(self.own.live));
-        let syncing = step.get(self.own.syncing);
+        let (voters, live) = (step.get(self.signals.voter), step.get(self.vars.live));
+        let syncing = step.get(self.vars.syncing);
         if self.timing.takeover.is_none() && !syncing.is_empty() {
             return Some(Reason::keyed("raft.init_limit", syncing));
         }
@@ -32,7 +32,7 @@ impl<const W: usize> Raft<W> {
                 .max()?;
             return Some(Reason::keyed("raft.no_groups", working).with([won, all]));
         }
-        let removed = live & (step.get(self.signals.pending) - step.get(self.own.abandoned));
+        let removed = live & (step.get(self.signals.pending) - step.get(self.vars.abandoned));
         let largest = sides().map(|side| side.len()).max();
         let numbers = [largest.unwrap_or(0), voters.len()];
         let is_cleaned = (self.autopilot.as_ref()).is_some_and(|pilot| pilot.cleanup_dead_servers);

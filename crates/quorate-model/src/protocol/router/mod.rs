@@ -71,7 +71,7 @@ pub struct Router<const W: usize> {
     settings: Settings,
     retransmissions: Retransmissions,
     signals: Signals,
-    own: Own,
+    vars: Variables,
 }
 
 signals! {
@@ -103,7 +103,7 @@ pub const ABOUT: About = About {
 };
 
 variables! {
-    struct Own {
+    struct Variables {
         /// For each router: the servers that it has connections to.
         servers: Sets,
         /// The subset of `servers` that has not acknowledged the router's data.
@@ -146,13 +146,13 @@ impl<const W: usize> Router<W> {
             settings: Settings::read(site, blueprint)?,
             retransmissions: Retransmissions::new(name, blueprint),
             signals,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
         })
     }
 
     /// The servers that answer a router, on an open connection or a new one.
     fn answering(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let closed = self.refusals.nodes(step) - step.get(self.own.servers.at(router));
+        let closed = self.refusals.nodes(step) - step.get(self.vars.servers.at(router));
         self.servers.answering(router, step) - closed
     }
 
@@ -168,7 +168,7 @@ impl<const W: usize> Router<W> {
     }
 
     fn unacknowledged(&self, router: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.unacknowledged.at(router))
+        step.get(self.vars.unacknowledged.at(router))
     }
 
     /// Whether the next retransmission of a router will be answered.
@@ -208,7 +208,7 @@ impl<const W: usize> Router<W> {
             let ahead = self.ahead(router, self.primaries(router, step), step);
             return Delay::after(attempts(ahead.len()), settings.retry);
         }
-        let last = step.get(self.own.servers.at(router)) & self.servers.silent(router, step);
+        let last = step.get(self.vars.servers.at(router)) & self.servers.silent(router, step);
         let ahead = last | self.ahead(router, self.servers.answering(router, step), step);
         let serial = settings.serial_attempts * u64::from(settings.monitors);
         Delay::phase(settings.retry + attempts(ahead.len()).times(serial))
@@ -220,7 +220,7 @@ impl<const W: usize> Router<W> {
             false => 1,
         };
         step.put(
-            self.own.servers.at(router),
+            self.vars.servers.at(router),
             self.primaries(router, step).at_most(limit),
         );
     }
@@ -228,7 +228,7 @@ impl<const W: usize> Router<W> {
     /// Whether a primary other than its servers has taken over the address that a router uses.
     fn has_moved(&self, router: Node, step: &Step<'_, W>) -> bool {
         let (kept, primaries) = (
-            step.get(self.own.servers.at(router)),
+            step.get(self.vars.servers.at(router)),
             self.primaries(router, step),
         );
         self.settings.endpoint == Endpoint::VirtualIp
@@ -239,24 +239,24 @@ impl<const W: usize> Router<W> {
     /// Drops the connections that were closed. Returns the servers that do not acknowledge, and
     /// those whose process hangs.
     fn tend_connections(&self, router: Node, step: &mut Step<'_, W>) -> [NodeSet<W>; 2] {
-        let id = self.own.servers.at(router);
+        let id = self.vars.servers.at(router);
         let kept = step.get(id).when(step.has(self.works, router));
         let stalled = kept & (self.dead(router, step) | self.unacknowledged(router, step));
         let hung = kept & self.hung(router, step);
         step.put(id, stalled | hung | (kept & self.primaries(router, step)));
         // A monitor opens new connections, and does not wait for a retransmission.
         let retransmitted = stalled.when(!self.settings.monitors);
-        step.put(self.own.unacknowledged.at(router), retransmitted);
+        step.put(self.vars.unacknowledged.at(router), retransmitted);
         [stalled, hung]
     }
 
     fn settle(&self, step: &mut Step<'_, W>) {
-        let (settings, own) = (&self.settings, &self.own);
+        let (settings, vars) = (&self.settings, &self.vars);
         let [mut target, mut connected, mut hanging, mut searching] = [NodeSet::EMPTY; 4];
         let [mut waiting, mut stalling] = [NodeSet::EMPTY; 2];
         for router in self.members {
             let [stalled, hung] = self.tend_connections(router, step);
-            let (kept, this) = (step.get(own.servers.at(router)), NodeSet::single(router));
+            let (kept, this) = (step.get(vars.servers.at(router)), NodeSet::single(router));
             let primaries = self
                 .primaries(router, step)
                 .when(step.has(self.works, router));
@@ -275,14 +275,14 @@ impl<const W: usize> Router<W> {
             }
         }
         let search = |router, step: &Step<'_, W>| self.search(router, step);
-        own.connect.keep_each(searching, &search, step);
+        vars.connect.keep_each(searching, &search, step);
         if !settings.monitors {
             self.retransmissions.keep(stalling, step);
         }
         for (timers, routers, delay) in [
-            (own.silent_timeout, waiting, settings.silent_timeout),
-            (own.query_timeout, waiting, settings.query_timeout),
-            (own.tcp_user_timeout, stalling, settings.tcp_timeout),
+            (vars.silent_timeout, waiting, settings.silent_timeout),
+            (vars.query_timeout, waiting, settings.query_timeout),
+            (vars.tcp_user_timeout, stalling, settings.tcp_timeout),
         ] {
             if let Some(delay) = delay {
                 timers.keep(routers, delay, step);
@@ -301,7 +301,7 @@ impl<const W: usize> Router<W> {
     /// Why a router does not use the primary that it could reach.
     fn obstacle(&self, router: Node, step: &Step<'_, W>) -> &'static str {
         let settings = &self.settings;
-        if step.get(self.own.servers.at(router)).is_empty() {
+        if step.get(self.vars.servers.at(router)).is_empty() {
             "router.connecting_to_hung_server"
         } else if self.is_recovering(router, step) {
             "router.waiting_for_retransmission"
@@ -343,7 +343,7 @@ impl<const W: usize> Protocol<W> for Router<W> {
     fn pools(&self) -> Vec<Pool<W>> {
         let signals = &self.signals;
         let route = |router| {
-            let kept = Set::Signal(self.own.servers.at(router));
+            let kept = Set::Signal(self.vars.servers.at(router));
             let target = Set::Signal(signals.target);
             Route {
                 balancer: router,
@@ -351,7 +351,7 @@ impl<const W: usize> Protocol<W> for Router<W> {
                 used: kept.clone(),
                 failing: Set::Without(Box::new(kept.clone()), Box::new(target)),
                 late: None,
-                unusable: Set::Signal(self.own.unacknowledged.at(router)),
+                unusable: Set::Signal(self.vars.unacknowledged.at(router)),
                 kept,
             }
         };
@@ -422,7 +422,7 @@ impl<const W: usize> Automaton<W> for Router<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let vars = &self.own;
+        let vars = &self.vars;
         if let Some(node) = vars.connect.over(timer, step) {
             self.connect(node, step);
         } else if let Some(node) = self.retransmissions.fire(timer, step) {

@@ -10,7 +10,7 @@ const UNREADABLE: Nanos = Nanos(Nanos::SECOND.0 / 5);
 impl<const W: usize> Slurm<W> {
     /// Nodes that write heartbeats: active controllers, and those that hung while yielding control.
     fn writers(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let processes = step.get(self.own.acting) | step.get(self.signals.hung);
+        let processes = step.get(self.vars.acting) | step.get(self.signals.hung);
         processes & step.get(self.process.works) & self.state.value(step)
     }
 
@@ -35,7 +35,7 @@ impl<const W: usize> Slurm<W> {
             return true;
         }
         // A later rank's heartbeat is not trusted. One that has stopped counts until it is stale.
-        self.writers(step).is_empty() && !step.has(self.own.stale, node)
+        self.writers(step).is_empty() && !step.has(self.vars.stale, node)
     }
 
     /// Whether waiting alone cannot lift the ban on a takeover.
@@ -48,14 +48,14 @@ impl<const W: usize> Slurm<W> {
     }
 
     pub(super) fn stop_waiting(&self, node: Node, step: &mut Step<'_, W>) {
-        let own = &self.own;
+        let vars = &self.vars;
         for id in [
-            own.waits,
-            own.fresh,
-            own.resigned,
-            own.stale,
-            own.nearly_stale,
-            own.late,
+            vars.waits,
+            vars.fresh,
+            vars.resigned,
+            vars.stale,
+            vars.nearly_stale,
+            vars.late,
         ] {
             step.remove(id, node);
         }
@@ -71,49 +71,49 @@ impl<const W: usize> Slurm<W> {
 
     /// Zeroes the unused counters, so that equivalent states compare equal.
     fn forget_pings(&self, node: Node, step: &mut Step<'_, W>) {
-        step.set_count(self.own.silent.at(node), 0);
-        step.set_count(self.own.ping_cost.at(node), 0);
+        step.set_count(self.vars.silent.at(node), 0);
+        step.set_count(self.vars.ping_cost.at(node), 0);
     }
 
     /// Simulates a backup's pings, but only while they go unanswered.
     pub(super) fn watch(&self, node: Node, step: &mut Step<'_, W>) {
         self.follow_heartbeat(node, step);
-        let own = &self.own;
+        let vars = &self.vars;
         if !step.has(self.process.works, node) {
             return self.stop_pings(node, step);
         }
         if self.is_answered(node, step) {
             self.stop_pings(node, step);
-            for id in [own.fresh, own.resigned] {
+            for id in [vars.fresh, vars.resigned] {
                 step.remove(id, node);
             }
             let missing = self.before[self.rank(node)] - self.reached(node, step);
-            return step.assign(own.late, node, !missing.is_empty());
+            return step.assign(vars.late, node, !missing.is_empty());
         }
         let (ping, verdict) = (self.timers.ping.at(node), self.timers.verdict.at(node));
         if step.is_armed(ping) || step.is_armed(verdict) {
             return;
         }
-        if step.has(own.resigned, node) {
+        if step.has(vars.resigned, node) {
             if self.forbidden_for_good(node, step) {
                 return;
             }
-            step.remove(own.resigned, node);
+            step.remove(vars.resigned, node);
             self.ping_in(node, Delay::phase(self.settings.ping), step);
-            step.set_count(self.own.silent.at(node), self.settings.timeout.times(2).0);
-        } else if step.has(own.fresh, node) {
-            step.remove(own.fresh, node);
+            step.set_count(self.vars.silent.at(node), self.settings.timeout.times(2).0);
+        } else if step.has(vars.fresh, node) {
+            step.remove(vars.fresh, node);
             self.ping_in(node, Delay::Fixed(FIRST_PING), step);
-            step.set_count(self.own.silent.at(node), FIRST_PING.0);
+            step.set_count(self.vars.silent.at(node), FIRST_PING.0);
         } else {
             self.ping_in(node, Delay::phase(self.settings.ping), step);
             // The last round waited for a host that was off, and its answers count from its end.
-            let late = if step.has(own.late, node) {
+            let late = if step.has(vars.late, node) {
                 self.settings.tcp_timeout
             } else {
                 Nanos::ZERO
             };
-            step.set_count(self.own.silent.at(node), (self.settings.ping - late).0);
+            step.set_count(self.vars.silent.at(node), (self.settings.ping - late).0);
         }
     }
 
@@ -126,10 +126,10 @@ impl<const W: usize> Slurm<W> {
         let timer = self.timers.heartbeat.at(node);
         if self.heartbeat_moves(node, step) {
             step.cancel(timer);
-            for id in [self.own.stale, self.own.nearly_stale] {
+            for id in [self.vars.stale, self.vars.nearly_stale] {
                 step.remove(id, node);
             }
-        } else if !step.has(self.own.stale, node) && !step.is_armed(timer) {
+        } else if !step.has(self.vars.stale, node) && !step.is_armed(timer) {
             let (timeout, beat) = (self.settings.timeout, self.settings.beat);
             let delay = Delay::Uniform {
                 low: timeout - beat,
@@ -141,11 +141,11 @@ impl<const W: usize> Slurm<W> {
 
     /// Times are compared in whole seconds, so up to one more is needed.
     pub(super) fn heartbeat_ages(&self, node: Node, step: &mut Step<'_, W>) {
-        if step.has(self.own.nearly_stale, node) {
-            step.remove(self.own.nearly_stale, node);
-            step.insert(self.own.stale, node);
+        if step.has(self.vars.nearly_stale, node) {
+            step.remove(self.vars.nearly_stale, node);
+            step.insert(self.vars.stale, node);
         } else {
-            step.insert(self.own.nearly_stale, node);
+            step.insert(self.vars.nearly_stale, node);
             let timer = self.timers.heartbeat.at(node);
             step.arm(timer, Delay::phase(Nanos::SECOND));
         }
@@ -168,18 +168,18 @@ impl<const W: usize> Slurm<W> {
             UNREADABLE
         };
         let cost = cost + reading;
-        step.set_count(self.own.ping_cost.at(node), cost.0);
+        step.set_count(self.vars.ping_cost.at(node), cost.0);
         step.arm(self.timers.verdict.at(node), Delay::Fixed(cost));
     }
 
     /// Takes over if the timeout has passed and the heartbeat allows it, or else pings again.
     pub(super) fn ping_failed(&self, node: Node, step: &mut Step<'_, W>) {
-        let cost = Nanos(step.count(self.own.ping_cost.at(node)));
-        let silent = Nanos(step.count(self.own.silent.at(node))) + cost;
+        let cost = Nanos(step.count(self.vars.ping_cost.at(node)));
+        let silent = Nanos(step.count(self.vars.silent.at(node))) + cost;
         let beyond = silent.seconds() - self.settings.timeout.seconds();
         if step.chance(beyond.clamp(0.0, 1.0)) {
             if self.forbidden_for_good(node, step) {
-                step.insert(self.own.resigned, node);
+                step.insert(self.vars.resigned, node);
                 return self.forget_pings(node, step);
             }
             if !self.heartbeat_forbids(node, step) {
@@ -189,6 +189,6 @@ impl<const W: usize> Slurm<W> {
         // It sleeps in steps of a second, at least one.
         let pause = (self.settings.ping - cost).max(Nanos::SECOND);
         self.ping_in(node, Delay::Fixed(pause), step);
-        step.set_count(self.own.silent.at(node), (silent + pause).0);
+        step.set_count(self.vars.silent.at(node), (silent + pause).0);
     }
 }

@@ -32,7 +32,7 @@ impl<const W: usize> Slurm<W> {
                 cost = cost + self.settings.tcp_timeout;
             } else if step.has(self.process.frozen, *host) {
                 break;
-            } else if live.contains(*host) && step.has(self.own.acting, *host) {
+            } else if live.contains(*host) && step.has(self.vars.acting, *host) {
                 return Reply::Answer(cost);
             } else if live.contains(*host) && self.answers_standby(*host, step) {
                 standby.get_or_insert(cost);
@@ -47,7 +47,7 @@ impl<const W: usize> Slurm<W> {
     /// A backup keeps its port while it takes over; its queue answers a moment later.
     fn answers_standby(&self, host: Node, step: &Step<'_, W>) -> bool {
         let takes_over = self.rank(host) > 0 && step.has(self.signals.taking_over, host);
-        takes_over || step.has(self.own.waits, host)
+        takes_over || step.has(self.vars.waits, host)
     }
 
     /// Updates the outcome of a command on this node.
@@ -71,7 +71,7 @@ impl<const W: usize> Slurm<W> {
                 step.remove(responding, node);
                 if !step.has(hanging, node) {
                     step.insert(hanging, node);
-                    step.set_count(self.own.calls.at(node), 0);
+                    step.set_count(self.vars.calls.at(node), 0);
                     self.call(node, cost, step);
                 }
             }
@@ -80,7 +80,7 @@ impl<const W: usize> Slurm<W> {
 
     fn end_hang(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.hanging, node);
-        for counters in [self.own.waited, self.own.calls] {
+        for counters in [self.vars.waited, self.vars.calls] {
             step.set_count(counters.at(node), 0);
         }
     }
@@ -91,7 +91,7 @@ impl<const W: usize> Slurm<W> {
 
     /// Begins a call whose first try reaches a controller after `cost`.
     fn call(&self, node: Node, cost: Nanos, step: &mut Step<'_, W>) {
-        step.set_count(self.own.waited.at(node), cost.0);
+        step.set_count(self.vars.waited.at(node), cost.0);
         step.arm(self.timers.retry.at(node), Delay::Fixed(cost));
     }
 
@@ -104,16 +104,16 @@ impl<const W: usize> Slurm<W> {
                 step.insert(self.signals.responding, node);
             }
             Reply::Standby(cost) => {
-                let waited = Nanos(step.count(self.own.waited.at(node)));
+                let waited = Nanos(step.count(self.vars.waited.at(node)));
                 let limit = Nanos(self.settings.timeout.0 / 2).times(CALL_LIMIT_HALVES);
                 if waited < limit {
                     let cycle = self.cycle(cost);
-                    step.set_count(self.own.waited.at(node), (waited + cycle).0);
+                    step.set_count(self.vars.waited.at(node), (waited + cycle).0);
                     step.arm(self.timers.retry.at(node), Delay::Fixed(cycle));
                     return;
                 }
-                let calls = step.count(self.own.calls.at(node)) + 1;
-                step.set_count(self.own.calls.at(node), calls);
+                let calls = step.count(self.vars.calls.at(node)) + 1;
+                step.set_count(self.vars.calls.at(node), calls);
                 if calls < MAX_SIMULATED_CALLS {
                     self.call(node, cost, step);
                 }

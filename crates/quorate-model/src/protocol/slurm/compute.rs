@@ -41,12 +41,12 @@ impl<const W: usize> Slurm<W> {
         let works = self.slurmd_works(step);
         let lost = self.compute_nodes - step.get(self.world.up);
         if !lost.is_empty() {
-            step.put(self.own.rebooted, step.get(self.own.rebooted) | lost);
+            step.put(self.vars.rebooted, step.get(self.vars.rebooted) | lost);
         }
         let controlled = !step.get(self.signals.controller).is_empty();
         let heard = works & self.in_touch(step);
         let down = step.get(self.signals.down);
-        let rebooted = step.get(self.own.rebooted);
+        let rebooted = step.get(self.vars.rebooted);
         for node in heard & (rebooted | down) {
             self.register(node, step);
         }
@@ -67,16 +67,16 @@ impl<const W: usize> Slurm<W> {
 
     /// A slurmd reports to a controller after a silence.
     fn register(&self, node: Node, step: &mut Step<'_, W>) {
-        let rebooted = step.has(self.own.rebooted, node);
+        let rebooted = step.has(self.vars.rebooted, node);
         let was_down = step.has(self.signals.down, node);
-        step.remove(self.own.rebooted, node);
+        step.remove(self.vars.rebooted, node);
         let down = match self.settings.return_to_service {
             0 => rebooted || was_down,
             // A node that is DOWN for its silence may return; after a reboot it may not.
-            1 => rebooted || step.has(self.own.barred, node),
+            1 => rebooted || step.has(self.vars.barred, node),
             _ => false,
         };
-        step.assign(self.own.barred, node, down);
+        step.assign(self.vars.barred, node, down);
         step.assign(self.signals.down, node, down);
     }
 
@@ -88,7 +88,7 @@ impl<const W: usize> Slurm<W> {
     /// A person puts nodes back into service; silent ones do not stay there.
     pub(super) fn resume(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let responding = nodes & self.slurmd_works(step) & self.in_touch(step);
-        for id in [self.signals.down, self.own.barred] {
+        for id in [self.signals.down, self.vars.barred] {
             step.put(id, step.get(id) - responding);
         }
     }

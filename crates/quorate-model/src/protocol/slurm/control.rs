@@ -25,8 +25,8 @@ impl<const W: usize> Slurm<W> {
         for node in live - self.daemons(step) {
             self.load(node, step);
         }
-        for node in live & step.get(self.own.overdue) {
-            step.remove(self.own.overdue, node);
+        for node in live & step.get(self.vars.overdue) {
+            step.remove(self.vars.overdue, node);
             step.arm(self.timers.control.at(node), Delay::Fixed(Nanos::ZERO));
         }
     }
@@ -34,13 +34,13 @@ impl<const W: usize> Slurm<W> {
     /// Begins the startup of a new process.
     fn load(&self, node: Node, step: &mut Step<'_, W>) {
         step.insert(self.signals.taking_over, node);
-        step.set_count(self.own.stage.at(node), LOADING);
+        step.set_count(self.vars.stage.at(node), LOADING);
         step.arm(self.timers.control.at(node), self.settings.start);
     }
 
     /// Restarts the daemons that hang, or are active beside an earlier controller.
     pub(super) fn restart(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let acting = step.get(self.own.acting);
+        let acting = step.get(self.vars.acting);
         let first = self.order.iter().find(|node| acting.contains(**node));
         let extra = first.map_or(acting, |node| acting.without(*node));
         let chosen = nodes & (step.get(self.signals.hung) | extra) & step.get(self.world.up);
@@ -61,17 +61,17 @@ impl<const W: usize> Slurm<W> {
     /// Whether a daemon's port is open for other controllers, or it has just asked them for
     /// control.
     pub(super) fn answers_pings(&self, node: Node, step: &Step<'_, W>) -> bool {
-        step.has(self.own.acting, node)
-            || step.has(self.own.waits, node)
-            || step.count(self.own.stage.at(node)) > LOADING
+        step.has(self.vars.acting, node)
+            || step.has(self.vars.waits, node)
+            || step.count(self.vars.stage.at(node)) > LOADING
     }
 
     /// Clears the state of a process that has ended.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
-        let (own, signals, timers) = (&self.own, &self.signals, &self.timers);
+        let (vars, signals, timers) = (&self.vars, &self.signals, &self.timers);
         for id in [
-            own.acting,
-            own.overdue,
+            vars.acting,
+            vars.overdue,
             signals.taking_over,
             signals.hung,
             signals.forgetful,
@@ -79,7 +79,7 @@ impl<const W: usize> Slurm<W> {
             step.remove(id, node);
         }
         self.stop_waiting(node, step);
-        for counters in [self.own.gave_back, self.own.stage] {
+        for counters in [self.vars.gave_back, self.vars.stage] {
             step.set_count(counters.at(node), 0);
         }
         step.cancel(timers.control.at(node));
@@ -89,10 +89,10 @@ impl<const W: usize> Slurm<W> {
     /// Advances a startup or takeover by one stage.
     pub(super) fn advance(&self, node: Node, step: &mut Step<'_, W>) {
         if !step.has(self.process.works, node) {
-            step.insert(self.own.overdue, node);
+            step.insert(self.vars.overdue, node);
             return;
         }
-        match step.count(self.own.stage.at(node)) {
+        match step.count(self.vars.stage.at(node)) {
             LOADING => self.loaded(node, step),
             ASKING => self.answered_for_control(node, step),
             _ => self.become_active(node, step),
@@ -121,9 +121,9 @@ impl<const W: usize> Slurm<W> {
 
     fn stand_by(&self, node: Node, fresh: bool, step: &mut Step<'_, W>) {
         step.remove(self.signals.taking_over, node);
-        step.insert(self.own.waits, node);
-        step.assign(self.own.fresh, node, fresh);
-        step.set_count(self.own.stage.at(node), 0);
+        step.insert(self.vars.waits, node);
+        step.assign(self.vars.fresh, node, fresh);
+        step.set_count(self.vars.stage.at(node), 0);
     }
 
     pub(super) fn take_over(&self, node: Node, step: &mut Step<'_, W>) {
@@ -136,12 +136,12 @@ impl<const W: usize> Slurm<W> {
     fn ask_for_control(&self, node: Node, step: &mut Step<'_, W>) {
         let reached = self.reached(node, step);
         let others = self.members.without(node).without(self.order[0]);
-        let acting = step.get(self.own.acting) & step.get(self.process.works);
+        let acting = step.get(self.vars.acting) & step.get(self.process.works);
         let mut hangs = false;
         for other in others & acting & reached {
             hangs |= self.give_back(other, step);
         }
-        step.set_count(self.own.stage.at(node), ASKING);
+        step.set_count(self.vars.stage.at(node), ASKING);
         let mute = others & reached & step.get(self.process.frozen);
         let delay = if hangs {
             self.settings.hung_backup_wait
@@ -156,7 +156,7 @@ impl<const W: usize> Slurm<W> {
     }
 
     fn answered_for_control(&self, node: Node, step: &mut Step<'_, W>) {
-        step.set_count(self.own.stage.at(node), READING);
+        step.set_count(self.vars.stage.at(node), READING);
         let delay = if self.rank(node) == 0 {
             self.settings.control
         } else {
@@ -167,13 +167,13 @@ impl<const W: usize> Slurm<W> {
 
     /// Makes an active backup yield control. Returns whether it hangs in doing so.
     fn give_back(&self, node: Node, step: &mut Step<'_, W>) -> bool {
-        step.remove(self.own.acting, node);
+        step.remove(self.vars.acting, node);
         step.remove(self.signals.forgetful, node);
         step.cancel(self.timers.purge.at(node));
         let chances = &self.settings.hang;
         let last = chances.len().saturating_sub(1) as u64;
-        let before = step.count(self.own.gave_back.at(node));
-        step.set_count(self.own.gave_back.at(node), (before + 1).min(last));
+        let before = step.count(self.vars.gave_back.at(node));
+        step.set_count(self.vars.gave_back.at(node), (before + 1).min(last));
         let hangs = chances
             .get(before as usize)
             .is_some_and(|chance| step.chance(*chance));
@@ -196,7 +196,7 @@ impl<const W: usize> Slurm<W> {
             step.arm(self.timers.purge.at(node), self.settings.purge);
         }
         step.remove(self.signals.taking_over, node);
-        step.set_count(self.own.stage.at(node), 0);
-        step.insert(self.own.acting, node);
+        step.set_count(self.vars.stage.at(node), 0);
+        step.insert(self.vars.acting, node);
     }
 }

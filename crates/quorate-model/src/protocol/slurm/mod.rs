@@ -109,7 +109,7 @@ pub struct Slurm<const W: usize> {
     slurmd: Option<ProcessSignals>,
     slurmdbd: Option<ProcessSignals>,
     signals: Signals,
-    own: Own,
+    vars: Variables,
     timers: SlurmTimers,
 }
 
@@ -168,7 +168,7 @@ pub const ABOUT: About = About {
 
 variables! {
     /// What the daemons know, frozen ones too.
-    struct Own {
+    struct Variables {
         acting: SetId,
         waits: SetId,
         /// Backups that have not pinged yet.
@@ -259,7 +259,7 @@ impl<const W: usize> Slurm<W> {
             slurmd,
             slurmdbd,
             signals,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
             timers: SlurmTimers::register(name, blueprint),
         })
     }
@@ -272,8 +272,8 @@ impl<const W: usize> Slurm<W> {
 
     /// Nodes with a daemon, frozen or not, as far as this automaton knows.
     fn daemons(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.acting)
-            | step.get(self.own.waits)
+        step.get(self.vars.acting)
+            | step.get(self.vars.waits)
             | step.get(self.signals.taking_over)
             | step.get(self.signals.hung)
     }
@@ -301,8 +301,8 @@ impl<const W: usize> Slurm<W> {
         let live = self.live(step);
         let first = self.order.iter().find(|node| live.contains(**node));
         let acting = first.map_or(NodeSet::EMPTY, |node| NodeSet::single(*node));
-        step.put(self.own.acting, acting);
-        step.put(self.own.waits, live - acting);
+        step.put(self.vars.acting, acting);
+        step.put(self.vars.waits, live - acting);
         let served = match first {
             Some(_) => step.get(self.world.running) & self.members,
             None => NodeSet::EMPTY,
@@ -316,11 +316,11 @@ impl<const W: usize> Slurm<W> {
     /// Writes the signals that follow from what the daemons know.
     fn publish(&self, step: &mut Step<'_, W>) {
         let live = self.live(step);
-        let acting = step.get(self.own.acting) & live;
+        let acting = step.get(self.vars.acting) & live;
         step.put(self.signals.controller, acting);
-        step.put(self.signals.standby, step.get(self.own.waits) & live);
+        step.put(self.signals.standby, step.get(self.vars.waits) & live);
         step.put(self.signals.queueing, acting - self.accounted(step));
-        let forgetful = step.get(self.signals.forgetful) & step.get(self.own.acting);
+        let forgetful = step.get(self.signals.forgetful) & step.get(self.vars.acting);
         step.put(self.signals.forgetful, forgetful);
         if forgetful.is_empty() {
             step.put(self.signals.jobs_killed, NodeSet::EMPTY);
@@ -330,7 +330,7 @@ impl<const W: usize> Slurm<W> {
     /// Updates the signals, backups, clients and compute nodes.
     fn settle(&self, step: &mut Step<'_, W>) {
         self.publish(step);
-        for node in step.get(self.own.waits) {
+        for node in step.get(self.vars.waits) {
             self.watch(node, step);
         }
         for node in self.clients {

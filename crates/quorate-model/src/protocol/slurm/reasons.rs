@@ -7,9 +7,9 @@ impl<const W: usize> Slurm<W> {
     pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let acts = !step.get(self.signals.controller).is_empty();
         let stuck = |set: NodeSet<W>| if acts { NodeSet::EMPTY } else { set };
-        let resigned = stuck(step.get(self.own.waits) & step.get(self.own.resigned));
+        let resigned = stuck(step.get(self.vars.waits) & step.get(self.vars.resigned));
         let readable = self.state.value(step);
-        let barred = step.get(self.signals.down) & step.get(self.own.barred);
+        let barred = step.get(self.signals.down) & step.get(self.vars.barred);
         let reasons = [
             Reason::keyed("slurm.controller_hangs", stuck(step.get(self.signals.hung)))
                 .until_somebody_acts(),

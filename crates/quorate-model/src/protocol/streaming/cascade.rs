@@ -36,14 +36,14 @@ impl<const W: usize> Streaming<W> {
         let nodes = nodes.without(primary) - self.followers(primary, step);
         self.demote(nodes, step);
         self.unfollow(nodes, step);
-        step.insert_all(self.own.followers.at(primary), nodes);
+        step.insert_all(self.vars.followers.at(primary), nodes);
     }
 
     /// A timeline begins that does not replace the newest one, so its writes will be lost.
     pub(crate) fn promote_aside(&self, node: Node, step: &mut Step<'_, W>) {
         self.unfollow(NodeSet::single(node), step);
-        step.insert(self.own.primaries, node);
-        step.insert(self.own.diverged, node);
+        step.insert(self.vars.primaries, node);
+        step.insert(self.vars.diverged, node);
     }
 
     /// Servers that still need the log from where they left off, and are not receiving it.
@@ -51,7 +51,7 @@ impl<const W: usize> Streaming<W> {
         let (signals, waits) = (&self.signals, &self.waits);
         let receiving =
             step.get(signals.streaming) | waits.catch_up.nodes(step) | waits.rewind.nodes(step);
-        let beyond = step.get(signals.broken) | step.get(self.own.empty);
+        let beyond = step.get(signals.broken) | step.get(self.vars.empty);
         self.servers.members.without(self.newest(step)) - receiving - beyond
     }
 }

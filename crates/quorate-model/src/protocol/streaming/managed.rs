@@ -12,19 +12,19 @@ impl<const W: usize> Streaming<W> {
 
     /// Servers that have transactions which the newest primary lacks.
     pub(crate) fn diverged(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.diverged)
+        step.get(self.vars.diverged)
     }
 
     /// A primary is about to stop gracefully: its connected replicas get all of the log.
     pub(crate) fn flush(&self, primary: Node, step: &mut Step<'_, W>) {
-        step.insert(self.own.flushed, primary);
+        step.insert(self.vars.flushed, primary);
     }
 
     /// A replica that is catching up has nothing to fetch.
     pub(crate) fn skip_catch_up(&self, replica: Node, step: &mut Step<'_, W>) {
         if self.waits.catch_up.nodes(step).contains(replica) {
             step.insert(self.signals.streaming, replica);
-            step.remove(self.own.flushed, replica);
+            step.remove(self.vars.flushed, replica);
         }
     }
 }

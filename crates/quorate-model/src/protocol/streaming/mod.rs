@@ -64,7 +64,7 @@ pub struct Streaming<const W: usize> {
     rebuild: Delay,
     link_timeout: Delay,
     log_kept: Option<Delay>,
-    own: Own,
+    vars: Variables,
     waits: StreamingWaits,
 }
 
@@ -89,7 +89,7 @@ signals! {
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// Set up as a primary, running or not; and the one that was promoted last.
         primaries: SetId,
         newest: SetId,
@@ -140,7 +140,7 @@ impl<const W: usize> Streaming<W> {
             rebuild: site.delay("rebuild", blueprint)?,
             link_timeout: site.delay("link_timeout", blueprint)?,
             log_kept: site.delay_if_any("log_kept", blueprint)?,
-            own: Own::register(site.name, blueprint),
+            vars: Variables::register(site.name, blueprint),
             waits: StreamingWaits::register(site.name, blueprint),
         })
     }
@@ -182,34 +182,34 @@ impl<const W: usize> Streaming<W> {
     /// Sets the initial state, in which all other servers stream from `primary`.
     pub fn begin(&self, primary: Node, step: &mut Step<'_, W>) {
         let replicas = self.servers.members.without(primary);
-        step.insert(self.own.primaries, primary);
-        step.insert(self.own.newest, primary);
-        step.put(self.own.followers.at(primary), replicas);
+        step.insert(self.vars.primaries, primary);
+        step.insert(self.vars.newest, primary);
+        step.put(self.vars.followers.at(primary), replicas);
         step.put(self.signals.streaming, replicas);
     }
 
     fn positions(&self) -> Generations {
         Generations {
-            row: self.own.position,
-            old: self.own.behind,
+            row: self.vars.position,
+            old: self.vars.behind,
         }
     }
 
     /// The servers configured as a primary, running or not.
     pub fn primaries(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.primaries)
+        step.get(self.vars.primaries)
     }
 
     /// The server that was promoted last, whatever its state.
     pub fn newest(&self, step: &Step<'_, W>) -> Node {
-        step.get(self.own.newest)
+        step.get(self.vars.newest)
             .first()
             .expect("somebody began as the primary")
     }
 
     /// The servers configured to stream from a node.
     pub fn followers(&self, of: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.own.followers.at(of))
+        step.get(self.vars.followers.at(of))
     }
 
     /// The followers of a node that are streaming.
@@ -225,7 +225,7 @@ impl<const W: usize> Streaming<W> {
     /// The servers in `among` that have more of the log than `node`.
     pub fn ahead(&self, node: Node, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let (newer, same) = self.positions().against(node, among, step);
-        let lag_free = step.get(self.signals.synchronous) | step.get(self.own.newest);
+        let lag_free = step.get(self.signals.synchronous) | step.get(self.vars.newest);
         let lag = |node| {
             if lag_free.contains(node) {
                 Nanos::ZERO
@@ -233,7 +233,7 @@ impl<const W: usize> Streaming<W> {
                 self.lag(node)
             }
         };
-        let is_level = step.has(self.own.flushed, self.newest(step));
+        let is_level = step.has(self.vars.flushed, self.newest(step));
         newer | same.filter(|other| !is_level && lag(other) < lag(node))
     }
 
@@ -251,7 +251,7 @@ impl<const W: usize> Streaming<W> {
     pub fn promote(&self, node: Node, step: &mut Step<'_, W>) {
         let (members, promoted) = (self.servers.members, NodeSet::single(node));
         step.insert_all(
-            self.own.diverged,
+            self.vars.diverged,
             self.ahead(node, members, step) | step.get(self.signals.primary),
         );
         // Record which servers had the last commits, in case the new primary fails without
@@ -261,29 +261,29 @@ impl<const W: usize> Streaming<W> {
             self.positions().renew(ahead, members, step);
         }
         self.unfollow(promoted, step);
-        for id in [self.own.diverged, self.own.flushed, self.signals.broken] {
+        for id in [self.vars.diverged, self.vars.flushed, self.signals.broken] {
             step.remove(id, node);
         }
         step.put(self.signals.synchronous, NodeSet::EMPTY);
-        step.insert(self.own.primaries, node);
-        step.put(self.own.newest, promoted);
+        step.insert(self.vars.primaries, node);
+        step.put(self.vars.newest, promoted);
         self.positions().renew(promoted, members, step);
     }
 
     /// Takes the primary role from `nodes`.
     pub fn demote(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.remove_all(self.own.primaries, nodes);
+        step.remove_all(self.vars.primaries, nodes);
     }
 
     /// Demotes `nodes` gracefully: their replicas get all of the log first.
     pub fn step_down(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.insert_all(self.own.flushed, nodes & step.get(self.signals.primary));
+        step.insert_all(self.vars.flushed, nodes & step.get(self.signals.primary));
         self.demote(nodes, step);
     }
 
     /// Treats `nodes` as not diverged, even if they have writes that the new primary lacks.
     pub fn forgive(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.remove_all(self.own.diverged, nodes);
+        step.remove_all(self.vars.diverged, nodes);
     }
 
     /// Points `nodes` at the newest primary.
@@ -291,7 +291,7 @@ impl<const W: usize> Streaming<W> {
         let (newest, nodes) = (self.newest(step), nodes & self.astray(step));
         self.demote(nodes, step);
         self.unfollow(nodes, step);
-        step.insert_all(self.own.followers.at(newest), nodes);
+        step.insert_all(self.vars.followers.at(newest), nodes);
     }
 
     /// The servers that are not pointed at the newest primary.
@@ -302,7 +302,7 @@ impl<const W: usize> Streaming<W> {
 
     fn unfollow(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for node in self.servers.members {
-            step.remove_all(self.own.followers.at(node), nodes);
+            step.remove_all(self.vars.followers.at(node), nodes);
         }
         step.remove_all(self.signals.streaming, nodes);
         let hanging = self.waits.link_timeout.nodes(step) - nodes;
@@ -331,13 +331,13 @@ impl<const W: usize> Streaming<W> {
 
     fn wipe(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for id in [
-            self.own.diverged,
+            self.vars.diverged,
             self.signals.broken,
             self.signals.streaming,
         ] {
             step.remove_all(id, nodes);
         }
-        step.insert_all(self.own.empty, nodes);
+        step.insert_all(self.vars.empty, nodes);
     }
 
     /// Brings the streams up to date, where the servers on `live` run.
@@ -359,12 +359,12 @@ impl<const W: usize> Streaming<W> {
         let (signals, waits) = (&self.signals, &self.waits);
         let (was, primaries) = (step.get(signals.primary), self.primaries(step) & live);
         step.put(signals.primary, primaries);
-        step.insert_all(self.own.flushed, was & self.servers.stopped(step));
-        step.remove_all(self.own.flushed, primaries);
+        step.insert_all(self.vars.flushed, was & self.servers.stopped(step));
+        step.remove_all(self.vars.flushed, primaries);
         let linked = self.tend_links(live, links, step);
         let newest = self.newest(step);
         let fed = linked & self.followers(newest, step);
-        let diverged = fed & step.get(self.own.diverged);
+        let diverged = fed & step.get(self.vars.diverged);
         match self.diverged {
             Diverged::Rewind => {
                 waits
@@ -374,7 +374,7 @@ impl<const W: usize> Streaming<W> {
             Diverged::Rebuild => self.wipe(diverged, step),
             Diverged::Stay => step.insert_all(signals.broken, diverged),
         }
-        let (empty, broken) = (step.get(self.own.empty), step.get(signals.broken));
+        let (empty, broken) = (step.get(self.vars.empty), step.get(signals.broken));
         waits.rebuild.keep(fed & empty, self.rebuild, step);
         waits.catch_up.keep(
             linked - diverged - empty - broken - step.get(signals.streaming),
@@ -388,7 +388,7 @@ impl<const W: usize> Streaming<W> {
                 .log_kept
                 .keep(away.when(primaries.contains(newest)), kept, step);
         }
-        self.tend_positions(was - step.get(self.own.flushed), step);
+        self.tend_positions(was - step.get(self.vars.flushed), step);
     }
 
     /// Ends the streams that are cut; returns the replicas that reach their running primary.
@@ -434,8 +434,8 @@ impl<const W: usize> Streaming<W> {
             let level = self.replicas(primary, step).with(primary);
             if primary != newest {
                 let written = self.written.value(step) & step.get(self.servers.world.clients);
-                step.insert_all(self.own.diverged, level.when(written.contains(primary)));
-            } else if step.get(self.own.behind) != members - level {
+                step.insert_all(self.vars.diverged, level.when(written.contains(primary)));
+            } else if step.get(self.vars.behind) != members - level {
                 self.positions().renew(level, members, step);
             }
         }
@@ -448,7 +448,7 @@ impl<const W: usize> Streaming<W> {
         quorum: &dyn Fn(Node, &Step<'_, W>) -> Quorum<W>,
         step: &mut Step<'_, W>,
     ) {
-        let newest = step.get(self.own.newest);
+        let newest = step.get(self.vars.newest);
         let mut acknowledging = NodeSet::EMPTY;
         let late = self.not_flushing(step);
         for primary in step.get(self.signals.primary) - late {
@@ -495,14 +495,14 @@ impl<const W: usize> Streaming<W> {
         let waits = &self.waits;
         if let Some(node) = waits.catch_up.over(timer, step) {
             step.insert(self.signals.streaming, node);
-            step.remove(self.own.flushed, node);
+            step.remove(self.vars.flushed, node);
         } else if let Some(node) = waits
             .rewind
             .over(timer, step)
             .or_else(|| waits.rebuild.over(timer, step))
         {
             // Either way it is a copy of the primary now.
-            for id in [self.own.diverged, self.own.empty, self.own.flushed] {
+            for id in [self.vars.diverged, self.vars.empty, self.vars.flushed] {
                 step.remove(id, node);
             }
             step.insert(self.signals.streaming, node);
@@ -533,16 +533,17 @@ impl<const W: usize> Replication<W> for Streaming<W> {
         let written =
             (state.set(signals.writable) | state.set(signals.stale)) & self.written.in_state(state);
         for primary in state.set(signals.primary) {
-            let replicas = state.set(self.own.followers.at(primary)) & state.set(signals.streaming);
+            let replicas =
+                state.set(self.vars.followers.at(primary)) & state.set(signals.streaming);
             flows.push(Flow {
                 synchronous: (replicas & state.set(signals.synchronous)).with(primary),
-                is_stale: !state.has(self.own.newest, primary),
+                is_stale: !state.has(self.vars.newest, primary),
                 ..Flow::of(primary, replicas, written)
             });
         }
         // A primary that was shut down has sent everything, also to a replica that had just caught up.
-        for primary in state.set(self.own.newest) & state.set(self.own.flushed) {
-            let level = self.servers.members - state.set(self.own.behind);
+        for primary in state.set(self.vars.newest) & state.set(self.vars.flushed) {
+            let level = self.servers.members - state.set(self.vars.behind);
             flows.push(Flow::of(primary, level, NodeSet::EMPTY));
         }
     }
@@ -558,6 +559,6 @@ impl<const W: usize> Replication<W> for Streaming<W> {
     fn flushed_to(&self, from: Node, state: &State<W>) -> NodeSet<W> {
         state
             .set(self.servers.world.reach.at(from))
-            .when(state.has(self.own.flushed, from))
+            .when(state.has(self.vars.flushed, from))
     }
 }

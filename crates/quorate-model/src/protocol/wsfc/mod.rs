@@ -108,7 +108,7 @@ pub(crate) struct Wsfc<const W: usize> {
     roles: Vec<Role<W>>,
     vms: Option<ManagedVms>,
     signals: Signals,
-    own: Own,
+    vars: Variables,
 }
 
 struct Times {
@@ -140,7 +140,7 @@ signals! {
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// The cluster that has quorum, and one that was forced beside it.
         cluster: SetId,
         forced: SetId,
@@ -258,7 +258,7 @@ impl<const W: usize> Wsfc<W> {
             roles,
             vms,
             signals,
-            own: Own::register(name, blueprint),
+            vars: Variables::register(name, blueprint),
         })
     }
 

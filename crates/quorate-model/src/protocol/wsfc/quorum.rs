@@ -28,9 +28,9 @@ impl<const W: usize> Wsfc<W> {
     /// The votes that these nodes have, and all current votes.
     fn votes(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> (usize, usize) {
         let voters = step.get(self.signals.voter);
-        let witness = !step.get(self.own.witness_votes).is_empty();
+        let witness = !step.get(self.vars.witness_votes).is_empty();
         let is_current =
-            self.witness == Witness::Disk || nodes.intersects(step.get(self.own.current));
+            self.witness == Witness::Disk || nodes.intersects(step.get(self.vars.current));
         let has_witness = witness && is_current && self.reaches_witness(nodes, step);
         let votes = (nodes & voters).len() + usize::from(has_witness);
         (votes, voters.len() + usize::from(witness))
@@ -84,7 +84,7 @@ impl<const W: usize> Wsfc<W> {
     /// Reassigns the votes among the nodes of a cluster that has quorum.
     fn assign_votes(&self, cluster: NodeSet<W>, step: &mut Step<'_, W>) {
         let has_witness = self.witness != Witness::None;
-        let online = !step.get(self.own.witness_online).is_empty();
+        let online = !step.get(self.vars.witness_online).is_empty();
         let before = step.get(self.signals.voter);
         let mut voters = cluster & self.weighted;
         let is_last = voters.len() == 1 && has_witness && before.len() == 2;
@@ -97,7 +97,7 @@ impl<const W: usize> Wsfc<W> {
             let without = voters - before;
             let spare = if voters.intersects(self.lower_priority) {
                 self.lower_priority
-            } else if without.len() == 1 && without.is_subset(step.get(self.own.current)) {
+            } else if without.len() == 1 && without.is_subset(step.get(self.vars.current)) {
                 // A member that already has no vote stays without one.
                 without
             } else {
@@ -106,14 +106,14 @@ impl<const W: usize> Wsfc<W> {
             voters -= any_of(spare, step).into_iter().collect();
         }
         step.put(self.signals.voter, voters);
-        step.put_private(self.own.witness_votes, self.members.when(witness));
+        step.put_private(self.vars.witness_votes, self.members.when(witness));
     }
 
     /// These nodes are the cluster from now on.
     fn form(&self, cluster: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.put_private(self.own.cluster, cluster);
+        step.put_private(self.vars.cluster, cluster);
         let online = self.reaches_witness(cluster, step);
-        step.put_private(self.own.witness_online, self.members.when(online));
+        step.put_private(self.vars.witness_online, self.members.when(online));
         if cluster.is_empty() {
             step.put(self.signals.quarantined, NodeSet::EMPTY);
             return step.put(self.signals.isolated, NodeSet::EMPTY);
@@ -121,14 +121,14 @@ impl<const W: usize> Wsfc<W> {
         if self.dynamic {
             self.assign_votes(cluster, step);
         }
-        step.put_private(self.own.current, cluster);
+        step.put_private(self.vars.current, cluster);
     }
 
     pub(super) fn lay_out_votes(&self, step: &mut Step<'_, W>) {
         step.put(self.signals.voter, self.weighted);
         let witness = self.witness != Witness::None;
-        step.put_private(self.own.witness_votes, self.members.when(witness));
-        step.put_private(self.own.current, self.members);
+        step.put_private(self.vars.witness_votes, self.members.when(witness));
+        step.put_private(self.vars.current, self.members);
         let groups = self.largest(self.ready(step), false, step);
         self.form(groups.first().copied().unwrap_or_default(), step);
     }
@@ -140,7 +140,7 @@ impl<const W: usize> Wsfc<W> {
 
     /// Members that send heartbeats. A driver sends them, even while the Cluster service hangs.
     fn beating(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.world.running) - step.get(self.own.lost)
+        step.get(self.world.running) - step.get(self.vars.lost)
     }
 
     /// The time until these nodes have regrouped, if one of them misses another.
@@ -165,10 +165,10 @@ impl<const W: usize> Wsfc<W> {
 
     /// Members shut down gracefully, one after the other. Each hands over its vote first.
     fn leave(&self, leaving: NodeSet<W>, step: &mut Step<'_, W>) {
-        let staying = step.get(self.own.cluster) - leaving;
+        let staying = step.get(self.vars.cluster) - leaving;
         // A cluster that stops as a whole keeps its votes.
         for node in leaving.when(!staying.is_empty()) {
-            let rest = step.get(self.own.cluster).without(node);
+            let rest = step.get(self.vars.cluster).without(node);
             if self.dynamic {
                 self.assign_votes(rest, step);
             }
@@ -182,18 +182,21 @@ impl<const W: usize> Wsfc<W> {
 
     /// The members have noticed that the cluster is not whole.
     fn regroup(&self, step: &mut Step<'_, W>) {
-        let (before, beating) = (step.get(self.own.cluster), self.beating(step));
+        let (before, beating) = (step.get(self.vars.cluster), self.beating(step));
         let cluster = self.winner(before & beating, step);
         self.form(cluster, step);
-        let forced = self.largest(step.get(self.own.forced) & beating, false, step);
-        step.put_private(self.own.forced, forced.first().copied().unwrap_or_default());
+        let forced = self.largest(step.get(self.vars.forced) & beating, false, step);
+        step.put_private(
+            self.vars.forced,
+            forced.first().copied().unwrap_or_default(),
+        );
         let dropped = (before - cluster).when(!cluster.is_empty());
         self.isolate(dropped, step);
         for node in dropped.when(self.quarantine_threshold > 0) {
-            let drops = (step.count(self.own.drops.at(node)) + 1).min(self.quarantine_threshold);
-            step.set_count(self.own.drops.at(node), drops);
+            let drops = (step.count(self.vars.drops.at(node)) + 1).min(self.quarantine_threshold);
+            step.set_count(self.vars.drops.at(node), drops);
             keep(
-                self.own.quarantine_window.at(node),
+                self.vars.quarantine_window.at(node),
                 true,
                 Delay::Fixed(HOUR),
                 step,
@@ -215,8 +218,8 @@ impl<const W: usize> Wsfc<W> {
             self.signals.voter,
             if voters.is_empty() { nodes } else { voters },
         );
-        step.put_private(self.own.witness_votes, NodeSet::EMPTY);
-        step.put_private(self.own.forced, NodeSet::EMPTY);
+        step.put_private(self.vars.witness_votes, NodeSet::EMPTY);
+        step.put_private(self.vars.forced, NodeSet::EMPTY);
         step.put(self.signals.isolated, NodeSet::EMPTY);
         self.form(nodes, step);
     }
@@ -238,7 +241,7 @@ impl<const W: usize> Wsfc<W> {
         };
         if !nodes.is_empty() {
             change(
-                self.own.forced,
+                self.vars.forced,
                 self.extend(nodes, free, step),
                 NodeSet::EMPTY,
                 step,
@@ -248,7 +251,7 @@ impl<const W: usize> Wsfc<W> {
 
     /// Whether a node can join the cluster, or a cluster can form.
     fn can_grow(&self, step: &Step<'_, W>) -> bool {
-        let cluster = step.get(self.own.cluster);
+        let cluster = step.get(self.vars.cluster);
         let outside = self.ready(step) - step.get(self.signals.member);
         match cluster.is_empty() {
             true => !self.largest(outside, true, step).is_empty(),
@@ -257,39 +260,40 @@ impl<const W: usize> Wsfc<W> {
     }
 
     pub(super) fn tend_membership(&self, step: &mut Step<'_, W>) {
-        let (own, times) = (&self.own, &self.times);
+        let (vars, times) = (&self.vars, &self.times);
         let (present, stopped) = (
             step.get(self.process.present),
             step.get(self.process.stopped),
         );
-        change(own.forced, NodeSet::EMPTY, stopped, step);
-        let cluster = step.get(own.cluster);
-        let leaving = (cluster & stopped) - step.get(own.lost);
+        change(vars.forced, NodeSet::EMPTY, stopped, step);
+        let cluster = step.get(vars.cluster);
+        let leaving = (cluster & stopped) - step.get(vars.lost);
         // A shutdown during an undetected failure cannot hand over its vote.
-        if !leaving.is_empty() && !step.is_armed(own.heartbeat) && !step.is_armed(own.regroup) {
+        if !leaving.is_empty() && !step.is_armed(vars.heartbeat) && !step.is_armed(vars.regroup) {
             self.leave(leaving, step);
         }
-        let both = step.get(own.cluster) | step.get(own.forced);
+        let both = step.get(vars.cluster) | step.get(vars.forced);
         step.put_private(
-            own.lost,
-            (step.get(own.lost) | (both - present) | stopped) & both,
+            vars.lost,
+            (step.get(vars.lost) | (both - present) | stopped) & both,
         );
         let beating = self.beating(step);
-        if !step.get(own.cluster).is_empty() && step.get(own.cluster).is_subset(step.get(own.lost))
+        if !step.get(vars.cluster).is_empty()
+            && step.get(vars.cluster).is_subset(step.get(vars.lost))
         {
             self.form(NodeSet::EMPTY, step);
         }
-        if step.get(own.forced).is_subset(step.get(own.lost)) {
-            step.put_private(own.forced, NodeSet::EMPTY);
+        if step.get(vars.forced).is_subset(step.get(vars.lost)) {
+            step.put_private(vars.forced, NodeSet::EMPTY);
         }
-        let (cluster, forced) = (step.get(own.cluster), step.get(own.forced));
+        let (cluster, forced) = (step.get(vars.cluster), step.get(vars.forced));
         let meets = self.extend(forced, cluster & beating, step) != forced;
         if !forced.is_empty() && (cluster.is_empty() || meets) {
             self.impose(forced, step);
         }
-        let (cluster, forced) = (step.get(own.cluster), step.get(own.forced));
-        let lost = step.get(own.lost) & (cluster | forced);
-        step.put_private(own.lost, lost);
+        let (cluster, forced) = (step.get(vars.cluster), step.get(vars.forced));
+        let lost = step.get(vars.lost) & (cluster | forced);
+        step.put_private(vars.lost, lost);
         step.put(self.signals.member, (cluster | forced) - lost);
 
         let detection = self
@@ -298,25 +302,25 @@ impl<const W: usize> Wsfc<W> {
         // A cluster whose members all hang ends too, so that other nodes can form one.
         let all_hang = !cluster.is_empty() && !cluster.intersects(beating);
         let delay = detection.unwrap_or(times.same_subnet);
-        keep(own.heartbeat, detection.is_some() || all_hang, delay, step);
+        keep(vars.heartbeat, detection.is_some() || all_hang, delay, step);
         let crashed = lost.intersects(step.get(self.world.up));
-        keep(own.regroup, crashed, Delay::Fixed(times.regroup), step);
+        keep(vars.regroup, crashed, Delay::Fixed(times.regroup), step);
 
-        let whole = !step.is_armed(own.heartbeat);
+        let whole = !step.is_armed(vars.heartbeat);
         let grows = self.can_grow(step);
-        keep(own.join, grows && whole, times.join, step);
+        keep(vars.join, grows && whole, times.join, step);
         let waiting = self.ready(step).when(cluster.is_empty() && !grows);
         step.put(self.signals.no_quorum, waiting);
-        let online = !step.get(own.witness_online).is_empty();
+        let online = !step.get(vars.witness_online).is_empty();
         let reached = self.reaches_witness(cluster, step);
         keep(
-            own.witness_check,
+            vars.witness_check,
             online && !reached,
             Delay::phase(times.witness_check),
             step,
         );
         keep(
-            own.witness_retry,
+            vars.witness_retry,
             !online && reached,
             Delay::phase(times.witness_retry),
             step,
@@ -324,14 +328,14 @@ impl<const W: usize> Wsfc<W> {
         let hung = (step.get(self.signals.member) & beating) - step.get(self.process.works);
         for node in self.members {
             keep(
-                own.hang.at(node),
+                vars.hang.at(node),
                 hung.contains(node),
                 Delay::Fixed(times.hang),
                 step,
             );
             let barred = step.has(self.signals.quarantined, node);
             keep(
-                own.quarantine.at(node),
+                vars.quarantine.at(node),
                 barred,
                 Delay::Fixed(times.quarantine),
                 step,
@@ -340,18 +344,18 @@ impl<const W: usize> Wsfc<W> {
     }
 
     pub(super) fn membership_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let own = &self.own;
+        let vars = &self.vars;
         if [
-            own.heartbeat,
-            own.regroup,
-            own.witness_check,
-            own.witness_retry,
+            vars.heartbeat,
+            vars.regroup,
+            vars.witness_check,
+            vars.witness_retry,
         ]
         .contains(&timer)
         {
             self.regroup(step);
-        } else if timer == own.join {
-            let before = step.get(own.cluster);
+        } else if timer == vars.join {
+            let before = step.get(vars.cluster);
             let outside = self.ready(step) - step.get(self.signals.member);
             let cluster = match before.is_empty() {
                 true => self.winner(outside, step),
@@ -362,17 +366,17 @@ impl<const W: usize> Wsfc<W> {
             }
             self.form(cluster, step);
             self.on_join(cluster - before, step);
-        } else if let Some(node) = own.hang.node(timer) {
+        } else if let Some(node) = vars.hang.node(timer) {
             let kill = ProcessCommand::Kill(KillTarget::All);
             step.order(Command::Process(
                 kill,
                 self.process_name.clone(),
                 NodeSet::single(node),
             ));
-        } else if let Some(node) = own.quarantine.node(timer) {
+        } else if let Some(node) = vars.quarantine.node(timer) {
             step.remove(self.signals.quarantined, node);
-        } else if let Some(node) = own.quarantine_window.node(timer) {
-            step.set_count(own.drops.at(node), 0);
+        } else if let Some(node) = vars.quarantine_window.node(timer) {
+            step.set_count(vars.drops.at(node), 0);
         }
     }
 
@@ -384,7 +388,7 @@ impl<const W: usize> Wsfc<W> {
             (cluster & self.weighted).len() + usize::from(self.reaches_witness(cluster, step));
         if 2 * votes > self.weighted.len() + usize::from(witness) {
             step.put(self.signals.voter, self.weighted);
-            step.put_private(self.own.witness_votes, self.members.when(witness));
+            step.put_private(self.vars.witness_votes, self.members.when(witness));
         }
     }
 
@@ -393,9 +397,9 @@ impl<const W: usize> Wsfc<W> {
         let groups = self.largest(step.get(self.signals.no_quorum), false, step);
         let nodes = *groups.first()?;
         let (votes, all) = self.votes(nodes, step);
-        let witness = !step.get(self.own.witness_votes).is_empty() && 2 * (votes + 1) > all;
+        let witness = !step.get(self.vars.witness_votes).is_empty() && 2 * (votes + 1) > all;
         let is_stale =
-            self.witness == Witness::Share && !nodes.intersects(step.get(self.own.current));
+            self.witness == Witness::Share && !nodes.intersects(step.get(self.vars.current));
         Some(match (witness, self.reaches_witness(nodes, step)) {
             (true, true) if is_stale => Reason::keyed("wsfc.partition_in_time", nodes),
             (true, false) => Reason::keyed("wsfc.no_witness", nodes).with([votes, all]),
@@ -410,7 +414,7 @@ impl<const W: usize> Voting<W> for Wsfc<W> {
     }
 
     fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
-        let (running, cluster) = (self.observers(step), step.get(self.own.cluster));
+        let (running, cluster) = (self.observers(step), step.get(self.vars.cluster));
         let group = self.extend(NodeSet::single(node), running, step);
         let members = group & step.get(self.signals.member);
         let here = members | group.when(members.is_empty());
@@ -429,7 +433,7 @@ impl<const W: usize> Voting<W> for Wsfc<W> {
             counts: reaches && !has_rival,
         };
         let ballot = Ballot::majority(voters, here).with(witness);
-        let quorate = ballot.quorate || here.intersects(step.get(self.own.forced));
+        let quorate = ballot.quorate || here.intersects(step.get(self.vars.forced));
         let idle_witness = self.witness != Witness::None && all == voters.len();
         ballot
             .decided(quorate, "forced")

@@ -21,11 +21,11 @@ pub(super) struct Role<const W: usize> {
     restarts: Limit,
     failovers: Limit,
     retry: Nanos,
-    own: Own,
+    vars: Variables,
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         restarts: Counter,
         failovers: Counter,
         restart_period: Timer,
@@ -83,7 +83,7 @@ impl<const W: usize> Role<W> {
     pub fn new(site: &Site<'_>, name: &str, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let (params, members) = (site.parameters, site.members());
         let path = |what: &str| format!("role.{name}.{what}");
-        let own = Own::register(&format!("{}.{name}", site.name), blueprint);
+        let vars = Variables::register(&format!("{}.{name}", site.name), blueprint);
         let max = i64::from(u32::MAX);
         let failovers = match params.integer(&path("failover_threshold"), -1, max)? {
             count if count < 0 || count == max => members.len().saturating_sub(1) as u64,
@@ -99,17 +99,17 @@ impl<const W: usize> Role<W> {
             restarts: Limit {
                 max: params.integer(&path("restart_threshold"), 0, max)? as u64,
                 period: params.duration(&path("restart_period"))?,
-                count: own.restarts,
-                timer: own.restart_period,
+                count: vars.restarts,
+                timer: vars.restart_period,
             },
             failovers: Limit {
                 max: failovers,
                 period: params.duration(&path("failover_period"))?,
-                count: own.failovers,
-                timer: own.failover_period,
+                count: vars.failovers,
+                timer: vars.failover_period,
             },
             retry: params.positive_duration(&path("retry_period_on_failure"))?,
-            own,
+            vars,
         })
     }
 
@@ -144,7 +144,7 @@ impl<const W: usize> Role<W> {
     /// Moves it to another node; `live` if a running virtual machine can be migrated.
     fn move_to(&self, from: NodeSet<W>, to: Node, live: bool, step: &mut Step<'_, W>) {
         let hosted = &self.hosted;
-        let running = step.get(hosted.cells.alive) - step.get(hosted.cells.starting);
+        let running = step.get(hosted.vars.alive) - step.get(hosted.vars.starting);
         let live = live && self.is_vm && from.intersects(running);
         hosted.assign(from, Some(to), step);
         step.remove_all(hosted.signals.failed, from);
@@ -172,7 +172,7 @@ impl<const W: usize> Wsfc<W> {
         self.hosted()
             .for_each(|hosted| hosted.lay_out(NodeSet::EMPTY, step));
         for role in &self.roles {
-            let nodes = step.get(self.own.cluster) & role.hosted.needs.value(step);
+            let nodes = step.get(self.vars.cluster) & role.hosted.needs.value(step);
             let owner = self.owner(role, nodes, step);
             role.hosted.lay_out(owner.into_iter().collect(), step);
         }
@@ -181,8 +181,8 @@ impl<const W: usize> Wsfc<W> {
     /// Moves the roles off nodes that shut down gracefully.
     pub(super) fn drain(&self, leaving: NodeSet<W>, step: &mut Step<'_, W>) {
         for role in &self.roles {
-            let from = step.get(role.hosted.cells.home) & leaving;
-            let to = self.owner(role, step.get(self.own.cluster), step);
+            let from = step.get(role.hosted.vars.home) & leaving;
+            let to = self.owner(role, step.get(self.vars.cluster), step);
             if let Some(to) = to.filter(|_| !from.is_empty()) {
                 role.move_to(from, to, self.drains, step);
             }
@@ -198,7 +198,7 @@ impl<const W: usize> Wsfc<W> {
         for role in self.roles.iter().filter(|role| role.is_vm && waits) {
             step.insert_all(
                 self.signals.isolated,
-                step.get(role.hosted.cells.home) & dropped,
+                step.get(role.hosted.vars.home) & dropped,
             );
         }
     }
@@ -209,8 +209,8 @@ impl<const W: usize> Wsfc<W> {
         for role in &self.roles {
             let hosted = &role.hosted;
             // A virtual machine that did not survive on its isolated node is placed again.
-            hosted.assign(joined - step.get(hosted.cells.alive), None, step);
-            let from = step.get(hosted.cells.home) & step.get(self.own.cluster);
+            hosted.assign(joined - step.get(hosted.vars.alive), None, step);
+            let from = step.get(hosted.vars.home) & step.get(self.vars.cluster);
             if let Some(to) = role.preferred_among(joined)
                 && role.failback
                 && !from.is_empty()
@@ -229,7 +229,7 @@ impl<const W: usize> Wsfc<W> {
             step.mark(Mark::Return);
             return hosted.launch(node, hosted.boot, step);
         }
-        let cluster = step.get(self.own.cluster);
+        let cluster = step.get(self.vars.cluster);
         let others = (cluster & step.get(self.signals.member) & role.possible)
             .when(cluster.contains(node))
             - here;
@@ -238,7 +238,7 @@ impl<const W: usize> Wsfc<W> {
         let next = others.iter().min_by_key(turn);
         let first = self
             .owner(role, others, step)
-            .filter(|_| role.preferred.is_empty() && step.count(role.own.failovers) == 0);
+            .filter(|_| role.preferred.is_empty() && step.count(role.vars.failovers) == 0);
         match first.or(next) {
             Some(to) if role.failovers.admits(step) => role.move_to(here, to, false, step),
             _ => step.insert(hosted.signals.failed, node),
@@ -249,8 +249,8 @@ impl<const W: usize> Wsfc<W> {
     fn failing(&self, role: &Role<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let hosted = &role.hosted;
         let watched = step.get(self.signals.member) & step.get(self.process.works);
-        let online = step.get(hosted.cells.home)
-            - step.get(hosted.cells.starting)
+        let online = step.get(hosted.vars.home)
+            - step.get(hosted.vars.starting)
             - step.get(hosted.signals.failed);
         // The cluster does not look into a virtual machine.
         let software = hosted.software.as_ref().filter(|_| !role.is_vm);
@@ -259,7 +259,7 @@ impl<const W: usize> Wsfc<W> {
     }
 
     pub(super) fn tend_roles(&self, step: &mut Step<'_, W>) {
-        let (cluster, forced) = (step.get(self.own.cluster), step.get(self.own.forced));
+        let (cluster, forced) = (step.get(self.vars.cluster), step.get(self.vars.forced));
         let (member, isolated) = (
             step.get(self.signals.member),
             step.get(self.signals.isolated),
@@ -275,9 +275,9 @@ impl<const W: usize> Wsfc<W> {
                 step,
             );
             hosted.assign(self.members - cluster - forced - waiting, None, step);
-            step.retain(hosted.signals.failed, step.get(hosted.cells.home) & member);
+            step.retain(hosted.signals.failed, step.get(hosted.vars.home) & member);
             for (nodes, claimed) in [(cluster, cluster | waiting), (forced, forced)] {
-                if !step.get(hosted.cells.home).intersects(claimed)
+                if !step.get(hosted.vars.home).intersects(claimed)
                     && let Some(owner) = self.owner(role, nodes & member, step)
                 {
                     role.move_to(NodeSet::EMPTY, owner, false, step);
@@ -286,7 +286,7 @@ impl<const W: usize> Wsfc<W> {
             hosted.publish(member & step.get(self.world.running), step);
             let is_failing = !self.failing(role, step).is_empty();
             keep(
-                role.own.health_check,
+                role.vars.health_check,
                 is_failing,
                 Delay::phase(role.looks_alive),
                 step,
@@ -295,7 +295,7 @@ impl<const W: usize> Wsfc<W> {
             let failed = !step.get(hosted.signals.failed).is_empty();
             let can_start = (member & role.possible).intersects(hosted.needs.value(step));
             keep(
-                role.own.retry,
+                role.vars.retry,
                 failed && can_start,
                 Delay::phase(role.retry),
                 step,
@@ -304,7 +304,7 @@ impl<const W: usize> Wsfc<W> {
         for node in self.members {
             let delay = Delay::Fixed(self.times.resiliency);
             keep(
-                self.own.resiliency.at(node),
+                self.vars.resiliency.at(node),
                 isolated.contains(node),
                 delay,
                 step,
@@ -315,10 +315,10 @@ impl<const W: usize> Wsfc<W> {
     /// Nodes that are VMs follow the rules of a role with `virtual_machine`.
     pub(super) fn tend_vms(&self, step: &mut Step<'_, W>) {
         let Some(vms) = self.vms else { return };
-        let (member, cluster) = (step.get(self.signals.member), step.get(self.own.cluster));
+        let (member, cluster) = (step.get(self.signals.member), step.get(self.vars.cluster));
         let isolated = step.get(self.signals.isolated);
         let resuming = (isolated | cluster).when(self.times.resiliency > Nanos::ZERO);
-        let gone = self.members - cluster - step.get(self.own.forced) - isolated;
+        let gone = self.members - cluster - step.get(self.vars.forced) - isolated;
         let released = (gone & step.get(vms.occupied)).when(!member.is_empty());
         step.put(vms.released, released);
         step.put(vms.stopping, self.members - member - resuming);
@@ -327,22 +327,22 @@ impl<const W: usize> Wsfc<W> {
     }
 
     pub(super) fn role_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if let Some(node) = self.own.resiliency.node(timer) {
+        if let Some(node) = self.vars.resiliency.node(timer) {
             return step.remove(self.signals.isolated, node);
         }
         for role in &self.roles {
-            let own = &role.own;
+            let vars = &role.vars;
             let failing = match role.hosted.fire(timer, step) {
                 Some(node) => NodeSet::single(node).when(role.hosted.start_fails(node, step)),
-                None => self.failing(role, step).when(timer == own.health_check),
+                None => self.failing(role, step).when(timer == vars.health_check),
             };
             for node in failing {
                 self.recover(role, node, step);
                 if step.has(role.hosted.signals.failed, node) {
-                    step.arm(own.retry, Delay::Fixed(role.retry));
+                    step.arm(vars.retry, Delay::Fixed(role.retry));
                 }
             }
-            if timer == own.retry {
+            if timer == vars.retry {
                 step.mark(Mark::Return);
                 role.start_again(step);
             }
@@ -361,7 +361,7 @@ impl<const W: usize> Wsfc<W> {
         step: &Step<'_, W>,
     ) -> Option<Reason<'a, W>> {
         let hosted = &role.hosted;
-        let (home, member) = (step.get(hosted.cells.home), step.get(self.signals.member));
+        let (home, member) = (step.get(hosted.vars.home), step.get(self.signals.member));
         let failed = step.get(hosted.signals.failed);
         let reason = if !failed.is_empty() {
             Reason::keyed("wsfc.role_failed", failed)

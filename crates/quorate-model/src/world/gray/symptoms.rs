@@ -65,7 +65,7 @@ impl Causes {
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         failing: SetId,
         unstartable: SetId,
         crashed: SetId,
@@ -84,7 +84,7 @@ pub(crate) struct Affected {
     signals: ProcessSignals,
     causes: Causes,
     pauses: Pauses,
-    own: Own,
+    vars: Variables,
     start_limit_interval: Nanos,
     refusing: Option<SetId>,
     accepting: Option<SetId>,
@@ -103,7 +103,7 @@ impl Affected {
             signals,
             causes,
             pauses: Pauses::register(&format!("proc.{}", spec.name), blueprint),
-            own: Own::register(&name, blueprint),
+            vars: Variables::register(&name, blueprint),
             start_limit_interval: spec.start_limit_interval,
             refusing: blueprint.gray.refusing(signals.works),
             accepting: blueprint.signal_named(&format!("proc.{}.accepting", spec.name)),
@@ -113,8 +113,8 @@ impl Affected {
     /// The sets that tell the process where it fails.
     pub fn impaired(&self) -> Defects {
         Defects {
-            useless: self.own.failing,
-            crashes: self.own.unstartable,
+            useless: self.vars.failing,
+            crashes: self.vars.unstartable,
         }
     }
 
@@ -130,7 +130,7 @@ impl Affected {
     }
 
     fn update<const W: usize>(&self, step: &mut Step<'_, W>) {
-        let (causes, own) = (&self.causes, &self.own);
+        let (causes, vars) = (&self.causes, &self.vars);
         let present = step.get(self.signals.present);
         let paused = union(&causes.pause, step) & present;
         let [freeze, thaw] = self
@@ -138,12 +138,12 @@ impl Affected {
             .follow(paused, step.get(self.signals.frozen), step);
         self.order(ProcessCommand::Freeze, freeze, step);
         self.order(ProcessCommand::Thaw, thaw, step);
-        step.put(own.failing, union(&causes.failed_requests, step));
+        step.put(vars.failing, union(&causes.failed_requests, step));
         self.follow_starts(present, step);
 
         let faulty = union(&causes.refusal, step);
-        let refusing = (faulty & present) - step.get(own.restarted);
-        step.put(own.restarted, faulty - refusing);
+        let refusing = (faulty & present) - step.get(vars.restarted);
+        step.put(vars.restarted, faulty - refusing);
         if let Some(set) = self.refusing {
             step.put(set, refusing);
         }
@@ -154,19 +154,19 @@ impl Affected {
 
     /// The operator who ends a fault also starts the process that it has kept down.
     fn follow_starts<const W: usize>(&self, present: NodeSet<W>, step: &mut Step<'_, W>) {
-        let own = &self.own;
+        let vars = &self.vars;
         let crashing = union(&self.causes.crash, step);
-        let killed = (crashing & present) - step.get(own.crashed);
+        let killed = (crashing & present) - step.get(vars.crashed);
         self.order(ProcessCommand::Kill(KillTarget::All), killed, step);
-        step.put(own.crashed, crashing);
+        step.put(vars.crashed, crashing);
         let unstartable = crashing | union(&self.causes.failed_start, step);
-        step.put(own.unstartable, unstartable);
-        let wanted = (step.get(own.wanted) | present) - step.get(self.signals.stopped);
-        step.put(own.wanted, wanted & unstartable);
+        step.put(vars.unstartable, unstartable);
+        let wanted = (step.get(vars.wanted) | present) - step.get(self.signals.stopped);
+        step.put(vars.wanted, wanted & unstartable);
         let fixed = wanted - unstartable - present;
         self.order(ProcessCommand::Start, fixed, step);
-        let waiting = (own.start_limit.nodes(step) | fixed) - present;
-        (own.start_limit).keep(waiting, Delay::Fixed(self.start_limit_interval), step);
+        let waiting = (vars.start_limit.nodes(step) | fixed) - present;
+        (vars.start_limit).keep(waiting, Delay::Fixed(self.start_limit_interval), step);
     }
 }
 
@@ -262,7 +262,7 @@ impl<const W: usize> Automaton<W> for Symptoms<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         for process in &self.processes {
-            let node = process.own.start_limit.over(timer, step);
+            let node = process.vars.start_limit.over(timer, step);
             process.order(ProcessCommand::Start, node.into_iter().collect(), step);
         }
     }

@@ -94,7 +94,7 @@ struct FailedRestarts {
 }
 
 variables! {
-    struct Own {
+    struct Variables {
         /// VMs that have power from their host, and those of them that were frozen here.
         started: SetId,
         stalled: SetId,
@@ -133,7 +133,7 @@ pub(crate) struct VirtualMachines<const W: usize> {
     /// The VMs whose disks are copied.
     replicated: NodeSet<W>,
     inputs: Vec<Input<W>>,
-    own: Own,
+    vars: Variables,
 }
 
 /// A set on which the placement depends. Most events concern single VMs, and change none of these.
@@ -246,7 +246,7 @@ impl<const W: usize> VirtualMachines<W> {
                     .filter(|group| group.replicate_every.is_some())
                     .flat_map(|group| &group.nodes),
             ),
-            own: Own::register(VMS, blueprint),
+            vars: Variables::register(VMS, blueprint),
         };
         let of_hosts = [world.up, world.running, world.clients].into_iter();
         for set in of_hosts.chain(decisions) {
@@ -316,8 +316,8 @@ impl<const W: usize> VirtualMachines<W> {
             self.migrate(*vms, step.get(manager.vacated), step);
             self.release(*vms, step.get(manager.released), step);
         }
-        step.remove_all(self.own.started, ended);
-        step.remove_all(self.own.shut_down, up);
+        step.remove_all(self.vars.started, ended);
+        step.remove_all(self.vars.shut_down, up);
     }
 
     /// The hosts on which a VM of a group could work.
@@ -327,7 +327,7 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// The VMs that have a host, but do not run.
     fn stopped(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.guests.vms - step.get(self.own.started) - step.get(self.own.unplaced)
+        self.guests.vms - step.get(self.vars.started) - step.get(self.vars.unplaced)
     }
 
     fn start(&self, step: &mut Step<'_, W>) {
@@ -341,14 +341,14 @@ impl<const W: usize> VirtualMachines<W> {
             if !starting.is_empty() {
                 // The return of a host has its own mark, and a restart elsewhere is a failover.
                 step.act_by_itself();
-                step.insert_all(self.own.started, starting);
+                step.insert_all(self.vars.started, starting);
             }
         }
     }
 
     /// The dead VMs on hosts where their manager can act.
     fn restartable(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let dead = step.get(self.own.dead);
+        let dead = step.get(self.vars.dead);
         let managers = self.managers.iter().filter(|(_, vms)| vms.intersects(dead));
         managers.fold(NodeSet::EMPTY, |all, (manager, vms)| {
             all | (dead & *vms & self.guests.on(step.get(manager.eligible), step))
@@ -357,12 +357,12 @@ impl<const W: usize> VirtualMachines<W> {
 
     fn keep_timers(&self, step: &mut Step<'_, W>) {
         super::timer::keep(
-            self.own.monitor,
+            self.vars.monitor,
             !self.restartable(step).is_empty(),
             Delay::phase(MONITOR_INTERVAL),
             step,
         );
-        let started = step.get(self.own.started);
+        let started = step.get(self.vars.started);
         for group in &self.groups {
             let with =
                 |vms, hosts, step: &Step<'_, W>| self.guests.hosts_of(vms, hosts, step.state());
@@ -375,7 +375,7 @@ impl<const W: usize> VirtualMachines<W> {
             if let Some((waits, delay)) = group.restart {
                 // Without a working host, nothing could notice or act.
                 let is_noticed = !self.targets(group, step).is_empty();
-                let placed = group.nodes - step.get(self.own.unplaced);
+                let placed = group.nodes - step.get(self.vars.unplaced);
                 let silent = with(placed, group.hosts - step.get(self.world.running), step);
                 let failed = with(placed - started, group.without_storage(step), step);
                 waits.keep((silent | failed).when(is_noticed), delay, step);
@@ -385,7 +385,7 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// Passes power and hangs on to the nodes, and tells the managers where their VMs are.
     fn publish(&self, step: &mut Step<'_, W>) {
-        let started = step.get(self.own.started);
+        let started = step.get(self.vars.started);
         let powered = step.get(self.supplied) - (self.guests.vms - started);
         step.put(self.world.powered, powered);
         let [mut hanging, mut migrating] = [NodeSet::EMPTY; 2];
@@ -396,9 +396,9 @@ impl<const W: usize> VirtualMachines<W> {
                     .guests
                     .on(group.hosts - self.usable_hosts(group, step), step);
         }
-        step.put_private(self.own.hanging, hanging & started);
+        step.put_private(self.vars.hanging, hanging & started);
         self.stall(step);
-        let (placed, stopped) = (self.all - step.get(self.own.unplaced), self.stopped(step));
+        let (placed, stopped) = (self.all - step.get(self.vars.unplaced), self.stopped(step));
         for (manager, vms) in &self.managers {
             let occupied = self
                 .guests
@@ -427,11 +427,11 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// Freezes the VMs that hang, and thaws those that it had frozen before.
     fn stall(&self, step: &mut Step<'_, W>) {
-        let hanging = step.get(self.own.hanging);
-        let stalled = step.get(self.own.stalled) & step.get(self.own.started);
+        let hanging = step.get(self.vars.hanging);
+        let stalled = step.get(self.vars.stalled) & step.get(self.vars.started);
         let freezing = hanging & step.get(self.world.running);
         let thawing = (stalled - hanging) & step.get(self.world.frozen);
-        step.put_private(self.own.stalled, (stalled & hanging) | freezing);
+        step.put_private(self.vars.stalled, (stalled & hanging) | freezing);
         if !freezing.is_empty() {
             step.order(Command::Nodes(NodeCommand::Freeze, freezing));
         }
@@ -443,11 +443,11 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// The rules that keep VMs of a group down.
     fn reasons_of<'a>(&self, group: &'a Group<W>, step: &Step<'_, W>) -> Vec<Reason<'a, W>> {
-        let abandoned = step.get(self.own.abandoned);
-        let homeless = step.get(self.own.unplaced) - abandoned;
+        let abandoned = step.get(self.vars.abandoned);
+        let homeless = step.get(self.vars.unplaced) - abandoned;
         let has_target = !self.targets(group, step).is_empty();
         let running = step.get(self.world.running);
-        let on = |hosts| self.guests.on(hosts, step) - step.get(self.own.unplaced);
+        let on = |hosts| self.guests.on(hosts, step) - step.get(self.vars.unplaced);
         let rules = [
             ("common.vm_restart_failed", abandoned),
             ("common.vm_no_room", homeless.when(has_target)),
@@ -502,7 +502,7 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
         for vm in self.guests.vms {
             step.insert(self.guests.of_host.at(self.home(vm)), vm);
         }
-        step.put_private(self.own.started, self.guests.vms);
+        step.put_private(self.vars.started, self.guests.vms);
         for (manager, vms) in &self.managers {
             step.put(
                 manager.occupied,
@@ -530,7 +530,7 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
             let lacking = group.storage.as_ref().map(|storage| storage.lacking);
             if let Some(host) = lacking.and_then(|waits| waits.over(timer, step)) {
                 let vms = group.nodes & step.get(self.guests.of_host.at(host));
-                step.remove_all(self.own.started, vms);
+                step.remove_all(self.vars.started, vms);
             } else if let Some(host) = group
                 .restart
                 .and_then(|restart| restart.0.over(timer, step))
@@ -539,18 +539,18 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
             } else if timer == group.failback.0 {
                 let returning = self.returning(self.all, step).into_iter();
                 let vms = NodeSet::from_iter(returning.map(|(vm, _)| vm));
-                step.insert_all(self.own.evacuated, group.nodes & vms);
+                step.insert_all(self.vars.evacuated, group.nodes & vms);
             }
         }
-        if timer == self.own.monitor {
+        if timer == self.vars.monitor {
             let vms = self.restartable(step);
-            step.remove_all(self.own.dead, vms);
+            step.remove_all(self.vars.dead, vms);
             step.act_by_itself();
             step.order(Command::Nodes(NodeCommand::Start, vms));
         }
         if (self.failures.as_ref()).is_some_and(|failures| failures.intervention == timer) {
             step.mark(Mark::Return);
-            step.put_private(self.own.abandoned, NodeSet::EMPTY);
+            step.put_private(self.vars.abandoned, NodeSet::EMPTY);
         }
         self.update(step);
     }
@@ -573,7 +573,7 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
                 self.evacuate(*nodes & self.guests.hosts, step)
             }
             Command::Nodes(NodeCommand::PowerOff | NodeCommand::Crash, nodes) => {
-                step.insert_all(self.own.dead, *nodes & self.guests.vms)
+                step.insert_all(self.vars.dead, *nodes & self.guests.vms)
             }
             _ => return,
         }

@@ -20,7 +20,7 @@ impl<const W: usize> VirtualMachines<W> {
 
     fn allocation(&self, step: &Step<'_, W>) -> Allocation<'_> {
         let mut allocation = Allocation::empty(&self.spec);
-        let placed = self.guests.vms - step.get(self.own.unplaced);
+        let placed = self.guests.vms - step.get(self.vars.unplaced);
         for host in self.guests.hosts {
             let guests = step.get(self.guests.of_host.at(host)) & placed;
             for (index, group) in self.groups.iter().enumerate() {
@@ -57,30 +57,30 @@ impl<const W: usize> VirtualMachines<W> {
         let from = self.host_of(vm, from, step);
         step.remove(self.guests.of_host.at(from.expect("it counts to one")), vm);
         step.insert(self.guests.of_host.at(host), vm);
-        step.remove_private(self.own.unplaced, vm);
-        step.assign(self.own.away, vm, host != self.home(vm));
-        step.remove_private(self.own.evacuated, vm);
+        step.remove_private(self.vars.unplaced, vm);
+        step.assign(self.vars.away, vm, host != self.home(vm));
+        step.remove_private(self.vars.evacuated, vm);
     }
 
     /// Gives up those of `vms` that are on these hosts.
     pub(super) fn release(&self, vms: NodeSet<W>, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
         for host in hosts {
             let guests = step.get(self.guests.of_host.at(host));
-            let lost = (vms & guests) - step.get(self.own.unplaced);
+            let lost = (vms & guests) - step.get(self.vars.unplaced);
             if lost.is_empty() {
                 continue;
             }
-            step.insert_all(self.own.unplaced, lost);
-            step.remove_all(self.own.started, lost);
+            step.insert_all(self.vars.unplaced, lost);
+            step.remove_all(self.vars.started, lost);
             // One that still runs must go down before it starts again.
             self.power_off(lost & step.get(self.world.up), NodeCommand::SwitchOff, step);
-            let is_planned = step.has(self.own.shut_down, host);
+            let is_planned = step.has(self.vars.shut_down, host);
             if let Some(failures) = self.failures.as_ref().filter(|_| !is_planned)
                 && step.chance_has_a_say(failures.luck)
                 && step.chance(failures.probability)
             {
-                step.insert_all(self.own.abandoned, lost);
-                step.insert_private(self.own.abandoned_on, host);
+                step.insert_all(self.vars.abandoned, lost);
+                step.insert_private(self.vars.abandoned_on, host);
             }
         }
     }
@@ -96,7 +96,7 @@ impl<const W: usize> VirtualMachines<W> {
     /// Finds hosts for the VMs without one, in the order of priority.
     pub(super) fn place(&self, step: &mut Step<'_, W>) {
         self.follow_failed_restarts(step);
-        let ready = step.get(self.own.unplaced) - step.get(self.own.abandoned);
+        let ready = step.get(self.vars.unplaced) - step.get(self.vars.abandoned);
         if ready.is_empty() {
             return;
         }
@@ -105,8 +105,8 @@ impl<const W: usize> VirtualMachines<W> {
             let targets = self.targets(group, step);
             // Room is kept for VMs of a higher priority whose restart has yet to begin.
             let lost = self.guests.on(group.hosts - step.get(self.world.up), step);
-            let ready = step.get(self.own.unplaced) - step.get(self.own.abandoned);
-            let wanted = ready | (lost - step.get(self.own.unplaced)).when(!group.is_pinned);
+            let ready = step.get(self.vars.unplaced) - step.get(self.vars.abandoned);
+            let wanted = ready | (lost - step.get(self.vars.unplaced)).when(!group.is_pinned);
             for vm in (wanted & group.nodes).when(!targets.is_empty()) {
                 let mut host = self.reserve((index, vm), targets, &mut allocation);
                 if host.is_none() && ready.contains(vm) && self.spec.groups[index].preempts {
@@ -136,8 +136,8 @@ impl<const W: usize> VirtualMachines<W> {
             .for_each(|(other, _)| allocation.remove(*other, host.index()));
         allocation.add(group, host.index());
         let vms = victims.iter().map(|(_, vm)| *vm).collect();
-        step.insert_all(self.own.unplaced, vms);
-        step.remove_all(self.own.started, vms);
+        step.insert_all(self.vars.unplaced, vms);
+        step.remove_all(self.vars.started, vms);
         self.power_off(vms & step.get(self.world.up), NodeCommand::Hold, step);
         Some(host)
     }
@@ -151,7 +151,7 @@ impl<const W: usize> VirtualMachines<W> {
         step: &Step<'_, W>,
     ) -> Option<Vec<(usize, Node)>> {
         let specs = &self.spec.groups;
-        let guests = step.get(self.guests.of_host.at(host)) - step.get(self.own.unplaced);
+        let guests = step.get(self.guests.of_host.at(host)) - step.get(self.vars.unplaced);
         let lower = (0..specs.len()).rev().filter(|other| {
             specs[*other].priority < specs[group].priority
                 && specs[*other].manager() == specs[group].manager()
@@ -179,22 +179,22 @@ impl<const W: usize> VirtualMachines<W> {
         let Some(failures) = &self.failures else {
             return;
         };
-        let hosts = step.get(self.own.abandoned_on);
-        let mut abandoned = step.get(self.own.abandoned);
+        let hosts = step.get(self.vars.abandoned_on);
+        let mut abandoned = step.get(self.vars.abandoned);
         for group in self.groups.iter().filter(|_| !hosts.is_empty()) {
             abandoned -= group.nodes & self.guests.on(hosts & self.targets(group, step), step);
         }
-        step.put_private(self.own.abandoned, abandoned);
-        step.put_private(self.own.abandoned_on, hosts.when(!abandoned.is_empty()));
+        step.put_private(self.vars.abandoned, abandoned);
+        step.put_private(self.vars.abandoned_on, hosts.when(!abandoned.is_empty()));
         let waits = !abandoned.is_empty();
         keep(failures.intervention, waits, failures.intervenes, step);
     }
 
     /// Hosts shut down gracefully: their VMs are migrated, and the others are shut down too.
     pub(super) fn evacuate(&self, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
-        let running = self.guests.on(hosts, step) & step.get(self.own.started);
+        let running = self.guests.on(hosts, step) & step.get(self.vars.started);
         step.insert_all(
-            self.own.shut_down,
+            self.vars.shut_down,
             self.guests.hosts_of(running, hosts, step.state()),
         );
         self.migrate(running, hosts, step);
@@ -204,7 +204,7 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// Migrates `vms` off these hosts, as far as possible.
     pub(super) fn migrate(&self, vms: NodeSet<W>, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
-        let leaving = vms & self.guests.on(hosts, step) & step.get(self.own.started);
+        let leaving = vms & self.guests.on(hosts, step) & step.get(self.vars.started);
         if leaving.is_empty() {
             return;
         }
@@ -214,7 +214,7 @@ impl<const W: usize> VirtualMachines<W> {
             for vm in (leaving & group.nodes).when(!targets.is_empty()) {
                 if let Some(host) = self.reserve((index, vm), targets, &mut allocation) {
                     self.assign(vm, hosts, host, step);
-                    step.assign(self.own.evacuated, vm, host != self.home(vm));
+                    step.assign(self.vars.evacuated, vm, host != self.home(vm));
                 }
             }
         }
@@ -222,7 +222,7 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// The `vms` that can migrate to their usual host now, each with its present host.
     pub(super) fn returning(&self, vms: NodeSet<W>, step: &Step<'_, W>) -> Vec<(Node, Node)> {
-        let away = vms & step.get(self.own.away) & step.get(self.own.started);
+        let away = vms & step.get(self.vars.away) & step.get(self.vars.started);
         let mut waiting = Vec::new();
         for (index, group) in self.groups.iter().enumerate() {
             let displaced = away & group.nodes;
@@ -263,7 +263,7 @@ impl<const W: usize> VirtualMachines<W> {
 
     /// VMs return at once after a shutdown of their host, and after `failback` otherwise.
     pub(super) fn move_back(&self, step: &mut Step<'_, W>) {
-        for (vm, host) in self.returning(step.get(self.own.evacuated), step) {
+        for (vm, host) in self.returning(step.get(self.vars.evacuated), step) {
             self.assign(vm, NodeSet::single(host), self.home(vm), step);
         }
         let waiting = self.returning(self.all, step);

@@ -24,7 +24,7 @@ impl<const W: usize> Replication<W> for VirtualMachines<W> {
     fn flows(&self, state: &State<W>, flows: &mut Vec<Flow<W>>) {
         let hosts = self.guests.hosts & self.connected(state);
         // Writes count as interrupted until the last VM that has a host is back.
-        let placed = self.replicated - state.set(self.own.unplaced);
+        let placed = self.replicated - state.set(self.vars.unplaced);
         let writers = self
             .hosting(placed, state)
             .when(placed.is_subset(state.set(self.world.running)));
@@ -42,7 +42,7 @@ impl<const W: usize> Replication<W> for VirtualMachines<W> {
 
     /// A host that returns before its VMs are given up still has their writes.
     fn merging(&self, state: &State<W>) -> NodeSet<W> {
-        self.hosting(self.replicated - state.set(self.own.unplaced), state)
+        self.hosting(self.replicated - state.set(self.vars.unplaced), state)
     }
 
     /// A migration copies the rest first.
