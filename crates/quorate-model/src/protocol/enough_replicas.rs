@@ -84,7 +84,7 @@ impl GoodReplicas {
         Ok(GoodReplicas { enough, last })
     }
 
-    pub fn matter(&self) -> bool {
+    pub fn is_enabled(&self) -> bool {
         self.enough.matter()
     }
 
@@ -106,7 +106,7 @@ impl GoodReplicas {
 
     /// Decides whether a master refuses writes. `linked` replicas answer, and `closed` ones have
     /// closed their connection. Call it for a frozen master too, because its last answers age.
-    pub fn tend<const W: usize>(
+    pub fn reconcile<const W: usize>(
         &self,
         master: Node,
         [linked, closed]: [NodeSet<W>; 2],

@@ -127,7 +127,7 @@ impl<const W: usize> Hosted<W> {
     }
 
     /// Sets up the steady state, in which it runs on `nodes`.
-    pub fn lay_out(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub fn initialise(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.put_private(self.vars.home, nodes);
         step.put_private(self.vars.alive, nodes);
         if let Some((timer, life)) = self.life {

@@ -182,7 +182,7 @@ impl<const W: usize> Prometheus<W> {
         step.has(self.process.works, view.node)
     }
 
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         for view in &self.views {
             let healthy = self.healthy(view, step);
             let notified = if self.works(view, step) {
@@ -382,11 +382,11 @@ impl<const W: usize> Automaton<W> for Prometheus<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {

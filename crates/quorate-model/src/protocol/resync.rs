@@ -130,7 +130,7 @@ impl<const W: usize> Resync<W> {
         inside.take(count).collect()
     }
 
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         step.put(self.signals.current, self.alive(step));
     }
 
@@ -196,7 +196,7 @@ impl<const W: usize> Resync<W> {
     }
 
     /// Why no copy is current.
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         if !step.get(self.signals.lost).is_empty() {
             return vec![
                 Reason::keyed("resync.no_current_copy", self.members).until_somebody_acts(),
@@ -239,11 +239,11 @@ impl<const W: usize> Automaton<W> for Resync<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -251,7 +251,7 @@ impl<const W: usize> Automaton<W> for Resync<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

@@ -119,7 +119,7 @@ impl<const W: usize> Standby<W> {
         !step.chance_has_a_say(self.luck) || step.chance(self.starts)
     }
 
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         let alive = self.alive(step);
         let active = self.first(alive, self.wanted);
         step.put(self.signals.active, active);
@@ -159,7 +159,7 @@ impl<const W: usize> Standby<W> {
     }
 
     /// Why fewer nodes work than should.
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let busy = step.get(self.signals.active) | step.get(self.signals.starting);
         if busy.len() >= self.wanted || !step.get(self.signals.spare).is_empty() {
             return Vec::new();
@@ -210,11 +210,11 @@ impl<const W: usize> Automaton<W> for Standby<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -222,7 +222,7 @@ impl<const W: usize> Automaton<W> for Standby<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

@@ -57,7 +57,7 @@ impl<const W: usize> FailoverManager<W> {
         let links = |source, all: NodeSet<W>, step: &Step<'_, W>| {
             (all - idle) & db.servers.reach(source, step)
         };
-        db.tend_with(live, &links, step);
+        db.reconcile_with(live, &links, step);
         let [mut replicas, mut reachable, mut connected] = [NodeSet::EMPTY; 3];
         let accepting = live - db.refusals.nodes(step);
         for source in db.servers.members {

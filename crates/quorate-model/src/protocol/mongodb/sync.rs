@@ -37,7 +37,7 @@ impl<const W: usize> Mongodb<W> {
         }
         let update = |held: NodeSet<W>, step: &mut Step<'_, W>| {
             let links = |primary, all, step: &Step<'_, W>| self.fed(primary, all - held, step);
-            db.tend_with(serving, &links, step);
+            db.reconcile_with(serving, &links, step);
         };
         if !interrupted.is_empty() {
             update(held | interrupted, step);

@@ -315,8 +315,8 @@ impl<const W: usize> Pacemaker<W> {
                 self.act(controller, step);
             }
         }
-        self.tend_watchdogs(step);
-        self.tend_vms(step);
+        self.update_watchdogs(step);
+        self.update_vms(step);
         self.publish(step);
     }
 }
@@ -389,7 +389,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
         self.publish(step);
     }
 
@@ -410,7 +410,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

@@ -6,7 +6,7 @@ use crate::automaton::{Delay, Mark, Nanos, Node, NodeSet, Step};
 
 impl<const W: usize> Pacemaker<W> {
     /// The state of a cluster that has been running for a long time.
-    pub(super) fn lay_out(&self, step: &mut Step<'_, W>) {
+    pub(super) fn initialise(&self, step: &mut Step<'_, W>) {
         let away = step.get(self.process.stopped) & self.members;
         step.put_private(self.vars.away, away);
         let stacks = self.stacks(step);

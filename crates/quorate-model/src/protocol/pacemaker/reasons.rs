@@ -5,7 +5,7 @@ use super::settings::NoQuorum;
 use crate::automaton::{Node, NodeSet, Reason, Step};
 
 impl<const W: usize> Pacemaker<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let mut reasons = Vec::new();
         if self.settings.stonith && !self.can_fence() {
             return vec![Reason::keyed("pacemaker.no_fence_device", NodeSet::EMPTY)];

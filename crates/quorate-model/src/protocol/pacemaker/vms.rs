@@ -6,7 +6,7 @@ use super::settings::NoQuorum;
 use crate::automaton::{NodeSet, Step};
 
 impl<const W: usize> Pacemaker<W> {
-    pub(super) fn tend_vms(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_vms(&self, step: &mut Step<'_, W>) {
         let Some(vms) = self.vms else { return };
         let [mut eligible, mut quorate, mut stopping] = [NodeSet::EMPTY; 3];
         // The partitions that place VMs, and those of them that clients reach.

@@ -54,7 +54,7 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Runs the watchdog timers of nodes that hang, or have neither quorum nor the SBD disk.
-    pub(super) fn tend_watchdogs(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_watchdogs(&self, step: &mut Step<'_, W>) {
         if !self.has_watchdogs() {
             return;
         }

@@ -78,7 +78,7 @@ impl<const W: usize> Patroni<W> {
 
     /// Runs the timers of expiry, demotion and the watchdog. All count from the loop that missed a
     /// renewal, which preserves their offsets. Only a ZooKeeper session is timed separately.
-    pub(super) fn tend_key(&self, ageing: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub(super) fn update_key(&self, ageing: NodeSet<W>, step: &mut Step<'_, W>) {
         let (vars, waits, settings) = (&self.vars, &self.waits, &self.settings);
         let (key, connected) = (step.get(self.signals.key), step.get(vars.connected));
         let (overdue, idle) = (step.get(vars.overdue), step.get(vars.idle));

@@ -306,21 +306,21 @@ impl<const W: usize> Patroni<W> {
         let announced = self.follow_exits(step);
         let was_connected = step.get(self.vars.connected);
         let ageing = self.follow_store(step);
-        self.tend_streams(step);
+        self.update_streams(step);
         self.release_standbys(announced, was_connected, step);
         self.acknowledge(step);
-        self.tend_key(ageing, step);
-        self.tend_lag(step);
-        let detached = self.tend_losers(step);
+        self.update_key(ageing, step);
+        self.update_lag(step);
+        let detached = self.update_losers(step);
         if !detached.is_empty() {
-            self.tend_streams(step);
+            self.update_streams(step);
             self.acknowledge(step);
         }
-        self.tend_postgres(was_connected, step);
-        self.tend_followers(step);
-        self.tend_slots(step);
-        self.tend_race(detached, step);
-        self.tend_standbys(step);
+        self.update_postgres(was_connected, step);
+        self.update_followers(step);
+        self.update_slots(step);
+        self.update_race(detached, step);
+        self.update_standbys(step);
         self.publish(step);
         self.crash_without_space(step);
         self.boot(step);
@@ -486,7 +486,7 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn hears(&self, command: &Command<W>) -> bool {

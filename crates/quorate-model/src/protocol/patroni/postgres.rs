@@ -52,7 +52,7 @@ impl<const W: usize> Patroni<W> {
 
     /// Schedules a start wherever PostgreSQL does not run. Members in `was_connected` sleep until
     /// their next loop; the others have just reached the store and act at once.
-    pub(super) fn tend_postgres(&self, was_connected: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub(super) fn update_postgres(&self, was_connected: NodeSet<W>, step: &mut Step<'_, W>) {
         let (waits, settings, acting) = (&self.waits, &self.settings, self.acting(step));
         let started = step.get(self.vars.started);
         step.remove_all(self.vars.starting, self.running(step));

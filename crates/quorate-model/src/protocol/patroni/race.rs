@@ -101,7 +101,7 @@ impl<const W: usize> Patroni<W> {
 
     /// A member that loses a race tries again in its next loop, and follows no primary until then.
     /// Returns those that have just closed their replication connection.
-    pub(super) fn tend_losers(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn update_losers(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
         let trying = (self.acting(step) & self.readable(step))
             - self.clusters_of(step.get(self.signals.key));
         step.retain(self.vars.beaten, trying);
@@ -123,7 +123,7 @@ impl<const W: usize> Patroni<W> {
     }
 
     /// Runs the race, shutdown and promotion timers. Newly `detached` members sleep a whole loop.
-    pub(super) fn tend_race(&self, detached: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub(super) fn update_race(&self, detached: NodeSet<W>, step: &mut Step<'_, W>) {
         let (waits, settings) = (&self.waits, &self.settings);
         let (key, standby) = (step.get(self.signals.key), step.get(self.signals.standby));
         step.retain(self.vars.candidate, self.promotable(step) - (key & standby));

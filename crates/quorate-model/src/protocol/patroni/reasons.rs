@@ -5,7 +5,7 @@ use super::settings::Store;
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Patroni<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let main = self.main(step);
         if main.is_empty() {
             let reason = Reason::keyed("patroni.no_primary_cluster", self.agents.members);

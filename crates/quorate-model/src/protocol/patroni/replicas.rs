@@ -27,7 +27,7 @@ impl<const W: usize> Patroni<W> {
         }
     }
 
-    pub(super) fn tend_streams(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_streams(&self, step: &mut Step<'_, W>) {
         let running = self.running(step);
         if !self.has_relays {
             return self.db.tend(running, step);
@@ -38,7 +38,7 @@ impl<const W: usize> Patroni<W> {
             };
             self.db.relayed(primary, followers, &source, step)
         };
-        self.db.tend_with(running, &links, step);
+        self.db.reconcile_with(running, &links, step);
     }
 
     /// The primary whose log a member is meant to get.
@@ -50,7 +50,7 @@ impl<const W: usize> Patroni<W> {
     }
 
     /// Points replicas at the leader, and demotes deposed primaries.
-    pub(super) fn tend_followers(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_followers(&self, step: &mut Step<'_, W>) {
         let (key, standby) = (step.get(self.signals.key), step.get(self.signals.standby));
         let mut astray = NodeSet::EMPTY;
         for cluster in &self.clusters {
@@ -86,7 +86,7 @@ impl<const W: usize> Patroni<W> {
     }
 
     /// A replica lags once the leader has written enough without it, and has told the store.
-    pub(super) fn tend_lag(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_lag(&self, step: &mut Step<'_, W>) {
         let (db, key) = (&self.db.signals, step.get(self.signals.key));
         if self.settings.check_timeline {
             for leader in step.get(self.vars.promoted) {
@@ -123,7 +123,7 @@ impl<const W: usize> Patroni<W> {
     }
 
     /// Without an archive, the log that an absent replica needs is removed once no slot holds it.
-    pub(super) fn tend_slots(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_slots(&self, step: &mut Step<'_, W>) {
         let Some(retention) = &self.settings.retention else {
             return;
         };

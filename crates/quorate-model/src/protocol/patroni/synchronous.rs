@@ -150,7 +150,7 @@ impl<const W: usize> Patroni<W> {
         }
     }
 
-    pub(super) fn tend_standbys(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_standbys(&self, step: &mut Step<'_, W>) {
         let (settings, db) = (&self.settings, &self.db.signals);
         if settings.mode == Mode::Off {
             return;

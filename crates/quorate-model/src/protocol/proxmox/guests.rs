@@ -120,9 +120,9 @@ impl<const W: usize> Guest<W> {
 
 impl<const W: usize> Proxmox<W> {
     /// Places the guests of a cluster that has been running for long; returns their nodes.
-    pub(super) fn lay_out(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn initialise(&self, step: &mut Step<'_, W>) -> NodeSet<W> {
         self.hosted()
-            .for_each(|hosted| hosted.lay_out(NodeSet::EMPTY, step));
+            .for_each(|hosted| hosted.initialise(NodeSet::EMPTY, step));
         let mut used = NodeSet::EMPTY;
         for guest in &self.guests {
             let online = self.writing(self.lrm, step) & guest.hosted.needs.value(step);
@@ -135,7 +135,7 @@ impl<const W: usize> Proxmox<W> {
             let node = least_loaded(nodes, self.hosted(), step)
                 .into_iter()
                 .collect();
-            guest.hosted.lay_out(node, step);
+            guest.hosted.initialise(node, step);
             used |= node;
         }
         used
@@ -221,8 +221,8 @@ impl<const W: usize> Proxmox<W> {
         self.release(leaving - hanging, step);
         // No node has gone down, so nothing else leads to a reaction.
         if hanging == nodes && !nodes.is_empty() {
-            self.tend_guests(step);
-            self.tend_vms(step);
+            self.update_guests(step);
+            self.update_vms(step);
         }
     }
 
@@ -347,7 +347,7 @@ impl<const W: usize> Proxmox<W> {
         }
     }
 
-    pub(super) fn tend_guests(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_guests(&self, step: &mut Step<'_, W>) {
         let (vars, times) = (&self.vars, &self.times);
         let up = step.get(self.world.up);
         let (mut homes, mut managed) = (self.with_vms(step), self.with_managed_vms(step));

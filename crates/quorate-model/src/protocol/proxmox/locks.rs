@@ -69,7 +69,7 @@ impl<const W: usize> Proxmox<W> {
             .filter(|node| !self.ring(node, step).intersects(elected))
     }
 
-    pub(super) fn tend_locks(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_locks(&self, step: &mut Step<'_, W>) {
         let (vars, times) = (&self.vars, &self.times);
         let heard = self.heard(step);
         let (master, active) = (step.get(self.signals.master), step.get(self.signals.active));

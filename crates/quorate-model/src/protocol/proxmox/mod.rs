@@ -276,9 +276,9 @@ impl<const W: usize> Proxmox<W> {
 
     fn update(&self, step: &mut Step<'_, W>) {
         self.follow_daemons(step);
-        self.tend_locks(step);
-        self.tend_guests(step);
-        self.tend_vms(step);
+        self.update_locks(step);
+        self.update_guests(step);
+        self.update_vms(step);
         self.resume_shutdowns(step);
         let quorate = step.get(self.membership.quorate) & step.get(self.answering);
         let waiting = step.get(self.answering) & self.members;
@@ -332,7 +332,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
         let master = self.writing(self.crm, step).at_most(1);
         step.put_private(self.vars.elected, master);
         step.put_private(self.vars.manager_locked, master);
-        let active = self.lay_out(step) | self.with_vms(step);
+        let active = self.initialise(step) | self.with_vms(step);
         step.put(self.signals.active, active);
         step.put_private(self.vars.agent_locked, active);
         self.update(step);

@@ -38,7 +38,7 @@ impl<const W: usize> Proxmox<W> {
     }
 
     /// Withdraws the decisions that have been carried out, and says where VMs can go.
-    pub(super) fn tend_vms(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_vms(&self, step: &mut Step<'_, W>) {
         let Some(vms) = self.vms else { return };
         let empty = self.members - step.get(vms.occupied);
         step.remove_all(vms.released, empty);

@@ -239,7 +239,7 @@ impl<const W: usize> Rabbitmq<W> {
         step.put(signals.metadata_writable, writable);
     }
 
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let (vars, signals) = (&self.vars, &self.signals);
         let mut reasons = Vec::new();
         let mut add =
@@ -337,7 +337,7 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn actions(&self) -> &[&'static str] {

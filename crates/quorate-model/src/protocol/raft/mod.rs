@@ -336,7 +336,7 @@ impl<const W: usize> Raft<W> {
     }
 
     /// The state of a group that has been running for a long time.
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         let live = self.working(step);
         step.put_private(self.vars.live, live);
         step.put(self.signals.voter, self.settings.voters);
@@ -469,11 +469,11 @@ impl<const W: usize> Automaton<W> for Raft<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {

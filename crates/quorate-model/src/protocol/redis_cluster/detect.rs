@@ -272,7 +272,7 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// Keeps an exchange on its way between every pair that has news.
-    pub(super) fn tend_gossip(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_gossip(&self, step: &mut Step<'_, W>) {
         let (opinions, alive) = (&self.opinions, step.get(self.vars.alive));
         let mut accused = NodeSet::EMPTY;
         for i in alive {

@@ -160,7 +160,7 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// Keeps a replica's synchronisation, data age and election in line with what it sees.
-    pub(super) fn tend_replica(&self, i: Instance, step: &mut Step<'_, W>) {
+    pub(super) fn update_replica(&self, i: Instance, step: &mut Step<'_, W>) {
         let (vars, timers) = (&self.vars, &self.timers);
         if self.is_owner(i, step) {
             for id in [vars.synced, vars.expired, vars.resting, vars.requesting] {
@@ -190,10 +190,10 @@ impl<const W: usize> RedisCluster<W> {
                 step.arm(timers.age.at(i), limit);
             }
         }
-        self.tend_election(i, master, step);
+        self.update_election(i, master, step);
     }
 
-    fn tend_election(&self, i: Instance, master: Instance, step: &mut Step<'_, W>) {
+    fn update_election(&self, i: Instance, master: Instance, step: &mut Step<'_, W>) {
         let (vars, timers) = (&self.vars, &self.timers);
         if !step.has(self.opinions.fail.at(i), master) {
             for row in [timers.election, timers.vote] {

@@ -26,7 +26,7 @@ impl<const W: usize> RedisCluster<W> {
         let waits = || step.is_armed(timers.rejoin.at(i)) || step.is_armed(timers.writable.at(i));
         let refuses = minority || uncovered || (is_master && waits());
         step.assign(vars.ok, i, !refuses);
-        if is_master && self.good_replicas.matter() {
+        if is_master && self.good_replicas.is_enabled() {
             self.count_replicas(i, step);
         }
     }
@@ -53,7 +53,7 @@ impl<const W: usize> RedisCluster<W> {
             .filter(|x| !step.has(vars.present, x) || self.master(x, step) != i);
         let replicas = [linked - gone, gone & self.on(reach)];
         let refusing = (vars.refusing, self.timers.lag.at(i));
-        self.good_replicas.tend(i, replicas, refusing, step);
+        self.good_replicas.reconcile(i, replicas, refusing, step);
     }
 
     /// The instances that reject writes, for lack of replicas or of disk space.

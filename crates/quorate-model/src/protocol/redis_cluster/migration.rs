@@ -43,7 +43,7 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// Begins or gives up a migration of `i`.
-    pub(super) fn tend_migration(&self, i: Instance, step: &mut Step<'_, W>) {
+    pub(super) fn update_migration(&self, i: Instance, step: &mut Step<'_, W>) {
         if self.is_owner(i, step) {
             return;
         }

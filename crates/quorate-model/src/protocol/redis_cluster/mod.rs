@@ -422,18 +422,18 @@ impl<const W: usize> RedisCluster<W> {
         for i in alive {
             self.update_state(i, step);
         }
-        if self.good_replicas.matter() {
+        if self.good_replicas.is_enabled() {
             let frozen = step.get(self.vars.present) - alive;
             for i in frozen.filter(|i| self.is_owner(i, step)) {
                 self.count_replicas(i, step);
             }
         }
         for i in alive {
-            self.tend_replica(i, step);
-            self.tend_migration(i, step);
+            self.update_replica(i, step);
+            self.update_migration(i, step);
         }
         self.fail_back(step);
-        self.tend_gossip(step);
+        self.update_gossip(step);
         self.forget_epochs(step);
         self.publish(step);
     }
@@ -442,15 +442,15 @@ impl<const W: usize> RedisCluster<W> {
     /// changed. Most events are of that kind, and their number is quadratic in the instances.
     fn follow_opinion(&self, i: Instance, step: &mut Step<'_, W>) {
         let vars = &self.vars;
-        if self.good_replicas.matter() {
+        if self.good_replicas.is_enabled() {
             return self.follow_up(step);
         }
         let was_ok = step.has(vars.ok, i);
         self.update_state(i, step);
-        self.tend_replica(i, step);
-        self.tend_migration(i, step);
+        self.update_replica(i, step);
+        self.update_migration(i, step);
         self.fail_back(step);
-        self.tend_gossip(step);
+        self.update_gossip(step);
         match step.has(vars.ok, i) == was_ok {
             true => self.publish_accused(step),
             false => self.publish(step),
@@ -525,7 +525,7 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
@@ -556,8 +556,8 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
             };
             let before = failed(step);
             self.exchange(i, x, step);
-            if failed(step) == before && !self.good_replicas.matter() {
-                return self.tend_gossip(step);
+            if failed(step) == before && !self.good_replicas.is_enabled() {
+                return self.update_gossip(step);
             }
         } else if let Some(i) = timers.election.node(timer) {
             self.ask_for_votes(i, step);

@@ -4,7 +4,7 @@ use super::{Instance, RedisCluster};
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> RedisCluster<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let alive = step.get(self.vars.alive);
         let sees = |i: Instance| {
             let owners = self.owners(i, step);

@@ -292,7 +292,7 @@ impl<const W: usize> RedisSentinel<W> {
         let (was_redis, was_sentinel) = (step.get(vars.redis), step.get(vars.sentinel));
         let mut changed = redis != was_redis || sentinel != was_sentinel;
         // A frozen master may end, and lose its connections.
-        changed |= self.good_replicas.matter();
+        changed |= self.good_replicas.is_enabled();
         let starting = step.get(self.redis.present)
             - step.get(self.redis.active)
             - step.get(self.redis.frozen);
@@ -332,7 +332,7 @@ impl<const W: usize> RedisSentinel<W> {
             self.schedule_election(sentinel, step);
         }
         for node in self.data {
-            self.tend_node(node, step);
+            self.update_node(node, step);
         }
         self.follow_links(step);
         self.publish(step);
@@ -367,7 +367,7 @@ impl<const W: usize> RedisSentinel<W> {
     }
 
     /// Why a master that is gone is not replaced.
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let (live, needed) = (self.live_sentinels(step), self.votes_needed());
         let master = claimed(self.newest(step));
         if (self.full_disks.nodes(step) & step.get(self.vars.redis)).contains(master) {
@@ -477,7 +477,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

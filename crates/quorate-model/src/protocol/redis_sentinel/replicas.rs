@@ -5,7 +5,7 @@ use crate::automaton::{Node, NodeSet, Step};
 
 impl<const W: usize> RedisSentinel<W> {
     /// Keeps the configuration and the synchronisation of a data node going.
-    pub(super) fn tend_node(&self, node: Node, step: &mut Step<'_, W>) {
+    pub(super) fn update_node(&self, node: Node, step: &mut Step<'_, W>) {
         let vars = &self.vars;
         let (convert, sync) = (self.timers.convert.at(node), self.timers.sync.at(node));
         let newest = self.newest(step);
@@ -106,7 +106,7 @@ impl<const W: usize> RedisSentinel<W> {
                 step.arm(timer, self.settings.oldest_link);
             }
         }
-        if self.good_replicas.matter() {
+        if self.good_replicas.is_enabled() {
             let masters = step.get(vars.masters) & step.get(self.redis.present);
             for node in self.data {
                 if masters.contains(node) {
@@ -139,6 +139,7 @@ impl<const W: usize> RedisSentinel<W> {
         let gone = step.get(vars.masters) | step.get(vars.following).when(!is_newest);
         let replicas = [linked, reached & (ended | gone)];
         let refusing = (vars.refusing, self.timers.lag.at(master));
-        self.good_replicas.tend(master, replicas, refusing, step);
+        self.good_replicas
+            .reconcile(master, replicas, refusing, step);
     }
 }

@@ -238,7 +238,7 @@ impl<const W: usize> Router<W> {
 
     /// Drops the connections that were closed. Returns the servers that do not acknowledge, and
     /// those whose process hangs.
-    fn tend_connections(&self, router: Node, step: &mut Step<'_, W>) -> [NodeSet<W>; 2] {
+    fn update_connections(&self, router: Node, step: &mut Step<'_, W>) -> [NodeSet<W>; 2] {
         let id = self.vars.servers.at(router);
         let kept = step.get(id).when(step.has(self.works, router));
         let stalled = kept & (self.dead(router, step) | self.unacknowledged(router, step));
@@ -255,7 +255,7 @@ impl<const W: usize> Router<W> {
         let [mut target, mut connected, mut hanging, mut searching] = [NodeSet::EMPTY; 4];
         let [mut waiting, mut stalling] = [NodeSet::EMPTY; 2];
         for router in self.members {
-            let [stalled, hung] = self.tend_connections(router, step);
+            let [stalled, hung] = self.update_connections(router, step);
             let (kept, this) = (step.get(vars.servers.at(router)), NodeSet::single(router));
             let primaries = self
                 .primaries(router, step)
@@ -316,7 +316,7 @@ impl<const W: usize> Router<W> {
         }
     }
 
-    fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let running = step.get(self.works) & self.members;
         let seeing = running.filter(|router| !self.primaries(router, step).is_empty());
         if seeing.is_empty() && !running.is_empty() {
@@ -443,7 +443,7 @@ impl<const W: usize> Automaton<W> for Router<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn hears(&self, _: &Command<W>) -> bool {

@@ -297,7 +297,7 @@ impl<const W: usize> Slurm<W> {
     }
 
     /// The state of a cluster that has been running for a long time.
-    fn lay_out(&self, step: &mut Step<'_, W>) {
+    fn initialise(&self, step: &mut Step<'_, W>) {
         let live = self.live(step);
         let first = self.order.iter().find(|node| live.contains(**node));
         let acting = first.map_or(NodeSet::EMPTY, |node| NodeSet::single(*node));
@@ -416,12 +416,12 @@ impl<const W: usize> Automaton<W> for Slurm<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     // The storage of the state folder may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.lay_out(step);
+        self.initialise(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -429,7 +429,7 @@ impl<const W: usize> Automaton<W> for Slurm<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.tell(step)
+        self.explain(step)
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

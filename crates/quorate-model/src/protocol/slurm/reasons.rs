@@ -4,7 +4,7 @@ use super::Slurm;
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Slurm<W> {
-    pub(super) fn tell(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+    pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let acts = !step.get(self.signals.controller).is_empty();
         let stuck = |set: NodeSet<W>| if acts { NodeSet::EMPTY } else { set };
         let resigned = stuck(step.get(self.vars.waits) & step.get(self.vars.resigned));

@@ -342,7 +342,7 @@ impl<const W: usize> Streaming<W> {
 
     /// Brings the streams up to date, where the servers on `live` run.
     pub fn tend(&self, live: NodeSet<W>, step: &mut Step<'_, W>) {
-        self.tend_with(
+        self.reconcile_with(
             live,
             &|primary, all, step| all & self.servers.reach(primary, step),
             step,
@@ -350,7 +350,7 @@ impl<const W: usize> Streaming<W> {
     }
 
     /// Like [`Self::tend`]; `links` says which of a primary's running followers get its log.
-    pub(crate) fn tend_with(
+    pub(crate) fn reconcile_with(
         &self,
         live: NodeSet<W>,
         links: &dyn Fn(Node, NodeSet<W>, &Step<'_, W>) -> NodeSet<W>,
@@ -361,7 +361,7 @@ impl<const W: usize> Streaming<W> {
         step.put(signals.primary, primaries);
         step.insert_all(self.vars.flushed, was & self.servers.stopped(step));
         step.remove_all(self.vars.flushed, primaries);
-        let linked = self.tend_links(live, links, step);
+        let linked = self.update_links(live, links, step);
         let newest = self.newest(step);
         let fed = linked & self.followers(newest, step);
         let diverged = fed & step.get(self.vars.diverged);
@@ -388,11 +388,11 @@ impl<const W: usize> Streaming<W> {
                 .log_kept
                 .keep(away.when(primaries.contains(newest)), kept, step);
         }
-        self.tend_positions(was - step.get(self.vars.flushed), step);
+        self.update_positions(was - step.get(self.vars.flushed), step);
     }
 
     /// Ends the streams that are cut; returns the replicas that reach their running primary.
-    fn tend_links(
+    fn update_links(
         &self,
         live: NodeSet<W>,
         links: &dyn Fn(Node, NodeSet<W>, &Step<'_, W>) -> NodeSet<W>,
@@ -428,7 +428,7 @@ impl<const W: usize> Streaming<W> {
     }
 
     /// `writing`: primaries that have been writing until now, whether or not they still run.
-    fn tend_positions(&self, writing: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn update_positions(&self, writing: NodeSet<W>, step: &mut Step<'_, W>) {
         let (members, newest) = (self.servers.members, self.newest(step));
         for primary in writing | step.get(self.signals.primary) {
             let level = self.replicas(primary, step).with(primary);

@@ -267,9 +267,9 @@ impl<const W: usize> Wsfc<W> {
     }
 
     fn update(&self, step: &mut Step<'_, W>) {
-        self.tend_membership(step);
-        self.tend_roles(step);
-        self.tend_vms(step);
+        self.update_membership(step);
+        self.update_roles(step);
+        self.update_vms(step);
     }
 }
 
@@ -310,8 +310,8 @@ impl<const W: usize> Automaton<W> for Wsfc<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.lay_out_votes(step);
-        self.lay_out_roles(step);
+        self.initialise_votes(step);
+        self.initialise_roles(step);
         self.update(step);
     }
 

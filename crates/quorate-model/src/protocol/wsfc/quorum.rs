@@ -124,7 +124,7 @@ impl<const W: usize> Wsfc<W> {
         step.put_private(self.vars.current, cluster);
     }
 
-    pub(super) fn lay_out_votes(&self, step: &mut Step<'_, W>) {
+    pub(super) fn initialise_votes(&self, step: &mut Step<'_, W>) {
         step.put(self.signals.voter, self.weighted);
         let witness = self.witness != Witness::None;
         step.put_private(self.vars.witness_votes, self.members.when(witness));
@@ -259,7 +259,7 @@ impl<const W: usize> Wsfc<W> {
         }
     }
 
-    pub(super) fn tend_membership(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_membership(&self, step: &mut Step<'_, W>) {
         let (vars, times) = (&self.vars, &self.times);
         let (present, stopped) = (
             step.get(self.process.present),

@@ -168,13 +168,13 @@ impl<const W: usize> Wsfc<W> {
         preferred.or_else(|| least_loaded(nodes & role.possible, self.hosted(), step))
     }
 
-    pub(super) fn lay_out_roles(&self, step: &mut Step<'_, W>) {
+    pub(super) fn initialise_roles(&self, step: &mut Step<'_, W>) {
         self.hosted()
-            .for_each(|hosted| hosted.lay_out(NodeSet::EMPTY, step));
+            .for_each(|hosted| hosted.initialise(NodeSet::EMPTY, step));
         for role in &self.roles {
             let nodes = step.get(self.vars.cluster) & role.hosted.needs.value(step);
             let owner = self.owner(role, nodes, step);
-            role.hosted.lay_out(owner.into_iter().collect(), step);
+            role.hosted.initialise(owner.into_iter().collect(), step);
         }
     }
 
@@ -258,7 +258,7 @@ impl<const W: usize> Wsfc<W> {
         (online & watched) - (hosted.healthy(step) - failed)
     }
 
-    pub(super) fn tend_roles(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_roles(&self, step: &mut Step<'_, W>) {
         let (cluster, forced) = (step.get(self.vars.cluster), step.get(self.vars.forced));
         let (member, isolated) = (
             step.get(self.signals.member),
@@ -313,7 +313,7 @@ impl<const W: usize> Wsfc<W> {
     }
 
     /// Nodes that are VMs follow the rules of a role with `virtual_machine`.
-    pub(super) fn tend_vms(&self, step: &mut Step<'_, W>) {
+    pub(super) fn update_vms(&self, step: &mut Step<'_, W>) {
         let Some(vms) = self.vms else { return };
         let (member, cluster) = (step.get(self.signals.member), step.get(self.vars.cluster));
         let isolated = step.get(self.signals.isolated);
