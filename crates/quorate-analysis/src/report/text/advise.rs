@@ -25,7 +25,6 @@ use crate::scenario::advice::assignments;
 use crate::scenario::safety::DataRisk;
 use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
-use std::fmt::Write;
 
 const MINUTES: f64 = Nanos::SECONDS_PER_YEAR / 60.0;
 

@@ -16,7 +16,6 @@ use crate::scenario::claims::Binding;
 use reasons::{because, condition, decided_by};
 use serde::Serialize;
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
 /// The file name prefix of the script of a counter-example.
 const COUNTEREXAMPLE: &str = "counterexample";

@@ -9,7 +9,6 @@ use crate::analysis::decision::{Decision, DesignFigures};
 use crate::data::words::Text;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::document::{Details, Document};
-use std::fmt::Write;
 
 /// More designs do not fit side by side in plain text.
 const MAX_COLUMNS: usize = 6;

@@ -20,7 +20,6 @@ use crate::scenario::advice::assignments;
 use crate::sort::Sort;
 use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
-use std::fmt::Write;
 
 /// What was asked, and how it was answered.
 pub struct About<'a> {
