@@ -145,7 +145,7 @@ fn time_limit(item: &Item) -> Result<Option<Nanos>> {
     }
     Err(ScenarioError::at(
         &item.origin,
-        "no process can start with a timeout of zero",
+        "a timeout of zero would kill the process at once",
         "zero",
     )
     .help("write \"infinity\" for no limit"))
@@ -238,7 +238,7 @@ fn dependency_origin<'a>(item: &'a Item, name: &str) -> Option<&'a Origin> {
     let Value::Table(table) = &item.value else {
         return None;
     };
-    ["requires", "after"].iter().find_map(|key| {
+    ["requires", "binds_to", "after"].iter().find_map(|key| {
         let texts = reader::texts(table.get(key)?).ok()?;
         texts
             .into_iter()
