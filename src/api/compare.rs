@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::path::PathBuf;
 
-/// Among more designs a close call is only marked, unless there are targets. The largest is often one of
+/// Among more designs a close call is only marked, unlike an undecided target. The largest is often one of
 /// the rivals, and four times its work would take longer than all the rest.
 const MAX_SHARPENED: usize = 4;
 
@@ -221,17 +221,12 @@ pub fn compare(
         |outcomes: &[RunOutcome]| decision::decide(&entrants, outcomes, &question, progress.stop());
     progress.about("node losses and load");
     let mut decision = decide(&outcomes);
-    let doubtful = decision
-        .as_ref()
-        .filter(|decision| {
+    let doubtful = decision.iter().flat_map(|decision| {
+        decision.in_doubt().into_iter().filter(|index| {
             designs.len() <= MAX_SHARPENED
-                || decision
-                    .designs
-                    .iter()
-                    .any(|design| design.targets.is_some())
+                || decision.designs[*index].targets == Some(super::TargetStatus::Undecided)
         })
-        .map(Decision::in_doubt)
-        .unwrap_or_default();
+    });
     let mut is_sharper = false;
     for index in doubtful {
         is_sharper |= evaluator.sharpen(
