@@ -252,30 +252,7 @@ impl Summary {
 
     /// The whole screen. `next` is a command line, which is never wrapped.
     pub fn render(&self, next: Option<&str>, has_colour: bool) -> String {
-        let mut blocks = self.blocks(next);
-        if let Some(spare_rows) = &self.spare_rows {
-            let mut shorter = self.clone();
-            let fits = |blocks: &[Vec<Line>; 3]| {
-                blocks.iter().map(|block| block.len() + 1).sum::<usize>() <= FIRST_LOOK_LINES + 1
-            };
-            for dropped in 1..=spare_rows.len() {
-                if fits(&blocks) {
-                    break;
-                }
-                shorter.table = self
-                    .table
-                    .as_ref()
-                    .map(|table| table.without(&spare_rows[..dropped]));
-                blocks = shorter.blocks(next);
-            }
-            // The table has the costs and downtimes of the steps.
-            if !fits(&blocks) {
-                shorter
-                    .verdict
-                    .retain(|(_, sentence)| !sentence.code.starts_with("decision-step-"));
-                blocks = shorter.blocks(next);
-            }
-        }
+        let blocks = self.shortened(next).blocks(next);
         let paint = |(style, line): &Line| match has_colour {
             true => format!("{style}{line}{style:#}\n"),
             false => format!("{line}\n"),
@@ -283,6 +260,42 @@ impl Summary {
         let blocks = blocks.iter().filter(|block| !block.is_empty());
         let blocks = blocks.map(|block| block.iter().map(paint).collect::<String>());
         blocks.collect::<Vec<_>>().join("\n")
+    }
+
+    /// Cuts a first look until it fits a small terminal. The choice, its reasons and the cautions stay.
+    fn shortened(&self, next: Option<&str>) -> Summary {
+        let mut shorter = self.clone();
+        let Some(spare_rows) = &self.spare_rows else {
+            return shorter;
+        };
+        let is_long = |summary: &Summary| {
+            summary
+                .blocks(next)
+                .iter()
+                .map(|block| block.len() + 1)
+                .sum::<usize>()
+                > FIRST_LOOK_LINES + 1
+        };
+        for dropped in 1..=spare_rows.len() {
+            if is_long(&shorter) {
+                shorter.table = self
+                    .table
+                    .as_ref()
+                    .map(|table| table.without(&spare_rows[..dropped]));
+            }
+        }
+        // The table has the costs and downtimes of the steps, `advise` the remedy, and `explain` the cause.
+        for code in ["decision-step-", "decision-better-than-node"] {
+            if is_long(&shorter) {
+                shorter
+                    .verdict
+                    .retain(|(_, sentence)| !sentence.code.starts_with(code));
+            }
+        }
+        if is_long(&shorter) {
+            shorter.causes.clear();
+        }
+        shorter
     }
 
     /// The verdict, the table and the rest. A first look joins sentences to save lines.
