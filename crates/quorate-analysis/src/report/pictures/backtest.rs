@@ -57,9 +57,9 @@ fn downtime(result: &Backtest, language: Language) -> Option<Chart> {
             worst.push((x, service.example.downtime_s / result.years));
         }
     }
-    let mut values: Vec<f64> = ranges.iter().flat_map(|one| [one[2], one[3]]).collect();
-    values.extend(replayed.iter().flat_map(|one| [one[1], one[3]]));
-    values.extend(worst.iter().map(|one| one.1));
+    let mut values: Vec<f64> = ranges.iter().flat_map(|bar| [bar[2], bar[3]]).collect();
+    values.extend(replayed.iter().flat_map(|bar| [bar[1], bar[3]]));
+    values.extend(worst.iter().map(|point| point.1));
     let mut notes = Vec::new();
     if !spared.is_empty() {
         notes.push(text!("figure-spared", language, spared));
@@ -95,7 +95,7 @@ fn outages(result: &Backtest, language: Language) -> Option<Chart> {
     let others: Vec<&str> = services
         .iter()
         .skip(MAX_SERVICES)
-        .map(|one| one.0.as_str())
+        .map(|service| service.0.as_str())
         .collect();
     services.truncate(MAX_SERVICES);
     let series = |(style, (name, service)): (usize, &&(String, BacktestService))| {
@@ -103,7 +103,7 @@ fn outages(result: &Backtest, language: Language) -> Option<Chart> {
         let points = run
             .outages
             .iter()
-            .map(|one| (one.start_s - from_s, one.duration_s));
+            .map(|outage| (outage.start_s - from_s, outage.duration_s));
         let mut name = match result.method {
             BacktestMethod::Named => name.clone(),
             _ => text!("figure-on-nodes", language, name, nodes = members(run)),
@@ -114,8 +114,10 @@ fn outages(result: &Backtest, language: Language) -> Option<Chart> {
         }
         Series::from((name, style, Shape::Points(points.collect())))
     };
-    let outages = services.iter().flat_map(|(_, one)| &one.example.outages);
-    let lengths: Vec<f64> = outages.map(|one| one.duration_s).collect();
+    let outages = services
+        .iter()
+        .flat_map(|(_, entry)| &entry.example.outages);
+    let lengths: Vec<f64> = outages.map(|outage| outage.duration_s).collect();
     let title = match result.method {
         BacktestMethod::Named => "figure-median-run-title",
         _ => "figure-worst-group-title",

@@ -11,15 +11,15 @@ use crate::report::text::capacity as text;
 /// Demand against capacity over time; none without requests.
 pub fn chart(plan: &CapacityPlan, language: Language) -> Option<Chart> {
     let wording = Wording::neutral(language);
-    let rate = |one: &RatePoint| Rate {
-        day: one.days,
-        value: one.per_s,
-        band: one.range_per_s,
+    let rate = |point: &RatePoint| Rate {
+        day: point.days,
+        value: point.per_s,
+        band: point.range_per_s,
     };
-    let delivery = |one: &Purchase| Delivery {
-        day: one.needed_days.max(one.lead_time_days),
-        ordered: (one.lead_time_days > 0.0).then_some(one.order_days.max(0.0)),
-        label: label(&one.expansion, language),
+    let delivery = |purchase: &Purchase| Delivery {
+        day: purchase.needed_days.max(purchase.lead_time_days),
+        ordered: (purchase.lead_time_days > 0.0).then_some(purchase.order_days.max(0.0)),
+        label: label(&purchase.expansion, language),
     };
     let (design, loss) = (&plan.scenario, text::loss(plan.lost));
     Outlook {
@@ -38,11 +38,11 @@ pub fn chart(plan: &CapacityPlan, language: Language) -> Option<Chart> {
     .map(|chart| chart.in_language(language))
 }
 
-fn label(one: &Expansion, language: Language) -> String {
-    let group = &one.group;
-    match one.kind {
-        ExpansionKind::AddServers => format!("+{} {}", one.servers, one.group),
-        ExpansionKind::LargerServers => text!("figure-size", language, group, size = one.size),
-        ExpansionKind::RaiseAutoscaleMax => text!("figure-max", language, group, max = one.total),
+fn label(step: &Expansion, language: Language) -> String {
+    let group = &step.group;
+    match step.kind {
+        ExpansionKind::AddServers => format!("+{} {}", step.servers, step.group),
+        ExpansionKind::LargerServers => text!("figure-size", language, group, size = step.size),
+        ExpansionKind::RaiseAutoscaleMax => text!("figure-max", language, group, max = step.total),
     }
 }

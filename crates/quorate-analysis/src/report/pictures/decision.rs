@@ -17,21 +17,21 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
     let wording = Wording::neutral(language);
     let document = DecisionText::of(decision, wording);
     let named = decision.designs.iter().zip(&document.designs);
-    let (designs, names): (Vec<_>, Vec<_>) = named.filter(|(one, _)| one.is_ranked).unzip();
+    let (designs, names): (Vec<_>, Vec<_>) = named.filter(|(row, _)| row.is_ranked).unzip();
     let confidence = designs.get(1)?.downtime_s_per_year?.confidence;
-    let has = |has: fn(&DesignFigures) -> bool| designs.iter().any(|one| has(one));
+    let has = |has: fn(&DesignFigures) -> bool| designs.iter().any(|design| has(design));
     let price = decision.downtime_cost_per_hour;
     let price = price.map(|price| digits::money_in(price, &decision.currency));
     let panel = |code: &str, unit, limit: Option<f64>, reading: Reader| {
         let title = text!(code, language, price);
-        let readings = Vec::from_iter(designs.iter().map(|one| reading(one, language)));
+        let readings = Vec::from_iter(designs.iter().map(|design| reading(design, language)));
         let ends = readings
             .iter()
-            .flat_map(|one| one.bar)
+            .flat_map(|reading| reading.bar)
             .flat_map(|(low, high)| [low, high]);
         let values = readings
             .iter()
-            .flat_map(|one| one.value)
+            .flat_map(|reading| reading.value)
             .chain(ends)
             .chain(limit);
         let values = Vec::from_iter(values);
@@ -53,7 +53,7 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
             ),
             interval,
         )
-    } else if has(|one| one.downtime_range_s.is_some()) {
+    } else if has(|design| design.downtime_range_s.is_some()) {
         let expected = panel("figure-expected-downtime", Unit::Seconds, None, &downtime);
         (expected, text!("figure-plausible-cases", language))
     } else {
@@ -65,7 +65,7 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
     let mut panels = vec![
         first,
         panel("figure-failover-panel", Unit::Seconds, None, &failover),
-        match has(|one| one.utilisation.is_some()) {
+        match has(|design| design.utilisation.is_some()) {
             true => panel(
                 "figure-peak-utilisation",
                 Unit::Share,
@@ -87,14 +87,15 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
         true => "figure-example-cost",
         false => "figure-yearly-cost",
     };
-    panels.push(panel(title, Unit::Number, None, &|one, _| {
-        money(one.cost_per_year)
+    panels.push(panel(title, Unit::Number, None, &|design, _| {
+        money(design.cost_per_year)
     }));
     if price.is_some() {
         // Rounded as in the table.
-        let total = |one: &DesignFigures, _| {
+        let total = |design: &DesignFigures, _| {
             money(
-                one.total_cost_per_year
+                design
+                    .total_cost_per_year
                     .map(|total| digits::rounded(total, 3)),
             )
         };
@@ -106,7 +107,8 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
             title: text!("figure-decision-title", language, is_by_requests, service),
             subtitle: sentences(&document.verdict, wording),
         },
-        chosen: (designs.iter()).position(|one| Some(&one.name) == decision.recommended.as_ref()),
+        chosen: (designs.iter())
+            .position(|design| Some(&design.name) == decision.recommended.as_ref()),
         designs: names.into_iter().cloned().collect(),
         panels,
         bars: text!("figure-decision-bars", language, bars),
@@ -147,12 +149,12 @@ fn failed_requests(design: &DesignFigures, language: Language) -> Reading {
     estimate(&share, text)
 }
 
-fn estimate(found: &Estimate, text: String) -> Reading {
-    let is_bound = digits::is_bound(found);
+fn estimate(value: &Estimate, text: String) -> Reading {
+    let is_bound = digits::is_bound(value);
     Reading {
         text,
-        value: Some(digits::shown_value(found)),
-        bar: (!is_bound).then_some((found.low, found.high)),
+        value: Some(digits::shown_value(value)),
+        bar: (!is_bound).then_some((value.low, value.high)),
         is_bound,
     }
 }

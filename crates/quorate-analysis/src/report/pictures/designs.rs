@@ -31,12 +31,12 @@ struct Figures<'a> {
     language: Language,
 }
 
-/// All figures that there is something to show in, with the names of their files.
+/// All figures that have data to show, with their file names.
 pub fn all(designs: &[RunOutcome]) -> Vec<(&'static str, Chart)> {
     all_in(designs, None, Language::English)
 }
 
-/// The same in a language, with designs named as in the decision among them.
+/// Like [`all`], in a language and with designs named as in the decision among them.
 #[doc(hidden)]
 pub fn all_in(
     designs: &[RunOutcome],
@@ -64,7 +64,7 @@ impl<'a> Figures<'a> {
     fn new(designs: &'a [RunOutcome], decision: Option<&'a Decision>, language: Language) -> Self {
         let names = decision.into_iter().flat_map(|decision| {
             let names = DecisionText::of(decision, Wording::neutral(language)).designs;
-            decision.designs.iter().map(|one| &one.name).zip(names)
+            decision.designs.iter().map(|row| &row.name).zip(names)
         });
         let mut figures = Figures {
             designs,
@@ -72,7 +72,8 @@ impl<'a> Figures<'a> {
             names: names.collect(),
             language,
         };
-        let (claims, real): (Vec<_>, Vec<_>) = designs.iter().partition(|d| is_claim(d, designs));
+        let (claims, real): (Vec<_>, Vec<_>) =
+            designs.iter().partition(|run| is_claim(run, designs));
         let real = Designs::new(real.iter().map(|design| figures.name(design)));
         figures.colours = claims
             .iter()
@@ -81,7 +82,7 @@ impl<'a> Figures<'a> {
     }
 
     fn name(&self, design: &'a RunOutcome) -> &str {
-        let named = self.names.iter().find(|one| *one.0 == design.scenario);
+        let named = self.names.iter().find(|entry| *entry.0 == design.scenario);
         named.map_or(&design.scenario, |(_, name)| name)
     }
 
@@ -119,7 +120,7 @@ impl<'a> Figures<'a> {
     fn label(&self, service: &str) -> String {
         let designs = self.designs;
         let of = |service: &str| {
-            let mut labels = designs.iter().map(|d| d.label(service, self.language));
+            let mut labels = designs.iter().map(|run| run.label(service, self.language));
             labels
                 .find(|label| *label != service)
                 .unwrap_or(service)
@@ -149,13 +150,15 @@ fn availability(figures: &Figures) -> Option<Chart> {
         services.any(is_judged_by_requests)
     };
     // One line through a row by time would let a claim seem to hold that requests refute.
-    let common = common_claim(designs).filter(|_| !rows(designs).any(|r| hides_failures(r.1)));
+    let common = common_claim(designs).filter(|_| !rows(designs).any(|row| hides_failures(row.1)));
     let (mut drawn, mut meanings) = (Vec::new(), Vec::new());
     for (design, name, service) in rows(designs) {
         let mut title = figures.label(name);
         let claims = claims_of(designs, name);
         if common.is_none() && !claims.is_empty() {
-            let claims = claims.iter().map(|&c| format!("{}%", trimmed_percent(c)));
+            let claims = claims
+                .iter()
+                .map(|&claim| format!("{}%", trimmed_percent(claim)));
             let claims = Vec::from_iter(claims);
             title += &format!(" ({})", text!("figure-claimed", language, claims));
         }
@@ -181,12 +184,12 @@ fn availability(figures: &Figures) -> Option<Chart> {
             };
             let claimed = service
                 .claimed
-                .filter(|&c| common.is_none() && decides && c < 1.0);
+                .filter(|&claim| common.is_none() && decides && claim < 1.0);
             meanings.push(RowMeaning {
                 is_by_requests,
                 claim: claimed.map(|claimed| 1.0 - claimed),
                 forecast: forecast.as_ref().map(Spread::from),
-                mean: forecast.as_ref().map(|found| found.mean),
+                mean: forecast.as_ref().map(|range| range.mean),
             });
         }
     }
@@ -212,7 +215,9 @@ fn is_judged_by_requests(service: &ServiceOutcome) -> bool {
 
 /// The distinct claims of the designs for a service, in ascending order.
 fn claims_of(designs: &[RunOutcome], service: &str) -> Vec<f64> {
-    let claims = designs.iter().filter_map(|d| d.service(service)?.claimed);
+    let claims = designs
+        .iter()
+        .filter_map(|run| run.service(service)?.claimed);
     let mut claims: Vec<f64> = claims.collect();
     sort_numbers(&mut claims);
     claims.dedup();
@@ -274,7 +279,7 @@ fn cause_name(designs: &[RunOutcome], root: &RootCause, language: Language) -> S
     }
 }
 
-/// Nothing where no design has maintenance.
+/// Planned against unplanned downtime; `None` if no design has maintenance.
 fn planned(figures: &Figures) -> Option<Chart> {
     let downtime = |estimate: &Estimate| Downtime {
         estimate: estimate.estimate,
@@ -299,7 +304,7 @@ fn planned(figures: &Figures) -> Option<Chart> {
     .chart()
 }
 
-/// The service that the figure of single years shows: the one that is down most.
+/// The distribution of yearly downtime, for the service that is down most.
 fn yearly(figures: &Figures) -> Option<Chart> {
     let designs = figures.designs;
     let mut caption = figures.at_central_values(figures.caption("figure-yearly-title"));
@@ -326,7 +331,7 @@ fn yearly(figures: &Figures) -> Option<Chart> {
     .chart_among(&figures.colours)
 }
 
-/// Nothing where no failover takes time.
+/// The phases of a failover; `None` if no failover takes time.
 fn failover(figures: &Figures) -> Option<Chart> {
     let (designs, language) = (figures.designs, figures.language);
     let row = |(design, name, service): (&RunOutcome, &String, &ServiceOutcome)| {
@@ -361,7 +366,7 @@ fn failover(figures: &Figures) -> Option<Chart> {
     .chart(language)
 }
 
-/// Nothing where no design had an outage.
+/// The distribution of outage lengths; `None` if no design had an outage.
 fn outages(figures: &Figures) -> Option<Chart> {
     let distribution = |service: &ServiceOutcome| {
         let times = service.outage_s?;

@@ -43,23 +43,23 @@ fn caption(fit: &Fit, code: &str, language: Language) -> Caption {
 }
 
 /// An axis of whole numbers, which has no ticks between them.
-fn counts(name: &str, least: usize, most: usize) -> Option<Scale> {
-    let levels = (least..=most.min(FEW)).map(|count| (count as f64, count.to_string()));
-    let unit = match most <= FEW {
+fn counts(name: &str, min: usize, max: usize) -> Option<Scale> {
+    let levels = (min..=max.min(FEW)).map(|count| (count as f64, count.to_string()));
+    let unit = match max <= FEW {
         true => Unit::Levels(levels.collect()),
         false => Unit::Number,
     };
-    Scale::new(name, unit, &[least as f64, most as f64])
+    Scale::new(name, unit, &[min as f64, max as f64])
 }
 
 /// The survival function, whose log axes show the tail.
 fn repair_times(fit: &Fit, language: Language) -> Option<Chart> {
     let points = &fit.series.repair_survival;
-    let recorded = points.iter().map(|one| (one.hours * HOUR_S, one.recorded));
+    let recorded = points.iter().map(|row| (row.hours * HOUR_S, row.recorded));
     let recorded = Vec::from_iter(recorded.filter(|(_, share)| *share > 0.0));
     // The fitted tail goes on for ever; a decade below the data is enough.
-    let floor = recorded.iter().fold(0.1, |least, one| one.1.min(least)) / 10.0;
-    let fitted = points.iter().map(|one| (one.hours * HOUR_S, one.fitted));
+    let floor = recorded.iter().fold(0.1, |min, point| point.1.min(min)) / 10.0;
+    let fitted = points.iter().map(|row| (row.hours * HOUR_S, row.fitted));
     let fitted = Vec::from_iter(fitted.filter(|(_, share)| *share >= floor));
     let (times, mut shares): (Vec<f64>, Vec<f64>) = recorded.iter().chain(&fitted).copied().unzip();
     shares.push(1.0);
@@ -101,7 +101,7 @@ fn failures_over_time(fit: &Fit, zone: &Zone, language: Language) -> Option<Char
     }
     let highest = periods
         .iter()
-        .map(|one| one.failures.max(one.high.ceil() as usize));
+        .map(|period| period.failures.max(period.high.ceil() as usize));
     let days = (to_s - from_s) / periods.len() as f64 / (24.0 * HOUR_S);
     let name = match days {
         ..2.0 => text!("figure-failures-in-hours", language, hours = 24.0 * days),
@@ -124,16 +124,16 @@ fn failures_over_time(fit: &Fit, zone: &Zone, language: Language) -> Option<Char
 }
 
 fn simultaneous_failures(fit: &Fit, language: Language) -> Option<Chart> {
-    let sizes = Vec::from_iter(fit.series.sizes.iter().filter(|one| one.events > 0));
+    let sizes = Vec::from_iter(fit.series.sizes.iter().filter(|size| size.events > 0));
     let largest = sizes
         .iter()
-        .map(|one| one.nodes)
+        .map(|size| size.nodes)
         .max()
         .filter(|_| fit.nodes > 1)?;
-    let most = sizes.iter().map(|one| one.events).max()?;
+    let max = sizes.iter().map(|size| size.events).max()?;
     let points = sizes
         .iter()
-        .map(|one| (one.nodes as f64, one.events as f64));
+        .map(|size| (size.nodes as f64, size.events as f64));
     let note = (largest == 1).then_some("figure-never-together");
     let chart = SeriesChart {
         caption: caption(fit, "figure-simultaneous-title", language),
@@ -144,8 +144,8 @@ fn simultaneous_failures(fit: &Fit, language: Language) -> Option<Chart> {
         )?,
         y: counts(
             &text!("figure-events", language),
-            usize::from(most > 20),
-            most,
+            usize::from(max > 20),
+            max,
         )?,
         series: Series::named(
             [("figure-record", 0, Shape::Points(points.collect()))],
@@ -156,28 +156,28 @@ fn simultaneous_failures(fit: &Fit, language: Language) -> Option<Chart> {
     Some(chart.chart(language))
 }
 
-/// What correlation does to small clusters.
+/// The time for which several nodes are down at once: recorded, fitted, and if independent.
 fn nodes_down(fit: &Fit, language: Language) -> Option<Chart> {
     if fit.together.len() < 2 {
         return None;
     }
-    let name = |one: &Together| text!("figure-down-of", language, down = one.down, all = one.group);
+    let name = |row: &Together| text!("figure-down-of", language, down = row.down, all = row.group);
     let points = |shift: f64, minutes: fn(&Together) -> f64| {
         let all = (0..)
             .zip(&fit.together)
-            .map(|(x, one)| (f64::from(x) + shift, 60.0 * minutes(one)));
+            .map(|(x, row)| (f64::from(x) + shift, 60.0 * minutes(row)));
         Vec::from_iter(all.filter(|(_, seconds)| *seconds >= LEAST_S))
     };
     let series = [
-        ("figure-recorded-mean", 0, points(-0.12, |one| one.recorded)),
-        ("figure-fitted-model", 1, points(0.0, |one| one.fitted)),
-        ("figure-independent", 2, points(0.12, |one| one.independent)),
+        ("figure-recorded-mean", 0, points(-0.12, |row| row.recorded)),
+        ("figure-fitted-model", 1, points(0.0, |row| row.fitted)),
+        ("figure-independent", 2, points(0.12, |row| row.independent)),
     ];
-    let values = Vec::from_iter(series.iter().flat_map(|one| &one.2).map(|point| point.1));
+    let values = Vec::from_iter(series.iter().flat_map(|set| &set.2).map(|point| point.1));
     let never = Vec::from_iter(
         fit.together
             .iter()
-            .filter(|one| one.recorded <= 0.0)
+            .filter(|row| row.recorded <= 0.0)
             .map(name),
     );
     let note = (!never.is_empty()).then(|| text!("figure-never-recorded", language, never));

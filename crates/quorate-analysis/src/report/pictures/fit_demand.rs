@@ -21,13 +21,13 @@ pub fn charts(fit: &DemandFit, language: Language) -> [(&'static str, Option<Cha
 
 fn caption(fit: &DemandFit, code: &str, language: Language) -> Caption {
     let [mean, peak] =
-        [fit.mean_per_s, fit.peak_per_s].map(|one| rate(one.estimate).replace("/s", ""));
+        [fit.mean_per_s, fit.peak_per_s].map(|range| rate(range.estimate).replace("/s", ""));
     let day = text::last_day(fit);
     let growth = fit
         .growth
-        .map_or(text!("figure-growth-unknown", language), |found| {
-            let range = text::growth_range(found.future, language);
-            let growth = text::growth(found.estimate);
+        .map_or(text!("figure-growth-unknown", language), |fitted| {
+            let range = text::growth_range(fitted.future, language);
+            let growth = text::growth(fitted.estimate);
             text!("figure-growth", language, growth, range)
         });
     Caption {
@@ -64,7 +64,7 @@ fn over_time(fit: &DemandFit, language: Language) -> Option<Chart> {
     let one_off = fit
         .one_off_peaks
         .iter()
-        .map(|one| (one.time_s - from_s, one.highest_per_s));
+        .map(|event| (event.time_s - from_s, event.highest_per_s));
     let highest = daily(|day| day.highest_per_s);
     let tops = highest
         .iter()

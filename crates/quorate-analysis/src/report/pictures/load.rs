@@ -29,7 +29,7 @@ pub fn chart_in(survey: &CapacityAnalysis, language: Language) -> Option<Chart> 
     Some(load.chart()?.in_language(language))
 }
 
-/// The same for several designs, with a panel of CPU utilisation for each.
+/// Like [`chart`] for several designs, with a panel of CPU utilisation for each.
 pub fn side_by_side(surveys: &[CapacityAnalysis], language: Language) -> Option<Chart> {
     let panels = surveys
         .iter()

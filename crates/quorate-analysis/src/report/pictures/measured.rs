@@ -12,8 +12,8 @@ const NOT_RECOVERED: usize = 6;
 
 /// The outages in two lanes, above the downtime after each fault. `None` if no time is compared.
 pub fn chart(result: &MeasuredReplay, language: Language) -> Option<Chart> {
-    let found = &result.comparison;
-    if found.from_s >= found.to_s {
+    let compared = &result.comparison;
+    if compared.from_s >= compared.to_s {
         return None;
     }
     let runs = Runs::counted(result.replications as u64);
@@ -28,10 +28,10 @@ pub fn chart(result: &MeasuredReplay, language: Language) -> Option<Chart> {
         x: Scale::new(
             &text!("figure-script-time", language),
             Unit::Seconds,
-            &[found.from_s, found.to_s],
+            &[compared.from_s, compared.to_s],
         )?
         .linear(),
-        panels: [lanes(found, language), downtimes(found, language)]
+        panels: [lanes(compared, language), downtimes(compared, language)]
             .into_iter()
             .flatten()
             .collect(),
@@ -40,17 +40,17 @@ pub fn chart(result: &MeasuredReplay, language: Language) -> Option<Chart> {
     Some(stacked.chart(language))
 }
 
-fn lanes(found: &OutageComparison, language: Language) -> Option<(Scale, Vec<Series>)> {
+fn lanes(compared: &OutageComparison, language: Language) -> Option<(Scale, Vec<Series>)> {
     let lanes = [
-        (&found.predicted_outages, 1.0),
-        (&found.measured_outages, 0.0),
+        (&compared.predicted_outages, 1.0),
+        (&compared.measured_outages, 0.0),
     ];
     let bars = |(outages, y): (&Vec<OutageSpan>, f64)| {
-        let bar = |one: &OutageSpan| [one.start_s, one.end_s, y - 0.25, y + 0.25];
+        let bar = |span: &OutageSpan| [span.start_s, span.end_s, y - 0.25, y + 0.25];
         Shape::Boxes(outages.iter().map(bar).collect())
     };
     let open = lanes.iter().filter_map(|(outages, y)| {
-        let last = outages.last().filter(|one| !one.recovered)?;
+        let last = outages.last().filter(|span| !span.recovered)?;
         Some((last.end_s, *y))
     });
     let series = [
@@ -72,15 +72,15 @@ fn lanes(found: &OutageComparison, language: Language) -> Option<(Scale, Vec<Ser
     ))
 }
 
-fn downtimes(found: &OutageComparison, language: Language) -> Option<(Scale, Vec<Series>)> {
+fn downtimes(compared: &OutageComparison, language: Language) -> Option<(Scale, Vec<Series>)> {
     // Side by side, so that markers that agree do not hide each other, unless pairs would mix.
-    let aside_s = match found.rows.len() {
-        ..=20 => (found.to_s - found.from_s) / 120.0,
+    let aside_s = match compared.rows.len() {
+        ..=20 => (compared.to_s - compared.from_s) / 120.0,
         _ => 0.0,
     };
     let (mut predicted, mut measured, mut values) = (Vec::new(), Vec::new(), vec![0.0]);
-    for row in &found.rows {
-        let (at_s, range) = (row.step.at_s.max(found.from_s), row.predicted);
+    for row in &compared.rows {
+        let (at_s, range) = (row.step.at_s.max(compared.from_s), row.predicted);
         predicted.push([at_s - aside_s, range.low_s, range.median_s, range.high_s]);
         measured.push((at_s + aside_s, row.measured_s));
         values.extend([range.high_s, row.measured_s]);
@@ -91,20 +91,20 @@ fn downtimes(found: &OutageComparison, language: Language) -> Option<(Scale, Vec
         ("figure-prediction", PREDICTED, Shape::Intervals(predicted)),
         ("figure-measured", MEASURED, Shape::Points(measured)),
     ];
-    (!found.rows.is_empty()).then_some((scale, Series::named(series, language)))
+    (!compared.rows.is_empty()).then_some((scale, Series::named(series, language)))
 }
 
 /// All faults. Of many, only those with the worst rows are explained.
 fn marks(result: &MeasuredReplay, language: Language) -> Vec<(f64, String)> {
-    let found = &result.comparison;
-    let is_shown = |step: &&ScriptStep| (found.from_s..=found.to_s).contains(&step.at_s);
-    let steps = Vec::from_iter(found.steps.iter().filter(is_shown));
-    let mut worst = found.worst_first();
+    let compared = &result.comparison;
+    let is_shown = |step: &&ScriptStep| (compared.from_s..=compared.to_s).contains(&step.at_s);
+    let steps = Vec::from_iter(compared.steps.iter().filter(is_shown));
+    let mut worst = compared.worst_first();
     worst.retain(|row| row.agreement != Agreement::Agrees);
     worst.truncate(Stacked::MAX_MARKS);
     let mark = |step: &&ScriptStep| {
         let faults = step.faults.iter();
-        let faults = Vec::from_iter(faults.map(|one| result.first_run.fault_in(one, language)));
+        let faults = Vec::from_iter(faults.map(|text| result.first_run.fault_in(text, language)));
         let is_worst = worst.iter().any(|row| row.step == **step);
         match is_worst || steps.len() <= Stacked::MAX_MARKS {
             true => (

@@ -49,16 +49,16 @@ const NAMES: [(&str, &str); 31] = [
 pub fn described(measure: &str) -> (&str, Unit) {
     static ENGLISH: LazyLock<[String; NAMES.len()]> =
         LazyLock::new(|| NAMES.map(|(_, code)| text!(code, Language::English)));
-    let place = NAMES.iter().position(|(name, _)| *name == measure);
+    let index = NAMES.iter().position(|(name, _)| *name == measure);
     (
-        place.map_or(measure, |place| &ENGLISH[place]),
+        index.map_or(measure, |index| &ENGLISH[index]),
         unit(measure),
     )
 }
 
 pub(super) fn described_in(measure: &str, language: Language) -> (String, Unit) {
-    let known = NAMES.iter().find(|(name, _)| *name == measure);
-    let words = known.map_or(measure.to_owned(), |(_, code)| text!(code, language));
+    let entry = NAMES.iter().find(|(name, _)| *name == measure);
+    let words = entry.map_or(measure.to_owned(), |(_, code)| text!(code, language));
     (words, unit(measure))
 }
 

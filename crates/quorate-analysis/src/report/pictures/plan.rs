@@ -8,7 +8,7 @@ use crate::report::text::numbers::percent;
 use crate::report::text::plan::{DesignReport, PlanReport};
 use crate::report::text::target::Meaning;
 
-/// A dearer design must save this share of the downtime to be drawn: less cannot be seen.
+/// A costlier design is drawn only if it saves this share of the downtime: less is not visible.
 const VISIBLE: f64 = 0.05;
 
 /// The Pareto front; none if it has fewer than two designs.
@@ -20,21 +20,21 @@ pub fn chart(report: &PlanReport, confidence: f64) -> Option<Chart> {
 pub fn chart_in(report: &PlanReport, confidence: f64, language: Language) -> Option<Chart> {
     let front = report.designs.iter().filter(|design| design.pareto);
     let mut front: Vec<_> = front
-        .filter_map(|one| Some((point(one, language)?, one)))
+        .filter_map(|design| Some((point(design, language)?, design)))
         .collect();
     if front.len() < 2 {
         return None;
     }
-    front.dedup_by(|(dearer, design), (kept, other)| {
+    front.dedup_by(|(costlier, design), (kept, other)| {
         design.meets == other.meets
-            && dearer.unavailability >= (1.0 - VISIBLE) * kept.unavailability
+            && costlier.unavailability >= (1.0 - VISIBLE) * kept.unavailability
     });
     let by_requests = report.target.means == Meaning::Requests;
-    let forecasts = Vec::from_iter(front.iter().map(|(_, one)| {
-        let found = one.forecast.as_ref()?;
+    let forecasts = Vec::from_iter(front.iter().map(|(_, design)| {
+        let forecast = design.forecast.as_ref()?;
         Some((
-            Spread::from(found.design.of(by_requests)),
-            found.target_probability,
+            Spread::from(forecast.design.of(by_requests)),
+            forecast.target_probability,
         ))
     }));
     let points = front.into_iter().map(|(point, _)| point).collect();
@@ -77,12 +77,12 @@ fn name(design: &DesignReport, language: Language) -> String {
 }
 
 fn point(design: &DesignReport, language: Language) -> Option<FrontPoint> {
-    let found = super::sweep::resolved(design.expected_share.or(design.judged())?);
+    let share = super::sweep::resolved(design.expected_share.or(design.judged())?);
     Some(FrontPoint {
         name: name(design, language),
         cost: design.cost_per_year,
-        unavailability: found.estimate,
-        low: found.low,
-        high: found.high,
+        unavailability: share.estimate,
+        low: share.low,
+        high: share.high,
     })
 }

@@ -14,8 +14,10 @@ fn line(
 ) -> Vec<Series> {
     let pieces = samples.split(|sample| of(sample).is_none());
     let points = |piece: &[Sample]| {
-        let points: Vec<(f64, f64)> =
-            (piece.iter().filter_map(|one| Some((one.t_s, of(one)?)))).collect();
+        let points: Vec<(f64, f64)> = (piece
+            .iter()
+            .filter_map(|sample| Some((sample.t_s, of(sample)?))))
+        .collect();
         // Only the ends of a level stretch, whose joints would show.
         let levels = points.chunk_by(|a, b| a.1 == b.1);
         let mut ends: Vec<_> = levels
@@ -59,26 +61,26 @@ pub fn chart(
     let timeline = replay.timelines.first()?;
     let is_retried = samples
         .iter()
-        .any(|one| one.attempts_per_s > 1.001 * one.requests_per_s);
+        .any(|sample| sample.attempts_per_s > 1.001 * sample.requests_per_s);
     let mut requests = match is_retried {
-        true => line(&name("figure-attempts"), 1, samples, |one| {
-            Some(one.attempts_per_s)
+        true => line(&name("figure-attempts"), 1, samples, |sample| {
+            Some(sample.attempts_per_s)
         }),
         false => Vec::new(),
     };
-    requests.extend(line(&name("figure-requests"), 0, samples, |one| {
-        Some(one.requests_per_s)
+    requests.extend(line(&name("figure-requests"), 0, samples, |sample| {
+        Some(sample.requests_per_s)
     }));
-    requests.extend(line(&name("figure-goodput"), 2, samples, |one| {
-        Some(one.goodput_per_s)
+    requests.extend(line(&name("figure-goodput"), 2, samples, |sample| {
+        Some(sample.goodput_per_s)
     }));
-    let utilisation = line("", 0, samples, |one| Some(one.utilisation));
-    let queue = line("", 0, samples, |one| Some(one.queue));
-    let mut latency = line(&name("figure-p99-latency"), 3, samples, |one| {
-        Some(one.latency_s?.p99).filter(|s| s.is_finite())
+    let utilisation = line("", 0, samples, |sample| Some(sample.utilisation));
+    let queue = line("", 0, samples, |sample| Some(sample.queue));
+    let mut latency = line(&name("figure-p99-latency"), 3, samples, |sample| {
+        Some(sample.latency_s?.p99).filter(|s| s.is_finite())
     });
-    latency.extend(line(&name("figure-median-latency"), 4, samples, |one| {
-        Some(one.latency_s?.p50).filter(|s| s.is_finite())
+    latency.extend(line(&name("figure-median-latency"), 4, samples, |sample| {
+        Some(sample.latency_s?.p50).filter(|s| s.is_finite())
     }));
     let panels = [
         panel(&name("figure-rate"), Unit::Number, &[0.0], requests),

@@ -18,16 +18,16 @@ use crate::scenario::study::{
 use crate::sort::Sort;
 use view::View;
 
-/// So many values of a path are each written on an axis, and each a group of a tornado.
+/// Up to this many values of a path each get an axis label and a group in a tornado chart.
 const FEW: usize = 8;
 const REQUESTS: &str = "request_availability";
 
-/// One measure at one point. A study has a million, and no picture needs more digits.
+/// One measure at one point. It uses `f32`, because a study may have a million samples.
 #[derive(Clone, Copy)]
 pub struct Sample {
     point: u32,
     found: [f32; 3],
-    /// What lines and dots show: the forecast if there is one, else the same.
+    /// What lines and dots show: the forecast if there is one, else `interval`.
     band: [f32; 3],
 }
 
@@ -61,16 +61,16 @@ fn is_nines(measure: &str) -> bool {
 /// A measure of a row; not a number if it is a percentile of a handful of failovers. Rows do not
 /// count failovers, but a small sample shows: its interval is wide, and ends at its largest value.
 fn found(row: &Row, measure: &str) -> Estimate {
-    let found = row.headline(measure);
+    let value = row.headline(measure);
     let largest = match measure {
-        "request_availability" => return found.complement(),
+        "request_availability" => return value.complement(),
         "failover_p50_s" => row.headline("failover_p99_s").high,
-        "failover_p99_s" => found.estimate,
-        _ => return found,
+        "failover_p99_s" => value.estimate,
+        _ => return value,
     };
-    match found.high >= largest && found.low < 0.9 * found.high {
-        true => found.scaled(f64::NAN),
-        false => found,
+    match value.high >= largest && value.low < 0.9 * value.high {
+        true => value.scaled(f64::NAN),
+        false => value,
     }
 }
 
@@ -80,7 +80,7 @@ impl Sample {
         self.point as usize
     }
 
-    /// What was found; of an availability what it lacks.
+    /// The estimate of the measure; for an availability, of its complement.
     pub fn estimate(&self) -> Estimate {
         let [estimate, low, high] = self.found.map(f64::from);
         Estimate {
@@ -163,29 +163,29 @@ impl<'a> Samples<'a> {
         if let Some(failed) = row.failures_beyond_downtime() {
             self.worst_failed = self.worst_failed.max(failed.estimate);
         }
-        let known = self
+        let existing = self
             .services
             .iter()
             .position(|(first, _)| first.service() == row.service());
-        let place = known.unwrap_or_else(|| {
+        let index = existing.unwrap_or_else(|| {
             self.services
                 .push((row.clone(), vec![Vec::new(); self.measures.len()]));
             self.services.len() - 1
         });
-        for (measure, samples) in self.measures.iter().zip(&mut self.services[place].1) {
-            let found = found(&row, measure);
+        for (measure, samples) in self.measures.iter().zip(&mut self.services[index].1) {
+            let value = found(&row, measure);
             let ends = match *measure {
                 "downtime_s_per_year" if row.is_among_forecasts() => {
                     let year = Nanos::SECONDS_PER_YEAR;
-                    banded(&row, found.scaled(1.0 / year), false).scaled(year)
+                    banded(&row, value.scaled(1.0 / year), false).scaled(year)
                 }
-                name if is_nines(name) => banded(&row, found, name == "request_availability"),
-                _ => found,
+                name if is_nines(name) => banded(&row, value, name == "request_availability"),
+                _ => value,
             };
-            let found = [found.estimate, found.low, found.high].map(|number| number as f32);
+            let interval = [value.estimate, value.low, value.high].map(|number| number as f32);
             samples.push(Sample {
                 point: point as u32,
-                found,
+                found: interval,
                 band: [ends.estimate, ends.low, ends.high].map(|number| number as f32),
             });
         }
@@ -227,13 +227,13 @@ impl<'a> Samples<'a> {
     /// For each service its first row, and its best points by the worse end of the deciding measure.
     pub fn best(&self, count: usize) -> impl Iterator<Item = (&Row, Vec<Sample>)> {
         let measure = self.deciding(self.measures[0]);
-        let worth = move |sample: &Sample| match sample.found {
+        let score = move |sample: &Sample| match sample.found {
             [_, low, _] if measure == "up_at_end" => low,
             [.., high] => -high.min(f32::INFINITY),
         };
         self.services.iter().map(move |(first, samples)| {
             let mut all = samples[self.index_of(measure)].clone();
-            all.order_by(|a, b| worth(b).total_cmp(&worth(a)));
+            all.order_by(|a, b| score(b).total_cmp(&score(a)));
             (first, all[..count.min(all.len())].to_vec())
         })
     }
@@ -259,9 +259,9 @@ impl<'a> Samples<'a> {
         };
         let mut figures = Vec::new();
         for (first, samples) in &self.services {
-            let asked = samples[measure].iter().copied().filter(is_at);
+            let selected = samples[measure].iter().copied().filter(is_at);
             let (shown, without): (Vec<Sample>, Vec<Sample>) =
-                asked.partition(|one| one.dot(spec.measure, 0.0).y.is_finite());
+                selected.partition(|sample| sample.dot(spec.measure, 0.0).y.is_finite());
             let view = View {
                 all: self,
                 spec,
@@ -285,7 +285,7 @@ impl<'a> Samples<'a> {
         figures
     }
 
-    /// The number of the value that a path has at a sample; without a path all are one group.
+    /// The index of the value that a path has at a sample; without a path all are one group.
     fn place(&self, sample: &Sample, path: Option<usize>) -> usize {
         path.map_or(0, |path| self.study.places(sample.point())[path] as usize)
     }
@@ -298,15 +298,15 @@ impl<'a> Samples<'a> {
         self.study.paths().nth(path).unwrap_or_default()
     }
 
-    /// A value; of a file only the name, where that tells it from the others.
-    fn value(&self, path: usize, place: usize) -> &str {
+    /// The label of a value. A file is shown by its stem if that is unique.
+    fn value(&self, path: usize, index: usize) -> &str {
         fn stem(file: &str) -> &str {
             file.rsplit('/')
                 .next()
                 .unwrap_or(file)
                 .trim_end_matches(".toml")
         }
-        let (all, value) = (&self.values[path], &self.values[path][place]);
+        let (all, value) = (&self.values[path], &self.values[path][index]);
         let is_file = [SCENARIO, PROFILE, FAULTS].contains(&self.path(path));
         match is_file
             && all
@@ -321,8 +321,8 @@ impl<'a> Samples<'a> {
     }
 
     /// A value with the name of its setting.
-    fn named(&self, path: usize, place: usize) -> String {
-        settings::with_value(self.path(path), self.value(path, place), self.language)
+    fn named(&self, path: usize, index: usize) -> String {
+        settings::with_value(self.path(path), self.value(path, index), self.language)
     }
 
     fn groups(&self, path: Option<usize>) -> Vec<String> {
@@ -330,7 +330,7 @@ impl<'a> Samples<'a> {
             return vec![String::new()];
         };
         (0..self.values[path].len())
-            .map(|place| self.named(path, place))
+            .map(|index| self.named(path, index))
             .collect()
     }
 
@@ -338,14 +338,14 @@ impl<'a> Samples<'a> {
     fn axis(&self, path: usize) -> (Vec<f64>, Unit) {
         let values = &self.values[path];
         let Some(amounts) = axis::numbers(values) else {
-            let (places, names) = (0..values.len())
-                .map(|place| (place as f64, self.value(path, place).to_owned()))
+            let (positions, names) = (0..values.len())
+                .map(|index| (index as f64, self.value(path, index).to_owned()))
                 .unzip();
-            return (places, Unit::Names(names));
+            return (positions, Unit::Names(names));
         };
         let unit = match &values[0] {
             first if !axis::unit_of(first).is_empty() => Unit::Number,
-            _ if values.len() <= FEW && !values.iter().any(|one| settings::is_sampled(one)) => {
+            _ if values.len() <= FEW && !values.iter().any(|text| settings::is_sampled(text)) => {
                 Unit::Levels(amounts.iter().copied().zip(labels(values)).collect())
             }
             first if first.parse::<f64>().is_ok() => Unit::Number,

@@ -26,13 +26,13 @@ pub const TOTAL_COST: &str = "total-cost";
 const PIECES: u32 = 100;
 /// Rates and prices act by their ratios, so a smaller span than elsewhere gets a logarithmic axis.
 const LOGARITHMIC_FROM: f64 = 8.0;
-/// So many values of an axis are its ticks.
+/// An axis with up to this many values has a tick at each.
 const FEW: usize = 8;
 
 pub struct Figures<'a> {
     pub survey: &'a Survey,
     pub name: &'a str,
-    /// Any row, for how it was made.
+    /// Any row, for the engine, seed and number of runs.
     pub row: &'a Row,
     pub language: Language,
 }
@@ -217,14 +217,14 @@ impl Figures<'_> {
             (SCENARIO, file) => file.trim_end_matches(".toml").to_owned(),
             (path, value) => settings::with_value(path, value, language),
         };
-        let panel = |own: Option<(usize, usize)>| {
+        let panel = |facet: Option<(usize, usize)>| {
             let mut at = vec![0.0; inputs.len()];
-            for (input, value) in fixed.iter().chain(&own) {
+            for (input, value) in fixed.iter().chain(&facet) {
                 at[*input] = inputs[*input].coordinates[*value];
             }
             let own_point = axes.map(|input| Some(position(&inputs[input], inputs[input].own?)));
             MapPanel::trace(
-                own.as_ref().map(named).unwrap_or_default(),
+                facet.as_ref().map(named).unwrap_or_default(),
                 [&x, &y],
                 own_point,
                 &|x, y| {
@@ -292,7 +292,7 @@ impl Figures<'_> {
             let (_, candidate) = survey
                 .candidates_at(&[at])?
                 .into_iter()
-                .find(|(own, _)| Some(*own) == size)?;
+                .find(|(other, _)| Some(*other) == size)?;
             let label = text!(
                 "survey-from",
                 language,

@@ -81,7 +81,7 @@ pub(super) fn swept(path: &str, values: &[String], language: Language) -> Swept 
     }
 }
 
-/// Values for people; as they were written if rounding would make two of them the same.
+/// Rounded values for display, or the originals if rounding would make two of them equal.
 pub(super) fn labels(values: &[String]) -> Vec<String> {
     let rounded: Vec<String> = values
         .iter()
@@ -95,7 +95,7 @@ pub(super) fn labels(values: &[String]) -> Vec<String> {
 
 pub(crate) fn caption(title: String, first: &Row, language: Language) -> Caption {
     let number = |name: &str| first.made(name).parse::<u64>().unwrap_or(0);
-    // With an asked precision every point has a number of its own.
+    // With a requested precision, the number of replications differs from point to point.
     let replications = match first.made("rel_err") {
         "" => number("replications"),
         _ => 0,
@@ -114,7 +114,7 @@ pub(crate) fn caption(title: String, first: &Row, language: Language) -> Caption
     )
 }
 
-/// What was found, by service in the order of their first appearance; points are
+/// The results by service, in order of first appearance; points are
 /// counted in the order of the grid. Each line comes with its name in file names.
 fn by_service(
     values: &[Vec<String>],
@@ -122,7 +122,7 @@ fn by_service(
     has_bands: bool,
     language: Language,
 ) -> Vec<(String, ServiceLine)> {
-    let places: Vec<BTreeMap<&str, usize>> = values
+    let indices: Vec<BTreeMap<&str, usize>> = values
         .iter()
         .map(|values| {
             values
@@ -143,13 +143,13 @@ fn by_service(
     }
     let mut lines: Vec<(String, ServiceLine)> = Vec::new();
     for row in rows {
-        let index = row
-            .values()
-            .zip(&places)
-            .zip(values)
-            .try_fold(0, |index, ((value, places), all)| {
-                Some(index * all.len() + places.get(unquoted(value))?)
-            });
+        let index =
+            row.values()
+                .zip(&indices)
+                .zip(values)
+                .try_fold(0, |index, ((value, indices), all)| {
+                    Some(index * all.len() + indices.get(unquoted(value))?)
+                });
         let Some(value) = index else {
             continue;
         };
@@ -168,21 +168,21 @@ fn by_service(
                 share
             };
             let share = if band == share { resolved(share) } else { band };
-            let found = LinePoint {
+            let point = LinePoint {
                 value,
                 unavailability: share.estimate,
                 low: share.low,
                 high: share.high,
             };
             if let Some((_, line)) = lines.iter_mut().find(|line| line.0 == stem) {
-                line.points.push(found);
+                line.points.push(point);
                 continue;
             }
             let service = match is_by_requests {
                 true => text!("figure-requests-of", language, service = row.service()),
                 false => stem.clone(),
             };
-            let points = vec![found];
+            let points = vec![point];
             lines.push((stem, ServiceLine { service, points }));
         }
     }
@@ -191,11 +191,11 @@ fn by_service(
 
 /// Where tables show only the upper end of an interval, the estimate becomes 0: plots draw that as
 /// a bound.
-pub(super) fn resolved(mut found: Estimate) -> Estimate {
-    if digits::is_bound(&found) {
-        found.estimate = 0.0;
+pub(super) fn resolved(mut share: Estimate) -> Estimate {
+    if digits::is_bound(&share) {
+        share.estimate = 0.0;
     }
-    found
+    share
 }
 
 /// Whether, at the pessimistic end of its forecast, more requests fail than downtime explains.
@@ -265,10 +265,10 @@ pub(super) fn interval(row: &Row, language: Language) -> String {
     }
 }
 
-/// The fewest and the most nines of these maps. Bounds have no colour, so they do not count.
+/// The minimum and maximum nines of these maps. Bounds have no colour, so they do not count.
 pub(super) fn scale(maps: &[ServiceLine]) -> (f64, f64) {
     let nines = (maps.iter().flat_map(|map| &map.points))
-        .map(|found| found.unavailability)
+        .map(|point| point.unavailability)
         .filter(|u| *u > 0.0 && *u <= 1.0)
         .map(|u| -libm::log10(u));
     nines.fold((f64::INFINITY, f64::NEG_INFINITY), |(low, high), n| {

@@ -74,7 +74,7 @@ impl AttributionRow {
 
     /// Share of `cause` in the row's downtime, 0 to 1.
     fn share(&self, cause: &str) -> f64 {
-        let same = self.causes.iter().filter(|c| c.name == cause);
+        let same = self.causes.iter().filter(|item| item.name == cause);
         let total = self.total();
         match total > 0.0 {
             true => same.map(Cause::seconds).sum::<f64>() / total,
@@ -92,7 +92,11 @@ struct Ranking<'a> {
 impl<'a> Ranking<'a> {
     /// Ranks by mean share, so that a design with little downtime counts as much as any.
     fn of(rows: &'a [AttributionRow]) -> Self {
-        let names = in_order(rows.iter().flat_map(|r| &r.causes).map(|c| c.name.as_str()));
+        let names = in_order(
+            rows.iter()
+                .flat_map(|row| &row.causes)
+                .map(|item| item.name.as_str()),
+        );
         let mut ranked: Vec<(f64, &str)> = names
             .into_iter()
             .map(|name| (rows.iter().map(|row| row.share(name)).sum(), name))
@@ -178,7 +182,7 @@ impl Attribution {
         self.clone().chart_on(self.rows.iter().map(basis).collect())
     }
 
-    /// The same with the basis of each row. A handful of outages gives no bar.
+    /// Like `chart`, with the basis of each row. A row with too few outages gets no bar.
     pub(crate) fn chart_on(mut self, bases: Vec<Basis>) -> Option<Chart> {
         if self.rows.is_empty() {
             return None;
@@ -197,7 +201,7 @@ impl Attribution {
         let language = page.language;
         let ranking = Ranking::of(&self.rows);
         let top = top + 30.0;
-        // Colours stand for something else here.
+        // Colours stand for causes here, not designs.
         let rows = Rows::arrange(&self.rows, page, &Designs::default());
         let bottom = top + rows.height;
         let left = rows.data_left();
@@ -216,11 +220,11 @@ impl Attribution {
             let name = Label::new(name, page.right(), top - above).bold();
             scene.text(name.anchor(Anchor::End));
         }
-        for place in &rows.places {
-            let (y, basis) = (top + place.middle, &bases[place.index]);
+        for slot in &rows.places {
+            let (y, basis) = (top + slot.middle, &bases[slot.index]);
             let half = (0.43 * rows.pitch).min(12.0);
-            if place.row.total() > 0.0 {
-                let segments = ranking.segments(place.row);
+            if slot.row.total() > 0.0 {
+                let segments = ranking.segments(slot.row);
                 draw_bar(&mut scene, (left, y - half), (right, y + half), &segments);
             } else {
                 let why = match basis.handful() {

@@ -65,7 +65,7 @@ pub(crate) struct RowMeaning {
     pub claim: Option<f64>,
     /// The range over the uncertain inputs. The row's estimate is then that at their central values.
     pub forecast: Option<Spread>,
-    /// The mean over them, which may lie outside that range.
+    /// The mean over the uncertain inputs, which may lie outside that range.
     pub mean: Option<f64>,
 }
 
@@ -119,16 +119,16 @@ impl AvailabilityRow {
                 text!("figure-none-observed", language),
             ];
         }
-        let found = duration::estimate(self.unavailability, self.low, self.high);
+        let estimate = duration::estimate(self.unavailability, self.low, self.high);
         let lost = match meaning.is_by_requests {
             true => text!(
                 "figure-share-fails",
                 language,
-                share = digits::percent(&found)
+                share = digits::percent(&estimate)
             ),
-            false => language.times(&duration::yearly(found)),
+            false => language.times(&duration::yearly(estimate)),
         };
-        [digits::availability(&found), lost]
+        [digits::availability(&estimate), lost]
     }
 }
 
@@ -165,12 +165,12 @@ impl Availability {
         self.chart_among(&Designs::new(self.rows.iter().map(Row::design)))
     }
 
-    /// The same in a run that has other designs as well.
+    /// Like [`Self::chart`], with the styles of a run that has other designs as well.
     pub fn chart_among(&self, designs: &Designs) -> Option<Chart> {
         self.chart_with(designs, vec![RowMeaning::default(); self.rows.len()])
     }
 
-    /// The same with one meaning for each row.
+    /// Like `chart_among`, with one meaning for each row.
     pub(crate) fn chart_with(&self, designs: &Designs, meanings: Vec<RowMeaning>) -> Option<Chart> {
         if self.rows.is_empty() {
             return None;
@@ -188,24 +188,24 @@ impl Availability {
         let key_top = layout.draw_axis(&mut scene, page);
         // Bars come first, so that they hide no claim.
         let forecast = |row: usize| meanings[row].forecast.filter(|range| range.high > 0.0);
-        for place in &layout.rows.places {
-            if let Some(range) = forecast(place.index) {
-                layout.draw_range(&mut scene, place, range);
+        for slot in &layout.rows.places {
+            if let Some(range) = forecast(slot.index) {
+                layout.draw_range(&mut scene, slot, range);
             }
         }
         if let Some(claim) = self.valid_claim() {
             layout.draw_claim(&mut scene, claim);
         }
         layout.rows.draw_services(&mut scene, layout.rows_top);
-        for (place, cells) in layout.rows.places.iter().zip(&layout.cells) {
-            if let Some(claim) = meanings[place.index].claim {
-                layout.draw_own_claim(&mut scene, place, claim);
+        for (slot, cells) in layout.rows.places.iter().zip(&layout.cells) {
+            if let Some(claim) = meanings[slot.index].claim {
+                layout.draw_own_claim(&mut scene, slot, claim);
             }
-            match meanings[place.index].mean.filter(|mean| *mean > 0.0) {
-                Some(mean) => layout.draw_forecast(&mut scene, place, mean),
-                None => layout.draw_row(&mut scene, place),
+            match meanings[slot.index].mean.filter(|mean| *mean > 0.0) {
+                Some(mean) => layout.draw_forecast(&mut scene, slot, mean),
+                None => layout.draw_row(&mut scene, slot),
             }
-            layout.draw_cells(&mut scene, place, cells);
+            layout.draw_cells(&mut scene, slot, cells);
         }
         let language = page.language;
         let mut key = self.key(meanings, language);
@@ -245,7 +245,7 @@ impl Availability {
         let cells: Vec<[String; 2]> = rows
             .places
             .iter()
-            .map(|p| p.row.cells(meanings[p.index], page.language))
+            .map(|slot| slot.row.cells(meanings[slot.index], page.language))
             .collect();
         let (mut columns, mut right) = (Vec::new(), page.right());
         // A range of availabilities would take the room that its bar needs.
@@ -272,10 +272,10 @@ impl Availability {
     fn axis(&self, left: f64, right: f64, meanings: &[RowMeaning]) -> NinesAxis {
         // An interval that reaches down to almost nothing ends in an arrow instead
         // of stretching the axis: at most one nine beyond the estimates is shown.
-        let least = self.estimates().map(AvailabilityRow::marked);
-        let least = least.filter(|u| *u > 0.0).fold(1.0, f64::min);
+        let min = self.estimates().map(AvailabilityRow::marked);
+        let min = min.filter(|u| *u > 0.0).fold(1.0, f64::min);
         let shown_low = |row: &AvailabilityRow| match row.low > 0.0 {
-            true => row.low.max(least / 10.0).min(row.unavailability),
+            true => row.low.max(min / 10.0).min(row.unavailability),
             false => row.unavailability / 2.0,
         };
         let shown = |row: &AvailabilityRow| match row.is_bound() {
@@ -286,11 +286,15 @@ impl Availability {
         let ends = self.estimates().flat_map(shown);
         let marked = self.estimates().map(AvailabilityRow::marked);
         let claimed = self.valid_claim().map(|claim| claim.unavailability);
-        let own = meanings.iter().filter_map(|row| row.claim);
+        let row_claims = meanings.iter().filter_map(|row| row.claim);
         let ranges = meanings.iter().filter_map(|row| row.forecast);
         let ranges = ranges.flat_map(|range| [range.high, range.low.max(range.median / 1e3)]);
         let ranges = ranges.chain(meanings.iter().filter_map(|row| row.mean));
-        let all = ends.chain(marked).chain(claimed).chain(own).chain(ranges);
+        let all = ends
+            .chain(marked)
+            .chain(claimed)
+            .chain(row_claims)
+            .chain(ranges);
         NinesAxis::enclosing(all, left, right)
     }
 
@@ -353,8 +357,8 @@ impl Layout<'_> {
         }
         let widest = text!("figure-whole-nines", language, count = 12);
         let has_words = self.axis.pitch() >= font::width(&widest, TEXT_PX, false) + 10.0;
-        let apart = if has_words { 56.0 } else { 28.0 };
-        for tick in self.axis.ticks(apart) {
+        let spacing = if has_words { 56.0 } else { 28.0 };
+        for tick in self.axis.ticks(spacing) {
             let x = tick.at;
             scene.path(vec![(x, self.top - 5.0), (x, self.bottom + 5.0)], 1.0, GRID);
             let middle = |text: String, y: f64| Label::new(text, x, y).anchor(Anchor::Middle);
@@ -398,18 +402,18 @@ impl Layout<'_> {
         scene.text(label.bold());
     }
 
-    fn draw_own_claim(&self, scene: &mut Scene, place: &Place<AvailabilityRow>, claim: f64) {
-        let (y, half) = (self.rows_top + place.middle, self.rows.pitch / 2.0);
+    fn draw_own_claim(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>, claim: f64) {
+        let (y, half) = (self.rows_top + slot.middle, self.rows.pitch / 2.0);
         scene.dashed_vertical(self.axis.x(claim), y - half, y + half, INK);
     }
 
-    fn draw_row(&self, scene: &mut Scene, place: &Place<AvailabilityRow>) {
-        let row = place.row;
+    fn draw_row(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>) {
+        let row = slot.row;
         if !row.is_estimate() {
             return;
         }
-        let style = place.style;
-        let y = self.rows_top + place.middle;
+        let style = slot.style;
+        let y = self.rows_top + slot.middle;
         if row.is_bound() {
             let x = match row.marked() > 0.0 {
                 true => self.axis.x(row.marked()),
@@ -424,8 +428,8 @@ impl Layout<'_> {
         style.filled(scene, (self.axis.x(row.unavailability), y));
     }
 
-    fn draw_range(&self, scene: &mut Scene, place: &Place<AvailabilityRow>, range: Spread) {
-        let (colour, y) = (place.style.colour, self.rows_top + place.middle - RAISED);
+    fn draw_range(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>, range: Spread) {
+        let (colour, y) = (slot.style.colour, self.rows_top + slot.middle - RAISED);
         let (from, to) = (self.axis.x(range.high), self.axis.x(range.low));
         scene.rectangle((from, y - 5.5), (to, y + 5.5), tint(colour));
         if nines::nines(range.low) > f64::from(self.axis.high) + 1e-6 {
@@ -434,9 +438,9 @@ impl Layout<'_> {
     }
 
     /// The mean on its bar, and below it the estimate at the central values.
-    fn draw_forecast(&self, scene: &mut Scene, place: &Place<AvailabilityRow>, mean: f64) {
-        let (row, style, x) = (place.row, place.style, |share| self.axis.x(share));
-        let y = self.rows_top + place.middle - RAISED;
+    fn draw_forecast(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>, mean: f64) {
+        let (row, style, x) = (slot.row, slot.style, |share| self.axis.x(share));
+        let y = self.rows_top + slot.middle - RAISED;
         style.filled(scene, (x(mean), y));
         if row.is_estimate() && !row.is_bound() {
             let (y, at) = (y + 11.0, x(row.unavailability));
@@ -459,8 +463,8 @@ impl Layout<'_> {
         scene.path(vec![(to, y - CAP), (to, y + CAP)], 2.0, style.colour);
     }
 
-    fn draw_cells(&self, scene: &mut Scene, place: &Place<AvailabilityRow>, cells: &[String; 2]) {
-        let baseline = self.rows_top + place.middle + 5.0;
+    fn draw_cells(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>, cells: &[String; 2]) {
+        let baseline = self.rows_top + slot.middle + 5.0;
         for (column, x) in &self.columns {
             scene.text(Label::new(&cells[*column], *x, baseline).anchor(Anchor::End));
         }

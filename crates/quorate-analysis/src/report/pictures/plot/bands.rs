@@ -26,7 +26,7 @@ impl Intervals {
     pub(super) fn choose(bands: &[Band], is_shifted: bool) -> Intervals {
         let is_sparse =
             bands.len() <= MOST_LINES && bands.iter().all(|band| band.len() <= MOST_POINTS);
-        match (0..bands.len()).any(|own| is_hidden(bands, own)) {
+        match (0..bands.len()).any(|index| is_hidden(bands, index)) {
             false => Intervals::Bands,
             true if is_shifted && is_sparse => Intervals::Bars,
             true => Intervals::LeftOut,
@@ -44,17 +44,17 @@ impl Intervals {
     }
 }
 
-fn is_hidden(bands: &[Band], own: usize) -> bool {
+fn is_hidden(bands: &[Band], index: usize) -> bool {
     let (mut area, mut covered) = (0.0, 0.0);
-    for [x, low, high] in &bands[own] {
-        let others = bands[..own].iter().chain(&bands[own + 1..]);
+    for [x, low, high] in &bands[index] {
+        let others = bands[..index].iter().chain(&bands[index + 1..]);
         let overlaps = others
             .filter_map(|band| edges(band, *x))
             .map(|[from, to]| (to.min(*high) - from.max(*low)).max(0.0));
         covered += overlaps.sum::<f64>().min(high - low);
         area += high - low;
     }
-    area > THIN * bands[own].len() as f64 && covered > area / 2.0
+    area > THIN * bands[index].len() as f64 && covered > area / 2.0
 }
 
 fn edges(band: &Band, x: f64) -> Option<[f64; 2]> {

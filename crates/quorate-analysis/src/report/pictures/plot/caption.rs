@@ -20,7 +20,7 @@ pub(crate) struct Runs {
     pub count: u64,
     /// The length of each.
     pub years: Option<f64>,
-    /// Whether each point of a sweep has so many.
+    /// Whether `count` is per point of a sweep.
     pub is_per_point: bool,
 }
 
@@ -46,7 +46,7 @@ impl Caption {
         )
     }
 
-    /// The same with more about the runs, if the engine's caption counts them.
+    /// Like `new`, in a language and with details of the runs if the engine's caption counts them.
     pub(crate) fn of_runs(
         title: &str,
         engine: &str,

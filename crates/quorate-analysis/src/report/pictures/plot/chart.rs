@@ -105,7 +105,7 @@ impl Chart {
         Ok(self.write_at(dir, stem, Size::DEFAULT)?.0)
     }
 
-    /// The same at the size that the user chose. Returns warnings where that could not be met.
+    /// Like [`Self::write`], at the size that the user chose. Warns if that could not be met.
     #[doc(hidden)]
     pub fn write_as_chosen(&self, dir: &Path, stem: &str) -> Result<Vec<Diagnostic>, PlotError> {
         Ok(self.write_at(dir, stem, Size::chosen())?.1)
@@ -119,17 +119,17 @@ impl Chart {
     ) -> Result<(Written, Vec<Diagnostic>), PlotError> {
         let scene = self.scene_at(size);
         let mut warnings = Vec::new();
-        if size.page_height.is_some_and(|asked| scene.height > asked) {
-            let least = size.shown(scene.height);
-            warnings.push(Diagnostic::warning("figure-taller").value("height", least));
+        if size.page_height.is_some_and(|height| scene.height > height) {
+            let needed = size.shown(scene.height);
+            warnings.push(Diagnostic::warning("figure-taller").value("height", needed));
         }
         if shortened(&scene) > shortened(&self.scene) {
             warnings.push(Diagnostic::warning("figure-labels-shortened"));
         }
         let mut png_size = size;
-        let most = (MOST_PIXELS / (scene.width * scene.height)).sqrt().max(1.0);
-        if size.scale > most {
-            (png_size.scale, png_size.dpi) = (most, size.dpi * most / size.scale);
+        let max_scale = (MOST_PIXELS / (scene.width * scene.height)).sqrt().max(1.0);
+        if size.scale > max_scale {
+            (png_size.scale, png_size.dpi) = (max_scale, size.dpi * max_scale / size.scale);
             warnings.push(Diagnostic::warning("figure-coarser").value("dpi", png_size.dpi.round()));
         }
         let svg = svg::document(&scene, &self.title, size)?;
@@ -140,7 +140,7 @@ impl Chart {
         };
         put(&written.svg, svg.as_bytes())?;
         put(&written.png, &png)?;
-        let named = warnings.into_iter().map(|one| one.value("figure", stem));
+        let named = warnings.into_iter().map(|note| note.value("figure", stem));
         Ok((written, named.collect()))
     }
 

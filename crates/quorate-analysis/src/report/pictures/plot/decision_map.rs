@@ -48,7 +48,7 @@ pub(crate) struct MapPanel {
     title: String,
     own_point: [Option<f64>; 2],
     verdicts: Regions<Winner>,
-    /// The same with close calls as part of their design's region.
+    /// `verdicts` with close calls merged into their design's region.
     choices: Regions<Winner>,
 }
 
@@ -158,22 +158,22 @@ impl MapPanel {
     /// The centre of the place in a region with the most room around a text, if the text fits.
     fn room_for(&self, half_width: f64, winner: Winner, window: Window) -> Option<Point> {
         const STEPS: u32 = 64;
-        let (own, corner) = (self.visible_own(), window.at(0.0, 0.0));
+        let (marker, corner) = (self.visible_own(), window.at(0.0, 0.0));
         let in_shares = |x: f64, y: f64| window.shares((corner.0 + x, corner.1 - y));
         let fits = |(x, y): Point, margin: f64| {
             let half = in_shares(half_width + margin, 7.0 + margin);
-            let holds = |(found, [bottom, top]): (Winner, [f64; 2])| {
-                found == winner && bottom <= y - half.1 && y + half.1 <= top
+            let holds = |(other, [bottom, top]): (Winner, [f64; 2])| {
+                other == winner && bottom <= y - half.1 && y + half.1 <= top
             };
             [-1.0, 1.0, 0.0, -0.5, 0.5]
                 .iter()
                 .all(|across| self.choices.spans(x + across * half.0).any(holds))
         };
         let reach = in_shares(half_width + 12.0, 20.0);
-        let covers_own = |(x, y): Point| {
-            own != [None; 2]
-                && own[0].is_none_or(|own| (own - x).abs() < reach.0)
-                && own[1].is_none_or(|own| (own - y).abs() < reach.1)
+        let covers_marker = |(x, y): Point| {
+            marker != [None; 2]
+                && marker[0].is_none_or(|at| (at - x).abs() < reach.0)
+                && marker[1].is_none_or(|at| (at - y).abs() < reach.1)
         };
         // From the middle outwards, so that the most central of equal places wins.
         let share = |step: u32| {
@@ -184,7 +184,7 @@ impl MapPanel {
         for x in (0..STEPS).map(share) {
             for (_, [bottom, top]) in self.choices.spans(x).filter(|span| span.0 == winner) {
                 for centre in [0.5, 0.25, 0.75].map(|part| (x, bottom + part * (top - bottom))) {
-                    while !covers_own(centre) && fits(centre, margin) {
+                    while !covers_marker(centre) && fits(centre, margin) {
                         (best, margin) = (Some(centre), 1.15 * margin + 1.0);
                     }
                 }
@@ -307,7 +307,7 @@ impl DecisionMap {
                 .unwrap_or(&'×');
             let (mut appears, mut is_lettered) = (false, false);
             for (panel, window) in self.panels.iter().zip(windows) {
-                if panel.choices.has(&|found| found == winner) {
+                if panel.choices.has(&|other| other == winner) {
                     let mut write = |text: &str| panel.name(scene, *window, winner, text, fill);
                     is_lettered |= !write(name) && write(&letter.to_string());
                     appears = true;
@@ -331,8 +331,8 @@ impl DecisionMap {
         if any(&|panel| panel.verdicts.has(&|winner| winner == Winner::Unknown)) {
             key.add(Picture::Blank, text!("figure-not-computed", language));
         }
-        for (known, picture) in [(2, Picture::Bullseye), (1, Picture::Dashes)] {
-            if any(&|panel| panel.visible_own().iter().flatten().count() == known) {
+        for (coordinates, picture) in [(2, Picture::Bullseye), (1, Picture::Dashes)] {
+            if any(&|panel| panel.visible_own().iter().flatten().count() == coordinates) {
                 key.add(picture, text!("figure-map-own", language));
             }
         }

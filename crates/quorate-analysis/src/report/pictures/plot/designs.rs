@@ -16,9 +16,9 @@ pub(super) fn in_order<'a>(texts: impl Iterator<Item = &'a str>) -> Vec<&'a str>
 /// All designs of a run, whether a chart shows them or not.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Designs {
-    /// Those that compete, in their order; the place gives the style.
+    /// The compared designs. The index selects the style.
     names: Vec<String>,
-    /// Those that are only held against them.
+    /// The claims that they are compared with.
     claims: Vec<String>,
 }
 
@@ -31,7 +31,7 @@ impl Designs {
         }
     }
 
-    /// Adds one that is no design but a claim: it has no colour.
+    /// Adds a claim, which unlike a design has no colour.
     #[must_use]
     pub fn with_claim(mut self, name: &str) -> Self {
         self.claims.push(name.to_owned());
@@ -39,7 +39,7 @@ impl Designs {
     }
 
     pub(super) fn style(&self, name: &str) -> Style {
-        match self.names.iter().position(|known| known == name) {
+        match self.names.iter().position(|design| design == name) {
             Some(index) => Style::of(index),
             None => Style::claim(),
         }

@@ -19,7 +19,7 @@ impl Distribution {
     ///
     /// `None` when there is no observation or one is negative or not a number.
     pub fn from_samples(seconds: impl IntoIterator<Item = f64>) -> Option<Self> {
-        Self::from_counts(seconds.into_iter().map(|s| (s, 1)))
+        Self::from_counts(seconds.into_iter().map(|time| (time, 1)))
     }
 
     /// From (time in seconds, number of observations) pairs in any order, as a
@@ -29,13 +29,13 @@ impl Distribution {
     pub fn from_counts(counts: impl IntoIterator<Item = (f64, u64)>) -> Option<Self> {
         let mut counts: Vec<(f64, u64)> = counts.into_iter().filter(|(_, n)| *n > 0).collect();
         let total: u128 = counts.iter().map(|(_, n)| u128::from(*n)).sum();
-        if total == 0 || counts.iter().any(|(s, _)| s.is_nan() || *s < 0.0) {
+        if total == 0 || counts.iter().any(|(time, _)| time.is_nan() || *time < 0.0) {
             return None;
         }
         counts.order_by(|a, b| a.0.total_cmp(&b.0));
         let mut steps: Vec<(f64, f64)> = Vec::new();
         let mut seen = 0_u128;
-        for (seconds, count) in counts.into_iter().filter(|(s, _)| s.is_finite()) {
+        for (seconds, count) in counts.into_iter().filter(|(time, _)| time.is_finite()) {
             seen += u128::from(count);
             let share = seen as f64 / total as f64;
             match steps.last_mut() {
@@ -66,7 +66,7 @@ impl Distribution {
 
     /// Share (0 to 1) of observations of at most `seconds`.
     pub fn share_up_to(&self, seconds: f64) -> f64 {
-        let after = self.steps.partition_point(|(s, _)| *s <= seconds);
+        let after = self.steps.partition_point(|(time, _)| *time <= seconds);
         after.checked_sub(1).map_or(0.0, |last| self.steps[last].1)
     }
 
@@ -75,7 +75,7 @@ impl Distribution {
     pub fn quantile(&self, p: f64) -> f64 {
         // Shares are quotients: 99 of 100 must count as 0.99.
         let at = self.steps.partition_point(|(_, share)| *share < p - 1e-12);
-        self.steps.get(at).map_or(f64::INFINITY, |(s, _)| *s)
+        self.steps.get(at).map_or(f64::INFINITY, |(time, _)| *time)
     }
 }
 

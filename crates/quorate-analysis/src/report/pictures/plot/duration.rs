@@ -21,7 +21,7 @@ pub(super) fn text(seconds: f64) -> String {
     in_unit(seconds, three_digits)
 }
 
-/// The same with two digits, for example `53 min`.
+/// Like `text`, with two digits, for example `53 min`.
 pub(super) fn rough(seconds: f64) -> String {
     if seconds == SECONDS_PER_YEAR {
         return "1 y".to_owned();
@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn the_unit_is_the_one_a_person_would_use() {
-        let said = [
+        let cases = [
             (0.0, "0 s"),
             (3e-9, "3 ns"),
             (0.315_36, "315 ms"),
@@ -89,7 +89,7 @@ mod tests {
             (365.0 * 86_400.0, "365 d"),
             (SECONDS_PER_YEAR * 12.0, "12 y"),
         ];
-        for (seconds, expected) in said {
+        for (seconds, expected) in cases {
             assert_eq!(text(seconds), expected);
         }
     }

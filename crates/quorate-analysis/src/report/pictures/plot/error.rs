@@ -1,9 +1,9 @@
-//! Why a chart did not reach the disk or the page.
+//! The errors of drawing and writing charts.
 
 use std::io;
 use std::path::PathBuf;
 
-/// Why a chart did not reach the disk or the page.
+/// A failure to draw or write a chart.
 #[derive(Debug, thiserror::Error)]
 pub enum PlotError {
     /// The chart could not be drawn or encoded.
@@ -14,7 +14,7 @@ pub enum PlotError {
     Io {
         /// The file concerned.
         path: PathBuf,
-        /// What the operating system said.
+        /// The underlying I/O error.
         source: io::Error,
     },
 }

@@ -26,7 +26,7 @@ pub struct FailoverLatency {
     pub latency: Distribution,
 }
 
-/// What the durations are of.
+/// The kind of duration that a chart shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DurationsOf {
     /// From a fault to the service restored.
@@ -53,11 +53,11 @@ impl Failover {
     /// Lays the chart out; `None` without distributions.
     pub fn chart(&self) -> Option<Chart> {
         self.chart_among(&Designs::new(
-            self.latencies.iter().map(|l| l.design.as_str()),
+            self.latencies.iter().map(|row| row.design.as_str()),
         ))
     }
 
-    /// The same in a run that has other designs as well.
+    /// Like [`Self::chart`], with the styles of a run that has other designs as well.
     pub fn chart_among(&self, all: &Designs) -> Option<Chart> {
         if self.latencies.is_empty() {
             return None;
@@ -99,16 +99,16 @@ impl Failover {
     }
 
     fn panels(&self, all: &Designs) -> Vec<Panel> {
-        let designs = in_order(self.latencies.iter().map(|l| l.design.as_str()));
-        let services = in_order(self.latencies.iter().map(|l| l.service.as_str()));
+        let designs = in_order(self.latencies.iter().map(|row| row.design.as_str()));
+        let services = in_order(self.latencies.iter().map(|row| row.service.as_str()));
         let panel = |service: &str| {
-            let mut own: Vec<_> = self.latencies.iter().collect();
-            own.retain(|l| l.service == service);
-            own.order_by_key(|l| designs.iter().position(|design| *design == l.design));
-            let curve = |l: &&FailoverLatency| curve(l, self.of, all.style(&l.design));
+            let mut rows: Vec<_> = self.latencies.iter().collect();
+            rows.retain(|row| row.service == service);
+            rows.order_by_key(|row| designs.iter().position(|design| *design == row.design));
+            let curve = |row: &&FailoverLatency| curve(row, self.of, all.style(&row.design));
             Panel {
                 name: service.to_owned(),
-                curves: own.iter().map(curve).collect(),
+                curves: rows.iter().map(curve).collect(),
             }
         };
         services.into_iter().map(panel).collect()
@@ -140,34 +140,37 @@ impl Failover {
     }
 }
 
-fn curve(one: &FailoverLatency, of: DurationsOf, style: Style) -> Curve {
-    let (times, all) = (&one.latency, one.latency.count());
+fn curve(row: &FailoverLatency, of: DurationsOf, style: Style) -> Curve {
+    let (times, all) = (&row.latency, row.latency.count());
     let mut cells = vec![grouped(all)];
     // Percentiles of failovers are those of the faults that failed over.
     let (reach, shown) = match of {
         DurationsOf::Failovers => {
             let share = times.share_up_to(f64::MAX);
             let count = (share * all as f64).round() as u64;
-            let found = Failovers::new(
+            let stats = Failovers::new(
                 all,
                 count,
                 QUANTILES.map(|p| Some(times.quantile(p * share))),
             );
-            cells.extend(found.map(|found| found.share_text()));
+            cells.extend(stats.map(|stats| stats.share_text()));
             (
                 share,
-                found.map_or([None; 2], |found| [found.p50, found.p99]),
+                stats.map_or([None; 2], |stats| [stats.p50, stats.p99]),
             )
         }
         DurationsOf::Outages => {
             let shown = QUANTILES.map(|p| supports(all, p).then(|| times.quantile(p)));
-            (1.0, shown.map(|seconds| seconds.filter(|s| s.is_finite())))
+            (
+                1.0,
+                shown.map(|seconds| seconds.filter(|time| time.is_finite())),
+            )
         }
     };
     cells.extend(shown.map(|seconds| seconds.map_or(NOT_SHOWN.to_owned(), duration::rough)));
     if of == DurationsOf::Outages {
         // Brief gaps of failbacks set the median; repairs show only in the tail.
-        let p90 = Some(times.quantile(0.9)).filter(|s| s.is_finite() && supports(all, 0.9));
+        let p90 = Some(times.quantile(0.9)).filter(|time| time.is_finite() && supports(all, 0.9));
         cells.insert(2, p90.map_or(NOT_SHOWN.to_owned(), duration::rough));
     }
     let marker = |i: usize| shown[i].map(|seconds| (seconds, QUANTILES[i] * reach));
@@ -175,11 +178,11 @@ fn curve(one: &FailoverLatency, of: DurationsOf, style: Style) -> Curve {
     if all >= FEWEST {
         // Failovers that take no time at all are done at the left end of the axis.
         steps.push((0.0, times.share_up_to(0.0)));
-        steps.extend(times.steps().iter().filter(|(s, _)| *s > 0.0));
+        steps.extend(times.steps().iter().filter(|(time, _)| *time > 0.0));
     }
     Curve {
         style,
-        name: one.design.clone(),
+        name: row.design.clone(),
         cells,
         steps,
         filled: marker(0).into_iter().collect(),
@@ -193,12 +196,12 @@ mod tests {
 
     fn drawn(failovers: u64, others: u64) -> Curve {
         let counts = [(0.2, failovers), (f64::INFINITY, others)];
-        let one = FailoverLatency {
+        let row = FailoverLatency {
             design: "d".to_owned(),
             service: "s".to_owned(),
             latency: Distribution::from_counts(counts).unwrap(),
         };
-        curve(&one, DurationsOf::Failovers, Style::of(0))
+        curve(&row, DurationsOf::Failovers, Style::of(0))
     }
 
     #[test]
@@ -219,12 +222,12 @@ mod tests {
 
     #[test]
     fn long_outages_show_beside_a_short_median() {
-        let one = FailoverLatency {
+        let row = FailoverLatency {
             design: "d".to_owned(),
             service: "s".to_owned(),
             latency: Distribution::from_counts([(2.0, 60), (3600.0, 40)]).unwrap(),
         };
-        let curve = curve(&one, DurationsOf::Outages, Style::of(0));
+        let curve = curve(&row, DurationsOf::Outages, Style::of(0));
         assert_eq!(curve.cells, ["100", "2 s", "1 h", "–"]);
     }
 

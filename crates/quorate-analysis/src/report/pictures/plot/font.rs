@@ -61,11 +61,11 @@ pub(super) fn width(text: &str, px: f64, bold: bool) -> f64 {
         // Layout measures the same texts again and again, and shaping takes most of its time.
         static KNOWN: RefCell<HashMap<(String, bool), f64>> = RefCell::default();
     }
-    KNOWN.with_borrow_mut(|known| {
-        if known.len() >= MOST_REMEMBERED {
-            known.clear();
+    KNOWN.with_borrow_mut(|cache| {
+        if cache.len() >= MOST_REMEMBERED {
+            cache.clear();
         }
-        *known
+        *cache
             .entry((text.to_owned(), bold))
             .or_insert_with(|| width_in_ems(text, bold))
             * px

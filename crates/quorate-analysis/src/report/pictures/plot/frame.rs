@@ -46,9 +46,9 @@ impl Page {
     }
 
     /// The height of a data area that is `usual` pixels tall on the default page.
-    pub(super) fn flexible(self, usual: f64, least: f64) -> f64 {
+    pub(super) fn flexible(self, usual: f64, min: f64) -> f64 {
         let narrowed = (self.width / Page::DEFAULT.width).sqrt();
-        (usual * narrowed * self.stretch).max(least)
+        (usual * narrowed * self.stretch).max(min)
     }
 
     /// A scene with title and subtitle, and the first free position below them.

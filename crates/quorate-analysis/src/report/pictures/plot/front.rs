@@ -71,10 +71,10 @@ impl Front {
         self.chart_with(&vec![None; self.points.len()], Language::English)
     }
 
-    /// The same, with the range of a forecast in place of the interval for each point that has one.
+    /// Like `chart`, but a point with a forecast shows its range instead of the interval.
     pub(crate) fn chart_with(&self, forecasts: &[Forecast], language: Language) -> Option<Chart> {
         let mut data = self.clone();
-        let drawable = |one: &Forecast| one.filter(|(range, _)| range.median > 0.0);
+        let drawable = |forecast: &Forecast| forecast.filter(|(range, _)| range.median > 0.0);
         let pairs = self
             .points
             .iter()
@@ -104,11 +104,11 @@ impl Front {
                 .map(FrontPoint::marked)
                 .chain([self.target])
         };
-        let least = marked().fold(1.0, f64::min);
+        let min = marked().fold(1.0, f64::min);
         let ends = self
             .points
             .iter()
-            .flat_map(|p| [p.high.min(1.0), p.low.max(least / 10.0)]);
+            .flat_map(|point| [point.high.min(1.0), point.low.max(min / 10.0)]);
         let lows = forecasts.iter().flatten().map(|(range, _)| range.low);
         let ends = ends.chain(lows.filter(|low| *low > 0.0));
         let area = Area::enclosing(ends.chain(marked()), page, top);
@@ -162,10 +162,10 @@ impl Front {
     }
 
     fn described(&self, point: &FrontPoint, forecast: Forecast, language: Language) -> String {
-        let found = duration::estimate(point.unavailability, point.low, point.high);
+        let estimate = duration::estimate(point.unavailability, point.low, point.high);
         let (availability, downtime) = match forecast {
             Some((range, _)) => (range.availability(language), range.downtime(language)),
-            None => (digits::availability(&found), duration::yearly(found)),
+            None => (digits::availability(&estimate), duration::yearly(estimate)),
         };
         let cost = format!("{} {}", money(point.cost), self.currency);
         let (name, downtime) = (&point.name, language.times(&downtime));
@@ -194,7 +194,7 @@ impl Front {
                 text!("figure-estimate-with", language, interval = self.interval),
             );
         }
-        if self.points.iter().any(|p| p.unavailability == 0.0) {
+        if self.points.iter().any(|point| point.unavailability == 0.0) {
             key.add(Picture::Open, text!("figure-bound", language));
         }
         let percent = trimmed_percent(1.0 - self.target);
@@ -203,7 +203,7 @@ impl Front {
     }
 }
 
-/// An amount in whole units, with thousands apart.
+/// An amount in whole units, with thousands separators.
 fn money(amount: f64) -> String {
     grouped(amount.max(0.0).round() as u64)
 }

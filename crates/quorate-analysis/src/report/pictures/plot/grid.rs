@@ -15,7 +15,7 @@ pub(super) struct Grid<'a> {
     pub(super) y: &'a Scale,
     pub(super) titles: Vec<&'a str>,
     pub(super) columns: usize,
-    /// Of one data area, in pixels.
+    /// The height of one data area, in pixels.
     pub(super) height: f64,
 }
 

@@ -1,4 +1,4 @@
-//! Two swept values: a coloured cell for each pair, with the number in it.
+//! A heat map of two swept values: a coloured cell for each pair, with the number in it.
 
 use super::caption::Caption;
 use super::chart::Chart;
@@ -39,9 +39,9 @@ pub struct Heat {
     pub rows: Swept,
     /// The second swept path, from left to right.
     pub columns: Swept,
-    /// What was found; `value` counts cells row by row.
+    /// The results; `value` is the index of the cell in row-major order.
     pub cells: Vec<LinePoint>,
-    /// Least and most nines of the colour scale, so that charts that belong
+    /// Minimum and maximum nines of the colour scale, so that charts that belong
     /// together can share it.
     pub scale: (f64, f64),
 }
@@ -85,7 +85,7 @@ impl Heat {
         self.chart_for(None)
     }
 
-    /// The same for any measure: `unavailability` and `scale` hold its values, and 0 is no bound.
+    /// Like `chart`, for any measure: `unavailability` and `scale` hold its values; 0 is no bound.
     pub(crate) fn chart_of(&self, name: &str, unit: Unit) -> Option<Chart> {
         let axis =
             scale::Scale::new(name, unit.clone(), &[self.scale.0, self.scale.1])?.without_inset();
@@ -97,9 +97,9 @@ impl Heat {
         let (rows, columns) = (self.rows.labels.len(), self.columns.labels.len());
         let drawable = (1..=MOST).contains(&rows) && (1..=MOST).contains(&columns);
         let mut data = self.clone();
-        data.cells.retain(|found| match measure {
-            Some(_) => found.unavailability.is_finite(),
-            None => found.is_sound(),
+        data.cells.retain(|point| match measure {
+            Some(_) => point.unavailability.is_finite(),
+            None => point.is_sound(),
         });
         (drawable && !data.cells.is_empty()).then(|| {
             Chart::new(&self.caption, move |page| {
@@ -122,9 +122,9 @@ impl Heat {
         // Points that were not computed stay pale.
         let corner = (layout.right, layout.bottom);
         scene.rectangle((layout.left, layout.top), corner, FAINT_GRID);
-        for found in &self.cells {
-            let cell = measure.map_or_else(|| nines.cell(found), |measure| measure.cell(found));
-            self.draw_cell(&mut scene, &layout, found.value, &cell);
+        for point in &self.cells {
+            let cell = measure.map_or_else(|| nines.cell(point), |measure| measure.cell(point));
+            self.draw_cell(&mut scene, &layout, point.value, &cell);
         }
         self.draw_names(&mut scene, &layout);
         if measure.is_some() {
@@ -163,9 +163,9 @@ impl Heat {
         }
     }
 
-    fn draw_cell(&self, scene: &mut Scene, layout: &Layout, place: usize, cell: &Cell) {
+    fn draw_cell(&self, scene: &mut Scene, layout: &Layout, index: usize, cell: &Cell) {
         let columns = self.columns.labels.len();
-        let (row, column) = (place / columns, place % columns);
+        let (row, column) = (index / columns, index % columns);
         let left = layout.left + layout.width * column as f64;
         let top = layout.top + layout.height * row as f64;
         // A thin gap lets the eye find the rows.
@@ -190,7 +190,7 @@ impl Heat {
         let room = layout.right - MARGIN;
         let name = font::clip(&self.rows.name, TEXT_PX, true, room);
         scene.text(Label::new(name, MARGIN, layout.top - 14.0).bold());
-        // Every so many rows have a label where not all have room.
+        // Label only every nth row if not all labels fit.
         let every = (20.0 / layout.height).ceil() as usize;
         let room = layout.left - MARGIN - 15.0;
         let labels = names::clip(
@@ -204,9 +204,9 @@ impl Heat {
             let y = layout.top + layout.height * (i as f64 + 0.5) + 5.0;
             scene.text(Label::new(label, layout.left - 10.0, y).anchor(Anchor::End));
         }
-        let places = self.columns.middles(layout.left, layout.right);
+        let centres = self.columns.middles(layout.left, layout.right);
         let widest = (layout.width - 12.0).max(60.0);
-        for (x, label) in spread(scene, &self.columns.labels, &places, widest) {
+        for (x, label) in spread(scene, &self.columns.labels, &centres, widest) {
             scene.text_if_free(Label::new(label, x, layout.bottom + 22.0).anchor(Anchor::Middle));
         }
         let middle = scene.width / 2.0;
@@ -243,7 +243,7 @@ impl Heat {
     }
 }
 
-/// As much of the numbers as there is room for.
+/// Draws as many of a cell's numbers as fit.
 fn draw_numbers(
     scene: &mut Scene,
     cell: &Cell,
@@ -289,12 +289,12 @@ fn draw_numbers(
 }
 
 impl Scale {
-    fn around((least, most): (f64, f64)) -> Scale {
+    fn around((min, max): (f64, f64)) -> Scale {
         let steps = [0.05, 0.1, 0.2, 0.5, 1.0, 2.0];
-        let wide = |step: &&f64| (most - least) / **step <= 8.0;
+        let wide = |step: &&f64| (max - min) / **step <= 8.0;
         let step = *steps.iter().find(wide).unwrap_or(&5.0);
-        let low = (least / step + 1e-9).floor() * step;
-        let high = (most / step - 1e-9).ceil() * step;
+        let low = (min / step + 1e-9).floor() * step;
+        let high = (max / step - 1e-9).ceil() * step;
         Scale {
             low,
             high: high.max(low + step),
@@ -306,20 +306,20 @@ impl Scale {
         ((nines - self.low) / (self.high - self.low)).clamp(0.0, 1.0)
     }
 
-    fn cell(&self, found: &LinePoint) -> Cell {
+    fn cell(&self, point: &LinePoint) -> Cell {
         // Rounded down: 3.996 nines are not yet four. A second decimal needs an interval of 0.04 nines.
-        let is_precise = !found.is_bound() && found.high <= 1.1 * found.low;
+        let is_precise = !point.is_bound() && point.high <= 1.1 * point.low;
         let (decimals, steps) = if is_precise { (2, 100.0) } else { (1, 10.0) };
-        let shown = (steps * nines(found.marked()) + 1e-6).floor() / steps;
-        let least = if found.is_bound() { "> " } else { "" };
-        let number = format!("{least}{shown:.decimals$}");
+        let shown = (steps * nines(point.marked()) + 1e-6).floor() / steps;
+        let prefix = if point.is_bound() { "> " } else { "" };
+        let number = format!("{prefix}{shown:.decimals$}");
         let downtime = duration::yearly(duration::estimate(
-            found.unavailability,
-            found.low,
-            found.high,
+            point.unavailability,
+            point.low,
+            point.high,
         ));
         Cell {
-            share: (!found.is_bound()).then(|| self.share(nines(found.unavailability))),
+            share: (!point.is_bound()).then(|| self.share(nines(point.unavailability))),
             number,
             detail: downtime,
         }
@@ -340,17 +340,17 @@ impl Scale {
 }
 
 impl Measure {
-    fn cell(&self, found: &LinePoint) -> Cell {
-        let value = duration::estimate(found.unavailability, found.low, found.high);
+    fn cell(&self, point: &LinePoint) -> Cell {
+        let value = duration::estimate(point.unavailability, point.low, point.high);
         // The colour is that of the estimate, so the text is no bound either.
         let value = match digits::is_bound(&value) {
             true => digits::exact(digits::rounded(value.estimate, 1)),
             false => value,
         };
         Cell {
-            share: Some(self.axis.place(found.unavailability, (0.0, 1.0))),
+            share: Some(self.axis.place(point.unavailability, (0.0, 1.0))),
             number: match self.unit {
-                _ if found.unavailability == 0.0 => "0".to_owned(),
+                _ if point.unavailability == 0.0 => "0".to_owned(),
                 Unit::Seconds => digits::duration(&value),
                 Unit::Share => digits::percent(&value),
                 _ => digits::number(&value),

@@ -33,8 +33,8 @@ static INSTALLED: LazyLock<Mutex<Installed>> = LazyLock::new(|| {
 /// The installed font with this character that best matches the embedded one.
 pub(super) fn with_letter(letter: char, bold: bool) -> Option<&'static Font> {
     let mut installed = INSTALLED.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(known) = installed.selected.get(&(letter, bold)) {
-        return *known;
+    if let Some(cached) = installed.selected.get(&(letter, bold)) {
+        return *cached;
     }
     let font = installed.search(letter, bold);
     installed.selected.insert((letter, bold), font);

@@ -28,13 +28,13 @@ const LINE: f64 = 2.5;
 const ARROW: f64 = 30.0;
 /// The least distance between the markers of a line in pixels: more would hide it.
 const MARKER_PITCH: f64 = 20.0;
-/// More values than this are closer together than a line is wide.
+/// Beyond this number, values would be closer together than the width of a line.
 const MOST_VALUES: usize = 500;
 
-/// What was found at one value.
+/// The result at one swept value.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct LinePoint {
-    /// Number of the value on the swept axis.
+    /// The index of the value on the swept axis.
     pub value: usize,
     /// Share of time; 0: no downtime seen, `high` is a bound.
     pub unavailability: f64,
@@ -57,7 +57,7 @@ impl LinePoint {
         self.unavailability == 0.0
     }
 
-    /// Can it be drawn at all?
+    /// Whether it has a position on the axis of nines.
     pub(super) fn is_sound(&self) -> bool {
         self.marked() > 0.0 && self.marked() <= 1.0
     }
@@ -85,7 +85,7 @@ pub struct Lines {
     pub lines: Vec<ServiceLine>,
 }
 
-/// A point with its place on the page.
+/// A point with its horizontal position in pixels.
 struct Placed {
     x: f64,
     found: LinePoint,
@@ -140,8 +140,8 @@ impl Lines {
                 .into_iter()
                 .map(|placed| placed.found);
             points
-                .filter(|found| !found.is_bound())
-                .map(|found| [numbers[found.value], share(found.low), share(found.high)])
+                .filter(|point| !point.is_bound())
+                .map(|point| [numbers[point.value], share(point.low), share(point.high)])
                 .collect()
         };
         Intervals::choose(&Vec::from_iter((0..self.lines.len()).map(band)), true)
@@ -149,24 +149,23 @@ impl Lines {
 
     fn points(&self) -> impl Iterator<Item = &LinePoint> {
         let points = self.lines.iter().flat_map(|line| &line.points);
-        points.filter(|found| found.is_sound())
+        points.filter(|point| point.is_sound())
     }
 
-    /// What the axis must hold. An interval that reaches down to almost nothing
-    /// does not stretch it: at most one nine beyond the estimates is shown.
+    /// The values that the axis must cover. An interval that reaches almost to zero does not
+    /// stretch it: at most one nine beyond the estimates is shown.
     fn shown(&self) -> impl Iterator<Item = f64> {
-        let least = self.points().map(LinePoint::marked).fold(1.0, f64::min);
-        let shown = move |found: &LinePoint| match found.is_bound() {
+        let min = self.points().map(LinePoint::marked).fold(1.0, f64::min);
+        let shown = move |point: &LinePoint| match point.is_bound() {
             // Room for the arrow.
-            true => [found.marked(), found.marked() / 2.0],
-            false => [found.high.min(1.0), found.low.max(least / 10.0)],
+            true => [point.marked(), point.marked() / 2.0],
+            false => [point.high.min(1.0), point.low.max(min / 10.0)],
         };
         let marked = self.points().map(LinePoint::marked);
         self.points().flat_map(shown).chain(marked)
     }
 
-    /// Neighbours between which a line makes sense: not across a bound, and not
-    /// between names.
+    /// Splits points into runs that a line joins. No line crosses a bound or joins categories.
     fn runs<'a>(&self, points: &'a [Placed]) -> Vec<&'a [Placed]> {
         let continuous = self.swept.is_continuous();
         let joined =
@@ -174,23 +173,23 @@ impl Lines {
         points.chunk_by(joined).collect()
     }
 
-    /// The points of a line; services stand side by side so that equal ones are seen.
+    /// The points of a line, offset sideways so that equal services do not hide each other.
     fn placed(&self, line: usize, area: &Area) -> Vec<Placed> {
-        let places = self.swept.places(area.left, area.right);
-        let room = 0.7 * (area.right - area.left) / places.len().max(1) as f64;
-        let most = match self.swept.is_continuous() {
+        let xs = self.swept.places(area.left, area.right);
+        let room = 0.7 * (area.right - area.left) / xs.len().max(1) as f64;
+        let max_step = match self.swept.is_continuous() {
             true => 8.0,
             false => 18.0,
         };
-        let step = (room / self.lines.len() as f64).min(most);
-        let aside = step * (line as f64 - (self.lines.len() - 1) as f64 / 2.0);
+        let step = (room / self.lines.len() as f64).min(max_step);
+        let offset = step * (line as f64 - (self.lines.len() - 1) as f64 / 2.0);
         let mut placed: Vec<Placed> = self.lines[line]
             .points
             .iter()
-            .filter(|found| found.is_sound() && found.value < places.len())
-            .map(|found| Placed {
-                x: places[found.value] + aside,
-                found: *found,
+            .filter(|point| point.is_sound() && point.value < xs.len())
+            .map(|point| Placed {
+                x: xs[point.value] + offset,
+                found: *point,
             })
             .collect();
         placed.order_by(|a, b| a.x.total_cmp(&b.x));
@@ -198,19 +197,19 @@ impl Lines {
     }
 
     fn draw_values(&self, scene: &mut Scene, area: &Area) {
-        let places = self.swept.places(area.left, area.right);
+        let xs = self.swept.places(area.left, area.right);
         scene.path(
             vec![(area.left, area.bottom), (area.right, area.bottom)],
             1.0,
             AXIS,
         );
-        for x in &places {
+        for x in &xs {
             scene.path(vec![(*x, area.bottom), (*x, area.bottom + 5.0)], 1.0, AXIS);
         }
         for (x, label) in spread(
             scene,
             &self.swept.labels,
-            &places,
+            &xs,
             self.swept.room(area.left, area.right),
         ) {
             scene.text_if_free(Label::new(label, x, area.bottom + 22.0).anchor(Anchor::Middle));
@@ -230,7 +229,7 @@ impl Lines {
         for (i, line) in self.lines.iter().enumerate() {
             key.add(Picture::Marker(Style::of(i)), &line.service);
         }
-        if self.points().any(|found| !found.is_bound()) {
+        if self.points().any(|point| !point.is_bound()) {
             intervals.explain(&mut key, &self.interval, language);
         }
         if self.points().any(LinePoint::is_bound) {
@@ -295,8 +294,8 @@ fn draw_band(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) 
     if run.len() == 1 {
         return draw_bars(scene, axis, run, style);
     }
-    let upper = run.iter().map(|p| (p.x, axis.x(p.found.low)));
-    let lower = run.iter().rev().map(|p| (p.x, axis.x(p.found.high)));
+    let upper = run.iter().map(|at| (at.x, axis.x(at.found.low)));
+    let lower = run.iter().rev().map(|at| (at.x, axis.x(at.found.high)));
     scene.veil(upper.chain(lower).collect(), style.colour);
 }
 

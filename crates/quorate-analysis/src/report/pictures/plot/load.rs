@@ -11,7 +11,7 @@ use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_LINE, TEXT_PX};
 use crate::diagnostic::Language;
 
 const LEFT: f64 = MARGIN + 52.0;
-/// Between two panels.
+/// The gap between two panels, in pixels.
 const GAP: f64 = 84.0;
 /// The widest bar in pixels.
 const WIDEST: f64 = 48.0;
@@ -20,16 +20,16 @@ const MOST: usize = 64;
 const MEAN: usize = 0;
 const WORST: usize = 1;
 
-/// The load after the loss of so many nodes.
+/// The load after the loss of a number of nodes.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct LoadPoint {
     /// Lost nodes.
     pub lost: usize,
     /// Mean utilisation of the nodes that are left.
     pub mean: f64,
-    /// Utilisation of the busiest.
+    /// Utilisation of the busiest node.
     pub worst: f64,
-    /// The same two in the busiest hour of the day.
+    /// `mean` and `worst` in the busiest hour of the day.
     pub peak: [f64; 2],
     /// The claimed utilisation.
     pub documented: Option<f64>,
@@ -51,7 +51,7 @@ pub struct Load {
     pub caption: Caption,
     /// The utilisation that should not be exceeded.
     pub limit: f64,
-    /// That in words.
+    /// The label of the limit.
     pub limit_name: String,
     /// In rows of up to three; a narrow page has fewer.
     pub panels: Vec<LoadPanel>,
@@ -78,15 +78,15 @@ impl Load {
         self.chart_titled(|name, language| text!("figure-utilisation", language, name))
     }
 
-    /// The same where the panels are designs, and the caption names the resource.
+    /// Like `chart`, where the panels are designs and the caption names the resource.
     pub(crate) fn chart_of_designs(&self) -> Option<Chart> {
         self.chart_titled(|name, _| name.to_owned())
     }
 
     fn chart_titled(&self, title: fn(&str, Language) -> String) -> Option<Chart> {
         let rows = self.panels.iter().map(|panel| panel.points.len()).max()?;
-        let most = self.most();
-        if rows == 0 || rows > MOST || most <= 0.0 || !most.is_finite() {
+        let max = self.most();
+        if rows == 0 || rows > MOST || max <= 0.0 || !max.is_finite() {
             return None;
         }
         let data = self.clone();
@@ -151,7 +151,13 @@ impl Load {
 
     fn most(&self) -> f64 {
         self.points()
-            .flat_map(|p| [p.worst, p.peak[WORST], p.documented.unwrap_or(0.0)])
+            .flat_map(|point| {
+                [
+                    point.worst,
+                    point.peak[WORST],
+                    point.documented.unwrap_or(0.0),
+                ]
+            })
             .fold(0.0, f64::max)
     }
 
@@ -186,7 +192,7 @@ impl Load {
 
     fn key(&self, language: Language) -> Key {
         let mut key = Key::default();
-        let has_peak = self.points().any(|p| p.peak[WORST] > p.worst);
+        let has_peak = self.points().any(|point| point.peak[WORST] > point.worst);
         key.add(
             Picture::Swatch(fill(MEAN)),
             text!("figure-mean-node", language),
@@ -198,7 +204,7 @@ impl Load {
         if has_peak {
             key.add(Picture::Swatch(OTHER), text!("figure-peak-hour", language));
         }
-        if self.points().any(|p| p.documented.is_some()) {
+        if self.points().any(|point| point.documented.is_some()) {
             key.add(Picture::Open, text!("figure-claimed-value", language));
         }
         if self.limit < 1.0 {
@@ -264,7 +270,7 @@ fn bar_width(part: f64) -> f64 {
     (0.39 * part).min(WIDEST)
 }
 
-/// A figure over a bar, on paper, so that lines behind it do not cross it out.
+/// Draws a number above a bar, on a white patch so that no line crosses it.
 fn figure(scene: &mut Scene, text: String, x: f64, baseline: f64, colour: Colour) {
     let half = font::width(&text, TEXT_PX, false) / 2.0 + 1.0;
     scene.rectangle(
@@ -284,14 +290,14 @@ fn colour_of(bar: usize) -> Colour {
 }
 
 /// A round step with at most about ten lines.
-fn step(most: f64) -> f64 {
+fn step(max: f64) -> f64 {
     let steps = [
         0.1, 0.2, 0.25, 0.5, 1.0, 2.0, 2.5, 5.0, 10.0, 20.0, 50.0, 100.0,
     ];
     steps
         .into_iter()
-        .find(|step| most / step <= 10.0)
-        .unwrap_or(most / 5.0)
+        .find(|step| max / step <= 10.0)
+        .unwrap_or(max / 5.0)
 }
 
 fn percent(share: f64) -> String {
@@ -336,8 +342,8 @@ mod tests {
 
     #[test]
     fn the_axis_has_few_lines() {
-        for most in [0.3, 1.1, 1.8, 4.0, 30.0, 900.0] {
-            assert!(most / step(most) <= 10.0 + 1e-9);
+        for max in [0.3, 1.1, 1.8, 4.0, 30.0, 900.0] {
+            assert!(max / step(max) <= 10.0 + 1e-9);
         }
     }
 }

@@ -34,24 +34,24 @@ pub(super) fn clip(
             break;
         }
     }
-    let place = |name| distinct.iter().position(|known| known == name);
+    let index_of = |name| distinct.iter().position(|other| other == name);
     names
         .iter()
-        .filter_map(place)
-        .map(|place| shown[place].clone())
+        .filter_map(index_of)
+        .map(|index| shown[index].clone())
         .collect()
 }
 
 fn numbered(scene: &mut Scene, name: &str) -> String {
-    let place = scene
+    let index = scene
         .numbered
         .iter()
-        .take_while(|known| *known != name)
+        .take_while(|other| *other != name)
         .count();
-    if place == scene.numbered.len() {
+    if index == scene.numbered.len() {
         scene.numbered.push(name.to_owned());
     }
-    format!("#{}", place + 1)
+    format!("#{}", index + 1)
 }
 
 /// Spells out the numbers that the scene shows in place of names, once.
@@ -90,17 +90,17 @@ pub(super) fn wrap(scene: &mut Scene, names: &[&str], room: f64) -> Vec<Vec<Stri
 
 /// The words at which a name departs from the others, with as many around them as fit.
 fn abridged(name: &str, all: &[&str], fits: &dyn Fn(&str) -> bool) -> String {
-    let own = words(name);
+    let pieces = words(name);
     let mut departures = Vec::new();
     for other in all.iter().filter(|other| **other != name) {
-        let pairs = own.iter().zip(words(other));
-        let shared = pairs.take_while(|(own, other)| *own == other).count();
-        departures.push(shared.min(own.len().saturating_sub(1)));
+        let pairs = pieces.iter().zip(words(other));
+        let shared = pairs.take_while(|(word, other)| *word == other).count();
+        departures.push(shared.min(pieces.len().saturating_sub(1)));
     }
     let distance = |word: &usize| departures.iter().map(|at| at.abs_diff(*word)).min();
-    let (mut kept, mut text) = (own.clone(), name.to_owned());
+    let (mut kept, mut text) = (pieces.clone(), name.to_owned());
     while !fits(&text) {
-        let rest = (0..own.len()).filter(|word| kept[*word] != "…" && distance(word) > Some(0));
+        let rest = (0..pieces.len()).filter(|word| kept[*word] != "…" && distance(word) > Some(0));
         let Some(farthest) = rest.max_by_key(distance) else {
             break;
         };

@@ -12,7 +12,7 @@ pub(super) fn nines(unavailability: f64) -> f64 {
     -libm::log10(unavailability)
 }
 
-/// The unavailability of so many nines.
+/// The unavailability of a number of nines.
 fn power(nines: i32) -> f64 {
     libm::exp10(-f64::from(nines))
 }
@@ -68,17 +68,17 @@ impl NinesAxis {
         left: f64,
         right: f64,
     ) -> Self {
-        let (mut least, mut most) = (f64::INFINITY, f64::NEG_INFINITY);
+        let (mut min, mut max) = (f64::INFINITY, f64::NEG_INFINITY);
         for value in unavailabilities.filter(|u| *u > 0.0 && u.is_finite()) {
-            least = least.min(nines(value));
-            most = most.max(nines(value));
+            min = min.min(nines(value));
+            max = max.max(nines(value));
         }
-        if least > most {
-            (least, most) = (0.0, 6.0);
+        if min > max {
+            (min, max) = (0.0, 6.0);
         }
         // A value that is a power of ten up to rounding needs no further decade.
-        let low = (least + 1e-9).floor().max(0.0) as i32;
-        let high = ((most - 1e-9).ceil() as i32).max(low + 1);
+        let low = (min + 1e-9).floor().max(0.0) as i32;
+        let high = ((max - 1e-9).ceil() as i32).max(low + 1);
         NinesAxis {
             low,
             high,
@@ -102,19 +102,19 @@ impl NinesAxis {
         (self.right - self.left).abs() / self.span()
     }
 
-    /// Whole nines at least `apart` pixels apart, then on short axes the fifths and halves between.
-    pub(super) fn ticks(&self, apart: f64) -> Vec<NinesTick> {
+    /// Whole nines at least `spacing` pixels apart; on short axes also the fifths and halves.
+    pub(super) fn ticks(&self, spacing: f64) -> Vec<NinesTick> {
         let tick = |unavailability: f64, nines, decimals| NinesTick {
             unavailability,
             at: self.x(unavailability),
             nines,
             percent: tick_percent(unavailability, decimals),
         };
-        let every = ((apart / self.pitch()).ceil() as usize).max(1);
+        let every = ((spacing / self.pitch()).ceil() as usize).max(1);
         let whole = (self.low..=self.high).step_by(every);
         let mut ticks: Vec<NinesTick> = whole.map(|n| tick(power(n), Some(n), n - 2)).collect();
         // A half is 0.3 nines away from a whole nine.
-        if self.span() <= 2.0 && 0.3 * self.pitch() >= apart {
+        if self.span() <= 2.0 && 0.3 * self.pitch() >= spacing {
             let between = (self.low..self.high).flat_map(|n| [5.0, 2.0].map(|m| (m, n)));
             ticks.extend(between.map(|(m, n)| tick(m * power(n + 1), None, n - 1)));
         }

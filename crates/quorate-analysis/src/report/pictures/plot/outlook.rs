@@ -68,15 +68,15 @@ impl Outlook {
     /// Lays the chart out; `None` without requests.
     pub fn chart(mut self) -> Option<Chart> {
         self.capacity.retain(|step| step.day <= self.horizon_days);
-        self.deliveries.retain(|one| one.day <= self.horizon_days);
+        self.deliveries.retain(|item| item.day <= self.horizon_days);
         let is_sound = self.most() > 0.0 && self.most().is_finite() && !self.capacity.is_empty();
         is_sound.then(|| Chart::new(&self.caption.clone(), move |page| self.scene(page)))
     }
 
     fn most(&self) -> f64 {
         let all = || self.demand.iter().chain(&self.capacity);
-        let lines = all().map(|one| one.value).fold(0.0, f64::max);
-        let bands = all().filter_map(|one| one.band).map(|band| band[1]);
+        let lines = all().map(|rate| rate.value).fold(0.0, f64::max);
+        let bands = all().filter_map(|rate| rate.band).map(|band| band[1]);
         1.08 * bands.fold(lines, f64::max).min(BAND_REACH * lines)
     }
 
@@ -92,10 +92,10 @@ impl Outlook {
         let title = text!("figure-peak-rate", page.language);
         let title = font::clip(&title, TEXT_PX, true, page.room());
         scene.text(Label::new(title, MARGIN, top + 10.0).bold());
-        let (top, most) = (top + 28.0, self.most());
-        let step = round_step(most / 7.0);
+        let (top, max) = (top + 28.0, self.most());
+        let step = round_step(max / 7.0);
         let ticks = (0..).map(|tick| f64::from(tick) * step);
-        let ticks = Vec::from_iter(ticks.take_while(|value| *value <= most));
+        let ticks = Vec::from_iter(ticks.take_while(|value| *value <= max));
         let width = |value: &f64| font::width(&number(*value), TEXT_PX, false);
         let area = Area {
             left: MARGIN + 10.0 + ticks.iter().map(width).fold(0.0, f64::max),
@@ -103,7 +103,7 @@ impl Outlook {
             top,
             bottom: top + page.flexible(420.0, 150.0),
             days: self.horizon_days,
-            most,
+            most: max,
         };
         for value in ticks {
             let (_, y) = area.at(0.0, value);
@@ -143,7 +143,7 @@ impl Outlook {
             );
         }
         for (rates, _, colour) in lines {
-            let points = Vec::from_iter(rates.iter().map(|one| area.at(one.day, one.value)));
+            let points = Vec::from_iter(rates.iter().map(|rate| area.at(rate.day, rate.value)));
             for pair in points.windows(2).filter(|pair| pair[0] != pair[1]) {
                 scene.slanted(pair[0], pair[1], 2.5, colour);
             }
@@ -161,7 +161,7 @@ impl Outlook {
                 text!("figure-one-off-peak", language),
             );
         }
-        let orders = Vec::from_iter(self.deliveries.iter().filter_map(|one| one.ordered));
+        let orders = Vec::from_iter(self.deliveries.iter().filter_map(|item| item.ordered));
         for day in &orders {
             scene.disc(area.at(*day, 0.0), 5.5, FAINT_INK);
             scene.disc(area.at(*day, 0.0), 3.0, PAPER);
@@ -185,8 +185,8 @@ impl Outlook {
     fn draw_labels(&self, scene: &mut Scene, area: &Area) {
         let mut deliveries = self.deliveries.iter().peekable();
         for step in &self.capacity[1..] {
-            let due = std::iter::from_fn(|| deliveries.next_if(|one| one.day <= step.day));
-            let text = Vec::from_iter(due.map(|one| one.label.as_str())).join(", ");
+            let due = std::iter::from_fn(|| deliveries.next_if(|item| item.day <= step.day));
+            let text = Vec::from_iter(due.map(|item| item.label.as_str())).join(", ");
             let (x, y) = area.at(step.day, step.value);
             let x = x.min(area.right - font::width(&text, TEXT_PX, false));
             scene.text_if_free(Label::new(text, x.max(area.left + 4.0), y - 10.0).colour(INK));
@@ -196,7 +196,9 @@ impl Outlook {
 
 /// Returns whether the band has any width.
 fn draw_band(scene: &mut Scene, area: &Area, rates: &[Rate], colour: Colour) -> bool {
-    let edge = |end: usize| (rates.iter()).filter_map(move |r| Some(area.at(r.day, r.band?[end])));
+    let edge = |end: usize| {
+        (rates.iter()).filter_map(move |rate| Some(area.at(rate.day, rate.band?[end])))
+    };
     let is_wide = edge(0).zip(edge(1)).any(|(low, high)| low.1 - high.1 > 1.0);
     if is_wide {
         scene.veil(edge(1).chain(edge(0).rev()).collect(), colour);
@@ -235,11 +237,11 @@ fn draw_time(scene: &mut Scene, area: &Area, day_zero: &str) {
     scene.text(title.anchor(Anchor::Middle).bold());
 }
 
-/// The smallest of 1, 2 and 5 times a power of ten that is at least `least`.
-fn round_step(least: f64) -> f64 {
-    let power = libm::exp10(libm::log10(least).floor());
+/// The smallest of 1, 2 and 5 times a power of ten that is at least `min`.
+fn round_step(min: f64) -> f64 {
+    let power = libm::exp10(libm::log10(min).floor());
     let steps = [1.0, 2.0, 5.0].map(|digit| digit * power);
-    (steps.into_iter().find(|step| *step >= least)).unwrap_or(10.0 * power)
+    (steps.into_iter().find(|step| *step >= min)).unwrap_or(10.0 * power)
 }
 
 fn number(value: f64) -> String {

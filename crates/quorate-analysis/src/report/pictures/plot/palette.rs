@@ -65,9 +65,9 @@ pub(super) fn ranked(share: f64) -> Colour {
 }
 
 fn blend(stops: &[Colour], share: f64) -> Colour {
-    let place = share.clamp(0.0, 1.0) * (stops.len() - 1) as f64;
-    let below = (place as usize).min(stops.len() - 2);
-    let part = place - below as f64;
+    let position = share.clamp(0.0, 1.0) * (stops.len() - 1) as f64;
+    let below = (position as usize).min(stops.len() - 2);
+    let part = position - below as f64;
     let (a, b) = (stops[below], stops[below + 1]);
     let mix = |a: u8, b: u8| (f64::from(a) + part * (f64::from(b) - f64::from(a))).round() as u8;
     Colour(mix(a.0, b.0), mix(a.1, b.1), mix(a.2, b.2))

@@ -17,7 +17,7 @@ use std::collections::HashSet;
 
 /// The least distance between the markers of a line in pixels: more would hide it.
 const MARKER_PITCH: f64 = 20.0;
-/// Designs of a front that are named, and how far apart they are at least.
+/// The maximum number of labelled designs on a front, and their minimum distance in pixels.
 const MOST_NAMED: usize = 10;
 const APART: f64 = 30.0;
 /// Half the width of the cap of an error bar.
@@ -46,7 +46,7 @@ pub struct Panels {
     pub series: Vec<String>,
     /// Each panel with its title, and the dots of each series from left to right.
     pub panels: Vec<(String, Vec<Vec<Dot>>)>,
-    /// Lines, or else clouds.
+    /// Whether dots are joined by lines. Otherwise they form a scatter plot.
     pub joined: bool,
     /// The Pareto front in the first panel from left to right, with names.
     pub front: Vec<(Dot, String)>,
@@ -131,13 +131,13 @@ impl Panels {
             height,
         };
         let (windows, key_top) = grid.draw(&mut scene, page, top);
-        for ((_, series), ends) in self.panels.iter().zip(&windows) {
+        for ((_, series), window) in self.panels.iter().zip(&windows) {
             if self.joined {
-                self.draw_lines(&mut scene, *ends, series, options, intervals);
+                self.draw_lines(&mut scene, *window, series, options, intervals);
                 continue;
             }
             for (number, dots) in series.iter().enumerate() {
-                self.draw_cloud(&mut scene, *ends, dots, number);
+                self.draw_cloud(&mut scene, *window, dots, number);
             }
         }
         let mut key = self.key(page.language, options, intervals);
@@ -146,23 +146,26 @@ impl Panels {
         page.finish(scene, &key, key_top)
     }
 
-    fn at(&self, ends: Window, x: f64, y: f64) -> Point {
-        (self.x.position(x, ends.across), self.y.position(y, ends.up))
+    fn at(&self, window: Window, x: f64, y: f64) -> Point {
+        (
+            self.x.position(x, window.across),
+            self.y.position(y, window.up),
+        )
     }
 
-    /// Series stand side by side, so that equal ones are seen.
-    fn aside(&self, ends: Window, series: usize) -> Window {
+    /// Offsets a series sideways, so that equal series do not hide each other.
+    fn aside(&self, window: Window, series: usize) -> Window {
         let step = match (self.x.is_continuous(), self.joined) {
             (true, false) => 0.0,
             (true, true) => 5.0,
             (false, _) => 12.0,
         };
         let count = self.series.len() as f64;
-        let by = (step * count).min(0.1 * (ends.across.1 - ends.across.0)) / count
+        let by = (step * count).min(0.1 * (window.across.1 - window.across.0)) / count
             * (series as f64 - (count - 1.0) / 2.0);
         Window {
-            across: (ends.across.0 + by, ends.across.1 + by),
-            ..ends
+            across: (window.across.0 + by, window.across.1 + by),
+            ..window
         }
     }
 
@@ -170,7 +173,7 @@ impl Panels {
     fn draw_lines(
         &self,
         scene: &mut Scene,
-        ends: Window,
+        window: Window,
         series: &[Vec<Dot>],
         options: &PanelOptions,
         intervals: Intervals,
@@ -178,26 +181,26 @@ impl Panels {
         let mut runs = Vec::new();
         for (number, dots) in series.iter().enumerate() {
             // Only bars need room beside each other.
-            let ends = if intervals == Intervals::Bars || !self.x.is_continuous() {
-                self.aside(ends, number)
+            let window = if intervals == Intervals::Bars || !self.x.is_continuous() {
+                self.aside(window, number)
             } else {
-                ends
+                window
             };
             let joined = dots.chunk_by(|a, b| self.x.is_continuous() && !a.is_bound && !b.is_bound);
-            runs.extend(joined.map(|run| (run, ends, Style::of(number))));
+            runs.extend(joined.map(|run| (run, window, Style::of(number))));
         }
-        for &(run, ends, style) in runs.iter().filter(|(run, ..)| !run[0].is_bound) {
-            let upper = run.iter().map(|dot| self.at(ends, dot.x, dot.high));
-            let lower = run.iter().map(|dot| self.at(ends, dot.x, dot.low));
+        for &(run, window, style) in runs.iter().filter(|(run, ..)| !run[0].is_bound) {
+            let upper = run.iter().map(|dot| self.at(window, dot.x, dot.high));
+            let lower = run.iter().map(|dot| self.at(window, dot.x, dot.low));
             match intervals {
                 Intervals::Bands if run.len() > 1 => scene.veil(
-                    ends.polygon(upper.chain(lower.rev()).collect()),
+                    window.polygon(upper.chain(lower.rev()).collect()),
                     style.colour,
                 ),
                 Intervals::Bands | Intervals::Bars => {
                     for bar in upper
                         .zip(lower)
-                        .flat_map(|(high, low)| ends.line(vec![high, low]))
+                        .flat_map(|(high, low)| window.line(vec![high, low]))
                     {
                         scene.path(bar, if run.len() > 1 { 1.25 } else { 2.0 }, style.colour);
                     }
@@ -205,18 +208,22 @@ impl Panels {
                 Intervals::LeftOut | Intervals::Unwanted => {}
             }
         }
-        for &(run, ends, style) in &runs {
-            for piece in ends.line(run.iter().map(|dot| self.at(ends, dot.x, dot.y)).collect()) {
+        for &(run, window, style) in &runs {
+            for piece in window.line(
+                run.iter()
+                    .map(|dot| self.at(window, dot.x, dot.y))
+                    .collect(),
+            ) {
                 match self.is_dashed(options) {
                     true => style.line(scene, &piece, 2.5),
                     false => scene.path(piece, 2.5, style.colour),
                 }
             }
         }
-        for (run, ends, style) in runs {
+        for (run, window, style) in runs {
             let marked = run.iter().filter(|dot| options.marks(dot));
-            let mut markers = Vec::from_iter(marked.map(|dot| self.at(ends, dot.x, dot.y)));
-            markers.retain(|at| ends.contains(*at));
+            let mut markers = Vec::from_iter(marked.map(|dot| self.at(window, dot.x, dot.y)));
+            markers.retain(|at| window.contains(*at));
             markers.dedup_by(|next, kept| next.0 - kept.0 < MARKER_PITCH);
             for at in markers {
                 match run[0].is_bound {
@@ -237,15 +244,15 @@ impl Panels {
     fn draw_crossings(
         &self,
         scene: &mut Scene,
-        ends: Window,
+        window: Window,
         options: &PanelOptions,
         key: &mut Key,
     ) {
         let placed = options
             .crossings
             .iter()
-            .map(|(x, y, text)| (self.at(ends, *x, *y), text));
-        let crossings = Vec::from_iter(placed.filter(|(at, _)| ends.contains(*at)));
+            .map(|(x, y, text)| (self.at(window, *x, *y), text));
+        let crossings = Vec::from_iter(placed.filter(|(at, _)| window.contains(*at)));
         if crossings.is_empty() {
             return;
         }
@@ -259,14 +266,18 @@ impl Panels {
                 up,
             };
             let mut series = self.panels.iter().take(1).flat_map(|panel| &panel.1);
-            ends.contains((left, up.0))
-                && ends.contains((right, up.1))
+            window.contains((left, up.0))
+                && window.contains((right, up.1))
                 && series.all(|dots| {
-                    area.line(dots.iter().map(|dot| self.at(ends, dot.x, dot.y)).collect())
-                        .is_empty()
+                    area.line(
+                        dots.iter()
+                            .map(|dot| self.at(window, dot.x, dot.y))
+                            .collect(),
+                    )
+                    .is_empty()
                 })
         };
-        let around = |(x, y): Point, text: &str| {
+        let labels_near = |(x, y): Point, text: &str| {
             [
                 (0.0, 26.0, Anchor::Middle),
                 (6.0, 24.0, Anchor::Start),
@@ -278,7 +289,7 @@ impl Panels {
         };
         let unlabelled = scene.marks.len();
         if crossings.iter().all(|(at, text)| {
-            around(*at, text)
+            labels_near(*at, text)
                 .into_iter()
                 .filter(is_clear)
                 .any(|label| scene.text_on(label, PAPER))
@@ -287,8 +298,8 @@ impl Panels {
         }
         scene.marks.truncate(unlabelled);
         for (letter, (at, text)) in ('A'..).zip(crossings) {
-            let places = around(at, &letter.to_string());
-            for label in places.iter().filter(|label| is_clear(label)).chain(&places) {
+            let labels = labels_near(at, &letter.to_string());
+            for label in labels.iter().filter(|label| is_clear(label)).chain(&labels) {
                 if scene.text_on(label.clone().bold(), PAPER) {
                     break;
                 }
@@ -297,14 +308,14 @@ impl Panels {
         }
     }
 
-    fn draw_cloud(&self, scene: &mut Scene, ends: Window, dots: &[Dot], series: usize) {
-        let (style, ends) = (Style::of(series), self.aside(ends, series));
+    fn draw_cloud(&self, scene: &mut Scene, window: Window, dots: &[Dot], series: usize) {
+        let (style, window) = (Style::of(series), self.aside(window, series));
         // Dots on top of each other are drawn once: the file stays small however many there are.
         let mut taken = HashSet::new();
         for dot in dots {
-            let (x, y) = self.at(ends, dot.x, dot.y);
+            let (x, y) = self.at(window, dot.x, dot.y);
             match (
-                ends.contains((x, y)) && taken.insert(((x / 3.0) as i32, (y / 3.0) as i32)),
+                window.contains((x, y)) && taken.insert(((x / 3.0) as i32, (y / 3.0) as i32)),
                 dot.is_bound,
             ) {
                 (false, _) => {}
@@ -321,47 +332,52 @@ impl Panels {
         let is_falling = pairs.any(|pair| pair[1].0.y < pair[0].0.y);
         let assured = |(dot, _): &(Dot, String)| if is_falling { -dot.high } else { dot.low };
         let mut front: Vec<_> = self.front.iter().collect();
-        front.dedup_by(|dearer, kept| assured(dearer) <= assured(kept));
+        front.dedup_by(|costlier, kept| assured(costlier) <= assured(kept));
         front
     }
 
     /// All designs of a short front, or else some at even distances along it.
-    fn named<'a>(&self, mut front: Vec<&'a (Dot, String)>, ends: Window) -> Vec<&'a (Dot, String)> {
-        let way = |(dot, _): &(Dot, String)| {
-            let (x, y) = self.at(ends, dot.x, dot.y);
+    fn named<'a>(
+        &self,
+        mut front: Vec<&'a (Dot, String)>,
+        window: Window,
+    ) -> Vec<&'a (Dot, String)> {
+        let distance = |(dot, _): &(Dot, String)| {
+            let (x, y) = self.at(window, dot.x, dot.y);
             x - y
         };
         if front.len() > MOST_NAMED {
-            let step = (way(front[front.len() - 1]) - way(front[0])) / (MOST_NAMED - 1) as f64;
+            let step =
+                (distance(front[front.len() - 1]) - distance(front[0])) / (MOST_NAMED - 1) as f64;
             front.reverse();
-            front.dedup_by(|next, kept| way(kept) - way(next) < step.max(APART));
+            front.dedup_by(|next, kept| distance(kept) - distance(next) < step.max(APART));
             front.reverse();
         }
         front
     }
 
-    fn draw_front(&self, scene: &mut Scene, ends: Window, key: &mut Key) {
+    fn draw_front(&self, scene: &mut Scene, window: Window, key: &mut Key) {
         let mut front = self.assured_front();
         for pair in front.windows(2) {
-            let [from, to] = [pair[0].0, pair[1].0].map(|dot| self.at(ends, dot.x, dot.y));
+            let [from, to] = [pair[0].0, pair[1].0].map(|dot| self.at(window, dot.x, dot.y));
             // Dashed, so that an error bar on it stays distinct.
-            for piece in ends.line(vec![from, (to.0, from.1), to]) {
+            for piece in window.line(vec![from, (to.0, from.1), to]) {
                 scene.dashed(&piece, &[7.0, 4.0], 1.5, FAINT_INK);
             }
         }
-        front.retain(|(dot, _)| ends.contains(self.at(ends, dot.x, dot.y)));
-        for (letter, (dot, name)) in ('A'..).zip(self.named(front, ends)) {
-            let (x, y) = self.at(ends, dot.x, dot.y);
+        front.retain(|(dot, _)| window.contains(self.at(window, dot.x, dot.y)));
+        for (letter, (dot, name)) in ('A'..).zip(self.named(front, window)) {
+            let (x, y) = self.at(window, dot.x, dot.y);
             let mut series = self.panels.iter().take(1).flat_map(|panel| &panel.1);
             let style = Style::of(series.position(|dots| dots.contains(dot)).unwrap_or(0));
             if dot.is_bound {
                 style.open(scene, (x, y));
             } else {
-                let bar = [dot.low, dot.high].map(|end| self.at(ends, dot.x, end));
-                for piece in ends.line(bar.into()) {
+                let bar = [dot.low, dot.high].map(|end| self.at(window, dot.x, end));
+                for piece in window.line(bar.into()) {
                     scene.path(piece, 2.5, style.colour);
                 }
-                for (x, y) in bar.into_iter().filter(|end| ends.contains(*end)) {
+                for (x, y) in bar.into_iter().filter(|end| window.contains(*end)) {
                     scene.path(vec![(x - CAP, y), (x + CAP, y)], 2.0, style.colour);
                 }
                 style.filled(scene, (x, y));

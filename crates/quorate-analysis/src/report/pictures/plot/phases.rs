@@ -92,13 +92,12 @@ impl Phases {
                     .bold()
                     .anchor(Anchor::End),
             );
-            for place in &rows.places {
-                let cell = place.row.cells()[column];
+            for slot in &rows.places {
+                let cell = slot.row.cells()[column];
                 width = width.max(font::width(cell, TEXT_PX, false));
                 if !cell.is_empty() {
-                    scene.text(
-                        Label::new(cell, right, top + place.middle + 5.0).anchor(Anchor::End),
-                    );
+                    scene
+                        .text(Label::new(cell, right, top + slot.middle + 5.0).anchor(Anchor::End));
                 }
             }
             right -= width + COLUMN_GAP;
@@ -113,13 +112,13 @@ impl Phases {
         scene.text(title.anchor(Anchor::Middle));
         rows.draw_services(&mut scene, top);
         let x = |seconds: f64| scale.place(seconds, across);
-        for place in &rows.places {
-            let (y, half) = (top + place.middle, (0.43 * rows.pitch).min(12.0));
-            if place.row.total() == 0.0 {
-                scene.text(Label::new(&place.row.times, x(0.0) + 6.0, y + 5.0).colour(FAINT_INK));
+        for slot in &rows.places {
+            let (y, half) = (top + slot.middle, (0.43 * rows.pitch).min(12.0));
+            if slot.row.total() == 0.0 {
+                scene.text(Label::new(&slot.row.times, x(0.0) + 6.0, y + 5.0).colour(FAINT_INK));
             }
             let mut before = 0.0;
-            for (phase, seconds) in place.row.seconds.into_iter().enumerate() {
+            for (phase, seconds) in slot.row.seconds.into_iter().enumerate() {
                 let corners = [(x(before), y - half), (x(before + seconds), y + half)];
                 draw_segment(&mut scene, corners, phase, seconds);
                 before += seconds;

@@ -67,9 +67,9 @@ impl Downtime {
     }
 
     fn text(&self, language: Language) -> String {
-        let found = duration::estimate(self.estimate, self.low, self.high);
+        let estimate = duration::estimate(self.estimate, self.low, self.high);
         match self.seen() || self.high > 0.0 {
-            true => language.times(&digits::duration(&found)),
+            true => language.times(&digits::duration(&estimate)),
             false => text!("figure-none", language),
         }
     }
@@ -111,14 +111,14 @@ impl Planned {
         key.add(Picture::Line, self.interval.as_str());
         let (mut scene, top) = page.begin(&self.caption);
         let top = top + 24.0;
-        // Colours stand for something else here.
+        // Colours distinguish planned from unplanned downtime here, not designs.
         let rows = Rows::arrange(&self.rows, page, &Designs::default());
         let bottom = top + rows.height;
         let columns = self.columns(page);
         let left = rows.data_left();
         let right = columns[0] - self.width_of(0, page.language) - GAP;
         let seen = self.rows.iter().flat_map(PlannedRow::both);
-        let seconds = seen.filter(Downtime::seen).map(|d| d.estimate);
+        let seconds = seen.filter(Downtime::seen).map(|time| time.estimate);
         let axis = TimeAxis::logarithmic(seconds, left, right);
         rows.draw_names(&mut scene, top, false);
         draw_axis(&mut scene, &axis, top, bottom);
@@ -127,9 +127,9 @@ impl Planned {
             let label = Label::new(text!(code, page.language), x, top - 10.0).bold();
             scene.text(label.anchor(Anchor::End));
         }
-        for place in &rows.places {
-            let y = top + place.middle;
-            let marks = place.row.both().into_iter().zip(styles()).zip(columns);
+        for slot in &rows.places {
+            let y = top + slot.middle;
+            let marks = slot.row.both().into_iter().zip(styles()).zip(columns);
             for ((downtime, style), x) in marks {
                 draw_mark(&mut scene, &axis, downtime, y, style);
                 let label = Label::new(downtime.text(page.language), x, y + 5.0);

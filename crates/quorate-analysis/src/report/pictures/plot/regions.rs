@@ -11,7 +11,7 @@ const SCAN: u32 = 24;
 const HALVINGS: usize = 6;
 /// The error of a boundary: less than half a pixel.
 const TOLERANCE: f64 = 6e-4;
-/// Refinement stops after so many calls of the function.
+/// Refinement stops after this many calls of the function.
 const MOST_CALLS: usize = 24_000;
 
 /// The values along a vertical line from the bottom, each with the height at which it ends.
@@ -51,7 +51,7 @@ impl<T: Copy + PartialEq> Column<T> {
     /// Whether both have the same values in the same order.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         let mut pairs = self.runs.iter().zip(&other.runs);
-        self.runs.len() == other.runs.len() && pairs.all(|(own, other)| own.0 == other.0)
+        self.runs.len() == other.runs.len() && pairs.all(|(ours, other)| ours.0 == other.0)
     }
 
     /// Whether straight boundaries between two columns pass through this one in their middle.
@@ -65,10 +65,13 @@ impl<T: Copy + PartialEq> Column<T> {
     /// The spans of height in which the two have different values.
     pub(super) fn differences(&self, other: &Self) -> Vec<[f64; 2]> {
         let mut spans = Vec::new();
-        for (own_run, own) in self.runs.iter().enumerate() {
+        for (our_run, ours) in self.runs.iter().enumerate() {
             for (run, (value, top)) in other.runs.iter().enumerate() {
-                let span = [self.bottom(own_run).max(other.bottom(run)), own.1.min(*top)];
-                spans.extend((own.0 != *value && span[0] < span[1]).then_some(span));
+                let span = [
+                    self.bottom(our_run).max(other.bottom(run)),
+                    ours.1.min(*top),
+                ];
+                spans.extend((ours.0 != *value && span[0] < span[1]).then_some(span));
             }
         }
         spans
@@ -122,7 +125,7 @@ impl<T: Copy + PartialEq> Regions<T> {
         Regions { columns }
     }
 
-    /// The same with regions united whose values have the same class.
+    /// A copy in which regions whose values have the same class are merged.
     pub(super) fn merged(&self, class: fn(T) -> T) -> Self {
         let mut merged = self.clone();
         for Column { runs, .. } in &mut merged.columns {

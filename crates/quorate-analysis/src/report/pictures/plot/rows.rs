@@ -59,7 +59,7 @@ impl<'a, T: Row> Rows<'a, T> {
         let overhead = services.len() as f64 * (GROUP_NAME + GROUP_GAP);
         let usual = ((ROOM - overhead) / rows.len() as f64).clamp(LEAST_PITCH, MOST_PITCH);
         let pitch = page.flexible(usual, LEAST_PITCH - 3.0);
-        let (mut places, mut groups, mut y) = (Vec::new(), Vec::new(), GROUP_GAP / 2.0);
+        let (mut slots, mut groups, mut y) = (Vec::new(), Vec::new(), GROUP_GAP / 2.0);
         for service in services {
             groups.push((service, y));
             y += GROUP_NAME;
@@ -68,7 +68,7 @@ impl<'a, T: Row> Rows<'a, T> {
             members
                 .order_by_key(|(_, row)| order.iter().position(|design| *design == row.design()));
             for (index, row) in members {
-                places.push(Place {
+                slots.push(Place {
                     row,
                     index,
                     style: designs.style(row.design()),
@@ -80,7 +80,7 @@ impl<'a, T: Row> Rows<'a, T> {
         }
         let height = y - GROUP_GAP / 2.0;
         Rows {
-            places,
+            places: slots,
             groups,
             pitch,
             height,
@@ -90,7 +90,7 @@ impl<'a, T: Row> Rows<'a, T> {
 
     /// Where the data area begins: right of the longest name.
     pub(super) fn data_left(&self) -> f64 {
-        let design = |place: &Place<T>| font::width(place.row.design(), TEXT_PX, false);
+        let design = |slot: &Place<T>| font::width(slot.row.design(), TEXT_PX, false);
         let widest = self.places.iter().map(design).fold(0.0, f64::max);
         MARGIN + INDENT + widest.min(self.name_room()) + 18.0
     }
@@ -102,17 +102,17 @@ impl<'a, T: Row> Rows<'a, T> {
     /// Writes design names, with each design's marker if `marked`, and shades every second row as
     /// a guide for the eye.
     pub(super) fn draw_names(&self, scene: &mut Scene, top: f64, marked: bool) {
-        let designs = Vec::from_iter(self.places.iter().map(|place| place.row.design()));
+        let designs = Vec::from_iter(self.places.iter().map(|slot| slot.row.design()));
         let designs = names::clip(scene, &designs, TEXT_PX, false, self.name_room());
-        for (i, place) in self.places.iter().enumerate() {
-            let middle = top + place.middle;
+        for (i, slot) in self.places.iter().enumerate() {
+            let middle = top + slot.middle;
             if i % 2 == 0 {
                 let half = self.pitch / 2.0;
                 let corners = ((MARGIN, middle - half), (self.page.right(), middle + half));
                 scene.rectangle(corners.0, corners.1, FAINT_GRID);
             }
             if marked {
-                place.style.filled(scene, (MARGIN + 14.0, middle));
+                slot.style.filled(scene, (MARGIN + 14.0, middle));
             }
             scene.text(Label::new(&designs[i], MARGIN + INDENT, middle + 5.0));
         }

@@ -32,7 +32,7 @@ pub enum Unit {
     Share,
     /// A few numbers, each with its label.
     Levels(Vec<(f64, String)>),
-    /// The numbers from 0 on stand for these.
+    /// Categories: the value `n` stands for the name at index `n`.
     Names(Vec<String>),
 }
 
@@ -44,7 +44,7 @@ pub struct Scale {
     least: f64,
     most: f64,
     is_logarithmic: bool,
-    /// Whether it ends exactly at `least` and `most`, so that data may lie outside.
+    /// Whether it ends exactly at `min` and `max`, so that data may lie outside.
     is_limited: bool,
 }
 
@@ -52,25 +52,25 @@ impl Scale {
     /// The axis that holds these values; none where none is finite.
     pub fn new(name: &str, unit: Unit, values: &[f64]) -> Option<Scale> {
         let finite = || values.iter().copied().filter(|value| value.is_finite());
-        let (mut least, mut most) = (finite().reduce(f64::min)?, finite().reduce(f64::max)?);
+        let (mut min, mut max) = (finite().reduce(f64::min)?, finite().reduce(f64::max)?);
         if let Unit::Names(names) = &unit {
-            (least, most) = (-0.4, names.len() as f64 - 0.6);
-        } else if most - least <= 1e-12 * most.abs() {
-            let room = if most == 0.0 { 1.0 } else { 0.1 * most.abs() };
-            (least, most) = (if least == 0.0 { 0.0 } else { least - room }, most + room);
+            (min, max) = (-0.4, names.len() as f64 - 0.6);
+        } else if max - min <= 1e-12 * max.abs() {
+            let room = if max == 0.0 { 1.0 } else { 0.1 * max.abs() };
+            (min, max) = (if min == 0.0 { 0.0 } else { min - room }, max + room);
         }
-        let is_logarithmic = unit != Unit::Nines && least > 0.0 && most > LOGARITHMIC_FROM * least;
+        let is_logarithmic = unit != Unit::Nines && min > 0.0 && max > LOGARITHMIC_FROM * min;
         Some(Scale {
             name: name.to_owned(),
             unit,
-            least,
-            most,
+            least: min,
+            most: max,
             is_logarithmic,
             is_limited: false,
         })
     }
 
-    /// The same for positive values, but a linear axis begins at zero.
+    /// Like `new` for positive values, but a linear axis begins at zero.
     #[cfg(feature = "terminal")]
     pub(crate) fn from_zero(name: &str, unit: Unit, values: &[f64]) -> Option<Scale> {
         let mut scale = Scale::new(name, unit, values)?;
@@ -90,11 +90,11 @@ impl Scale {
     /// The same axis with exactly these ends. An end that is not finite stays as it is; limits that
     /// enclose nothing are ignored, as are those of names.
     pub(crate) fn within(mut self, limits: [f64; 2]) -> Scale {
-        let or = |limit: f64, own: f64| if limit.is_finite() { limit } else { own };
-        let (least, most) = (or(limits[0], self.least), or(limits[1], self.most));
-        if most - least > 1e-12 * most.abs() && self.is_continuous() {
-            (self.least, self.most, self.is_limited) = (least, most, true);
-            self.is_logarithmic &= least > 0.0;
+        let or = |limit: f64, current: f64| if limit.is_finite() { limit } else { current };
+        let (min, max) = (or(limits[0], self.least), or(limits[1], self.most));
+        if max - min > 1e-12 * max.abs() && self.is_continuous() {
+            (self.least, self.most, self.is_limited) = (min, max, true);
+            self.is_logarithmic &= min > 0.0;
         }
         self
     }
@@ -142,17 +142,17 @@ impl Scale {
         font::clip(&title, TEXT_PX, true, room)
     }
 
-    /// Is there something between two values?
+    /// Whether the values are numbers rather than categories.
     pub(super) fn is_continuous(&self) -> bool {
         !matches!(self.unit, Unit::Names(_))
     }
 
-    /// Where a value lies between two ends in pixels; what is beyond them, at the end.
+    /// The position of a value in pixels, clamped to the two ends.
     pub(super) fn place(&self, value: f64, (from, to): (f64, f64)) -> f64 {
         from + (to - from) * self.share(value).clamp(0.0, 1.0)
     }
 
-    /// The same, but what is beyond limits lies outside, for the caller to clip.
+    /// Like `place`, but a value beyond the limits lies outside, for the caller to clip.
     pub(super) fn position(&self, value: f64, (from, to): (f64, f64)) -> f64 {
         // Clipping needs finite coordinates.
         let beyond = if self.is_limited { 1e6 } else { 0.0 };
@@ -186,7 +186,7 @@ impl Scale {
             .collect()
     }
 
-    /// The unit in which people say such a value, and its sign.
+    /// The size and the suffix of the unit in which a value is displayed.
     fn said_in(&self, value: f64) -> (f64, &'static str) {
         match self.unit {
             Unit::Seconds => *TIMES
@@ -203,24 +203,24 @@ impl Scale {
     }
 
     fn multiples(&self) -> Vec<(f64, String)> {
-        let (size, sign) = self.said_in(match self.unit {
+        let (size, suffix) = self.said_in(match self.unit {
             Unit::Number => self.most,
             _ => self.most / 2.0,
         });
-        let (least, most) = (self.least / size, self.most / size);
-        let rough = (most - least) / 6.0;
+        let (min, max) = (self.least / size, self.most / size);
+        let rough = (max - min) / 6.0;
         let power = libm::exp10(libm::log10(rough).floor());
         let step = power
             * [1.0, 2.0, 5.0]
                 .into_iter()
                 .find(|n| n * power >= rough)
                 .unwrap_or(10.0);
-        let counts = (least / step).floor() as i64..=(most / step).ceil() as i64;
+        let counts = (min / step).floor() as i64..=(max / step).ceil() as i64;
         counts
             .map(|count| count as f64 * step)
             .map(|value| match self.unit {
                 Unit::Number if value == 0.0 && size > 1.0 => (0.0, "0".to_owned()),
-                _ => (value * size, written(value, step) + sign),
+                _ => (value * size, written(value, step) + suffix),
             })
             .collect()
     }
@@ -243,8 +243,8 @@ impl Scale {
             if larger > size {
                 value = larger;
             }
-            let (size, sign) = self.said_in(value);
-            ticks.push((value, written(value / size, value / size) + sign));
+            let (size, suffix) = self.said_in(value);
+            ticks.push((value, written(value / size, value / size) + suffix));
             value *= 1.5 * libm::exp10((decades / 9.0).floor());
         }
         ticks
@@ -252,17 +252,17 @@ impl Scale {
 
     /// Draws it from left to right, under a grid that reaches up to `top`.
     pub(super) fn draw_across(&self, scene: &mut Scene, ends: (f64, f64), top: f64, bottom: f64) {
-        let (places, labels): (Vec<f64>, Vec<String>) =
+        let (positions, labels): (Vec<f64>, Vec<String>) =
             self.ticks(ends, scene.language).into_iter().unzip();
-        for x in &places {
+        for x in &positions {
             scene.path(vec![(*x, top), (*x, bottom + 5.0)], 1.0, GRID);
         }
         scene.path(vec![(ends.0, bottom), (ends.1, bottom)], 1.0, AXIS);
         let room = match self.is_continuous() {
             true => 96.0,
-            false => (ends.1 - ends.0) * 0.88 / places.len() as f64 - 10.0,
+            false => (ends.1 - ends.0) * 0.88 / positions.len() as f64 - 10.0,
         };
-        for (x, label) in spread(scene, &labels, &places, room.max(60.0)) {
+        for (x, label) in spread(scene, &labels, &positions, room.max(60.0)) {
             // A label at the very end must stay clear of the next panel.
             let inside = font::width(&label, TEXT_PX, false) / 2.0 - 13.0;
             let x = if self.is_limited {
@@ -275,7 +275,7 @@ impl Scale {
     }
 }
 
-/// With as many decimals as tell it from one step further.
+/// Formats a value with enough decimals to distinguish it from the next step.
 fn written(value: f64, step: f64) -> String {
     match -(libm::log10(step) + 1e-9).floor() {
         ..=0.0 if value >= 0.0 => grouped(value.round() as u64),

@@ -156,13 +156,13 @@ impl Scene {
         is_free
     }
 
-    /// The same on a patch of colour, so that no line crosses the text.
+    /// Like `text_if_free`, on a patch of colour so that no line crosses the text.
     pub(super) fn text_on(&mut self, label: Label, patch: Colour) -> bool {
         let ((left, right), y) = (label.extent(), label.baseline);
-        let (place, is_free) = (self.marks.len(), self.text_if_free(label));
+        let (index, is_free) = (self.marks.len(), self.text_if_free(label));
         if is_free {
             let patch = Mark::Rectangle((left - 1.0, y - 13.0), (right + 1.0, y + 3.0), patch);
-            self.marks.insert(place, patch);
+            self.marks.insert(index, patch);
         }
         is_free
     }

@@ -82,9 +82,9 @@ impl SeriesChart {
             up.0 + 46.0,
         );
         scene.text(title.anchor(Anchor::Middle).bold());
-        let place = |x: f64, y: f64| (self.x.place(x, across), self.y.place(y, up));
+        let pixel = |x: f64, y: f64| (self.x.place(x, across), self.y.place(y, up));
         let mut key = Key::default();
-        Series::draw_all(&self.series, &mut scene, &place, &mut key);
+        Series::draw_all(&self.series, &mut scene, &pixel, &mut key);
         for note in &self.notes {
             key.add_line(Picture::Note, note);
         }
@@ -106,7 +106,7 @@ impl Series {
     pub(super) fn draw_all(
         all: &[Series],
         scene: &mut Scene,
-        place: &dyn Fn(f64, f64) -> Point,
+        pixel: &dyn Fn(f64, f64) -> Point,
         key: &mut Key,
     ) {
         let mut above = Scene::new(scene.width, 0.0);
@@ -116,7 +116,7 @@ impl Series {
                 _ => &mut above,
             };
             if let Some(picture) = series
-                .draw(layer, place)
+                .draw(layer, pixel)
                 .filter(|_| !series.name.is_empty())
             {
                 key.add(picture, &series.name);
@@ -126,20 +126,20 @@ impl Series {
     }
 
     /// Returns its picture for the key, unless it is empty.
-    fn draw(&self, scene: &mut Scene, place: &dyn Fn(f64, f64) -> Point) -> Option<Picture> {
+    fn draw(&self, scene: &mut Scene, pixel: &dyn Fn(f64, f64) -> Point) -> Option<Picture> {
         let style = Style::of(self.style);
         match &self.shape {
             Shape::Points(points) => {
                 for (x, y) in points {
                     match points.len() > FEW_POINTS {
-                        true => style.small(scene, place(*x, *y)),
-                        false => style.filled(scene, place(*x, *y)),
+                        true => style.small(scene, pixel(*x, *y)),
+                        false => style.filled(scene, pixel(*x, *y)),
                     }
                 }
                 (!points.is_empty()).then_some(Picture::Marker(style))
             }
             Shape::Line(points) => {
-                let placed: Vec<Point> = points.iter().map(|(x, y)| place(*x, *y)).collect();
+                let placed: Vec<Point> = points.iter().map(|(x, y)| pixel(*x, *y)).collect();
                 for pair in placed.windows(2) {
                     scene.slanted(pair[0], pair[1], 2.0, style.colour);
                 }
@@ -148,7 +148,7 @@ impl Series {
             Shape::Boxes(boxes) => {
                 let pale = tint(style.colour);
                 for [left, right, low, high] in boxes {
-                    let (from, to) = (place(*left, *high), place(*right, *low));
+                    let (from, to) = (pixel(*left, *high), pixel(*right, *low));
                     let to = (to.0.max(from.0 + 2.0), to.1.max(from.1 + 2.0));
                     scene.rectangle(from, to, pale);
                 }
@@ -156,8 +156,8 @@ impl Series {
             }
             Shape::Intervals(intervals) => {
                 for [x, low, value, high] in intervals {
-                    scene.path(vec![place(*x, *low), place(*x, *high)], 2.0, style.colour);
-                    style.filled(scene, place(*x, *value));
+                    scene.path(vec![pixel(*x, *low), pixel(*x, *high)], 2.0, style.colour);
+                    style.filled(scene, pixel(*x, *value));
                 }
                 (!intervals.is_empty()).then_some(Picture::Marker(style))
             }

@@ -81,12 +81,12 @@ impl SideBySide {
             .map(|panel| panel.title(width, page.language).len());
         let title = TITLE + TITLE_LINE * (lines.max().unwrap_or(1) - 1) as f64;
         let height = title + pitch * self.designs.len() as f64 + AXIS;
-        for (place, panel) in self.panels.iter().enumerate() {
-            let top = top + (place / columns) as f64 * height + title;
-            if place % columns == 0 {
+        for (index, panel) in self.panels.iter().enumerate() {
+            let top = top + (index / columns) as f64 * height + title;
+            if index % columns == 0 {
                 self.draw_names(&mut scene, page, (top, pitch), name_room);
             }
-            let from = left + (place % columns) as f64 * (width + GAP);
+            let from = left + (index % columns) as f64 * (width + GAP);
             panel.draw(&mut scene, (from, from + width), (top, pitch));
         }
         let bottom = top + self.panels.len().div_ceil(columns) as f64 * height;
@@ -158,20 +158,20 @@ impl Panel {
         if let Some(scale) = &self.scale {
             scale.draw_across(scene, across, bottom, bottom);
         }
-        let place = |value: f64| Some(self.scale.as_ref()?.place(value, across));
+        let to_x = |value: f64| Some(self.scale.as_ref()?.place(value, across));
         for (row, reading) in self.readings.iter().enumerate() {
             let (style, y) = (Style::of(row), top + pitch * (row as f64 + 0.5) + 10.0);
-            if let Some(x) = self.limit.and_then(place) {
+            if let Some(x) = self.limit.and_then(to_x) {
                 scene.dashed_vertical(x, y - 8.0, y + 14.0, INK);
             }
             let text = font::clip(&reading.text, TEXT_PX, false, room);
-            let Some(x) = reading.value.and_then(place) else {
+            let Some(x) = reading.value.and_then(to_x) else {
                 scene.text(Label::new(text, across.0, y - 5.0).colour(FAINT_INK));
                 continue;
             };
             let ends = reading
                 .bar
-                .and_then(|(low, high)| place(low).zip(place(high)));
+                .and_then(|(low, high)| to_x(low).zip(to_x(high)));
             if let Some((low, high)) = ends {
                 scene.path(vec![(low, y), (high, y)], 3.0, style.colour);
             }

@@ -93,15 +93,15 @@ impl Size {
                 .value("pixels", MOST_PIXELS));
         }
         let points = pixels / dpi * POINTS_PER_INCH;
-        let least_points = Page::NARROWEST * LEAST_TEXT_POINTS / TEXT_PX;
-        if points < least_points {
-            let least_mm = (least_points / POINTS_PER_INCH * MM_PER_INCH).ceil();
+        let min_points = Page::NARROWEST * LEAST_TEXT_POINTS / TEXT_PX;
+        if points < min_points {
+            let min_mm = (min_points / POINTS_PER_INCH * MM_PER_INCH).ceil();
             if is_physical {
                 return Err(Diagnostic::error("figure-too-narrow")
                     .value("mm", (points / POINTS_PER_INCH * MM_PER_INCH).floor())
                     .value("dpi", dpi)
                     .value("points", LEAST_TEXT_POINTS)
-                    .value("least_mm", least_mm));
+                    .value("least_mm", min_mm));
             }
         }
         if pixels < Page::NARROWEST {

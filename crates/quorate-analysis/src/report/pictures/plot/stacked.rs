@@ -40,7 +40,7 @@ impl Stacked {
         let widths = labels.map(|(_, text)| font::width(&text, TEXT_PX, false));
         let across = (MARGIN + widths.fold(0.0, f64::max) + 10.0, page.right());
         let (ticks, explained): (Vec<_>, Vec<_>) =
-            self.marks.iter().partition(|one| one.1.is_empty());
+            self.marks.iter().partition(|mark| mark.1.is_empty());
         let marks = || ('a'..).zip(explained.iter().take(Stacked::MAX_MARKS));
         let mut key = Key::default();
         let titles = Vec::from_iter(
@@ -85,8 +85,8 @@ impl Stacked {
                     free = x + TEXT_PX;
                 }
             }
-            let place = |x: f64, y: f64| (self.x.place(x, across), scale.place(y, up));
-            Series::draw_all(all, &mut scene, &place, &mut key);
+            let pixel = |x: f64, y: f64| (self.x.place(x, across), scale.place(y, up));
+            Series::draw_all(all, &mut scene, &pixel, &mut key);
             y = up.0 + 40.0;
         }
         let title = self.x.title(across.1 - across.0, page.language);

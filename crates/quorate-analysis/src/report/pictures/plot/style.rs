@@ -13,7 +13,7 @@ enum Shape {
     Diamond,
     InvertedTriangle,
     Plus,
-    /// Of a claim only.
+    /// Used only for claims.
     Cross,
 }
 
@@ -53,7 +53,7 @@ impl Style {
         }
     }
 
-    /// Style of what is no design but a claim: grey.
+    /// The style of a claim, which is grey.
     pub(super) fn claim() -> Self {
         Style {
             colour: AXIS,
@@ -87,7 +87,7 @@ impl Style {
 
     fn draw(self, scene: &mut Scene, (x, y): Point, r: f64, colour: Colour) {
         // Radii are scaled so that all shapes look equally large.
-        let around = |corners: &[Point], r: f64| -> Vec<Point> {
+        let scaled = |corners: &[Point], r: f64| -> Vec<Point> {
             corners
                 .iter()
                 .map(|(dx, dy)| (x + r * dx, y + r * dy))
@@ -101,15 +101,15 @@ impl Style {
             }
             Shape::Triangle => {
                 let corners = [(0.0, -1.0), (0.95, 0.75), (-0.95, 0.75)];
-                scene.polygon(around(&corners, 1.15 * r), colour);
+                scene.polygon(scaled(&corners, 1.15 * r), colour);
             }
             Shape::InvertedTriangle => {
                 let corners = [(0.0, 1.0), (0.95, -0.75), (-0.95, -0.75)];
-                scene.polygon(around(&corners, 1.15 * r), colour);
+                scene.polygon(scaled(&corners, 1.15 * r), colour);
             }
             Shape::Diamond => {
                 let corners = [(0.0, -1.0), (1.0, 0.0), (0.0, 1.0), (-1.0, 0.0)];
-                scene.polygon(around(&corners, 1.25 * r), colour);
+                scene.polygon(scaled(&corners, 1.25 * r), colour);
             }
             Shape::Cross => {
                 // Half a diagonal arm from the corner, and the waist between two arms.
@@ -124,7 +124,7 @@ impl Style {
                 let corners: Vec<Point> = (0..4)
                     .flat_map(|times| quarter.map(|corner| turned(corner, times)))
                     .collect();
-                scene.polygon(around(&corners, 0.95 * r), colour);
+                scene.polygon(scaled(&corners, 0.95 * r), colour);
             }
             Shape::Plus => {
                 let (long, thin) = (1.1 * r, 0.45 * r);

@@ -24,12 +24,12 @@ pub struct Swept {
 }
 
 impl Swept {
-    /// Is there something between two values?
+    /// Whether the values are numbers rather than categories.
     pub(super) fn is_continuous(&self) -> bool {
         self.numbers.is_some()
     }
 
-    /// Name for under the axis, with what the eye cannot see.
+    /// The axis title, which says if the scale is logarithmic.
     pub(super) fn title(&self, language: Language) -> String {
         axis_title(&self.name, self.is_logarithmic(), language)
     }
@@ -38,9 +38,9 @@ impl Swept {
         let Some(numbers) = &self.numbers else {
             return false;
         };
-        let least = numbers.iter().copied().fold(f64::INFINITY, f64::min);
-        let most = numbers.iter().copied().fold(0.0, f64::max);
-        least > 0.0 && most > LOGARITHMIC_FROM * least
+        let min = numbers.iter().copied().fold(f64::INFINITY, f64::min);
+        let max = numbers.iter().copied().fold(0.0, f64::max);
+        min > 0.0 && max > LOGARITHMIC_FROM * min
     }
 
     /// The widest label in pixels that stays in its place.
@@ -67,29 +67,29 @@ impl Swept {
             Some(numbers) => numbers.clone(),
             None => return self.middles(left, right),
         };
-        let least = scaled.iter().copied().fold(f64::INFINITY, f64::min);
-        let most = scaled.iter().copied().fold(f64::NEG_INFINITY, f64::max);
+        let min = scaled.iter().copied().fold(f64::INFINITY, f64::min);
+        let max = scaled.iter().copied().fold(f64::NEG_INFINITY, f64::max);
         let room = right - left - 2.0 * INSET;
         scaled
             .iter()
-            .map(|value| match most > least {
-                true => left + INSET + room * (value - least) / (most - least),
+            .map(|value| match max > min {
+                true => left + INSET + room * (value - min) / (max - min),
                 false => (left + right) / 2.0,
             })
             .collect()
     }
 }
 
-/// Labels around their places, shortened to `widest`; those that would touch one
-/// placed before are left out, the ends last of all.
+/// Labels centred on their positions and shortened to `widest`. A label that would touch an earlier
+/// one is dropped; the two ends are placed first.
 pub(super) fn spread(
     scene: &mut Scene,
     labels: &[String],
-    places: &[f64],
+    positions: &[f64],
     widest: f64,
 ) -> Vec<(f64, String)> {
-    let mut order: Vec<usize> = (0..labels.len().min(places.len())).collect();
-    order.order_by(|a, b| places[*a].total_cmp(&places[*b]));
+    let mut order: Vec<usize> = (0..labels.len().min(positions.len())).collect();
+    order.order_by(|a, b| positions[*a].total_cmp(&positions[*b]));
     if order.len() > 2 {
         let last = order.remove(order.len() - 1);
         order.insert(1, last);
@@ -100,10 +100,10 @@ pub(super) fn spread(
     for at in order {
         let label = labels[at].clone();
         let half = font::width(&label, TEXT_PX, false) / 2.0 + 5.0;
-        let (from, to) = (places[at] - half, places[at] + half);
+        let (from, to) = (positions[at] - half, positions[at] + half);
         if taken.iter().all(|(a, b)| to <= *a || *b <= from) {
             taken.push((from, to));
-            kept.push((places[at], label));
+            kept.push((positions[at], label));
         }
     }
     kept
@@ -144,8 +144,8 @@ mod tests {
     #[test]
     fn crowded_labels_give_way_to_the_ends() {
         let labels: Vec<String> = (0..100).map(|n| n.to_string()).collect();
-        let places: Vec<f64> = (0..100).map(|n| 5.0 * f64::from(n)).collect();
-        let kept = spread(&mut Scene::new(0.0, 0.0), &labels, &places, 100.0);
+        let positions: Vec<f64> = (0..100).map(|n| 5.0 * f64::from(n)).collect();
+        let kept = spread(&mut Scene::new(0.0, 0.0), &labels, &positions, 100.0);
         assert!(kept.len() > 5 && kept.len() < 40);
         assert!(kept.iter().any(|(_, label)| label == "99"));
     }

@@ -293,10 +293,10 @@ fn counted(count: usize) -> Vec<String> {
 }
 
 fn panels(count: usize, dots: usize, unit: Unit, joined: bool) -> Option<Chart> {
-    let dot = |series: usize, place: usize| {
-        let y = 2.0 + series as f64 + place as f64 / dots as f64;
+    let dot = |series: usize, index: usize| {
+        let y = 2.0 + series as f64 + index as f64 / dots as f64;
         Dot {
-            x: place as f64,
+            x: index as f64,
             y,
             low: y - 0.1,
             high: f64::INFINITY,
@@ -305,7 +305,7 @@ fn panels(count: usize, dots: usize, unit: Unit, joined: bool) -> Option<Chart> 
     };
     let line = |series| {
         (0..dots)
-            .map(|place| dot(series, place))
+            .map(|index| dot(series, index))
             .collect::<Vec<_>>()
     };
     let front = line(2)
@@ -336,9 +336,9 @@ fn panels(count: usize, dots: usize, unit: Unit, joined: bool) -> Option<Chart> 
 }
 
 fn tornado() -> Option<Chart> {
-    let swing = |(place, path): (usize, &&str)| Swing {
+    let swing = |(index, path): (usize, &&str)| Swing {
         path: path.repeat(2),
-        ends: [-1.0, 1.0].map(|side| (4.0 + side * (9 - place) as f64 / 9.0, DESIGNS.join(" "))),
+        ends: [-1.0, 1.0].map(|side| (4.0 + side * (9 - index) as f64 / 9.0, DESIGNS.join(" "))),
     };
     let tornado = Tornado {
         caption: caption("What matters"),
@@ -616,13 +616,13 @@ fn a_design_keeps_its_colour_where_others_are_not_shown() {
 
 #[test]
 fn the_same_data_give_the_same_bytes() {
-    let (one, two) = (
+    let (first, second) = (
         availability(2, 2, true).chart(),
         availability(2, 2, true).chart(),
     );
-    let (one, two) = (one.unwrap(), two.unwrap());
-    assert_eq!(one.svg().unwrap(), two.svg().unwrap());
-    assert_eq!(one.png().unwrap(), two.png().unwrap());
+    let (first, second) = (first.unwrap(), second.unwrap());
+    assert_eq!(first.svg().unwrap(), second.svg().unwrap());
+    assert_eq!(first.png().unwrap(), second.png().unwrap());
 }
 
 #[test]

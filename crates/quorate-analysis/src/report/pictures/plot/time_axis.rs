@@ -10,8 +10,8 @@ const MINUTE: f64 = 60.0;
 const HOUR: f64 = 3_600.0;
 const DAY: f64 = 86_400.0;
 
-/// Places where a logarithmic time axis may be labelled, in seconds, and how
-/// readily: 0 is a whole unit, 1 an order of magnitude, 2 a step between.
+/// Candidate ticks of a logarithmic time axis, in seconds, with their priority: 0 is a whole unit,
+/// 1 an order of magnitude, 2 and 3 are steps between.
 const PLACES: [(f64, u8); 53] = [
     (1e-6, 0),
     (1e-5, 1),
@@ -91,12 +91,12 @@ pub(super) struct TimeAxis {
 impl TimeAxis {
     /// A logarithmic axis around all positive `seconds`, at most eight decades long.
     pub(super) fn logarithmic(seconds: impl Iterator<Item = f64>, left: f64, right: f64) -> Self {
-        let (least, most) = positive_range(seconds).unwrap_or((1.0, DAY));
-        let least = least.max(1e-8 * most);
-        let (low, high) = enclosing_places(least, most, 1);
+        let (min, max) = positive_range(seconds).unwrap_or((1.0, DAY));
+        let min = min.max(1e-8 * max);
+        let (low, high) = enclosing_places(min, max, 1);
         // Where whole orders of magnitude would leave most of the axis empty, cut closer.
-        let (low, high) = match high / low > 12.0 * (most / least) {
-            true => enclosing_places(least, most, 3),
+        let (low, high) = match high / low > 12.0 * (max / min) {
+            true => enclosing_places(min, max, 3),
             false => (low, high),
         };
         TimeAxis {
@@ -114,14 +114,14 @@ impl TimeAxis {
         left: f64,
         right: f64,
     ) -> Self {
-        let (least, most) = positive_range(seconds.clone()).unwrap_or((1.0, 1.0));
-        if most / least > LOGARITHMIC_FROM {
+        let (min, max) = positive_range(seconds.clone()).unwrap_or((1.0, 1.0));
+        if max / min > LOGARITHMIC_FROM {
             return Self::logarithmic(seconds, left, right);
         }
-        let step = linear_step(most);
+        let step = linear_step(max);
         TimeAxis {
             low: 0.0,
-            high: (most / step - 1e-9).ceil() * step,
+            high: (max / step - 1e-9).ceil() * step,
             logarithmic: false,
             left,
             right,
@@ -171,7 +171,7 @@ impl TimeAxis {
         ticks
     }
 
-    /// Times worth a label, the most welcome first.
+    /// The times that may get a label, by priority.
     fn places(&self) -> Vec<f64> {
         if !self.logarithmic {
             let step = linear_step(self.high);
@@ -179,12 +179,12 @@ impl TimeAxis {
             return (0..=count).map(|i| f64::from(i) * step).collect();
         }
         let inside = |(at, _): &(f64, u8)| (self.low..=self.high).contains(at);
-        let mut places: Vec<(f64, u8)> = PLACES.into_iter().filter(inside).collect();
-        places.order_by_key(|(_, rank)| *rank);
+        let mut times: Vec<(f64, u8)> = PLACES.into_iter().filter(inside).collect();
+        times.order_by_key(|(_, rank)| *rank);
         // Steps between only where orders of magnitude alone would leave too few labels.
-        let coarse = places.iter().filter(|(_, rank)| *rank <= 1).count();
-        places.retain(|(_, rank)| *rank <= 1 || coarse < 5);
-        places.into_iter().map(|(at, _)| at).collect()
+        let coarse = times.iter().filter(|(_, rank)| *rank <= 1).count();
+        times.retain(|(_, rank)| *rank <= 1 || coarse < 5);
+        times.into_iter().map(|(at, _)| at).collect()
     }
 }
 
@@ -193,38 +193,35 @@ fn positive_range(seconds: impl Iterator<Item = f64>) -> Option<(f64, f64)> {
         .filter(|s| *s > 0.0 && s.is_finite())
         .fold(None, |range, s| match range {
             None => Some((s, s)),
-            Some((least, most)) => Some((s.min(least), s.max(most))),
+            Some((min, max)) => Some((s.min(min), s.max(max))),
         })
 }
 
-/// The nearest places of at most `rank` below and above, always two different ones.
-fn enclosing_places(least: f64, most: f64, rank: u8) -> (f64, f64) {
-    let places: Vec<f64> = PLACES
+/// The nearest ticks of at most `rank` below and above, always two different ones.
+fn enclosing_places(min: f64, max: f64, rank: u8) -> (f64, f64) {
+    let times: Vec<f64> = PLACES
         .iter()
         .filter(|(_, r)| *r <= rank)
         .map(|(at, _)| *at)
         .collect();
-    let last = places.len() - 1;
-    let below = places.iter().rposition(|at| *at <= least).unwrap_or(0);
-    let above = places.iter().position(|at| *at >= most).unwrap_or(last);
+    let last = times.len() - 1;
+    let below = times.iter().rposition(|at| *at <= min).unwrap_or(0);
+    let above = times.iter().position(|at| *at >= max).unwrap_or(last);
     match below < above {
-        true => (places[below], places[above]),
-        false => (
-            places[below.saturating_sub(1)],
-            places[(above + 1).min(last)],
-        ),
+        true => (times[below], times[above]),
+        false => (times[below.saturating_sub(1)], times[(above + 1).min(last)]),
     }
 }
 
-/// A round step, in a unit that suits `most`, that gives about six ticks up to it.
-fn linear_step(most: f64) -> f64 {
-    let unit = match most {
+/// A round step, in a unit that suits `max`, that gives about six ticks up to it.
+fn linear_step(max: f64) -> f64 {
+    let unit = match max {
         m if m > 2.0 * DAY => DAY,
         m if m > 2.0 * HOUR => HOUR,
         m if m > 2.0 * MINUTE => MINUTE,
         _ => 1.0,
     };
-    let rough = most / unit / 6.0;
+    let rough = max / unit / 6.0;
     let power = libm::exp10(libm::log10(rough).floor());
     let round = [1.0, 2.0, 5.0, 10.0];
     let mantissa = round.iter().find(|m| rough <= **m * power * (1.0 + 1e-9));

@@ -37,11 +37,11 @@ impl YearlyDowntimes {
     /// Lays the chart out; `None` without designs.
     pub fn chart(&self) -> Option<Chart> {
         self.chart_among(&Designs::new(
-            self.designs.iter().map(|d| d.design.as_str()),
+            self.designs.iter().map(|row| row.design.as_str()),
         ))
     }
 
-    /// The same in a run that has other designs as well.
+    /// Like [`Self::chart`], with the styles of a run that has other designs as well.
     pub fn chart_among(&self, all: &Designs) -> Option<Chart> {
         if self.designs.is_empty() {
             return None;

@@ -15,7 +15,7 @@ use crate::report::text::{digits, forecast};
 use crate::scenario::study::{FigureKind, FigureSpec, FigureStyle, axis};
 use crate::sort::Sort;
 
-/// A tornado puts many values into so many groups.
+/// The number of groups into which a tornado chart bins a path with many values.
 const GROUPS: usize = 5;
 
 /// 1 where more of what is shown is better, else -1.
@@ -112,7 +112,7 @@ impl View<'_> {
         self.first.is_among_forecasts() && applies && !is_heat
     }
 
-    /// The measure over something that each sample has.
+    /// Panels of the measure against `x`.
     fn over(
         &self,
         (name, unit): (&str, Unit),
@@ -145,7 +145,7 @@ impl View<'_> {
         for dots in filled.iter_mut().flat_map(|panel| &mut panel.1) {
             dots.order_by(|a, b| a.x.total_cmp(&b.x));
         }
-        let (words, counts) = described_in(spec.measure, language);
+        let (words, y_unit) = described_in(spec.measure, language);
         Some(Panels {
             caption: self.caption(&text!("figure-measure-by", language, measure = words, name)),
             interval: if has_forecast {
@@ -154,7 +154,7 @@ impl View<'_> {
                 interval(self.first, language)
             },
             x: self.scale(0, name, unit, &xs)?,
-            y: self.scale(1, &words, counts, &ys)?,
+            y: self.scale(1, &words, y_unit, &ys)?,
             series,
             panels: filled,
             joined,
@@ -194,21 +194,21 @@ impl View<'_> {
             false,
         )?;
         let dot = |sample: &Sample| sample.dot(self.spec.measure, costs[sample.point()]);
-        let worth = |sample: &Sample| direction(self.spec.measure) * dot(sample).y;
+        let score = |sample: &Sample| direction(self.spec.measure) * dot(sample).y;
         let mut front = self.shown.clone();
         front.retain(|sample| !self.all.ruled_out.points.contains(&sample.point()));
         front.order_by(|a, b| {
             costs[a.point()]
                 .total_cmp(&costs[b.point()])
-                .then_with(|| worth(b).total_cmp(&worth(a)))
+                .then_with(|| score(b).total_cmp(&score(a)))
         });
-        front.dedup_by(|dearer, kept| worth(dearer) <= worth(kept));
+        front.dedup_by(|costlier, kept| score(costlier) <= score(kept));
         // The axis also holds the error bars of the front.
         let bars = front.iter().map(dot).filter(|dot| !dot.is_bound);
         let ys = (self.shown.iter().map(|sample| dot(sample).y))
             .chain(bars.flat_map(|dot| [dot.low, dot.high]));
-        let (words, counts) = described_in(self.spec.measure, language);
-        panels.y = self.scale(1, &words, counts, &Vec::from_iter(ys))?;
+        let (words, y_unit) = described_in(self.spec.measure, language);
+        panels.y = self.scale(1, &words, y_unit, &Vec::from_iter(ys))?;
         for sample in &front {
             let paths = 0..self.all.values.len();
             let values: Vec<String> = paths
@@ -230,16 +230,20 @@ impl View<'_> {
 
     /// The measure at a sample, with the digits that its interval supports.
     fn result(&self, sample: &Sample) -> String {
-        let found = match self.shows_forecast() {
+        let estimate = match self.shows_forecast() {
             true => forecast::rough(f64::from(sample.band[0])),
             false => sample.estimate(),
         };
         let language = self.all.language;
         match described(self.spec.measure).1 {
-            Unit::Nines => text!("figure-in-nines", language, nines = digits::nines(&found)),
-            Unit::Seconds => language.times(&digits::duration(&found)),
-            Unit::Share => digits::percent(&found),
-            _ => digits::number(&found),
+            Unit::Nines => text!(
+                "figure-in-nines",
+                language,
+                nines = digits::nines(&estimate)
+            ),
+            Unit::Seconds => language.times(&digits::duration(&estimate)),
+            Unit::Share => digits::percent(&estimate),
+            _ => digits::number(&estimate),
         }
     }
 
@@ -270,7 +274,7 @@ impl View<'_> {
     fn mean(&self, samples: &[Sample]) -> f64 {
         samples
             .iter()
-            .map(|one| one.value(self.spec.measure))
+            .map(|sample| sample.value(self.spec.measure))
             .sum::<f64>()
             / samples.len() as f64
     }
@@ -278,7 +282,7 @@ impl View<'_> {
     /// None where the path has one value only.
     fn swing(&self, path: usize) -> Option<Swing> {
         let (all, (amounts, unit)) = (self.all, self.all.axis(path));
-        let place = |sample: &Sample| all.place(sample, Some(path));
+        let index = |sample: &Sample| all.place(sample, Some(path));
         let mut order: Vec<usize> = (0..amounts.len()).collect();
         order.order_by(|a, b| amounts[*a].total_cmp(&amounts[*b]));
         let count = match order.len() <= FEW || matches!(unit, Unit::Names(_)) {
@@ -290,11 +294,11 @@ impl View<'_> {
             group[*value] = rank * count / order.len();
         }
         let mut sorted = self.shown.clone();
-        sorted.order_by(|a, b| amounts[place(a)].total_cmp(&amounts[place(b)]));
+        sorted.order_by(|a, b| amounts[index(a)].total_cmp(&amounts[index(b)]));
         let mut means = Vec::new();
-        for members in sorted.chunk_by(|a, b| group[place(a)] == group[place(b)]) {
+        for members in sorted.chunk_by(|a, b| group[index(a)] == group[index(b)]) {
             let [from, to] = [members.first()?, members.last()?]
-                .map(|one| settings::value(all.value(path, place(one))))
+                .map(|sample| settings::value(all.value(path, index(sample))))
                 .map(|value| all.language.times(&value));
             means.push((
                 self.mean(members),
@@ -306,12 +310,12 @@ impl View<'_> {
             ));
         }
         means.order_by(|a, b| a.0.total_cmp(&b.0));
-        let [least, .., most] = &means[..] else {
+        let [min, .., max] = &means[..] else {
             return None;
         };
         Some(Swing {
             path: all.name(path),
-            ends: [least.clone(), most.clone()],
+            ends: [min.clone(), max.clone()],
         })
     }
 
@@ -326,7 +330,7 @@ impl View<'_> {
         for sample in &self.shown {
             let value =
                 all.place(sample, Some(y)) * all.values[x].len() + all.place(sample, Some(x));
-            let found = if unit == Unit::Nines {
+            let estimate = if unit == Unit::Nines {
                 resolved(sample.estimate())
             } else {
                 sample.estimate()
@@ -335,9 +339,9 @@ impl View<'_> {
                 .points
                 .push(LinePoint {
                     value,
-                    unavailability: found.estimate,
-                    low: found.low,
-                    high: found.high,
+                    unavailability: estimate.estimate,
+                    low: estimate.low,
+                    high: estimate.high,
                 });
         }
         let values = || self.shown.iter().map(|sample| sample.estimate().estimate);

@@ -38,11 +38,11 @@ pub(super) fn map(titles: &[String], designs: &[String]) -> DecisionMap {
                 _ => Winner::Close(rank as usize),
             }
         };
-        let own = [
+        let marker = [
             Some(if number == 4 { 20.0 * YEAR } else { 2.0 * YEAR }),
             (number != 1).then_some(5e3),
         ];
-        MapPanel::trace(title.clone(), [&x, &y], own, &winner)
+        MapPanel::trace(title.clone(), [&x, &y], marker, &winner)
     };
     DecisionMap {
         caption: caption("Recommended size"),

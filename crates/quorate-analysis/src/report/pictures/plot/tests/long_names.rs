@@ -103,8 +103,8 @@ pub(super) fn charts() -> Vec<(&'static str, Option<Chart>)> {
     ]
 }
 
-fn scale(name: &str, most: f64) -> Scale {
-    Scale::new(name, Unit::Number, &[10.0, most]).unwrap()
+fn scale(name: &str, max: f64) -> Scale {
+    Scale::new(name, Unit::Number, &[10.0, max]).unwrap()
 }
 
 #[cfg(feature = "terminal")]
