@@ -20,9 +20,9 @@ const OTHERS: usize = 6;
 pub type Cause = (f64, f64);
 
 fn cause(failure: &Distribution, repair: &Distribution) -> Cause {
-    let (life, repair) = (failure.mean(), repair.mean());
-    let cycle = life + repair;
-    if !life.is_finite() || cycle <= 0.0 {
+    let (uptime, repair) = (failure.mean(), repair.mean());
+    let cycle = uptime + repair;
+    if !uptime.is_finite() || cycle <= 0.0 {
         return (0.0, 0.0);
     }
     let share = if repair.is_finite() {
@@ -40,9 +40,9 @@ pub fn causes(scenario: &Scenario) -> Vec<(Change, Cause)> {
         let event = happens(format!("{}.failure", component.name));
         (event, cause(&component.failure, &component.repair))
     });
-    let components = components.chain(scenario.dependencies.iter().map(|one| {
-        let event = happens(format!("{}.failure", one.name));
-        (event, cause(&one.failure, &one.repair))
+    let components = components.chain(scenario.dependencies.iter().map(|dependency| {
+        let event = happens(format!("{}.failure", dependency.name));
+        (event, cause(&dependency.failure, &dependency.repair))
     }));
     let partitions = scenario.partitions.iter().map(|partition| {
         let event = happens(format!("{}.partition", partition.name));
@@ -56,10 +56,10 @@ pub fn causes(scenario: &Scenario) -> Vec<(Change, Cause)> {
         let share = (takes_s / every_s).min(1.0);
         (Change::Maintenance(round.name.clone()), (per_year, share))
     });
-    let mut found: Vec<(Change, Cause)> = components.chain(partitions).chain(rounds).collect();
-    found.order_by(|(_, a), (_, b)| b.0.total_cmp(&a.0));
-    found.truncate(OTHERS);
-    found
+    let mut causes: Vec<(Change, Cause)> = components.chain(partitions).chain(rounds).collect();
+    causes.order_by(|(_, a), (_, b)| b.0.total_cmp(&a.0));
+    causes.truncate(OTHERS);
+    causes
 }
 
 /// The designs and kinds of evidence that a claim depends on.
@@ -158,8 +158,8 @@ impl Dependencies {
         let lost = changes::lost(script);
         let names = lost.iter().map(|(name, _)| name.as_str());
         self.lost.push(indices(scenario, names));
-        for one in script.faults.iter().filter_map(|one| one.action.gray()) {
-            let names = one.place.names.iter().map(|(name, _)| name.as_str());
+        for fault in script.faults.iter().filter_map(|fault| fault.action.gray()) {
+            let names = fault.place.names.iter().map(|(name, _)| name.as_str());
             self.impaired.extend(indices(scenario, names));
         }
         self.units_only &= has_units_only(script, scenario);
@@ -200,17 +200,17 @@ impl Dependencies {
         let lost = self.lost.iter().flatten().chain(&self.impaired);
         let lost: Vec<usize> = lost.map(|&node| group(node)).collect();
         let left = (0..scenario.machines()).filter(|node| !gone(node));
-        let (mut found, others): (Vec<usize>, Vec<usize>) =
+        let (mut candidates, others): (Vec<usize>, Vec<usize>) =
             left.partition(|&node| lost.contains(&group(node)));
-        found.truncate(OTHERS / 2);
+        candidates.truncate(OTHERS / 2);
         let mut seen = Vec::new();
         for node in others {
             if !seen.contains(&group(node)) {
                 seen.push(group(node));
-                found.push(node);
+                candidates.push(node);
             }
         }
-        let names = found.iter().take(OTHERS);
+        let names = candidates.iter().take(OTHERS);
         names
             .map(|&node| scenario.nodes[node].name.clone())
             .collect()
@@ -224,16 +224,16 @@ fn of_node(scenario: &Scenario, node: usize) -> Cause {
 
 /// Nodes and groups by name, as indices of nodes.
 fn indices<'n>(scenario: &Scenario, names: impl Iterator<Item = &'n str>) -> Vec<usize> {
-    let mut found: Vec<usize> = Vec::new();
+    let mut nodes: Vec<usize> = Vec::new();
     for name in names {
         match scenario.node_sets().find(|group| group.name == name) {
-            Some(group) => found.extend(&group.members),
-            None => found.extend(scenario.nodes.iter().position(|node| node.name == name)),
+            Some(group) => nodes.extend(&group.members),
+            None => nodes.extend(scenario.nodes.iter().position(|node| node.name == name)),
         }
     }
-    found.order();
-    found.dedup();
-    found
+    nodes.order();
+    nodes.dedup();
+    nodes
 }
 
 fn has_units_only(script: &FaultScript, scenario: &Scenario) -> bool {

@@ -119,14 +119,14 @@ impl Change {
                 changed.faults = script
                     .faults
                     .iter()
-                    .flat_map(|one| failure.instead_of(one))
+                    .flat_map(|fault| failure.instead_of(fault))
                     .collect();
             }
             Change::NoOperator => {
-                let person = |fault: &Fault| {
+                let is_operator = |fault: &Fault| {
                     matches!(fault.action, Action::Operator { .. }) && fault.action.gray().is_none()
                 };
-                changed.faults.retain(|fault| !person(fault));
+                changed.faults.retain(|fault| !is_operator(fault));
             }
             Change::Another(node, moment) => {
                 if lost(script).iter().any(|(name, _)| name == node) {
@@ -161,9 +161,9 @@ impl Change {
         }
         changed.name = format!("{}; {}", script.name, self.clause()?);
         let same = |(a, b): (&Fault, &Fault)| same(&a.action, &b.action);
-        let alike = changed.faults.len() == script.faults.len()
+        let is_unchanged = changed.faults.len() == script.faults.len()
             && changed.faults.iter().zip(&script.faults).all(same);
-        (!alike).then_some(changed)
+        (!is_unchanged).then_some(changed)
     }
 }
 
@@ -244,8 +244,8 @@ fn cut_off(action: &Action) -> Option<Action> {
 
 /// Whether an action restores something or is an operator's.
 fn restores(action: &Action) -> bool {
-    if let Some(one) = action.gray() {
-        return !matches!(one.change, GrayChange::Begin { .. });
+    if let Some(fault) = action.gray() {
+        return !matches!(fault.change, GrayChange::Begin { .. });
     }
     match action {
         Action::Do { verb, .. } => matches!(verb, Verb::Start | Verb::Thaw),
@@ -256,20 +256,20 @@ fn restores(action: &Action) -> bool {
 
 /// The nodes that a script's faults hit, each with whether the whole node is lost.
 pub fn lost(script: &FaultScript) -> Vec<(String, bool)> {
-    let mut found = Vec::new();
+    let mut hit = Vec::new();
     for fault in &script.faults {
         match &fault.action {
             Action::Do { nodes, process, .. } if !restores(&fault.action) => {
                 let whole = process.is_none();
-                found.extend(nodes.iter().map(|(name, _)| (name.clone(), whole)));
+                hit.extend(nodes.iter().map(|(name, _)| (name.clone(), whole)));
             }
             Action::CutNodes { nodes, .. } => {
-                found.extend(nodes.iter().map(|(name, _)| (name.clone(), true)));
+                hit.extend(nodes.iter().map(|(name, _)| (name.clone(), true)));
             }
             _ => {}
         }
     }
-    found
+    hit
 }
 
 /// Inserts a second fault after the losses and before the first restoration.
@@ -279,15 +279,18 @@ fn add(script: &mut FaultScript, moment: Moment, action: impl Fn(&Origin) -> Act
         When::After { .. } => None,
     });
     let times: Vec<(Nanos, Nanos)> = times.collect::<Option<_>>()?;
-    let first_help = script.faults.iter().position(|f| restores(&f.action));
+    let first_restore = script
+        .faults
+        .iter()
+        .position(|fault| restores(&fault.action));
     // A script without losses begins with a harmless restoration; insert after it.
-    let last = first_help.unwrap_or(script.faults.len()).max(1) - 1;
+    let last = first_restore.unwrap_or(script.faults.len()).max(1) - 1;
     let from = times.get(last)?.1;
     let next = times.get(last + 1).map_or(script.until, |(low, _)| *low);
     let lasts = script.faults[last]
         .action
         .gray()
-        .and_then(|one| one.change.lasts());
+        .and_then(|fault| fault.change.lasts());
     let next = lasts.map_or(next, |lasts| next.min(from + lasts));
     let at = match moment {
         Moment::Later => Nanos(from.0 + next.0.saturating_sub(from.0) / 2),

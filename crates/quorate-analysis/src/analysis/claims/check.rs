@@ -70,7 +70,7 @@ impl Judge<'_> {
                     return Ok(());
                 }
                 let message = format!("`{}` has no tally `{}`", self.names[index], name.text);
-                let help = suggestion(&name.text, tallies.iter().map(|t| &t.name));
+                let help = suggestion(&name.text, tallies.iter().map(|tally| &tally.name));
                 Err(RunError::Scenario(case.wrong(&name.span, message, help)))
             }
             Quantity::Load(..) | Quantity::Course(..) => Ok(()),

@@ -30,16 +30,22 @@ impl Judge<'_> {
         }
         for index in self.measured_designs(case, compared) {
             let warnings = self.designs[index].scenario.diagnostics.iter();
-            self.plays
-                .warnings
-                .extend(warnings.filter(|one| super::is_missing_rule(one)).cloned());
+            self.plays.warnings.extend(
+                warnings
+                    .filter(|warning| super::is_missing_rule(warning))
+                    .cloned(),
+            );
         }
         let fact = self.values(case, compared)?;
         // No number of replications gives a value that does not exist.
-        let is_undefined =
-            |found: &Comparison| found.measured.iter().any(|m| m.value.estimate.is_nan());
+        let is_undefined = |values: &Comparison| {
+            values
+                .measured
+                .iter()
+                .any(|item| item.value.estimate.is_nan())
+        };
         if fact.truth != Truth::Unknown
-            || matches!(&fact.about, About::Values(found) if is_undefined(found))
+            || matches!(&fact.about, About::Values(values) if is_undefined(values))
         {
             return Ok(fact);
         }
@@ -69,15 +75,15 @@ impl Judge<'_> {
                     | Quantity::Tally(_)
             )
         });
-        let mut found: Vec<usize> = of_runs
+        let mut designs: Vec<usize> = of_runs
             .map(|measure| self.design_of(case, measure.design.as_ref()))
             .collect();
-        found.order();
-        found.dedup();
-        found
+        designs.order();
+        designs.dedup();
+        designs
     }
 
-    /// A time in every replication of a script against a bound.
+    /// Compares a time in every replication of a script with a bound.
     fn times(&mut self, case: &Case, compared: &Compared) -> Result<Option<Fact>, RunError> {
         let Value::Measure(measure) = &compared.left else {
             return Ok(None);
@@ -86,8 +92,8 @@ impl Judge<'_> {
             return Ok(None);
         };
         let index = self.design_of(case, measure.design.as_ref());
-        let played = self.course(case, index, *which, script, subject)?;
-        let times = played.courses.iter().map(|course| course.time_s(*which));
+        let replayed = self.course(case, index, *which, script, subject)?;
+        let times = replayed.courses.iter().map(|course| course.time_s(*which));
         let times: Vec<f64> = times.collect();
         let bounds = self.bounds(case, compared, times.len())?;
         let confidence = self.designs[index].scenario.run.confidence;
@@ -120,7 +126,7 @@ impl Judge<'_> {
             },
             example: Some(Example {
                 design: index,
-                script: played.script,
+                script: replayed.script,
                 replication: example_index as u64,
                 services: match which {
                     CourseTime::Recovery | CourseTime::Interruption => vec![subject.text.clone()],
@@ -145,9 +151,9 @@ impl Judge<'_> {
             }) => {
                 let index = self.design_of(case, design.as_ref());
                 let confidence = self.designs[index].scenario.run.confidence;
-                let played = self.course(case, index, *which, script, subject)?;
+                let replayed = self.course(case, index, *which, script, subject)?;
                 let exact = |course: &Course| Estimate::exact(course.time_s(*which), confidence);
-                played.courses.iter().map(exact).collect()
+                replayed.courses.iter().map(exact).collect()
             }
             other => vec![self.value(case, other, &mut Vec::new())?; replications],
         };
@@ -161,7 +167,7 @@ impl Judge<'_> {
             && has_complement(&compared.right)
             && [&compared.left, &compared.right]
                 .iter()
-                .any(|v| matches!(v, Value::Measure(_)));
+                .any(|side| matches!(side, Value::Measure(_)));
         let (left, right, relation) = if has_complement {
             let left = self.complement(case, &compared.left, &mut measured)?;
             let right = self.complement(case, &compared.right, &mut measured)?;
@@ -187,14 +193,15 @@ impl Judge<'_> {
             Truth::No | Truth::Unknown => self.example(case, compared)?,
             _ => None,
         };
-        let (apart, open) = match paired {
+        let (gap, half_width) = match paired {
             Some(paired) => (paired.estimate, paired.half_width()),
             None => (
                 left.estimate - right.estimate,
                 left.half_width() + right.half_width(),
             ),
         };
-        let more = (open / apart).powi(2);
+        // The half-width shrinks with the square root of the number of replications.
+        let more = (half_width / gap).powi(2);
         Ok(Fact {
             case: String::new(),
             contrary: false,
@@ -230,11 +237,11 @@ impl Judge<'_> {
             return Ok(Vec::new());
         };
         let outcome = self.evidence.run(index, &self.designs[index])?;
-        Ok(service(outcome, &name).map_or(Vec::new(), |found| {
-            found
+        Ok(service(outcome, &name).map_or(Vec::new(), |service| {
+            service
                 .expected
                 .as_ref()
-                .map_or(&found.attribution, |mean| &mean.attribution)
+                .map_or(&service.attribution, |mean| &mean.attribution)
                 .clone()
         }))
     }
@@ -263,8 +270,8 @@ impl Judge<'_> {
             }
             let design = &self.designs[index];
             let services = &design.scenario.services;
-            let found = services.iter().position(|service| service.name == name);
-            let Some(service) = found else {
+            let position = services.iter().position(|service| service.name == name);
+            let Some(service) = position else {
                 return Ok(None);
             };
             let seed = self.seed(index);

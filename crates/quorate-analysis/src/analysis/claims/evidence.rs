@@ -85,7 +85,7 @@ impl<'a> Evidence<'a> {
         design: &Design<'_>,
         (purpose, times): (Purpose, u64),
     ) -> Result<(), RunError> {
-        // A longer run is no record of any other command, so it can leave out what is not read.
+        // No other command shares a longer run, so it can omit the measures that are not read.
         let mut scenario = if times == 1 || evaluator::is_sampled_jointly(&design.scenario) {
             design.scenario.clone()
         } else {
@@ -151,8 +151,8 @@ impl<'a> Evidence<'a> {
                 seed: self.settings.seed.unwrap_or(design.scenario.run.seed),
             };
             let stop = self.progress.stop();
-            let found = survey_unless(&design.scenario, design.files, &question, stop)?;
-            self.surveys[index] = Some(found);
+            let analysis = survey_unless(&design.scenario, design.files, &question, stop)?;
+            self.surveys[index] = Some(analysis);
         }
         self.surveys[index].as_ref().ok_or_else(stopped)
     }
@@ -160,8 +160,8 @@ impl<'a> Evidence<'a> {
 
 /// The outcome of a service by its name.
 pub fn service<'o>(outcome: &'o RunOutcome, name: &str) -> Option<&'o ServiceOutcome> {
-    let mut found = outcome.services.iter().filter(|(known, _)| known == name);
-    found.next().map(|(_, service)| service)
+    let mut matches = outcome.services.iter().filter(|(key, _)| key == name);
+    matches.next().map(|(_, service)| service)
 }
 
 fn stopped() -> RunError {

@@ -111,7 +111,7 @@ impl Truth {
     }
 }
 
-/// One thing that was found.
+/// The result of one test of a claim.
 #[derive(Clone, Debug)]
 pub struct Fact {
     /// The case of the claim that it belongs to; empty where there is one only.
@@ -139,7 +139,7 @@ impl Fact {
     }
 }
 
-/// What was found.
+/// The kind of test behind a fact, with its measurements.
 #[derive(Clone, Debug)]
 pub enum About {
     /// What is left of a service after nodes are lost in one way.
@@ -166,7 +166,7 @@ pub enum About {
 /// What is left of a service after nodes are lost in one way.
 #[derive(Clone, Debug)]
 pub struct LossFound {
-    /// What was asked.
+    /// The property that was tested.
     pub asked: Asked,
     /// The service.
     pub service: String,
@@ -174,7 +174,7 @@ pub struct LossFound {
     pub how: LossOrder,
     /// How many nodes at once.
     pub nodes: usize,
-    /// Every choice of nodes, and the share of replications after which it is as asked.
+    /// Every choice of nodes, and the share of replications in which the property holds.
     pub choices: Vec<(Vec<String>, f64)>,
 }
 
@@ -235,7 +235,7 @@ pub struct TimesFound {
     pub text: String,
     /// `text`, parsed.
     pub(crate) claimed: Box<Compared>,
-    /// The least, the median and the greatest, in seconds; infinite where it never ends.
+    /// The minimum, median and maximum, in seconds; infinite where it never ends.
     pub times_s: [f64; 3],
     /// Replications in which the comparison holds.
     pub held: u64,
@@ -256,7 +256,7 @@ pub struct Example {
     pub services: Vec<String>,
 }
 
-/// What was found about one claim.
+/// The verdict on one claim, with its evidence.
 #[derive(Clone, Debug)]
 pub struct Judged {
     /// The verdict.
@@ -265,7 +265,7 @@ pub struct Judged {
     pub cases: Vec<(String, Truth)>,
     /// The facts behind it.
     pub facts: Vec<Fact>,
-    /// Of a claim that holds: the nearest change that breaks it.
+    /// If the claim holds, the nearest change that breaks it.
     pub nearest: Option<Nearest>,
     /// The perturbations that it withstands, each as a clause that follows "if".
     pub withstands: Vec<String>,
@@ -279,7 +279,11 @@ impl Judged {
         if !matches!(self.verdict, Verdict::Refuted | Verdict::Depends) {
             return None;
         }
-        let with = |truth: Truth| self.facts.iter().filter(move |one| one.supports() == truth);
+        let with = |truth: Truth| {
+            self.facts
+                .iter()
+                .filter(move |fact| fact.supports() == truth)
+        };
         let best = with(Truth::No)
             .chain(with(Truth::Depends))
             .chain(&self.facts);

@@ -1,4 +1,4 @@
-//! Holds claims against gray failures, and keeps a verdict from resting on a reaction that is not
+//! Tests claims under gray failures, and keeps a verdict from resting on a reaction that is not
 //! modelled.
 
 use super::Judge;
@@ -54,7 +54,10 @@ impl Judge<'_> {
                 None => {}
                 Some(None) => judged.withstands.push(words),
                 Some(Some(fact)) => {
-                    let design = self.designs.iter().position(|one| one.name == fact.design);
+                    let design = self
+                        .designs
+                        .iter()
+                        .position(|design| design.name == fact.design);
                     evidence.breaks = Some(Nearest {
                         words,
                         clause,
@@ -88,8 +91,11 @@ impl Judge<'_> {
             .chain([Disk::Stalled, Disk::Full, SLOW_DISK].map(PartialFailure::Disk))
             .chain([Direction::Incoming, Direction::Outgoing].map(PartialFailure::OneWay))
             .chain([PartialFailure::Path(CLIENTS.to_owned())]);
-        let rounds = scenario.maintenances.iter().filter(|one| one.bad.is_some());
-        let releases = rounds.map(|one| Change::BadRelease(one.name.clone()));
+        let rounds = scenario
+            .maintenances
+            .iter()
+            .filter(|task| task.bad.is_some());
+        let releases = rounds.map(|task| Change::BadRelease(task.name.clone()));
         failures.map(Change::Partial).chain(releases).collect()
     }
 }

@@ -26,18 +26,18 @@ const FIRST_LOSS_S: u64 = 3_600;
 const JITTER_S: u64 = 60;
 /// Each loss is followed for this long beyond the deadline, until the cluster is quiescent.
 const SETTLING_S: u64 = 3 * 3_600;
-/// Times in seconds are not exact.
+/// The tolerance for rounding error in times in seconds.
 const ROUNDING_S: f64 = 1e-6;
 /// The maximum number of choices that are enumerated.
 const MAX_CHOICES: usize = 500;
-/// Choices that are tried where there are more than that. They can only refute a claim.
+/// The sample size above `MAX_CHOICES`. A sample can only refute a claim.
 const SAMPLED_CHOICES: usize = 64;
 
-/// What is asked of a service after a loss.
+/// The test of one service after a loss of nodes.
 pub struct Question<'a> {
     /// The design, with its index.
     pub design: (usize, &'a Design<'a>),
-    /// What is asked.
+    /// The property to test.
     pub asked: Asked,
     /// The service, by its index.
     pub service: usize,
@@ -72,35 +72,35 @@ pub(super) fn choices_or_sample(
     }
 }
 
-fn named(nodes: &[String], count: usize, most: usize) -> Vec<Vec<String>> {
+fn named(nodes: &[String], count: usize, max: usize) -> Vec<Vec<String>> {
     let named = |choice: Vec<usize>| choice.into_iter().map(|i| nodes[i].clone()).collect();
-    let chosen = choices::of(nodes.len(), count, most);
+    let chosen = choices::of(nodes.len(), count, max);
     chosen.into_iter().map(named).collect()
 }
 
 /// Tests each choice of lost nodes; `None` if the question's mutation affects none of them.
 pub fn test(
     question: &Question<'_>,
-    plays: &mut ReplayCache<'_>,
+    cache: &mut ReplayCache<'_>,
     how: LossOrder,
     choices: &[Vec<String>],
 ) -> Result<Option<Fact>, RunError> {
-    let played = question.play(plays, how, choices)?;
-    if played.is_empty() {
+    let results = question.play(cache, how, choices)?;
+    if results.is_empty() {
         return Ok(None);
     }
-    let failing = played.iter().position(|found| found.share == 0.0);
-    let doubtful = played.iter().position(|found| found.share < 1.0);
-    let shown = &played[failing.or(doubtful).unwrap_or(0)];
+    let failing = results.iter().position(|result| result.share == 0.0);
+    let unreliable = results.iter().position(|result| result.share < 1.0);
+    let shown = &results[failing.or(unreliable).unwrap_or(0)];
     let example = Example {
         design: question.design.0,
         script: shown.script.clone(),
         replication: shown.fails.unwrap_or(0),
         services: vec![question.name().to_owned()],
     };
-    let shares = played
+    let shares = results
         .iter()
-        .map(|found| (found.nodes.clone(), found.share));
+        .map(|result| (result.nodes.clone(), result.share));
     Ok(Some(Fact {
         case: String::new(),
         contrary: false,
@@ -112,7 +112,7 @@ pub fn test(
             nodes: choices.first().map_or(0, Vec::len),
             choices: shares.collect(),
         }),
-        truth: match (failing, doubtful) {
+        truth: match (failing, unreliable) {
             (Some(_), _) => Truth::No,
             (None, Some(_)) => Truth::Depends,
             (None, None) => Truth::Yes,
@@ -128,13 +128,13 @@ struct Replayed {
     courses: Arc<Vec<Course>>,
 }
 
-/// What was found after one choice of nodes was lost.
+/// The result of losing one choice of nodes.
 struct LossResult {
     nodes: Vec<String>,
     script: String,
-    /// The share of replications after which the service is as asked.
+    /// The share of replications in which the property holds.
     share: f64,
-    /// The first in which it is not.
+    /// The first replication in which it does not.
     fails: Option<u64>,
 }
 
@@ -158,20 +158,20 @@ impl Question<'_> {
 
     fn play(
         &self,
-        plays: &mut ReplayCache<'_>,
+        cache: &mut ReplayCache<'_>,
         how: LossOrder,
         choices: &[Vec<String>],
     ) -> Result<Vec<LossResult>, RunError> {
-        let as_asked = |course: &Course| self.holds_in(course);
-        let played = self.courses(plays, how, choices)?.into_iter();
-        let found = played.map(|played| {
+        let holds = |course: &Course| self.holds_in(course);
+        let replayed = self.courses(cache, how, choices)?.into_iter();
+        let results = replayed.map(|replayed| {
             let Replayed {
                 nodes,
                 script,
                 courses,
-            } = played;
-            let held = courses.iter().filter(|course| as_asked(course)).count();
-            let first = courses.iter().position(|course| !as_asked(course));
+            } = replayed;
+            let held = courses.iter().filter(|course| holds(course)).count();
+            let first = courses.iter().position(|course| !holds(course));
             LossResult {
                 nodes,
                 script,
@@ -179,7 +179,7 @@ impl Question<'_> {
                 fails: first.map(|index| index as u64),
             }
         });
-        Ok(found.collect())
+        Ok(results.collect())
     }
 
     /// See [`node_loss::fatal_after_rounds`].
@@ -209,15 +209,15 @@ impl Question<'_> {
     /// Replays the loss of each choice of nodes.
     fn courses(
         &self,
-        plays: &mut ReplayCache<'_>,
+        cache: &mut ReplayCache<'_>,
         how: LossOrder,
         choices: &[Vec<String>],
     ) -> Result<Vec<Replayed>, RunError> {
-        let back = self.asked == Asked::Returns;
+        let returns = self.asked == Asked::Returns;
         let mut scripts: Vec<(&Vec<String>, String, FaultScript)> = Vec::new();
         let (scenario, fragile) = (
             &self.design.1.scenario,
-            self.fatal_after_rounds(how, choices, plays.stop)?,
+            self.fatal_after_rounds(how, choices, cache.stop)?,
         );
         for (index, nodes) in choices.iter().enumerate() {
             let rounds = if fragile.contains(&(index, self.service)) {
@@ -225,7 +225,7 @@ impl Question<'_> {
             } else {
                 Vec::new()
             };
-            let text = script(how, (&rounds, nodes), back, scenario.recovery_deadline);
+            let text = script(how, (&rounds, nodes), returns, scenario.recovery_deadline);
             let read = faults::script("loss.toml", &text).map_err(RunError::Scenario)?;
             match self.change.map(|change| change.apply(&read)) {
                 None => scripts.push((nodes, text, read)),
@@ -240,20 +240,20 @@ impl Question<'_> {
             .map(|(_, text, script)| (text.as_str(), script))
             .collect();
         let observed = Observed::Service(self.service);
-        let played = plays.play(self.design, &observed, &pairs, self.seed, self.replications)?;
+        let replayed = cache.play(self.design, &observed, &pairs, self.seed, self.replications)?;
         let of_choice = |((nodes, script, _), courses): ((&Vec<String>, _, _), _)| Replayed {
             nodes: nodes.clone(),
             script,
             courses,
         };
-        Ok(scripts.into_iter().zip(played).map(of_choice).collect())
+        Ok(scripts.into_iter().zip(replayed).map(of_choice).collect())
     }
 
     /// The smallest simultaneous loss that the service does not survive. If there
     /// is none, the loss with the longest interruption.
     pub fn smallest_failing_loss(
         &self,
-        plays: &mut ReplayCache<'_>,
+        cache: &mut ReplayCache<'_>,
     ) -> Result<Option<Example>, RunError> {
         let nodes: Vec<String> = self.design.1.machines();
         let mut longest: Option<(f64, Example)> = None;
@@ -261,35 +261,35 @@ impl Question<'_> {
             let Ok(choices) = choices(&nodes, count) else {
                 break;
             };
-            for played in self.courses(plays, LossOrder::AtOnce, &choices)? {
-                let shows = Example {
+            for replayed in self.courses(cache, LossOrder::AtOnce, &choices)? {
+                let example = Example {
                     design: self.design.0,
-                    script: played.script,
+                    script: replayed.script,
                     replication: 0,
                     services: vec![self.name().to_owned()],
                 };
-                let Some(course) = played.courses.first() else {
+                let Some(course) = replayed.courses.first() else {
                     continue;
                 };
                 if !self.holds_in(course) {
-                    return Ok(Some(shows));
+                    return Ok(Some(example));
                 }
                 let down_s = course.time_s(CourseTime::Interruption);
-                if down_s > longest.as_ref().map_or(0.0, |(most, _)| *most) {
-                    longest = Some((down_s, shows));
+                if down_s > longest.as_ref().map_or(0.0, |(max_s, _)| *max_s) {
+                    longest = Some((down_s, example));
                 }
             }
         }
-        Ok(longest.map(|(_, shows)| shows))
+        Ok(longest.map(|(_, example)| example))
     }
 }
 
-/// A fault script that loses these nodes after these rounds of maintenance, and brings them back
-/// where that is asked.
+/// A fault script that loses `nodes` after `rounds` of maintenance. With `returns`, it brings them
+/// back.
 pub fn script(
     how: LossOrder,
     (rounds, nodes): (&[&str], &[String]),
-    back: bool,
+    returns: bool,
     deadline: Nanos,
 ) -> String {
     let settling_s = SETTLING_S + deadline.seconds() as u64;
@@ -310,12 +310,12 @@ pub fn script(
         "name = \"loss of {} {}{}\"\n",
         nodes.join(", "),
         how.words(),
-        if back { ", and return" } else { "" }
+        if returns { ", and return" } else { "" }
     );
     let losses = stages.len() as u64;
     let round_s = |index: usize| FIRST_LOSS_S + index as u64 * ROUND.seconds() as u64;
     let first_s = round_s(rounds.len());
-    let end = first_s + JITTER_S + settling_s * (losses + u64::from(back));
+    let end = first_s + JITTER_S + settling_s * (losses + u64::from(returns));
     let _ = writeln!(text, "until = \"{end}s\"");
     for (index, name) in rounds.iter().enumerate() {
         let _ = write!(
@@ -335,7 +335,7 @@ pub fn script(
     for (index, stage) in stages.iter().enumerate() {
         fault(lose, first_s + settling_s * index as u64, stage);
     }
-    if back {
+    if returns {
         fault(bring, first_s + settling_s * losses, nodes);
     }
     text
@@ -365,11 +365,11 @@ mod tests {
             LossOrder::Stopped,
             LossOrder::CutOff,
         ] {
-            for back in [false, true] {
+            for returns in [false, true] {
                 let text = script(
                     how,
                     (&["patching"], &names(&["a", "b"])),
-                    back,
+                    returns,
                     Nanos::SECOND,
                 );
                 let read = faults::script("loss.toml", &text);

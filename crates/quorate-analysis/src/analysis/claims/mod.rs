@@ -73,7 +73,7 @@ pub type Scripts = BTreeMap<String, (String, FaultScript)>;
 pub struct Answer<'b> {
     /// The claim.
     pub claim: &'b ClaimSpec,
-    /// What was found.
+    /// The verdict and its evidence.
     pub judged: Judged,
 }
 
@@ -87,14 +87,14 @@ pub struct Elsewhere<'a> {
     pub set: Vec<Vec<(String, String)>>,
 }
 
-/// Judges the claims selected by `asked`. After a cancellation, returns the answers so far and
+/// Judges the claims selected by `filter`. After a cancellation, returns the answers so far and
 /// `true`.
 pub fn judge<'b>(
     book: &'b ClaimBook,
     designs: &[Design<'_>],
     scripts: &Scripts,
     settings: Settings,
-    asked: &dyn Fn(&ClaimSpec) -> bool,
+    filter: &dyn Fn(&ClaimSpec) -> bool,
     progress: &dyn ProgressObserver,
 ) -> Result<(Vec<Answer<'b>>, bool), RunError> {
     let mut answers = Vec::new();
@@ -105,7 +105,7 @@ pub fn judge<'b>(
         scripts,
         settings,
     };
-    let stopped = task.judge(asked, progress, &mut |answer| answers.push(answer))?;
+    let stopped = task.judge(filter, progress, &mut |answer| answers.push(answer))?;
     Ok((answers, stopped))
 }
 
@@ -125,26 +125,31 @@ pub struct Task<'t, 'b> {
 }
 
 impl<'b> Task<'_, 'b> {
-    /// Judges the claims selected by `asked` in order, and passes each answer to `answered`.
+    /// Judges the claims selected by `filter` in order, and passes each answer to `answered`.
     /// Returns `true` if cancelled; the claim in progress then has no answer.
     pub fn judge(
         &self,
-        asked: &dyn Fn(&ClaimSpec) -> bool,
+        filter: &dyn Fn(&ClaimSpec) -> bool,
         progress: &dyn ProgressObserver,
         answered: &mut dyn FnMut(Answer<'b>),
     ) -> Result<bool, RunError> {
-        self.judge_with_gray(asked, progress, &mut |answer, _| answered(answer))
+        self.judge_with_gray(filter, progress, &mut |answer, _| answered(answer))
     }
 
     /// [`Task::judge`], which also passes on what gray failures add to each answer.
     #[doc(hidden)]
     pub fn judge_with_gray(
         &self,
-        asked: &dyn Fn(&ClaimSpec) -> bool,
+        filter: &dyn Fn(&ClaimSpec) -> bool,
         progress: &dyn ProgressObserver,
         answered: &mut dyn FnMut(Answer<'b>, GrayEvidence),
     ) -> Result<bool, RunError> {
-        let claims: Vec<&ClaimSpec> = self.book.claims.iter().filter(|c| asked(c)).collect();
+        let claims: Vec<&ClaimSpec> = self
+            .book
+            .claims
+            .iter()
+            .filter(|claim| filter(claim))
+            .collect();
         let read = self.read();
         let mut judge = self.judge_for(self.designs, &read, progress);
         for claim in &claims {
@@ -195,9 +200,13 @@ impl<'b> Task<'_, 'b> {
             case.statement.measures(&mut measures);
             for measure in measures {
                 let named = measure.design.as_ref();
-                let known =
-                    |word: &Word| self.book.designs.iter().position(|d| d.name == word.text);
-                read[named.and_then(known).unwrap_or(case.design)].add(measure);
+                let index_of = |word: &Word| {
+                    self.book
+                        .designs
+                        .iter()
+                        .position(|spec| spec.name == word.text)
+                };
+                read[named.and_then(index_of).unwrap_or(case.design)].add(measure);
             }
         }
         read
@@ -375,12 +384,12 @@ impl Judge<'_> {
         };
         let is_sample = matches!(test.who, Who::Any(count) if (choices.len() as f64) < binomial(design.scenario.machines(), count));
         let service = self.service(case, index, &test.service)?;
-        let one = choices.first().map_or(0, Vec::len) == 1;
+        let is_single = choices.first().map_or(0, Vec::len) == 1;
         let ways: &[LossOrder] = match (&test.how, &self.perturbation) {
             (Some(how), _) => std::slice::from_ref(how),
             (None, Some(perturbation)) => perturbation.ways(),
             // For a single node, `AtOnce` and `InSequence` are the same.
-            (None, None) if one => &[LossOrder::AtOnce, LossOrder::Stopped],
+            (None, None) if is_single => &[LossOrder::AtOnce, LossOrder::Stopped],
             (None, None) => &LossOrder::DOWN,
         };
         let question = Question {
@@ -415,8 +424,11 @@ impl Judge<'_> {
 
     fn course_test(&mut self, case: &Case, test: &CourseTest) -> Result<Fact, RunError> {
         let index = self.design_of(case, test.design.as_ref());
-        let played = self.observe_condition(case, index, &test.script, &test.condition)?;
-        let holds = played.courses.iter().map(|course| course.holds(test.when));
+        let replayed = self.observe_condition(case, index, &test.script, &test.condition)?;
+        let holds = replayed
+            .courses
+            .iter()
+            .map(|course| course.holds(test.when));
         let holds: Vec<bool> = holds.collect();
         let held = holds.iter().filter(|holds| **holds).count();
         // `ever` is existential: one replication is enough.
@@ -426,7 +438,7 @@ impl Judge<'_> {
             _ if test.when == When::Ever => Truth::Yes,
             _ => Truth::Depends,
         };
-        let shows = holds.iter().position(|holds| !holds).unwrap_or(0);
+        let example = holds.iter().position(|holds| !holds).unwrap_or(0);
         Ok(Fact {
             case: String::new(),
             contrary: false,
@@ -441,8 +453,8 @@ impl Judge<'_> {
             truth,
             example: Some(Example {
                 design: index,
-                script: played.script,
-                replication: shows as u64,
+                script: replayed.script,
+                replication: example as u64,
                 services: Vec::new(),
             }),
         })
@@ -501,20 +513,20 @@ impl Judge<'_> {
             Some((text, script)) => (text, script),
             None => (text, script),
         };
-        let mut plays = self.settings.plays;
+        let mut replications = self.settings.plays;
         if let Some(perturbation) = &mut self.perturbation
             && (changed.is_some() || perturbation.elsewhere())
         {
             perturbation.matters = true;
-            plays = perturbation.plays;
+            replications = perturbation.plays;
         }
         let seed = self.seed(index);
         let scripts = [(text.as_str(), script)];
-        let played = self
+        let replayed = self
             .plays
-            .play((index, design), observed, &scripts, seed, plays)?;
+            .play((index, design), observed, &scripts, seed, replications)?;
         Ok(Replayed {
-            courses: played.into_iter().next().unwrap_or_default(),
+            courses: replayed.into_iter().next().unwrap_or_default(),
             script: text.clone(),
         })
     }
@@ -528,8 +540,8 @@ impl Judge<'_> {
     }
 
     fn seed(&self, index: usize) -> u64 {
-        let own = self.designs[index].scenario.run.seed;
-        self.settings.seed.unwrap_or(own)
+        let default = self.designs[index].scenario.run.seed;
+        self.settings.seed.unwrap_or(default)
     }
 
     fn design_of(&self, case: &Case, named: Option<&Word>) -> usize {
@@ -539,12 +551,12 @@ impl Judge<'_> {
 
     fn service(&self, case: &Case, index: usize, word: &Word) -> Result<usize, RunError> {
         let services = &self.designs[index].scenario.services;
-        let found = services
+        let position = services
             .iter()
             .position(|service| service.name == word.text);
-        found.ok_or_else(|| {
+        position.ok_or_else(|| {
             let message = format!("`{}` has no service `{}`", self.names[index], word.text);
-            let help = suggestion(&word.text, services.iter().map(|s| &s.name));
+            let help = suggestion(&word.text, services.iter().map(|service| &service.name));
             RunError::Scenario(case.wrong(&word.span, message, help))
         })
     }

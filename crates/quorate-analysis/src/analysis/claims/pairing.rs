@@ -72,8 +72,8 @@ impl Samples {
         let Quantity::OfService(quantity, name) = what else {
             return None;
         };
-        let place = run.services.iter().position(|(one, _)| *one == name.text)?;
-        let service = &run.services[place].1;
+        let index = run.services.iter().position(|(key, _)| *key == name.text)?;
+        let service = &run.services[index].1;
         let per_year = 1.0 / run.horizon_years;
         let share = per_year / Nanos::SECONDS_PER_YEAR;
         let value = |(down_s, failed_s, outages): (f64, f64, f64)| match quantity {
@@ -102,7 +102,7 @@ impl Samples {
         let unseen = (value((unseen_s, unseen_s, 1.0))? - value((0.0, 0.0, 0.0))?).abs();
         let rows = run.per_replication.iter();
         let values = rows
-            .map(|row| value(row.services[place]))
+            .map(|row| value(row.services[index]))
             .collect::<Option<Vec<_>>>()?;
         (run.engine_kind() == EngineKind::Simulate && !values.is_empty())
             .then_some(Samples { values, unseen })
@@ -136,7 +136,7 @@ impl Judge<'_> {
             (bound, Value::Ratio(a, b)) => (-1.0, a, b, bound),
             _ => return Ok(None),
         };
-        let (Some(above), Some(below), Some(bound), None) = (
+        let (Some(numerator), Some(denominator), Some(bound), None) = (
             Linear::of(a),
             Linear::of(b),
             Linear::number(bound),
@@ -147,7 +147,7 @@ impl Judge<'_> {
         if self.value(case, b, &mut Vec::new())?.low <= 0.0 {
             return Ok(None);
         }
-        let difference = self.paired_mean(case, &above.plus(-bound, below))?;
+        let difference = self.paired_mean(case, &numerator.plus(-bound, denominator))?;
         Ok(difference.map(|difference| difference.scaled(sign)))
     }
 

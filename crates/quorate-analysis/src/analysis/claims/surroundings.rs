@@ -145,7 +145,7 @@ impl Sources {
         let mut measures = Vec::new();
         compared.left.measures(&mut measures);
         compared.right.measures(&mut measures);
-        let any = |of: fn(&Quantity) -> bool| measures.iter().any(|m| of(&m.what));
+        let any = |of: fn(&Quantity) -> bool| measures.iter().any(|measure| of(&measure.what));
         Sources {
             on_runs: any(|what| {
                 matches!(
@@ -164,8 +164,8 @@ impl Judge<'_> {
     pub(super) fn cached_truth(&self, statement: &Statement) -> Option<Truth> {
         let perturbation = self.perturbation.as_ref()?;
         let address = std::ptr::from_ref(statement) as usize;
-        let known = || self.known.get(&address).copied().unwrap_or(Truth::Yes);
-        (!perturbation.affects(statement)).then(known)
+        let cached = || self.known.get(&address).copied().unwrap_or(Truth::Yes);
+        (!perturbation.affects(statement)).then(cached)
     }
 
     /// The number of nodes that the current perturbation loses in addition.
@@ -190,14 +190,14 @@ impl Judge<'_> {
         };
         self.perturbation = Some(perturbation);
         let mut facts = Vec::new();
-        let mut found = Ok(Truth::Yes);
+        let mut result = Ok(Truth::Yes);
         for case in cases {
             let from = facts.len();
-            found = self.statement(case, &case.statement, &mut facts);
+            result = self.statement(case, &case.statement, &mut facts);
             for fact in &mut facts[from..] {
                 fact.case.clone_from(&case.name);
             }
-            if !matches!(found, Ok(Truth::Yes)) {
+            if !matches!(result, Ok(Truth::Yes)) {
                 break;
             }
         }
@@ -205,7 +205,7 @@ impl Judge<'_> {
             .perturbation
             .take()
             .is_some_and(|perturbation| perturbation.matters);
-        let truth = match found {
+        let truth = match result {
             Err(RunError::Interrupted) => return Err(RunError::Interrupted),
             // What cannot happen in this design cannot break the claim.
             Err(_) => return Ok(None),
@@ -311,13 +311,13 @@ impl<'a> Robustness<'a> {
             replications: None,
             ..task.settings
         };
-        let look = Task { settings, ..*task };
+        let pilot = Task { settings, ..*task };
         Robustness {
             elsewhere,
             judges: judges
-                .map(|e| task.judge_for(&e.designs, read, progress))
+                .map(|latent| task.judge_for(&latent.designs, read, progress))
                 .collect(),
-            degraded: look.judge_for(degraded, read, progress),
+            degraded: pilot.judge_for(degraded, read, progress),
             ordinary: task.book.ordinary,
         }
     }
@@ -339,7 +339,7 @@ impl<'a> Robustness<'a> {
                 plays: REPLICATIONS[usize::from(!candidate.ordinary)].min(judge.settings.plays),
                 matters: false,
             };
-            let found = match candidate.setting {
+            let result = match candidate.setting {
                 Setting::Own => judge.attempt(claim, perturbation)?,
                 Setting::Elsewhere(index) => {
                     self.judges[index].known.clone_from(&judge.known);
@@ -351,7 +351,7 @@ impl<'a> Robustness<'a> {
                 }
             };
             let words = self.words(&candidate);
-            match found {
+            match result {
                 None => {}
                 Some(None) => judged.withstands.push(words),
                 Some(Some(fact)) => {
@@ -371,7 +371,7 @@ impl<'a> Robustness<'a> {
             Setting::Elsewhere(index) => self.elsewhere[index].words.clone(),
             _ => candidate
                 .clause()
-                .map_or(String::new(), |one| one.to_string()),
+                .map_or(String::new(), |clause| clause.to_string()),
         }
     }
 
@@ -382,7 +382,10 @@ impl<'a> Robustness<'a> {
         words: String,
         fact: Fact,
     ) -> Nearest {
-        let design = judge.designs.iter().position(|d| d.name == fact.design);
+        let design = judge
+            .designs
+            .iter()
+            .position(|design| design.name == fact.design);
         let design = design.unwrap_or(0);
         let (elsewhere, set) = match candidate.setting {
             Setting::Own => (None, Vec::new()),
@@ -407,34 +410,34 @@ impl<'a> Robustness<'a> {
             return Vec::new();
         };
         let scenario = &judge.designs[first].scenario;
-        let says_nothing_of = |what| !claim.excludes.contains(&what);
+        let covers = |what| !claim.excludes.contains(&what);
         let years = self.ordinary.years();
         let often = dependencies.fails_per_year(scenario) * years >= 1.0;
-        let mut found = Vec::new();
+        let mut candidates = Vec::new();
         let mut add = |change: Change, setting: Setting, ordinary: bool| {
-            found.push(Candidate {
+            candidates.push(Candidate {
                 change,
                 setting,
                 ordinary,
             });
         };
         if dependencies.scripts {
-            let crash = often && says_nothing_of(Circumstance::Crash);
+            let crash = often && covers(Circumstance::Crash);
             add(Change::Crash, Setting::Own, crash);
             for (index, elsewhere) in self.elsewhere.iter().enumerate() {
                 if dependencies
                     .designs
                     .iter()
-                    .all(|d| elsewhere.set[*d].is_empty())
+                    .all(|design| elsewhere.set[*design].is_empty())
                 {
                     continue;
                 }
-                let power = often && says_nothing_of(Circumstance::Power);
+                let power = often && covers(Circumstance::Power);
                 add(Change::PowerOff, Setting::Own, power);
-                let helper = says_nothing_of(Circumstance::Helper);
+                let helper = covers(Circumstance::Helper);
                 add(Change::None, Setting::Elsewhere(index), helper);
             }
-            let second = says_nothing_of(Circumstance::SecondCause);
+            let second = covers(Circumstance::SecondCause);
             for (change, cause) in causes(scenario) {
                 let joint = dependencies.joint_per_year(scenario, cause);
                 add(change, Setting::Own, second && joint * years >= 1.0);
@@ -462,7 +465,7 @@ impl<'a> Robustness<'a> {
             add(Change::None, Setting::Degraded, false);
         }
         // Ordinary perturbations decide the verdict, so they come first. The sort is stable.
-        found.order_by_key(|candidate| !candidate.ordinary);
-        found
+        candidates.order_by_key(|candidate| !candidate.ordinary);
+        candidates
     }
 }

@@ -59,7 +59,7 @@ impl Judge<'_> {
         };
         let index = self.design_of(case, design.as_ref());
         let outcome = self.evidence.run(index, &self.designs[index])?;
-        Ok(service(outcome, &name.text).map(|found| found.judged_share(false)))
+        Ok(service(outcome, &name.text).map(|outcome| outcome.judged_share(false)))
     }
 
     pub(super) fn value(
@@ -73,9 +73,9 @@ impl Judge<'_> {
                 return Ok(Estimate::exact(number.value, self.confidence(case)));
             }
             Value::Measure(measure) => {
-                let found = self.measure(case, measure)?;
-                let estimate = found.value;
-                measured.push(found);
+                let result = self.measure(case, measure)?;
+                let estimate = result.value;
+                measured.push(result);
                 return Ok(estimate);
             }
             Value::Sum(a, b) => (a, b, sum),
@@ -96,7 +96,7 @@ impl Judge<'_> {
         let (engine, value) = match &measure.what {
             Quantity::OfService(quantity, name) => {
                 let run = self.evidence.run(index, &self.designs[index])?;
-                note = service(run, &name.text).and_then(|found| overlooked(found, *quantity));
+                note = service(run, &name.text).and_then(|outcome| overlooked(outcome, *quantity));
                 (run.engine, of_service(run, *quantity, name)?)
             }
             Quantity::Lengths(Lengths::Failover, name, part) => {
@@ -115,24 +115,24 @@ impl Judge<'_> {
             }
             Quantity::Lengths(Lengths::Outage, name, part) => {
                 let run = self.evidence.run(index, &self.designs[index])?;
-                let found = service(run, &name.text);
-                let value = found.and_then(|found| of_outages(found, *part, confidence));
+                let outcome = service(run, &name.text);
+                let value = outcome.and_then(|outcome| of_outages(outcome, *part, confidence));
                 let reason = || none_seen(run, &name.text);
                 ("simulate", value.ok_or_else(reason)?)
             }
             Quantity::Tally(name) => {
                 let run = self.evidence.run(index, &self.designs[index])?;
-                let found = run.tally_means.get(&name.text).map(|tally| tally.mean);
-                (run.engine, found.ok_or_else(|| none_seen(run, &name.text))?)
+                let mean = run.tally_means.get(&name.text).map(|tally| tally.mean);
+                (run.engine, mean.ok_or_else(|| none_seen(run, &name.text))?)
             }
             Quantity::Load(quantity, lost) => {
                 let lost = lost + self.more_lost();
                 let survey = self.evidence.survey(index, &self.designs[index])?;
                 let row = survey.rows.iter().find(|row| row.lost == lost);
                 let row = row.ok_or_else(|| {
-                    let most = survey.rows.len().saturating_sub(1);
+                    let max = survey.rows.len().saturating_sub(1);
                     RunError::Effort(format!(
-                        "{what}: no node is left after the loss of {lost}; at most {most} can be \
+                        "{what}: no node is left after the loss of {lost}; at most {max} can be \
                          lost"
                     ))
                 })?;
@@ -141,9 +141,9 @@ impl Judge<'_> {
                 ("load", Estimate::exact(value, confidence))
             }
             Quantity::Course(which, script, subject, part) => {
-                let played = self.course(case, index, *which, script, subject)?;
+                let replayed = self.course(case, index, *which, script, subject)?;
                 let part = part.unwrap_or(Part::Max);
-                let value = of_courses(&played.courses, *which, part, confidence);
+                let value = of_courses(&replayed.courses, *which, part, confidence);
                 ("replay", value)
             }
         };
@@ -209,10 +209,10 @@ fn complement(number: &Number) -> f64 {
 
 fn of_service(run: &RunOutcome, quantity: OfService, name: &Word) -> Result<Estimate, RunError> {
     let reason = || none_seen(run, &name.text);
-    let found = service(run, &name.text).ok_or_else(reason)?;
+    let outcome = service(run, &name.text).ok_or_else(reason)?;
     let ([down, failed], expected) = (
-        [false, true].map(|by_requests| found.judged_share(by_requests)),
-        found.expected.as_ref(),
+        [false, true].map(|by_requests| outcome.judged_share(by_requests)),
+        outcome.expected.as_ref(),
     );
     Ok(match quantity {
         OfService::Availability => down.complement(),
@@ -221,16 +221,16 @@ fn of_service(run: &RunOutcome, quantity: OfService, name: &Word) -> Result<Esti
         OfService::Downtime => down.scaled(Nanos::SECONDS_PER_YEAR),
         OfService::Outages => expected
             .and_then(|mean| mean.outages_per_year)
-            .unwrap_or(found.outages_per_year),
-        OfService::Mttf => found.mttf_s,
-        OfService::PlannedDowntime => match &found.planned {
+            .unwrap_or(outcome.outages_per_year),
+        OfService::Mttf => outcome.mttf_s,
+        OfService::PlannedDowntime => match &outcome.planned {
             Some(planned) => expected
                 .and_then(|mean| mean.planned_downtime_s_per_year)
                 .unwrap_or(planned.planned_downtime_s_per_year),
             None => Estimate::exact(0.0, run.confidence),
         },
         OfService::FailedRequests => {
-            let load = found.load.as_ref().ok_or_else(|| {
+            let load = outcome.load.as_ref().ok_or_else(|| {
                 RunError::Effort(format!(
                     "the request rate of `{}` is unknown: give the service a demand",
                     name.text
@@ -241,8 +241,8 @@ fn of_service(run: &RunOutcome, quantity: OfService, name: &Word) -> Result<Esti
     })
 }
 
-fn of_outages(found: &ServiceOutcome, part: Part, confidence: f64) -> Option<Estimate> {
-    let quantiles = found.outage_s.as_ref()?;
+fn of_outages(outcome: &ServiceOutcome, part: Part, confidence: f64) -> Option<Estimate> {
+    let quantiles = outcome.outage_s.as_ref()?;
     let within = |estimate: f64, [low, high]: [f64; 2]| Estimate {
         estimate,
         low,
@@ -250,7 +250,7 @@ fn of_outages(found: &ServiceOutcome, part: Part, confidence: f64) -> Option<Est
         confidence,
     };
     let intervals = &quantiles.intervals;
-    let steps = &found.outage_steps;
+    let steps = &outcome.outage_steps;
     Some(match part {
         Part::P50 => within(quantiles.p50, intervals.p50),
         Part::P95 => within(quantiles.p95, intervals.p95),
@@ -262,9 +262,9 @@ fn of_outages(found: &ServiceOutcome, part: Part, confidence: f64) -> Option<Est
 }
 
 /// Failed requests that a measure of time does not show.
-fn overlooked(found: &ServiceOutcome, quantity: OfService) -> Option<Diagnostic> {
+fn overlooked(outcome: &ServiceOutcome, quantity: OfService) -> Option<Diagnostic> {
     use OfService::{Availability, Downtime, Unavailability};
-    let note = found.failed_requests_diagnostic()?;
+    let note = outcome.failed_requests_diagnostic()?;
     matches!(quantity, Availability | Unavailability | Downtime).then(|| {
         Diagnostic::warning("claims-time-only")
             .services(&note.services)
