@@ -23,7 +23,7 @@ pub(super) fn length_s((start, end): &Interval) -> f64 {
 }
 
 pub(super) fn total_s(down: &[Interval]) -> f64 {
-    down.iter().fold(0.0, |sum, one| sum + length_s(one))
+    down.iter().fold(0.0, |sum, span| sum + length_s(span))
 }
 
 /// Whether the service is down at the end, in an outage that the return of all nodes did not end.
@@ -31,7 +31,7 @@ pub(super) fn is_stuck(down: &[Interval], recorded: &[NodeOutage], until: Nanos)
     let Some(&(mut all_up, _)) = down.last().filter(|(_, end)| *end == until) else {
         return false;
     };
-    let mut recorded: Vec<Interval> = recorded.iter().map(|one| (one.start, one.end)).collect();
+    let mut recorded: Vec<Interval> = recorded.iter().map(|span| (span.start, span.end)).collect();
     recorded.order();
     recorded
         .into_iter()
@@ -62,18 +62,18 @@ pub(super) fn describe(
         planned: outage.is_planned,
     };
     let outage = |interval: Interval| {
-        let begun = || recorded.iter().filter(|(one, _)| one.start < interval.1);
-        let mut behind = Vec::from_iter(begun().filter(|(one, _)| one.end >= interval.0));
-        if behind.is_empty() {
-            behind.extend(begun().max_by_key(|(one, _)| one.end));
+        let begun = || recorded.iter().filter(|(span, _)| span.start < interval.1);
+        let mut causes = Vec::from_iter(begun().filter(|(span, _)| span.end >= interval.0));
+        if causes.is_empty() {
+            causes.extend(begun().max_by_key(|(span, _)| span.end));
         }
-        behind.order_by_key(|(one, _)| one.start);
+        causes.order_by_key(|(span, _)| span.start);
         let start_s = history.from_s + interval.0.seconds();
         BacktestOutage {
             start: timestamp(start_s),
             duration_s: length_s(&interval),
-            planned: !behind.is_empty() && behind.iter().all(|(one, _)| one.is_planned),
-            caused_by: behind.into_iter().take(MAX_CAUSES).map(cause).collect(),
+            planned: !causes.is_empty() && causes.iter().all(|(span, _)| span.is_planned),
+            caused_by: causes.into_iter().take(MAX_CAUSES).map(cause).collect(),
             start_s,
         }
     };

@@ -105,11 +105,11 @@ impl<'h> Fleet<'h> {
     }
 
     fn is_shared(&self, index: usize) -> bool {
-        let (all, own) = (&self.history.outages, &self.history.outages[index]);
-        let first = all.partition_point(|one| one.start_s < own.start_s - TOGETHER_S);
+        let (all, outage) = (&self.history.outages, &self.history.outages[index]);
+        let first = all.partition_point(|other| other.start_s < outage.start_s - TOGETHER_S);
         let mut near =
-            (all[first..].iter()).take_while(|one| one.start_s <= own.start_s + TOGETHER_S);
-        near.any(|one| one.node != own.node)
+            (all[first..].iter()).take_while(|other| other.start_s <= outage.start_s + TOGETHER_S);
+        near.any(|other| other.node != outage.node)
     }
 }
 

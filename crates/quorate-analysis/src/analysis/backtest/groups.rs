@@ -54,13 +54,13 @@ impl Groups {
         random: &mut Random,
     ) -> Groups {
         let (pool, size) = (&placement.pool[..], placement.free());
-        let (sets, most) = (count(pool.len(), size), (runs / 2).max(1) as f64);
-        if sets > most {
+        let (sets, max_groups) = (count(pool.len(), size), (runs / 2).max(1) as f64);
+        if sets > max_groups {
             return Groups::sampled(fleet, pool, size, runs, random);
         }
         // Nodes of a design have different roles, so their order matters.
         let orders: f64 = (1..=size).map(|n| n as f64).product();
-        let is_ordered = size <= pool.len() && sets * orders <= most;
+        let is_ordered = size <= pool.len() && sets * orders <= max_groups;
         let all = enumerate(pool, size.min(pool.len()), is_ordered);
         let rounds = match is_chosen {
             true => runs / all.len(),
@@ -137,8 +137,9 @@ impl Groups {
         };
         let nodes: Vec<u32> = self.runs[run].iter().filter_map(node).collect();
         let times = EXTENSIONS.map(|extension| Sweep::new(fleet, &nodes, extension).times());
-        let ratio =
-            |one: &Overlap| all_down_s(&times[one.extension], nodes.len(), one.nodes) / one.mean_s;
+        let ratio = |part: &Overlap| {
+            all_down_s(&times[part.extension], nodes.len(), part.nodes) / part.mean_s
+        };
         mixture.iter().map(ratio).collect()
     }
 
@@ -146,11 +147,13 @@ impl Groups {
     pub fn average(&self, likelihoods: &[&[f64]], confidence: f64) -> Average {
         let sample = self.mixture.as_ref().map(|mixture| {
             let uniform = uniform_slots(mixture.len()) as f64;
-            let weight = |own: &&[f64]| self.round as f64 / (uniform + own.iter().sum::<f64>());
+            let weight =
+                |ratios: &&[f64]| self.round as f64 / (uniform + ratios.iter().sum::<f64>());
             let weights: Vec<f64> = likelihoods.iter().map(weight).collect();
             let control = |part: usize| {
                 let runs = likelihoods.iter().zip(&weights);
-                runs.map(|(own, weight)| own[part] * weight - 1.0).collect()
+                runs.map(|(ratios, weight)| ratios[part] * weight - 1.0)
+                    .collect()
             };
             Sample {
                 controls: Controls::new((0..mixture.len()).map(control)),
@@ -180,12 +183,12 @@ fn levels(size: usize) -> impl Iterator<Item = usize> {
 /// All groups of `size` nodes: as sets, or in every order.
 fn enumerate(pool: &[u32], size: usize, is_ordered: bool) -> Vec<Vec<u32>> {
     let mut groups: Vec<Vec<usize>> = vec![Vec::new()];
-    for place in 0..size {
+    for position in 0..size {
         let mut longer = Vec::new();
         for group in &groups {
             let candidates = match is_ordered {
                 true => 0..pool.len(),
-                false => group.last().map_or(0, |last| last + 1)..pool.len() - size + place + 1,
+                false => group.last().map_or(0, |last| last + 1)..pool.len() - size + position + 1,
             };
             let candidates = candidates.filter(|next| !is_ordered || !group.contains(next));
             longer.extend(candidates.map(|next| [&group[..], &[next]].concat()));
@@ -202,7 +205,8 @@ fn all_down(down: usize, among: usize, chosen: usize) -> f64 {
     factors.product()
 }
 
-/// The mean time for which they are, given the time for each number of nodes that are down.
+/// The mean time for which `chosen` random nodes are all down. `times[n]` is the time with `n`
+/// nodes down.
 fn all_down_s(times: &[f64], among: usize, chosen: usize) -> f64 {
     let times = times.iter().enumerate().skip(chosen);
     times.fold(0.0, |sum, (down, time)| {
@@ -217,7 +221,11 @@ impl Sweep {
     fn new(fleet: &Fleet<'_>, nodes: &[u32], extension: Nanos) -> Sweep {
         let mut edges: Vec<(Nanos, bool, u32)> = Vec::new();
         for node in nodes {
-            for span in fleet.spans(*node).iter().filter(|s| s.start < fleet.until) {
+            for span in fleet
+                .spans(*node)
+                .iter()
+                .filter(|span| span.start < fleet.until)
+            {
                 let end = (span.end + extension).min(fleet.until);
                 match edges.last_mut() {
                     Some(last) if last.2 == *node && last.0 >= span.start => last.0 = end,
@@ -256,17 +264,17 @@ impl Sweep {
         let mut marks: Vec<f64> = (0..count).map(|_| random.uniform() * total).collect();
         marks.order_by(|a, b| b.total_cmp(a));
         let highest = self.0.iter().map(|edge| edge.2 as usize).max();
-        let mut places = vec![0; highest.map_or(0, |node| node + 1)];
+        let mut positions = vec![0; highest.map_or(0, |node| node + 1)];
         let (mut down, mut drawn, mut sum) = (Vec::new(), Vec::new(), 0.0);
         for (&(_, goes_down, node), weight) in self.0.iter().zip(weights()) {
             if goes_down {
-                places[node as usize] = down.len();
+                positions[node as usize] = down.len();
                 down.push(node);
             } else {
-                let place = places[node as usize];
-                down.swap_remove(place);
-                if let Some(moved) = down.get(place) {
-                    places[*moved as usize] = place;
+                let position = positions[node as usize];
+                down.swap_remove(position);
+                if let Some(moved) = down.get(position) {
+                    positions[*moved as usize] = position;
                 }
             }
             sum += weight;

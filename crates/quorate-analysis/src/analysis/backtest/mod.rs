@@ -101,7 +101,11 @@ pub fn run(
         years: fleet.until.years(),
         fleet: history.fleet,
         recorded_outages: history.outages.len(),
-        planned_outages: history.outages.iter().filter(|one| one.is_planned).count(),
+        planned_outages: history
+            .outages
+            .iter()
+            .filter(|outage| outage.is_planned)
+            .count(),
         method: match placement.free() {
             0 => BacktestMethod::Named,
             _ if placement.borrowed() > 0 => BacktestMethod::Borrowed,
@@ -142,29 +146,29 @@ pub fn run(
     Ok(result)
 }
 
-/// Says where the outages are not simply those of the record.
+/// Adds a diagnostic for each way in which the replayed outages differ from the record.
 fn add_remarks(result: &mut Backtest, history: &History, placement: &Placement) {
-    let open = (result.nodes.iter()).filter(|node| node.source != NodeSource::Recorded);
-    let open: Vec<&str> = open.map(|node| node.name.as_str()).collect();
-    let remarks = &mut result.diagnostics;
+    let unpinned = (result.nodes.iter()).filter(|node| node.source != NodeSource::Recorded);
+    let unpinned: Vec<&str> = unpinned.map(|node| node.name.as_str()).collect();
+    let diagnostics = &mut result.diagnostics;
     if placement.borrowed() > 0 {
         let warning = Diagnostic::warning("backtest-borrowed").value("fleet", history.fleet);
-        remarks.push(warning.value("count", placement.borrowed()));
-    } else if !open.is_empty() && open.len() < result.nodes.len() {
-        let warning = Diagnostic::warning("backtest-partly-named").value("first", open[0]);
-        remarks.push(warning.value("count", open.len()));
+        diagnostics.push(warning.value("count", placement.borrowed()));
+    } else if !unpinned.is_empty() && unpinned.len() < result.nodes.len() {
+        let warning = Diagnostic::warning("backtest-partly-named").value("first", unpinned[0]);
+        diagnostics.push(warning.value("count", unpinned.len()));
     }
     if history.outages.is_empty() {
-        remarks.push(Diagnostic::warning("backtest-no-outages"));
+        diagnostics.push(Diagnostic::warning("backtest-no-outages"));
     }
     if history.unobserved_s() > 0.0 {
         let all_s = history.fleet as f64 * (history.to_s - history.from_s);
         let warning = Diagnostic::warning("backtest-unobserved");
-        remarks.push(warning.value("share", history.unobserved_s() / all_s));
+        diagnostics.push(warning.value("share", history.unobserved_s() / all_s));
     }
     if !result.not_replayed.is_empty() {
         let note = Diagnostic::note("backtest-not-replayed");
-        remarks.push(note.value("causes", &result.not_replayed));
+        diagnostics.push(note.value("causes", &result.not_replayed));
     }
 }
 

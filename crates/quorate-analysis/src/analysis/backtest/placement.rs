@@ -1,4 +1,4 @@
-//! Which recorded node stands for which node of the design.
+//! Maps the nodes of the design to recorded nodes.
 
 use super::fleet::Donor;
 use super::result::{BacktestNode, NodeSource};
@@ -10,7 +10,7 @@ use crate::sort::Sort;
 
 /// In a mapping, a node that is not in the record because it never failed.
 const NEVER_FAILED: &str = "none";
-/// The names that a message lists.
+/// The maximum number of names that a message lists.
 const LISTED: usize = 8;
 
 pub(super) struct Placement {
@@ -29,16 +29,17 @@ impl Placement {
         by_name: bool,
     ) -> Result<Placement, Diagnostic> {
         // VMs fail with their hosts.
-        let own: Vec<&str> = scenario.nodes[..scenario.machines()]
+        let machines: Vec<&str> = scenario.nodes[..scenario.machines()]
             .iter()
-            .map(|n| n.name.as_str())
+            .map(|node| node.name.as_str())
             .collect();
         let recorded: Vec<&str> = history.nodes.iter().map(String::as_str).collect();
-        let mut pinned = vec![None; own.len()];
+        let mut pinned = vec![None; machines.len()];
         let mut unnamed = recorded.len()..history.fleet;
         for (ours, theirs) in map {
-            let index = (own.iter().position(|name| name == ours))
-                .ok_or_else(|| unknown(Diagnostic::error("backtest-map-design"), ours, &own))?;
+            let index = (machines.iter().position(|name| name == ours)).ok_or_else(|| {
+                unknown(Diagnostic::error("backtest-map-design"), ours, &machines)
+            })?;
             let node = match find(theirs, &recorded) {
                 Some(node) => node,
                 None if theirs == NEVER_FAILED => (unnamed.next())
@@ -54,21 +55,21 @@ impl Placement {
                 return Err(Diagnostic::error("backtest-map-twice").value("name", name));
             }
         }
-        for (index, name) in own.iter().enumerate().filter(|_| by_name) {
-            let found = find(name, &recorded).map(|node| node as u32);
-            if pinned[index].is_none() && !pinned.contains(&found) {
-                pinned[index] = found;
+        for (index, name) in machines.iter().enumerate().filter(|_| by_name) {
+            let matched = find(name, &recorded).map(|node| node as u32);
+            if pinned[index].is_none() && !pinned.contains(&matched) {
+                pinned[index] = matched;
             }
         }
         let mut taken: Vec<u32> = pinned.iter().flatten().copied().collect();
         taken.order();
         let pool = (0..history.fleet as u32).filter(|node| taken.binary_search(node).is_err());
         let mut pool: Vec<u32> = pool.collect();
-        // If the rest of the fleet is the rest of the design and never failed, nothing is open.
+        // If the remaining nodes never failed and are as many as the free ones, pin them too.
         let free = pinned.len() - taken.len();
         if pool.len() == free && pool.iter().all(|node| *node as usize >= recorded.len()) {
-            for place in pinned.iter_mut().filter(|place| place.is_none()) {
-                *place = pool.pop();
+            for slot in pinned.iter_mut().filter(|slot| slot.is_none()) {
+                *slot = pool.pop();
             }
         }
         Ok(Placement { pinned, pool })
@@ -109,20 +110,23 @@ impl Placement {
 /// The recorded node of this name. Failing that, the only one that has it as its host name, in any
 /// case: `DB1.example.com:9100` is `db1`.
 fn find(name: &str, recorded: &[&str]) -> Option<usize> {
-    recorded.iter().position(|one| *one == name).or_else(|| {
-        let is_alike = |one: &str| {
-            let hosts = [one.split(':').next(), one.split(['.', ':']).next()];
-            (hosts.iter().flatten()).any(|host| host.eq_ignore_ascii_case(name))
-        };
-        let mut alike = (0..recorded.len()).filter(|index| is_alike(recorded[*index]));
-        alike.next().filter(|_| alike.next().is_none())
-    })
+    recorded
+        .iter()
+        .position(|other| *other == name)
+        .or_else(|| {
+            let has_host = |other: &str| {
+                let hosts = [other.split(':').next(), other.split(['.', ':']).next()];
+                (hosts.iter().flatten()).any(|host| host.eq_ignore_ascii_case(name))
+            };
+            let mut matches = (0..recorded.len()).filter(|index| has_host(recorded[*index]));
+            matches.next().filter(|_| matches.next().is_none())
+        })
 }
 
-fn unknown(error: Diagnostic, name: &str, known: &[&str]) -> Diagnostic {
-    let near = slip(name, known.iter().copied());
-    let others = known.iter().copied().filter(|one| Some(*one) != near);
+fn unknown(error: Diagnostic, name: &str, names: &[&str]) -> Diagnostic {
+    let near = slip(name, names.iter().copied());
+    let others = names.iter().copied().filter(|other| Some(*other) != near);
     let mut listed: Vec<&str> = near.into_iter().chain(others).take(LISTED).collect();
-    listed.extend((known.len() > LISTED).then_some("..."));
+    listed.extend((names.len() > LISTED).then_some("..."));
     error.value("name", name).value("known", listed)
 }

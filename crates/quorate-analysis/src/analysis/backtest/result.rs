@@ -75,8 +75,8 @@ pub struct Backtest {
 impl Backtest {
     /// The service of this name.
     pub fn service(&self, name: &str) -> Option<&BacktestService> {
-        let found = self.services.iter().find(|(own, _)| own == name);
-        found.map(|(_, service)| service)
+        let entry = self.services.iter().find(|(key, _)| key == name);
+        entry.map(|(_, service)| service)
     }
 
     /// The first and last date of the period.
@@ -156,7 +156,7 @@ pub struct BacktestSplit {
 pub struct BacktestService {
     /// The share of the period in which it is down.
     pub unavailability: Estimate,
-    /// The same in seconds per year.
+    /// Its downtime in seconds per year.
     pub downtime_s_per_year: Estimate,
     /// Its unavailability without the planned outages of the record.
     pub unplanned_unavailability: Estimate,

@@ -16,13 +16,13 @@ use crate::scenario::Scenario;
 use crate::sort::Sort;
 use std::sync::atomic::Ordering;
 
-/// The events of all runs, unless their number is given: a few seconds.
+/// The event budget of all runs, unless their number is given. It takes a few seconds.
 const EVENTS: f64 = 6e6;
-/// More events are refused.
+/// A backtest that needs more events is refused.
 const MAX_EVENTS: f64 = 2e9;
 /// The default number of runs stays within these limits.
 const RUNS: (usize, usize) = (100, 4000);
-/// Runs that measure the cost of one.
+/// The number of runs that estimate the events per run.
 const PILOT_RUNS: usize = 8;
 /// Runs that share an event loop.
 const CHUNK: usize = 8;
@@ -82,7 +82,7 @@ impl<'a> Replayer<'a> {
             let totals: Vec<&Totals> = runs.iter().map(|run| &run.services[index]).collect();
             let example = self.example(&groups, &totals, index)?;
             services.push((spec.name.clone(), self.service(&average, &totals, example)));
-            stuck.extend(totals.iter().any(|one| one.is_stuck).then_some(&spec.name));
+            stuck.extend(totals.iter().any(|run| run.is_stuck).then_some(&spec.name));
         }
         let stuck =
             (!stuck.is_empty()).then(|| Diagnostic::warning("backtest-stuck").services(stuck));
@@ -127,11 +127,11 @@ impl<'a> Replayer<'a> {
             self.replay(engine.as_mut(), &outages, run)?;
             events += (engine.events() as f64 + 2.0 * outages.len() as f64) / PILOT_RUNS as f64;
         }
-        let usual = ((EVENTS / events) as usize).clamp(RUNS.0, RUNS.1);
+        let default = ((EVENTS / events) as usize).clamp(RUNS.0, RUNS.1);
         let runs = self
             .question
             .replications
-            .map_or(usual, |runs| runs as usize);
+            .map_or(default, |runs| runs as usize);
         if runs as f64 * events > MAX_EVENTS {
             let refusal = Diagnostic::error("backtest-too-long").value("replications", runs);
             return Err(AnalysisError::Refused(
@@ -175,7 +175,7 @@ impl<'a> Replayer<'a> {
     ) -> Result<Run, RunError> {
         let outages = without_indices(&self.outages(&groups.runs[run], run));
         let down = self.replay(engine, &outages, run)?;
-        let failures = Vec::from_iter(outages.iter().copied().filter(|one| !one.is_planned));
+        let failures = Vec::from_iter(outages.iter().copied().filter(|span| !span.is_planned));
         let unplanned = match failures.len() < outages.len() {
             true => &self.replay(engine, &failures, run)?,
             false => &down,
@@ -225,25 +225,26 @@ impl<'a> Replayer<'a> {
     ) -> BacktestService {
         let (history, until): (_, Nanos) = (self.fleet.history, self.fleet.until);
         // An outage that the sample has missed is assumed to be as long as the mean recorded one.
-        let lengths = history.outages.iter().map(|one| one.end_s - one.start_s);
-        let usual_s = lengths.fold(0.0, |sum, one| sum + one) / history.outages.len().max(1) as f64;
+        let lengths = history.outages.iter().map(|span| span.end_s - span.start_s);
+        let mean_s =
+            lengths.fold(0.0, |sum, length| sum + length) / history.outages.len().max(1) as f64;
         let mean = |value: fn(&Totals) -> f64, unseen: f64| {
-            average.of(totals.iter().map(|one| value(one)), unseen)
+            average.of(totals.iter().map(|run| value(run)), unseen)
         };
         let share = |value| {
-            mean(value, usual_s)
+            mean(value, mean_s)
                 .scaled(1.0 / until.seconds())
                 .clamped(0.0, 1.0)
         };
         let per_year = |value, unseen| mean(value, unseen).scaled(1.0 / until.years());
-        let with_downtime = mean(|one| f64::from(one.outages > 0), 1.0);
+        let with_downtime = mean(|run| f64::from(run.outages > 0), 1.0);
         BacktestService {
-            unavailability: share(|one| one.down_s),
-            downtime_s_per_year: per_year(|one| one.down_s, usual_s),
-            unplanned_unavailability: share(|one| one.unplanned_s),
-            planned_downtime_s_per_year: per_year(|one| one.down_s - one.unplanned_s, 0.0)
+            unavailability: share(|run| run.down_s),
+            downtime_s_per_year: per_year(|run| run.down_s, mean_s),
+            unplanned_unavailability: share(|run| run.unplanned_s),
+            planned_downtime_s_per_year: per_year(|run| run.down_s - run.unplanned_s, 0.0)
                 .clamped(0.0, f64::INFINITY),
-            outages_per_year: per_year(|one| one.outages as f64, 1.0),
+            outages_per_year: per_year(|run| run.outages as f64, 1.0),
             share_without_downtime: with_downtime.clamped(0.0, 1.0).complement(),
             example,
             forecast: None,

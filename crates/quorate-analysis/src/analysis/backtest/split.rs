@@ -54,14 +54,14 @@ fn with_profile(
          [service.one]\nup = \"any(node.up)\"\n",
         design.machines()
     );
-    let around = Surroundings {
+    let context = Surroundings {
         files: &profile,
         catalogue: CATALOGUE,
         profile: Some(PROFILE),
         overrides: &[],
     };
-    let nodes = read::scenario("fleet.toml", &text, &around).map_err(RunError::Scenario)?;
-    let (mut ranges, own) = (nodes.ranges().to_vec(), design.ranges());
+    let nodes = read::scenario("fleet.toml", &text, &context).map_err(RunError::Scenario)?;
+    let (mut ranges, design_ranges) = (nodes.ranges().to_vec(), design.ranges());
     let (design, transitions) = (design.clone(), transitions.to_vec());
     let draw = move |files: &dyn Files, scores: Scores<'_>| {
         let mut drawn = read::drawn(&design, files, scores)?;
@@ -71,12 +71,12 @@ fn with_profile(
     };
     let mut central = draw(files, &|_| 0.0).map_err(RunError::Scenario)?;
     let unchanged = format!("{central:?}");
-    for range in own {
+    for range in design_ranges {
         let has_effect = || {
             let moved = draw(files, &|name| f64::from(name == range.name));
             !moved.is_ok_and(|moved| format!("{moved:?}") == unchanged)
         };
-        if ranges.iter().all(|known| known.name != range.name) && has_effect() {
+        if ranges.iter().all(|other| other.name != range.name) && has_effect() {
             ranges.push(range.clone());
         }
     }
@@ -95,7 +95,7 @@ fn take_failures(design: &mut Scenario, fitted: Scenario) {
         while design
             .components
             .iter()
-            .any(|own| own.name == component.name)
+            .any(|existing| existing.name == component.name)
         {
             component.name.insert_str(0, "fitted_");
         }

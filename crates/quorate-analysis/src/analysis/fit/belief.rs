@@ -1,4 +1,4 @@
-//! What a set of outages says about a rate and a mean length, with the uncertainty of each.
+//! Bayesian estimates of a failure rate and a mean outage length, with the uncertainty of each.
 
 use super::result::{Bounds, Ranged};
 use crate::automaton::special::{exp, log, log1p};
@@ -9,7 +9,7 @@ use crate::scenario::range::UPPER_SCORE;
 pub(super) const EVENT_WINDOW_S: f64 = 600.0;
 /// The log standard deviation of the prior on a rate: a factor of 27 either way.
 const RATE_PRIOR: f64 = 2.0;
-/// The same for a mean repair time: a factor of 12 either way.
+/// The log standard deviation of the prior on a mean repair time: a factor of 12 either way.
 const MEAN_PRIOR: f64 = 1.5;
 /// The log standard deviation of single repair times at LANL, and how many repairs it counts for.
 pub(super) const USUAL_SPREAD: (f64, f64) = (1.4, 4.0);
@@ -96,7 +96,9 @@ pub(super) struct Sample {
 impl Sample {
     pub fn of<'a>(outages: impl IntoIterator<Item = &'a Outage>, from_s: f64) -> Sample {
         let mut sample = Sample::default();
-        outages.into_iter().for_each(|one| sample.add(one, from_s));
+        outages
+            .into_iter()
+            .for_each(|outage| sample.add(outage, from_s));
         sample
     }
 
@@ -142,7 +144,7 @@ impl Sample {
         let count = self.failures as f64 / self.clustering();
         let uptime_s = uptime_s / self.clustering();
         let seen = log((count + 0.5) / uptime_s);
-        // A prior that the record contradicts gives way. Without failures, only a high one can be.
+        // Widen a prior that the record contradicts. Without failures, only a high prior conflicts.
         let conflict = match self.failures {
             0 => log(prior) - seen,
             _ => (log(prior) - seen).abs(),
@@ -223,7 +225,7 @@ fn log_rate_percentile(count: f64, time_s: f64, (mean, sigma): (f64, f64), rank:
     };
     let logs: Vec<f64> = (0..GRID).map(log_density).collect();
     let peak = logs.iter().copied().fold(f64::MIN, f64::max);
-    let weights: Vec<f64> = logs.iter().map(|one| exp(one - peak)).collect();
+    let weights: Vec<f64> = logs.iter().map(|value| exp(value - peak)).collect();
     let mut left = rank * weights.iter().sum::<f64>();
     for (index, weight) in weights.iter().enumerate() {
         if left < *weight {

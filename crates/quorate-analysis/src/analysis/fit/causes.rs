@@ -7,7 +7,7 @@ use crate::automaton::special::log1p;
 use crate::history::{History, Outage};
 use crate::sort::Sort;
 
-/// A column of free text has as many causes as rows. The others are taken together.
+/// A column of free text has as many causes as rows, so those beyond this number are pooled.
 const MAX_CAUSES: usize = 12;
 
 /// `rate` and `mean_s` are those of all causes together, and serve as the prior of each.
@@ -18,9 +18,12 @@ pub(super) fn causes(
     (rate, mean_s): (f64, f64),
 ) -> Vec<CauseFit> {
     let mut totals: Vec<Option<f64>> = vec![None; history.causes.len()];
-    for one in outages {
-        if let Some(total) = one.cause.and_then(|cause| totals.get_mut(cause as usize)) {
-            *total.get_or_insert(0.0) += down_s(one, history.from_s);
+    for outage in outages {
+        if let Some(total) = outage
+            .cause
+            .and_then(|cause| totals.get_mut(cause as usize))
+        {
+            *total.get_or_insert(0.0) += down_s(outage, history.from_s);
         }
     }
     let seen = totals.iter().enumerate();
@@ -31,10 +34,10 @@ pub(super) fn causes(
         return Vec::new();
     }
     let mut samples = vec![Sample::default(); main.len() + 1];
-    for one in outages {
-        let is_its = |(cause, _): &(usize, f64)| one.cause == Some(*cause as u32);
-        let index = main.iter().position(is_its).unwrap_or(main.len());
-        samples[index].add(one, history.from_s);
+    for outage in outages {
+        let is_cause = |(cause, _): &(usize, f64)| outage.cause == Some(*cause as u32);
+        let index = main.iter().position(is_cause).unwrap_or(main.len());
+        samples[index].add(outage, history.from_s);
     }
     samples.retain(|sample| sample.repairs + sample.open > 0);
     // The downtime of each cause, and its variance.
@@ -46,7 +49,7 @@ pub(super) fn causes(
     let described = |(index, sample): (usize, &Sample)| {
         let others = samples.iter().enumerate().filter(|(at, _)| *at != index);
         let others = others.map(|(_, other)| downtime(other));
-        let others = others.fold((0.0, 0.0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
+        let others = others.fold((0.0, 0.0), |sum, term| (sum.0 + term.0, sum.1 + term.1));
         let rate = sample.rate(uptime_s, rate / samples.len() as f64);
         CauseFit {
             name: (main.get(index)).map(|(cause, _)| history.causes[*cause].clone()),
@@ -60,9 +63,9 @@ pub(super) fn causes(
 }
 
 /// The share of one sum in the total of two, from their values and variances.
-fn share(own: (f64, f64), others: (f64, f64)) -> Ranged {
-    if own.0 <= 0.0 || others.0 <= 0.0 {
-        let estimate = if own.0 > 0.0 { 1.0 } else { 0.0 };
+fn share(part: (f64, f64), others: (f64, f64)) -> Ranged {
+    if part.0 <= 0.0 || others.0 <= 0.0 {
+        let estimate = if part.0 > 0.0 { 1.0 } else { 0.0 };
         return Ranged {
             estimate,
             low: estimate,
@@ -71,8 +74,8 @@ fn share(own: (f64, f64), others: (f64, f64)) -> Ranged {
     }
     let log_variance = |(sum, variance): (f64, f64)| log1p(variance / (sum * sum));
     let odds = Belief {
-        centre: own.0 / others.0,
-        sigma: (log_variance(own) + log_variance(others)).sqrt(),
+        centre: part.0 / others.0,
+        sigma: (log_variance(part) + log_variance(others)).sqrt(),
     };
     odds.mapped(share_of)
 }

@@ -15,7 +15,9 @@ const KOLMOGOROV: f64 = 1.63;
 /// `timed` is the number of repairs that the distribution was fitted to.
 pub(super) fn checks(fit: &Fit, all: &Sample, timed: f64, rate_p_value: Option<f64>) -> Checks {
     let points = fit.series.repair_survival.iter();
-    let distance = points.fold(0.0, |most, one| (one.recorded - one.fitted).abs().max(most));
+    let distance = points.fold(0.0, |max, point| {
+        (point.recorded - point.fitted).abs().max(max)
+    });
     let repair_distance = (timed >= FEW as f64).then_some(distance);
     let limit = HARMLESS_DISTANCE.max(KOLMOGOROV / timed.sqrt());
     let has_downtime = all.events >= FEW && all.repairs >= 4 * all.open && all.down_s > 0.0;
@@ -30,57 +32,58 @@ pub(super) fn checks(fit: &Fit, all: &Sample, timed: f64, rate_p_value: Option<f
 
 /// The first group whose downtime the model misses. More overlap than was recorded is intended.
 fn misfit(fit: &Fit) -> Option<&Together> {
-    fit.together.iter().find(|one| match one.group {
-        1 => one.fitted > 1.5 * one.recorded || one.recorded > 1.5 * one.fitted,
-        2 => one.recorded > 3.0 * one.fitted,
+    fit.together.iter().find(|row| match row.group {
+        1 => row.fitted > 1.5 * row.recorded || row.recorded > 1.5 * row.fitted,
+        2 => row.recorded > 3.0 * row.fitted,
         _ => false,
     })
 }
 
-/// The most important first. `worst` is the node with the most failures, and their number.
+/// The warnings, most important first. `worst` is the node with most failures, and their number.
 pub(super) fn diagnostics(
     fit: &Fit,
     all: &Sample,
     worst: Option<(&str, usize)>,
 ) -> Vec<Diagnostic> {
-    let mut found = Vec::new();
-    let with_prior = |one: Diagnostic| one.value("prior", &fit.prior);
+    let mut diagnostics = Vec::new();
+    let with_prior = |warning: Diagnostic| warning.value("prior", &fit.prior);
     if all.failures == 0 {
-        found.push(with_prior(Diagnostic::warning("fit-no-failures")));
+        diagnostics.push(with_prior(Diagnostic::warning("fit-no-failures")));
     } else if all.observed_mean_s().is_none() {
-        found.push(with_prior(Diagnostic::warning("fit-no-repairs")));
+        diagnostics.push(with_prior(Diagnostic::warning("fit-no-repairs")));
     }
     if (1..FEW).contains(&all.events) {
-        found.push(with_prior(Diagnostic::warning("fit-few-failures")).value("count", all.events));
+        diagnostics
+            .push(with_prior(Diagnostic::warning("fit-few-failures")).value("count", all.events));
     }
     if all.repairs > 0 && all.open_s > 0.25 * all.down_s {
         let warning = Diagnostic::warning("fit-open-outages").value("count", all.open);
-        found.push(warning.value("share", all.open_s / all.down_s));
+        diagnostics.push(warning.value("share", all.open_s / all.down_s));
     }
-    if let Some(one) = misfit(fit).filter(|_| fit.checks.downtime_fits.is_some()) {
-        let warning = Diagnostic::warning("fit-downtime-missed").value("nodes", one.group);
-        let warning = warning.value("recorded", 60.0 * one.recorded);
-        found.push(warning.value("fitted", 60.0 * one.fitted));
+    if let Some(row) = misfit(fit).filter(|_| fit.checks.downtime_fits.is_some()) {
+        let warning = Diagnostic::warning("fit-downtime-missed").value("nodes", row.group);
+        let warning = warning.value("recorded", 60.0 * row.recorded);
+        diagnostics.push(warning.value("fitted", 60.0 * row.fitted));
     }
     if fit.is_service && fit.planned.is_some() {
-        found.push(Diagnostic::warning("fit-service-maintenance"));
+        diagnostics.push(Diagnostic::warning("fit-service-maintenance"));
     }
     if fit.checks.rate_is_constant == Some(false) {
-        found.push(changing_rate(fit));
+        diagnostics.push(changing_rate(fit));
     }
     if fit.checks.repair_fits == Some(false) {
         let warning = Diagnostic::warning("fit-repair-poor");
-        found.push(warning.value("distance", fit.checks.repair_distance));
+        diagnostics.push(warning.value("distance", fit.checks.repair_distance));
     }
     if let Some((node, count)) = worst {
         let mean = all.failures as f64 / fit.nodes as f64;
         let stands_out = count as f64 > (3.0 * mean).max(0.1 * all.failures as f64);
         if stands_out && fit.nodes as f64 * gamma_below(count as f64, mean) < 0.001 {
             let warning = Diagnostic::warning("fit-one-node-stands-out").value("node", node);
-            found.push(warning.value("count", count).value("total", all.failures));
+            diagnostics.push(warning.value("count", count).value("total", all.failures));
         }
     }
-    found
+    diagnostics
 }
 
 /// A warning if the halves of the record differ by a factor of two, else a note.
@@ -88,8 +91,8 @@ fn changing_rate(fit: &Fit) -> Diagnostic {
     let periods = &fit.series.periods;
     let (early, late) = periods.split_at(periods.len() / 2);
     let [before, after] = [early, late].map(|half| {
-        let failures: usize = half.iter().map(|one| one.failures).sum();
-        (failures as f64 + 0.5) / (half.iter().map(|one| one.expected).sum::<f64>() + 0.5)
+        let failures: usize = half.iter().map(|row| row.failures).sum();
+        (failures as f64 + 0.5) / (half.iter().map(|row| row.expected).sum::<f64>() + 0.5)
     });
     let factor = (before / after).max(after / before);
     match late.first().filter(|_| factor >= 2.0) {

@@ -42,17 +42,21 @@ pub struct Prior {
 /// Dates are shown in `zone`.
 pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
     let frame = Frame::of(history);
-    let affecting = history.outages.iter().filter(|one| one.severity > 0.0);
-    let (work, outages): (Vec<&Outage>, Vec<&Outage>) = affecting.partition(|one| one.is_planned);
+    let affecting = history
+        .outages
+        .iter()
+        .filter(|outage| outage.severity > 0.0);
+    let (work, outages): (Vec<&Outage>, Vec<&Outage>) =
+        affecting.partition(|outage| outage.is_planned);
     let all = Sample::of(outages.iter().copied(), frame.from_s);
     let observed_s = (frame.nodes as f64 * frame.length_s() - history.unobserved_s()).max(1.0);
     let planned_s: f64 = work
         .iter()
-        .map(|one| belief::down_s(one, frame.from_s))
+        .map(|outage| belief::down_s(outage, frame.from_s))
         .sum();
     let uptime_s = (observed_s - all.down_s - planned_s).max(1.0);
 
-    let levels = Levels::of(frame, outages.iter().map(|one| overlap::span(one)));
+    let levels = Levels::of(frame, outages.iter().map(|outage| overlap::span(outage)));
     let model = Model::fit(history, (&outages, &all, &levels), uptime_s, prior);
     let planned = model::planned(frame, &work, uptime_s);
     let rate = all.rate(uptime_s, 1.0 / prior.mtbf_s);
@@ -99,10 +103,10 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
             p99_hours: hours(model.repair.quantile_s(0.99)),
         },
         correlated: (model.shocks.iter())
-            .map(|one| correlated(one, model.rate))
+            .map(|shock| correlated(shock, model.rate))
             .collect(),
         fleet_wide: model.fleet_wide.map(|outages| recurring(&outages, 1.0)),
-        planned: planned.map(|one| recurring(&one.work, one.together)),
+        planned: planned.map(|plan| recurring(&plan.work, plan.together)),
         causes: causes::causes(history, &outages, uptime_s, (rate.centre, mean_s.centre)),
         drift: drifts.described(),
         checks: Checks::default(),
@@ -119,8 +123,8 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
     };
     fit.checks = checks::checks(&fit, &all, model.lengths.completed, rate_p_value);
     let named = history.nodes.iter().map(String::as_str).zip(by_node);
-    let found = checks::diagnostics(&fit, &all, named.max_by_key(|(_, count)| *count));
-    fit.diagnose(history.diagnostics.iter().cloned().chain(found));
+    let warnings = checks::diagnostics(&fit, &all, named.max_by_key(|(_, count)| *count));
+    fit.diagnose(history.diagnostics.iter().cloned().chain(warnings));
     fit.diagnose(profile::base_note(&fit, (&model, planned.as_ref())));
     fit.profile = profile::profile(&fit, &model, planned.as_ref());
     fit
@@ -165,20 +169,20 @@ fn recurring(outages: &Recurring, together: f64) -> RecurringFit {
 
 fn failures_by_node(outages: &[&Outage]) -> Vec<usize> {
     let mut counts = Vec::new();
-    for one in outages {
-        counts.resize(counts.len().max(one.node as usize + 1), 0);
-        counts[one.node as usize] += 1;
+    for outage in outages {
+        counts.resize(counts.len().max(outage.node as usize + 1), 0);
+        counts[outage.node as usize] += 1;
     }
     counts
 }
 
-fn together(nodes: usize, one: f64, levels: &Levels, model: &Model) -> Vec<Together> {
+fn together(nodes: usize, unavailability: f64, levels: &Levels, model: &Model) -> Vec<Together> {
     let recorded = [1, 2, 3, 4].map(|group| match group {
-        1 => one,
+        1 => unavailability,
         _ if group <= nodes => levels.all_down(group),
         _ => 0.0,
     });
-    let independent = [1.0, 2.0, 3.0, 4.0].map(|group| libm::pow(one, group));
+    let independent = [1.0, 2.0, 3.0, 4.0].map(|group| libm::pow(unavailability, group));
     let fitted = model.all_down();
     let row = |(down, group): (usize, usize)| {
         let minutes = |all_down: [f64; 4]| match down == group {
@@ -203,11 +207,12 @@ fn together(nodes: usize, one: f64, levels: &Levels, model: &Model) -> Vec<Toget
 /// The number of different nodes in each event.
 fn sizes(outages: &[&Outage], frame: Frame) -> Vec<EventSize> {
     let mut counts: BTreeMap<usize, usize> = BTreeMap::new();
-    let mut rest = &outages[outages.partition_point(|one| one.start_s < frame.from_s)..];
+    let mut rest = &outages[outages.partition_point(|outage| outage.start_s < frame.from_s)..];
     while let Some(first) = rest.first() {
-        let length = rest.partition_point(|one| one.start_s - first.start_s <= EVENT_WINDOW_S);
+        let length =
+            rest.partition_point(|outage| outage.start_s - first.start_s <= EVENT_WINDOW_S);
         let (event, later) = rest.split_at(length.max(1));
-        let mut nodes: Vec<u32> = event.iter().map(|one| one.node).collect();
+        let mut nodes: Vec<u32> = event.iter().map(|outage| outage.node).collect();
         nodes.order();
         nodes.dedup();
         *counts.entry(nodes.len()).or_default() += 1;

@@ -84,21 +84,24 @@ impl Model {
         let (events, is_member) = overlap::fleet_wide(frame, outages, levels);
         let is_episodic = levels.episodes() < FEW_EPISODES;
         let others = outages.iter().zip(&is_member).filter(|(_, is)| !**is);
-        let own = others.map(|(one, _)| *one);
-        let sample = Sample::of(own.clone(), frame.from_s);
+        let node_outages = others.map(|(outage, _)| *outage);
+        let sample = Sample::of(node_outages.clone(), frame.from_s);
         let drifts = periods::drifts(history, outages, all);
         let mut rate = (sample.rate(uptime_s, 1.0 / prior.mtbf_s)).widened(drifts.rate);
         let mean_repair_s = sample.mean_s(prior.mttr_s).widened(drifts.repair);
-        let lengths = Lengths::of(own.clone(), frame.from_s);
+        let lengths = Lengths::of(node_outages.clone(), frame.from_s);
         let repair = Repair::fit(&lengths, mean_repair_s.centre);
 
         // A failure whose end is not recorded overlaps with others for as long as is usual.
         let together_s = repair.shortest_of_s(2);
-        let assumed = |one: &Outage| match one.is_open {
-            true => (one.start_s, one.end_s.max(one.start_s + together_s)),
-            false => span(one),
+        let assumed = |outage: &Outage| match outage.is_open {
+            true => (
+                outage.start_s,
+                outage.end_s.max(outage.start_s + together_s),
+            ),
+            false => span(outage),
         };
-        let levels = Levels::of(frame, own.map(assumed));
+        let levels = Levels::of(frame, node_outages.map(assumed));
         let count = sample.repairs + sample.open;
         let is_timed = sample.repairs >= sample.open;
         let together = if is_timed {
@@ -113,7 +116,7 @@ impl Model {
             // The excess overlap is u * together * reach, and that of independent nodes is u * u.
             let u = share_of(rate.centre * mean_repair_s.centre);
             let usual_reach = USUAL_EXCESS * u * mean_repair_s.centre / together_s;
-            let reach = |one: &Shock| one.burst.share * one.burst.hits;
+            let reach = |shock: &Shock| shock.burst.share * shock.burst.hits;
             let missing = usual_reach - shocks.iter().map(reach).sum::<f64>();
             shocks.push(unseen(frame.nodes, all.events, missing));
         }
@@ -144,7 +147,11 @@ impl Model {
 
     /// The share of a node's failures that no correlated failure accounts for.
     pub fn own_share(&self) -> f64 {
-        1.0 - self.shocks.iter().map(|one| one.burst.share).sum::<f64>()
+        1.0 - self
+            .shocks
+            .iter()
+            .map(|shock| shock.burst.share)
+            .sum::<f64>()
     }
 
     /// The share of time for which 1, 2, 3 and 4 given nodes are all down, at the central values.
@@ -165,7 +172,7 @@ impl Model {
             k3 + 3.0 * k2 * u + u2 * u,
             k4 + 4.0 * k3 * u + 3.0 * k2 * k2 + 6.0 * k2 * u2 + u2 * u2,
         ];
-        let fleet = share_of(self.fleet_wide.map_or(0.0, |one| one.unavailability()));
+        let fleet = share_of(self.fleet_wide.map_or(0.0, |fleet| fleet.unavailability()));
         nodes.map(|down| fleet + (1.0 - fleet) * down.min(u))
     }
 }
@@ -226,7 +233,7 @@ pub(super) fn planned(frame: Frame, outages: &[&Outage], uptime_s: f64) -> Optio
     if sample.failures == 0 {
         return None;
     }
-    let levels = Levels::of(frame, outages.iter().map(|one| span(one)));
+    let levels = Levels::of(frame, outages.iter().map(|outage| span(outage)));
     let together = match levels.excess() / levels.all_down(1) {
         share if share > 0.9 => 1.0,
         share if share > 0.1 => share,

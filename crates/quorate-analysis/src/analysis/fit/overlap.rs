@@ -138,8 +138,9 @@ impl Levels {
     /// The effective number of separate episodes that the excess comes from.
     pub fn episodes(&self) -> f64 {
         let mean = self.all_down(1);
-        let excess =
-            |[time, one, pair]: [f64; 3]| (pair - 2.0 * mean * one + mean * mean * time).max(0.0);
+        let excess = |[time, single, pair]: [f64; 3]| {
+            (pair - 2.0 * mean * single + mean * mean * time).max(0.0)
+        };
         let parts = self.blocks.map(excess);
         let (sum, squares) = (parts.iter()).fold((0.0, 0.0), |(a, b), x| (a + x, b + x * x));
         if squares > 0.0 {
@@ -207,16 +208,16 @@ pub(super) fn bursts(levels: &Levels, outages: usize, together: f64) -> (Vec<Bur
         })
         .collect();
     // Outages that overlap for longer than repairs usually do need fewer but wider events.
-    let total = |bursts: &[Burst]| bursts.iter().map(|one| one.share).sum::<f64>();
-    while total(&bursts) > MAX_SHARE && bursts.iter().any(|one| one.hits < 1.0) {
-        for one in &mut bursts {
-            let hits = (one.hits * 1.05).min(1.0);
-            (one.share, one.hits) = (one.share * one.hits / hits, hits);
+    let total = |bursts: &[Burst]| bursts.iter().map(|burst| burst.share).sum::<f64>();
+    while total(&bursts) > MAX_SHARE && bursts.iter().any(|burst| burst.hits < 1.0) {
+        for burst in &mut bursts {
+            let hits = (burst.hits * 1.05).min(1.0);
+            (burst.share, burst.hits) = (burst.share * burst.hits / hits, hits);
         }
     }
     let surplus = (total(&bursts) - MAX_SHARE).max(0.0);
     let kept = MAX_SHARE / (MAX_SHARE + surplus);
-    bursts.iter_mut().for_each(|one| one.share *= kept);
+    bursts.iter_mut().for_each(|burst| burst.share *= kept);
     (bursts, surplus * overlap_per_unit)
 }
 
@@ -227,8 +228,8 @@ pub(super) fn fleet_wide(
     outages: &[&Outage],
     levels: &Levels,
 ) -> (Vec<Outage>, Vec<bool>) {
-    let least = (1.0 + FLEET_WIDE * (frame.nodes - 1) as f64).ceil() as usize;
-    let high = least..levels.shares.len();
+    let min_down = (1.0 + FLEET_WIDE * (frame.nodes - 1) as f64).ceil() as usize;
+    let high = min_down..levels.shares.len();
     let seen: f64 = high.clone().map(|down| levels.shares[down]).sum();
     let mean = levels.all_down(1);
     let by_chance: f64 = high.map(|down| frame.binomial(down, mean)).sum();
@@ -236,30 +237,30 @@ pub(super) fn fleet_wide(
         return (Vec::new(), vec![false; outages.len()]);
     }
     let mut windows: Vec<(f64, f64)> = Vec::new();
-    let spans = outages.iter().map(|one| span(one));
+    let spans = outages.iter().map(|outage| span(outage));
     frame.sweep(spans, |start_s, end_s, down| match windows.last_mut() {
-        _ if down < least => {}
+        _ if down < min_down => {}
         Some(last) if last.1 == start_s => last.1 = end_s,
         _ => windows.push((start_s, end_s)),
     });
-    let length_s = |one: &Outage| one.end_s - one.start_s.max(frame.from_s);
-    let window_of = |one: &&Outage| {
-        let index = windows.partition_point(|window| window.1 <= one.start_s);
+    let length_s = |outage: &Outage| outage.end_s - outage.start_s.max(frame.from_s);
+    let window_of = |outage: &&Outage| {
+        let index = windows.partition_point(|window| window.1 <= outage.start_s);
         let (start_s, end_s) = windows.get(index)?;
-        let shared_s = one.end_s.min(*end_s) - one.start_s.max(*start_s);
-        let is_timed = !one.is_open || one.end_s >= frame.to_s;
-        (is_timed && shared_s > 0.0 && shared_s >= 0.5 * length_s(one)).then_some(index)
+        let shared_s = outage.end_s.min(*end_s) - outage.start_s.max(*start_s);
+        let is_timed = !outage.is_open || outage.end_s >= frame.to_s;
+        (is_timed && shared_s > 0.0 && shared_s >= 0.5 * length_s(outage)).then_some(index)
     };
-    let places: Vec<Option<usize>> = outages.iter().map(window_of).collect();
+    let indices: Vec<Option<usize>> = outages.iter().map(window_of).collect();
     let mut members = vec![(0, 0.0); windows.len()];
-    for (one, place) in outages.iter().zip(&places) {
-        if let Some(index) = *place {
+    for (outage, window) in outages.iter().zip(&indices) {
+        if let Some(index) = *window {
             members[index].0 += 1;
-            members[index].1 += length_s(one);
+            members[index].1 += length_s(outage);
         }
     }
     let event = |((start_s, end_s), (count, down_s)): (&(f64, f64), &(usize, f64))| {
-        (*count >= least).then(|| Outage {
+        (*count >= min_down).then(|| Outage {
             node: 0,
             start_s: *start_s,
             end_s: start_s + down_s / frame.nodes as f64,
@@ -270,6 +271,6 @@ pub(super) fn fleet_wide(
         })
     };
     let events = windows.iter().zip(&members).filter_map(event).collect();
-    let belongs = |place: &Option<usize>| place.is_some_and(|index| members[index].0 >= least);
-    (events, places.iter().map(belongs).collect())
+    let belongs = |window: &Option<usize>| window.is_some_and(|index| members[index].0 >= min_down);
+    (events, indices.iter().map(belongs).collect())
 }

@@ -12,11 +12,11 @@ use crate::scenario::range::UPPER_SCORE;
 /// The log standard deviation of the change from one period to the next, of a failure rate and of a
 /// mean repair time: a factor of 2.5 either way. Together they give downtime 0.78, as on real fleets.
 pub(super) const DRIFT: f64 = 0.55;
-/// The same for the share of failures that are correlated, which is far less stable.
+/// The drift of the share of failures that are correlated, which is far less stable.
 pub(super) const CORRELATION_DRIFT: f64 = 2.0;
 /// The weight of the variation between the record's quarters, which has three degrees of freedom.
 const OWN_WEIGHT: f64 = 1.0 / 3.0;
-/// The most that it adds to the variance of the logarithm of downtime.
+/// The maximum that this variation adds to the variance of the logarithm of downtime.
 const MAX_OWN_VARIANCE: f64 = 1.0;
 /// Fewer events than this say nothing about changes over time.
 const MIN_EVENTS: usize = 20;
@@ -44,9 +44,9 @@ fn split(history: &History, outages: &[&Outage], count: usize) -> Vec<(Sample, f
     let frame = Frame::of(history);
     let step_s = frame.length_s() / count as f64;
     let mut parts = vec![(Sample::default(), step_s * frame.nodes as f64); count];
-    for one in outages {
-        let (sample, _) = &mut parts[frame.part(one.start_s, count)];
-        sample.add(one, frame.from_s);
+    for outage in outages {
+        let (sample, _) = &mut parts[frame.part(outage.start_s, count)];
+        sample.add(outage, frame.from_s);
     }
     for gap in &history.unobserved {
         let touched = frame.part(gap.from_s, count)..=frame.part(gap.to_s, count);
@@ -84,14 +84,14 @@ pub(super) fn drifts(history: &History, outages: &[&Outage], all: &Sample) -> Dr
     let measures: Vec<[(f64, f64); 3]> = quarters.iter().map(measure).collect();
     let count = measures.len() as f64;
     let [rate, repair, downtime] = [0, 1, 2].map(|index| {
-        let values = || measures.iter().map(|one| one[index]);
+        let values = || measures.iter().map(|quarter| quarter[index]);
         let mean = values().map(|(x, _)| x).sum::<f64>() / count;
         let beyond =
             |(x, noise): (f64, f64)| (x - mean) * (x - mean) / (count - 1.0) - noise / count;
         values().map(beyond).sum::<f64>().max(1e-9)
     });
     let more = (OWN_WEIGHT * (downtime - 2.0 * DRIFT * DRIFT)).clamp(0.0, MAX_OWN_VARIANCE);
-    let with = |own: f64| (DRIFT * DRIFT + more * own / (rate + repair)).sqrt();
+    let with = |variance: f64| (DRIFT * DRIFT + more * variance / (rate + repair)).sqrt();
     Drifts {
         rate: with(rate),
         repair: with(repair),
@@ -132,10 +132,10 @@ pub(super) fn periods(
         }
     };
     let periods: Vec<RecordPeriod> = parts.iter().enumerate().map(period).collect();
-    let observed = || periods.iter().filter(|one| one.expected > 0.0);
-    let deviation = |one: &RecordPeriod| {
-        let difference = one.failures as f64 - one.expected;
-        difference * difference / (one.expected * clustering)
+    let observed = || periods.iter().filter(|period| period.expected > 0.0);
+    let deviation = |period: &RecordPeriod| {
+        let difference = period.failures as f64 - period.expected;
+        difference * difference / (period.expected * clustering)
     };
     let freedom = observed().count().saturating_sub(1) as f64;
     let p_value = (all.events >= MIN_EVENTS && freedom > 0.0)

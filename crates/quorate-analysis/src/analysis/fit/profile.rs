@@ -9,7 +9,7 @@ use crate::diagnostic::{Diagnostic, Severity};
 use crate::scenario::library::DEFAULT_PROFILE;
 use crate::scenario::range::UPPER_SCORE;
 
-/// The names of ranges. Those of one name move together.
+/// The names of ranges. Ranges with the same name move together.
 const MTBF: &str = "node MTBF";
 const REPAIR: &str = "node repair time";
 const CORRELATION: &str = "correlated failures";
@@ -71,8 +71,8 @@ pub(super) fn profile(fit: &Fit, model: &Model, planned: Option<&Planned>) -> St
         base(&mut text, fit, (model, planned));
     }
     node(&mut text, fit, model);
-    for one in &model.shocks {
-        shock(&mut text, one, model);
+    for correlated in &model.shocks {
+        shock(&mut text, correlated, model);
     }
     if let Some(outages) = &model.fleet_wide {
         fleet_wide(&mut text, outages, model);
@@ -104,7 +104,7 @@ fn introduction(text: &mut Text, fit: &Fit) {
         true => "It describes the service as one node. Use it as the profile of a design with one node, or copy the keys of [node] into the [[node]] that stands for this dependency. An outage counts with its length times its severity.",
         false => "It suits a cluster of any size whose nodes are like those of the record.",
     });
-    for warning in (fit.diagnostics.iter()).filter(|one| one.severity == Severity::Warning) {
+    for warning in (fit.diagnostics.iter()).filter(|entry| entry.severity == Severity::Warning) {
         text.comment(&format!("Caution: {warning}."));
     }
     text.value("name", "\"fitted\"");
@@ -146,7 +146,7 @@ fn covers_patching(planned: &Planned) -> bool {
     planned.work.rate.centre * YEAR_S >= 1.0
 }
 
-/// Says which causes the profile takes from its base.
+/// A note on the causes that the profile takes from its base.
 pub(super) fn base_note(fit: &Fit, fitted: (&Model, Option<&Planned>)) -> Option<Diagnostic> {
     let note = Diagnostic::note("fit-base-profile").value("profile", base_name(fit));
     (!fit.is_service).then(|| note.value("sections", covered(fit, fitted)))
@@ -183,8 +183,8 @@ fn node(text: &mut Text, fit: &Fit, model: &Model) {
     if model.own_share() < 0.995 || model.fleet_wide.is_some() {
         text.comment("Without the failures that the sections below account for.");
     }
-    let own = model.rate.times(model.own_share()).inverse();
-    text.value("mtbf", &times(own, MTBF));
+    let node_mtbf = model.rate.times(model.own_share()).inverse();
+    text.value("mtbf", &times(node_mtbf, MTBF));
     text.comment("Recorded outages include the boot.");
     text.value("boot", "\"0s\"");
     let repair = &fit.repair;
@@ -238,7 +238,7 @@ fn shock(text: &mut Text, Shock { burst, sigma }: &Shock, model: &Model) {
     text.value("name", &format!("\"{}\"", burst.name));
     let rate = node_rate.times(burst.share / burst.hits);
     if burst.hits > SMALL_HITS {
-        let mut own = Belief {
+        let mut event_rate = Belief {
             centre: rate.centre,
             sigma: model::limited(*sigma, burst.share),
         };
@@ -249,12 +249,12 @@ fn shock(text: &mut Text, Shock { burst, sigma }: &Shock, model: &Model) {
             text.comment(&format!("{MAY_END} At the low end, they take few nodes."));
             text.value("hits", &range);
             // The rate leaves a node's downtime as it was, at the centre and at the high end.
-            own.centre *= burst.hits / hits;
-            own.sigma -= log(high / hits) / UPPER_SCORE;
+            event_rate.centre *= burst.hits / hits;
+            event_rate.sigma -= log(high / hits) / UPPER_SCORE;
         } else {
             text.value("hits", &format!("\"{}\"", percent(burst.hits)));
         }
-        return recurrence(text, "every", own, node_rate);
+        return recurrence(text, "every", event_rate, node_rate);
     }
     let odds = Belief {
         centre: burst.hits / (1.0 - burst.hits),
@@ -411,7 +411,7 @@ fn lognormal(mean_s: Belief, sigma: f64, name: &str) -> String {
 }
 
 fn hours(estimate: f64, Bounds { low, high }: Bounds) -> String {
-    let [estimate, low, high] = [estimate, low, high].map(|one| time(one * HOUR_S));
+    let [estimate, low, high] = [estimate, low, high].map(|value| time(value * HOUR_S));
     format!("{estimate} ({low} to {high})")
 }
 

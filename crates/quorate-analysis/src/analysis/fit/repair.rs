@@ -55,16 +55,17 @@ pub(super) struct Repair {
 impl Lengths {
     /// Outages that began before the period are left out: long ones are more likely to be among them.
     pub fn of<'a>(outages: impl Iterator<Item = &'a Outage> + Clone, from_s: f64) -> Lengths {
-        let length_s = |one: &Outage| (one.end_s - one.start_s) * f64::from(one.severity);
-        let outages = outages.filter(|one| one.start_s >= from_s);
+        let length_s =
+            |outage: &Outage| (outage.end_s - outage.start_s) * f64::from(outage.severity);
+        let outages = outages.filter(|outage| outage.start_s >= from_s);
         let positive = outages.clone().map(length_s).filter(|length| *length > 0.0);
         // A length of zero was shorter than the clock of the record can show.
-        let least_s = 0.5 * positive.fold(120.0, f64::min);
+        let min_s = 0.5 * positive.fold(120.0, f64::min);
         let mut bins: BTreeMap<i32, [Bin; 2]> = BTreeMap::new();
-        for one in outages.filter(|one| !one.is_open || length_s(one) > 0.0) {
-            let x = log(length_s(one).max(least_s));
+        for outage in outages.filter(|outage| !outage.is_open || length_s(outage) > 0.0) {
+            let x = log(length_s(outage).max(min_s));
             let both = bins.entry((x / BIN).floor() as i32).or_default();
-            let bin = &mut both[usize::from(one.is_open)];
+            let bin = &mut both[usize::from(outage.is_open)];
             bin.count += 1.0;
             bin.sum += x;
             bin.squares += x * x;
@@ -100,11 +101,11 @@ impl Lengths {
     fn log_quantile(&self, rank: f64) -> f64 {
         let mut left = rank * self.completed;
         let mut closed = self.bins.values().map(|both| both[0]);
-        let found = closed.find(|bin| {
+        let at_rank = closed.find(|bin| {
             left -= bin.count;
             left <= 0.0 && bin.count > 0.0
         });
-        found.map_or(0.0, |bin| bin.sum / bin.count)
+        at_rank.map_or(0.0, |bin| bin.sum / bin.count)
     }
 
     /// Expectation maximisation. Returns the parts and their log-likelihood.
@@ -197,15 +198,15 @@ impl Repair {
             sigma: USUAL_SPREAD.0,
         }];
         if lengths.completed > 0.0 {
-            let most = MAX_PARTS.min(1 + (lengths.completed / REPAIRS_PER_PART) as usize);
+            let max_parts = MAX_PARTS.min(1 + (lengths.completed / REPAIRS_PER_PART) as usize);
             let mut best = f64::MIN;
-            for count in 1..=most {
-                let (found, likelihood) = lengths.mixture(count);
+            for count in 1..=max_parts {
+                let (fitted, likelihood) = lengths.mixture(count);
                 let score = likelihood - 1.5 * count as f64 * log(lengths.completed);
                 if score <= best {
                     break;
                 }
-                (parts, best) = (found, score);
+                (parts, best) = (fitted, score);
             }
         }
         parts.retain(|part| part.weight > 1e-6);

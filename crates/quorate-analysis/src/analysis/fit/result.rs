@@ -173,9 +173,9 @@ pub struct CauseFit {
 #[derive(Clone, Copy, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Drift {
-    /// Of the MTBF.
+    /// The factor on the MTBF.
     pub mtbf_factor: f64,
-    /// Of the MTTR.
+    /// The factor on the MTTR.
     pub mttr_factor: f64,
     /// Whether the record's own variation has raised them above those of other fleets.
     pub from_record: bool,
@@ -243,7 +243,7 @@ pub struct SurvivalPoint {
 pub struct RecordPeriod {
     /// When it begins.
     pub from: String,
-    /// The same in seconds since 1970.
+    /// `from` in seconds since 1970.
     pub from_s: f64,
     /// When it ends.
     pub to_s: f64,

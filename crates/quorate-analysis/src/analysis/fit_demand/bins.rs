@@ -1,4 +1,4 @@
-//! A series as means of at least five minutes, each with its place in the local week.
+//! Averages a series into bins of at least five minutes, each with its slot in the local week.
 
 use super::rates::Rates;
 use super::{HOUR_S, WEEK_S, YEAR_S};
@@ -11,7 +11,7 @@ const LEAST_WIDTH_S: f64 = 300.0;
 /// The lengths that a slot of the week can have.
 const SLOT_HOURS: [usize; 8] = [1, 2, 3, 4, 6, 8, 12, 24];
 const MAX_YEARS: f64 = 30.0;
-/// A lower mean is no demand, per second.
+/// A mean below this many requests per second counts as no demand.
 const LEAST_RATE: f64 = 1e-7;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,7 +29,7 @@ pub(super) struct Bin {
     pub value: f64,
     /// The local day, counted from a Monday.
     pub day: i64,
-    /// Its place in the shape.
+    /// Its index in the shape.
     pub slot: usize,
     /// The usual demand of the weeks around it, on an arbitrary scale.
     pub level: f64,
@@ -46,7 +46,7 @@ pub(super) struct Bins {
 }
 
 impl Bins {
-    pub fn of(rates: &Rates, remarks: &mut Vec<Diagnostic>) -> Result<Bins, Diagnostic> {
+    pub fn of(rates: &Rates, diagnostics: &mut Vec<Diagnostic>) -> Result<Bins, Diagnostic> {
         let width_s = rates.step_s.max(LEAST_WIDTH_S);
         let fits = |hours: &usize| rates.step_s < 1.1 * HOUR_S * *hours as f64;
         let slot_hours = SLOT_HOURS.into_iter().find(fits).unwrap_or(HOURS_OF_WEEK);
@@ -73,10 +73,10 @@ impl Bins {
             slots: HOURS_OF_WEEK / slot_hours,
         };
         bins.check()?;
-        bins.choose_period(remarks)?;
-        remarks.extend(bins.gaps());
+        bins.choose_period(diagnostics)?;
+        diagnostics.extend(bins.gaps());
         let step = |code: &str| Diagnostic::warning(code).value("step", rates.step_s);
-        remarks.extend(match slot_hours {
+        diagnostics.extend(match slot_hours {
             24.. => Some(step("series-no-hours")),
             _ if rates.step_s > 3.0 * LEAST_WIDTH_S => Some(step("series-coarse")),
             _ => None,
@@ -100,7 +100,7 @@ impl Bins {
     }
 
     /// Falls back on a daily shape if a day of the week is missing.
-    fn choose_period(&mut self, remarks: &mut Vec<Diagnostic>) -> Result<(), Diagnostic> {
+    fn choose_period(&mut self, diagnostics: &mut Vec<Diagnostic>) -> Result<(), Diagnostic> {
         if self.slots == 1 {
             return Ok(());
         }
@@ -116,7 +116,7 @@ impl Bins {
         }
         self.slots = of_day;
         self.all.iter_mut().for_each(|bin| bin.slot %= of_day);
-        remarks.push(Diagnostic::warning("series-no-week"));
+        diagnostics.push(Diagnostic::warning("series-no-week"));
         Ok(())
     }
 
@@ -131,12 +131,12 @@ impl Bins {
         let gaps = Vec::from_iter(gaps.filter(|(gap_s, _)| *gap_s > 0.9 * self.width_s));
         let (longest_s, time_s) = gaps.iter().max_by(|a, b| a.0.total_cmp(&b.0))?;
         let share = gaps.iter().map(|(gap_s, _)| gap_s).sum::<f64>() / self.span_s();
-        let remark = match share > 0.1 {
+        let note = match share > 0.1 {
             true => Diagnostic::warning("series-gaps"),
             false => Diagnostic::note("series-gaps"),
         };
-        let remark = remark.value("share", share).value("longest", longest_s);
-        Some(remark.value("time", self.zone.date_and_time(time_s + self.width_s / 2.0)))
+        let note = note.value("share", share).value("longest", longest_s);
+        Some(note.value("time", self.zone.date_and_time(time_s + self.width_s / 2.0)))
     }
 
     pub fn start_s(&self) -> f64 {
@@ -169,8 +169,8 @@ impl Bins {
         let weeks = bins.chunk_by(|a, b| week(a) == week(b));
         let mut weeks: Vec<Vec<Bin>> = weeks.map(<[Bin]>::to_vec).collect();
         let covered = |week: &Vec<Bin>| week.chunk_by(|a, b| a.slot == b.slot).count();
-        let most = weeks.iter().map(covered).max().unwrap_or_default();
-        weeks.retain(|week| 2 * covered(week) >= most);
+        let max_covered = weeks.iter().map(covered).max().unwrap_or_default();
+        weeks.retain(|week| 2 * covered(week) >= max_covered);
         weeks
     }
 }

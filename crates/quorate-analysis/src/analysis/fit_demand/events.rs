@@ -30,7 +30,7 @@ pub(super) struct Event {
 }
 
 /// Sets the levels and marks of the bins, and returns the one-off peaks.
-pub(super) fn mark(bins: &mut Bins, remarks: &mut Vec<Diagnostic>) -> Vec<Event> {
+pub(super) fn mark(bins: &mut Bins, diagnostics: &mut Vec<Diagnostic>) -> Vec<Event> {
     let Some(usual) = usual(bins) else {
         return Vec::new();
     };
@@ -42,7 +42,7 @@ pub(super) fn mark(bins: &mut Bins, remarks: &mut Vec<Diagnostic>) -> Vec<Event>
     let sigma = MAD_TO_SIGMA * sigma.unwrap_or_default();
     let is_partial = |at: usize| bins.all[at].value < (0.8 - 3.0 * sigma) * usual[at];
     let partial = [0, usual.len() - 1].map(|at| is_partial(at).then_some(at));
-    remarks.extend(outages(bins, &usual, sigma));
+    diagnostics.extend(outages(bins, &usual, sigma));
     for at in partial.into_iter().flatten() {
         bins.all[at].mark = Mark::Partial;
     }
@@ -51,8 +51,8 @@ pub(super) fn mark(bins: &mut Bins, remarks: &mut Vec<Diagnostic>) -> Vec<Event>
         return Vec::new();
     }
     let mut events = excursions(bins, &usual, &deviations, sigma);
-    remarks.extend(keep_ongoing(bins, &mut events));
-    remarks.extend(keep_recurring(bins, &mut events));
+    diagnostics.extend(keep_ongoing(bins, &mut events));
+    diagnostics.extend(keep_recurring(bins, &mut events));
     for at in events.iter().flat_map(|event| event.bins.clone()) {
         if bins.all[at].mark == Mark::Regular {
             bins.all[at].mark = Mark::OneOff;
@@ -70,7 +70,7 @@ fn usual(bins: &mut Bins) -> Option<Vec<f64>> {
         true => bin.slot % of_day + of_day * usize::from(bin.slot >= 5 * of_day),
         false => bin.slot,
     };
-    let around = if bins.slot_hours > 24 { 2 } else { DAYS_AROUND };
+    let radius = if bins.slot_hours > 24 { 2 } else { DAYS_AROUND };
     let mut shape = Vec::new();
     // The first round's shape is blurred by growth.
     for _ in 0..2 {
@@ -95,7 +95,7 @@ fn usual(bins: &mut Bins) -> Option<Vec<f64>> {
         let days = Vec::from_iter(bins.all.chunk_by(|a, b| a.day == b.day).filter_map(level));
         for day in bins.all.chunk_by_mut(|a, b| a.day == b.day) {
             let at = days.partition_point(|(other, _)| *other < day[0].day);
-            let near = &days[at.saturating_sub(around)..days.len().min(at + around + 1)];
+            let near = &days[at.saturating_sub(radius)..days.len().min(at + radius + 1)];
             let level = median(&mut Vec::from_iter(near.iter().map(|(_, level)| *level)))?;
             day.iter_mut().for_each(|bin| bin.level = level);
         }
@@ -126,27 +126,27 @@ fn outages(bins: &mut Bins, usual: &[f64], sigma: f64) -> Option<Diagnostic> {
     let is_low = |at: usize| bins.all[at].value < OUTAGE_SHARE * usual[at];
     let is_short = bins.span_s() < 3.9 * WEEK_S;
     let is_out = |at| is_low(at) && !(is_short && is_weekly(bins, at, is_low));
-    let mut found = runs(usual.len(), is_out);
-    // In a noisy series, or at night, a few intervals without requests are chance.
-    found.retain(|run| {
+    let mut outages = runs(usual.len(), is_out);
+    // In a noisy series, or at night, a few intervals may have no requests by chance.
+    outages.retain(|run| {
         let is_clear = |at: usize| usual[at] > (4.0 * sigma).max(0.1) * bins.all[at].level;
         run.clone().any(is_clear) || run.len() as f64 * bins.width_s >= 6.0 * HOUR_S
     });
-    let longest = found.iter().max_by_key(|run| run.len())?;
+    let longest = outages.iter().max_by_key(|run| run.len())?;
     let start_s = bins.all[longest.start].time_s - bins.width_s / 2.0;
-    let length_s = found.iter().map(Range::len).sum::<usize>() as f64 * bins.width_s;
-    let is_current = found
+    let length_s = outages.iter().map(Range::len).sum::<usize>() as f64 * bins.width_s;
+    let is_current = outages
         .last()
         .is_some_and(|run| run.end == usual.len() && run.len() > 1);
-    let remark = match is_current || length_s > 0.05 * bins.span_s() {
+    let note = match is_current || length_s > 0.05 * bins.span_s() {
         true => Diagnostic::warning("series-outages"),
         false => Diagnostic::note("series-outages"),
     };
-    let remark = remark.value("count", found.len()).value("length", length_s);
-    for at in found.into_iter().flatten() {
+    let note = note.value("count", outages.len()).value("length", length_s);
+    for at in outages.into_iter().flatten() {
         bins.all[at].mark = Mark::Outage;
     }
-    Some(remark.value("time", bins.zone.date_and_time(start_s)))
+    Some(note.value("time", bins.zone.date_and_time(start_s)))
 }
 
 /// Runs of raised demand that reach the threshold, joined if they are less than a day apart.
@@ -155,8 +155,8 @@ fn excursions(bins: &Bins, usual: &[f64], deviations: &[f64], sigma: f64) -> Vec
     let is_raised = |at: usize| deviations[at] > threshold / 3.0;
     // Half as much a week apart makes it a weekly event.
     let is_high = |at: usize| {
-        let is_alike = |other: usize| deviations[other] > deviations[at] / 2.0;
-        deviations[at] > threshold && !is_weekly(bins, at, is_alike)
+        let is_similar = |other: usize| deviations[other] > deviations[at] / 2.0;
+        deviations[at] > threshold && !is_weekly(bins, at, is_similar)
     };
     let mut joined: Vec<Range<usize>> = Vec::new();
     for run in runs(usual.len(), is_raised) {

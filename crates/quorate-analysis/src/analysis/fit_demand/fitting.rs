@@ -1,4 +1,4 @@
-//! Files that fit the series which a scenario names.
+//! A wrapper around `Files` that fits the demand series named in a scenario.
 
 use super::DemandOptions;
 use crate::automaton::fnv::fnv1a;
@@ -33,7 +33,7 @@ impl<F: Files> Fitting<F> {
             format!("{error}. An option is written as in series = {{ file = \"FILE\", NAME = \"VALUE\" }}")
         })?;
         let mut warnings = fit.diagnostics;
-        warnings.retain(|one| one.severity == Severity::Warning);
+        warnings.retain(|entry| entry.severity == Severity::Warning);
         Ok(Arc::new(FittedSeries {
             text: fit.toml,
             warnings,
@@ -53,7 +53,7 @@ impl<F: Files> Files for Fitting<F> {
 
     fn series(&self, request: &SeriesRequest) -> SeriesAnswer {
         let mut fits = self.fits.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((_, fit)) = fits.iter().find(|(known, _)| known == request) {
+        if let Some((_, fit)) = fits.iter().find(|(cached, _)| cached == request) {
             return fit.clone();
         }
         let fit = self.fit(request);

@@ -1,4 +1,4 @@
-//! The fit in the words of a scenario.
+//! Writes a demand fit as a TOML fragment of a scenario.
 
 use super::DemandFit;
 use crate::diagnostic::Severity;
@@ -22,7 +22,7 @@ pub(super) fn text(fit: &DemandFit) -> String {
         &mut text,
         "Name this file in a demand: series = \"FILE.toml\". Ranges are 90% intervals.",
     );
-    for warning in (fit.diagnostics.iter()).filter(|one| one.severity == Severity::Warning) {
+    for warning in (fit.diagnostics.iter()).filter(|entry| entry.severity == Severity::Warning) {
         comment(&mut text, &format!("Caution: {warning}."));
     }
     let has_hours = fit.shape_step_hours < 24;

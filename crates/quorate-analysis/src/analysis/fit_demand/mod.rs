@@ -37,16 +37,16 @@ const YEAR_S: f64 = Nanos::SECONDS_PER_YEAR;
 
 /// Fits files, each given by its name and its content.
 pub fn fit(files: &[(&str, &[u8])], options: &DemandOptions) -> Result<DemandFit, Diagnostic> {
-    let mut remarks = Vec::new();
-    let rates = rates::read(files, &options.parsed()?, &mut remarks)?;
-    let mut bins = Bins::of(&rates, &mut remarks)?;
-    let events = events::mark(&mut bins, &mut remarks);
-    let shape = shape::fit(&bins, &mut remarks);
-    let trend = Trend::fit(&bins, &shape, &mut remarks);
+    let mut diagnostics = Vec::new();
+    let rates = rates::read(files, &options.parsed()?, &mut diagnostics)?;
+    let mut bins = Bins::of(&rates, &mut diagnostics)?;
+    let events = events::mark(&mut bins, &mut diagnostics);
+    let shape = shape::fit(&bins, &mut diagnostics);
+    let trend = Trend::fit(&bins, &shape, &mut diagnostics);
     let busiest = shape.iter().map(|slot| slot.estimate).fold(0.0, f64::max);
     let busiest = busiest * trend.mean.estimate;
-    let peak = peak::fit(&bins, &trend, busiest, &mut remarks);
-    let one_off_peaks = peak::one_off(&bins, &events, &trend, peak.estimate, &mut remarks);
+    let peak = peak::fit(&bins, &trend, busiest, &mut diagnostics);
+    let one_off_peaks = peak::one_off(&bins, &events, &trend, peak.estimate, &mut diagnostics);
     let by_value = |a: &&(f64, f64), b: &&(f64, f64)| a.1.total_cmp(&b.1);
     let highest = rates
         .points
@@ -80,7 +80,7 @@ pub fn fit(files: &[(&str, &[u8])], options: &DemandOptions) -> Result<DemandFit
         warnings: Vec::new(),
         zone: bins.zone,
     };
-    fit.diagnose(remarks);
+    fit.diagnose(diagnostics);
     fit.toml = fragment::text(&fit);
     Ok(fit)
 }
@@ -117,7 +117,7 @@ fn days(bins: &Bins, trend: &Trend) -> Vec<DemandDay> {
     bins.all.chunk_by(|a, b| a.day == b.day).map(day).collect()
 }
 
-/// A lognormal belief.
+/// The central 90% of a lognormal distribution with median `estimate`.
 fn ranged(estimate: f64, sigma: f64) -> Ranged {
     let factor = libm::exp(UPPER_SCORE * sigma);
     Ranged {

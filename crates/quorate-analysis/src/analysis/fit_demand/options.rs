@@ -1,4 +1,4 @@
-//! What the user says about a series that the file does not say itself.
+//! Options for reading a demand series: units, columns, time zone and period.
 
 use crate::diagnostic::Diagnostic;
 use crate::history::samples::{Measure, SampleOptions};

@@ -35,7 +35,7 @@ pub(super) fn check(all: &[Samples], step_s: f64) -> Result<(), Diagnostic> {
         let Some(largest) = sets.iter().max_by(|a, b| volume(a).total_cmp(&volume(b))) else {
             continue;
         };
-        let is_other = |series: &&Samples| largest.iter().all(|known| known.name != series.name);
+        let is_other = |series: &&Samples| largest.iter().all(|member| member.name != series.name);
         compare(
             largest,
             &Vec::from_iter(all.iter().filter(is_other)),

@@ -20,7 +20,7 @@ pub(super) fn fit(
     bins: &Bins,
     trend: &Trend,
     busiest: f64,
-    remarks: &mut Vec<Diagnostic>,
+    diagnostics: &mut Vec<Diagnostic>,
 ) -> Ranged {
     let from_s = bins.now_s() - RECENT_S.max(bins.width_s);
     let today = |bin: &Bin| bin.value * trend.since(bin.time_s);
@@ -46,7 +46,7 @@ pub(super) fn fit(
         earlier.filter(|bin| today(bin).min(bin.value) > peak.high.max(1.15 * peak.estimate));
     if let Some(bin) = earlier.max_by(|a, b| a.value.total_cmp(&b.value)) {
         let warning = Diagnostic::warning("series-higher-earlier").value("rate", bin.value);
-        remarks.push(warning.value("time", bins.zone.date(bin.time_s)));
+        diagnostics.push(warning.value("time", bins.zone.date(bin.time_s)));
     }
     peak
 }
@@ -81,9 +81,9 @@ pub(super) fn one_off(
     events: &[Event],
     trend: &Trend,
     peak: f64,
-    remarks: &mut Vec<Diagnostic>,
+    diagnostics: &mut Vec<Diagnostic>,
 ) -> Vec<OneOffPeak> {
-    let found = |event: &Event| {
+    let describe = |event: &Event| {
         let (top, start) = (&bins.all[event.top], &bins.all[event.bins.start]);
         OneOffPeak {
             start: bins.zone.date_and_time(start.time_s - bins.width_s / 2.0),
@@ -94,18 +94,16 @@ pub(super) fn one_off(
             times_peak: top.value * trend.since(top.time_s) / peak,
         }
     };
-    let mut all: Vec<OneOffPeak> = events.iter().map(found).collect();
+    let mut all: Vec<OneOffPeak> = events.iter().map(describe).collect();
     all.order_by(|a, b| b.times_peak.total_cmp(&a.times_peak));
     if let Some(highest) = all.first() {
-        let remark = match highest.times_peak > 1.0 {
+        let note = match highest.times_peak > 1.0 {
             true => Diagnostic::warning("series-one-off"),
             false => Diagnostic::note("series-one-off"),
         };
-        let remark = remark
-            .value("count", all.len())
-            .value("time", &highest.start);
-        let remark = remark.value("rate", highest.highest_per_s);
-        remarks.push(remark.value("times", highest.times_peak));
+        let note = note.value("count", all.len()).value("time", &highest.start);
+        let note = note.value("rate", highest.highest_per_s);
+        diagnostics.push(note.value("times", highest.times_peak));
     }
     all
 }

@@ -9,11 +9,11 @@ use crate::history::time::{DAY_S, Zone};
 use crate::sort::Sort;
 use std::collections::BTreeMap;
 
-/// No demand is higher, per second.
+/// The highest plausible demand, per second.
 const MAX_RATE: f64 = 1e8;
 /// One series of a sum is interpolated over this many missing samples.
 const BRIDGED: f64 = 3.0;
-/// So many equal intervals in a row are a change of the step, not gaps.
+/// This many equal intervals in a row are a change of the step, not gaps.
 const OTHER_STEP_RUN: usize = 24;
 
 type Point = (f64, f64);
@@ -35,17 +35,17 @@ pub(super) struct Rates {
 pub(super) fn read(
     inputs: &[(&str, &[u8])],
     options: &SampleOptions,
-    remarks: &mut Vec<Diagnostic>,
+    diagnostics: &mut Vec<Diagnostic>,
 ) -> Result<Rates, Diagnostic> {
     let mut all = merged(inputs, options)?;
-    remarks.append(&mut all.diagnostics);
+    diagnostics.append(&mut all.diagnostics);
     let (from_s, to_s) = (options.read.from_s, options.read.to_s);
     let period = from_s.unwrap_or(f64::MIN)..to_s.unwrap_or(f64::MAX);
-    for one in &mut all.series {
-        one.points.retain(|(time_s, _)| period.contains(time_s));
-        one.points.order_by(|a, b| a.0.total_cmp(&b.0));
+    for series in &mut all.series {
+        series.points.retain(|(time_s, _)| period.contains(time_s));
+        series.points.order_by(|a, b| a.0.total_cmp(&b.0));
     }
-    all.series.retain(|one| !one.points.is_empty());
+    all.series.retain(|series| !series.points.is_empty());
     let zone = match all.zone.take() {
         Some(stated) if !options.read.has_zone => stated,
         _ => options.read.zone.clone(),
@@ -54,33 +54,36 @@ pub(super) fn read(
     if columns != "all" {
         check_disjoint(&all.series)?;
     }
-    remarks.extend(merge_duplicates(&mut all.series, &zone)?);
+    diagnostics.extend(merge_duplicates(&mut all.series, &zone)?);
     let step_s = step_s(&all.series).ok_or_else(|| Diagnostic::error("series-no-samples"))?;
-    let measure = measure(&all, options.measure, step_s, remarks)?;
+    let measure = measure(&all, options.measure, step_s, diagnostics)?;
     let mut resets = 0;
     let shift_s = if all.looks_back { 0.0 } else { step_s / 2.0 };
-    for one in &mut all.series {
-        one.points = match measure {
-            Measure::Counter => increases(&one.points, step_s, &mut resets),
-            Measure::Count => counts(one, step_s, all.looks_back, &zone)?,
-            Measure::Rate(seconds) => {
-                Vec::from_iter(one.points.iter().map(|(t, v)| (t + shift_s, v / seconds)))
-            }
+    for series in &mut all.series {
+        series.points = match measure {
+            Measure::Counter => increases(&series.points, step_s, &mut resets),
+            Measure::Count => counts(series, step_s, all.looks_back, &zone)?,
+            Measure::Rate(seconds) => Vec::from_iter(
+                series
+                    .points
+                    .iter()
+                    .map(|(t, v)| (t + shift_s, v / seconds)),
+            ),
         };
     }
     if columns != "all" && !columns.contains('+') {
         overlap::check(&all.series, step_s)?;
     }
     if resets > 0 {
-        remarks.push(Diagnostic::note("series-resets").value("count", resets));
+        diagnostics.push(Diagnostic::note("series-resets").value("count", resets));
     }
     let count = all.series.len();
     if count == 1 && all.missing > 0 {
-        remarks.push(Diagnostic::note("series-missing-values").value("count", all.missing));
+        diagnostics.push(Diagnostic::note("series-missing-values").value("count", all.missing));
     }
     let points = match all.series.as_mut_slice() {
         [only] => std::mem::take(&mut only.points),
-        several => sum(several, step_s, remarks),
+        several => sum(several, step_s, diagnostics),
     };
     if let Some((time_s, _)) = points.iter().find(|(_, rate)| *rate > MAX_RATE) {
         let error = Diagnostic::error("series-too-high").value("limit", MAX_RATE);
@@ -96,17 +99,19 @@ pub(super) fn read(
     })
 }
 
-/// The series of all files. Those of one name continue each other.
+/// The series of all files. Series with the same name are concatenated.
 fn merged(inputs: &[(&str, &[u8])], options: &SampleOptions) -> Result<Measured, Diagnostic> {
-    let (mut all, mut places, mut rows) = (Measured::default(), BTreeMap::new(), 0);
+    let (mut all, mut indices, mut rows) = (Measured::default(), BTreeMap::new(), 0);
     for (file, bytes) in inputs {
         let mut measured = files::samples(file, bytes, options)?;
-        for mut one in measured.series {
-            rows += one.points.len();
-            let place = *places.entry(one.name.clone()).or_insert(all.series.len());
-            match all.series.get_mut(place) {
-                Some(known) => known.points.append(&mut one.points),
-                None => all.series.push(one),
+        for mut series in measured.series {
+            rows += series.points.len();
+            let index = *indices
+                .entry(series.name.clone())
+                .or_insert(all.series.len());
+            match all.series.get_mut(index) {
+                Some(earlier) => earlier.points.append(&mut series.points),
+                None => all.series.push(series),
             }
         }
         if all.series.len() > MAX_SERIES {
@@ -125,8 +130,9 @@ fn merged(inputs: &[(&str, &[u8])], options: &SampleOptions) -> Result<Measured,
 
 /// Refuses to sum several views of the same traffic, such as its average and its maximum.
 fn check_disjoint(all: &[Samples]) -> Result<(), Diagnostic> {
-    let first = all.first().map(|one| samples::statistics(&one.name));
-    let Some(other) = (all.iter()).find(|one| Some(samples::statistics(&one.name)) != first) else {
+    let first = all.first().map(|series| samples::statistics(&series.name));
+    let Some(other) = (all.iter()).find(|series| Some(samples::statistics(&series.name)) != first)
+    else {
         return Ok(());
     };
     let error = Diagnostic::error("series-several-statistics").value("name", excerpt(&all[0].name));
@@ -136,8 +142,8 @@ fn check_disjoint(all: &[Samples]) -> Result<(), Diagnostic> {
 /// Keeps the highest value of each time. Many that differ are several series without labels.
 fn merge_duplicates(all: &mut [Samples], zone: &Zone) -> Result<Option<Diagnostic>, Diagnostic> {
     let (mut repeated, mut differing, mut kept, mut first_s) = (0, 0, 0, None);
-    for one in all {
-        one.points.dedup_by(|later, earlier| {
+    for series in all {
+        series.points.dedup_by(|later, earlier| {
             let is_same = later.0 == earlier.0;
             repeated += usize::from(is_same);
             if is_same && later.1 != earlier.1 {
@@ -147,14 +153,14 @@ fn merge_duplicates(all: &mut [Samples], zone: &Zone) -> Result<Option<Diagnosti
             }
             is_same
         });
-        kept += one.points.len();
+        kept += series.points.len();
     }
     let Some(first_s) = first_s else {
         let note = Diagnostic::note("series-duplicates").value("count", repeated);
         return Ok((repeated > 0).then_some(note));
     };
-    let about = |remark: Diagnostic| {
-        (remark.value("count", differing)).value("time", zone.date_and_time(first_s))
+    let about = |note: Diagnostic| {
+        (note.value("count", differing)).value("time", zone.date_and_time(first_s))
     };
     match 10 * differing > kept {
         true => Err(about(Diagnostic::error("series-times-repeat"))),
@@ -162,19 +168,21 @@ fn merge_duplicates(all: &mut [Samples], zone: &Zone) -> Result<Option<Diagnosti
     }
 }
 
-fn own_step_s(one: &Samples) -> Option<f64> {
-    let gaps = one.points.windows(2).map(|pair| pair[1].0 - pair[0].0);
+fn own_step_s(series: &Samples) -> Option<f64> {
+    let gaps = series.points.windows(2).map(|pair| pair[1].0 - pair[0].0);
     median(&mut Vec::from_iter(gaps))
 }
 
 /// The usual time between samples.
 fn step_s(all: &[Samples]) -> Option<f64> {
-    let longest = all.iter().map(|one| one.points.len()).max()?;
-    let usual = all.iter().filter(|one| 10 * one.points.len() >= longest);
+    let longest = all.iter().map(|series| series.points.len()).max()?;
+    let usual = all
+        .iter()
+        .filter(|series| 10 * series.points.len() >= longest);
     // A series with rare events has gaps, not a longer step.
     let steps = Vec::from_iter(usual.filter_map(own_step_s));
-    let least_s = steps.iter().copied().reduce(f64::min)?;
-    let near = steps.into_iter().filter(|step_s| *step_s < 1.9 * least_s);
+    let min_s = steps.iter().copied().reduce(f64::min)?;
+    let near = steps.into_iter().filter(|step_s| *step_s < 1.9 * min_s);
     near.reduce(f64::max)
 }
 
@@ -190,16 +198,20 @@ fn spelled(measure: Measure) -> String {
     }
 }
 
-/// Decides what the values are. A wrong choice is off by a factor of 60 or more, so a doubt is
-/// an error or a warning.
+/// Decides whether the values are rates, counts or a counter. A wrong choice is off by a factor of
+/// 60 or more, so any ambiguity gives an error or a warning.
 fn measure(
     all: &Measured,
     given: Option<Measure>,
     step_s: f64,
-    remarks: &mut Vec<Diagnostic>,
+    diagnostics: &mut Vec<Diagnostic>,
 ) -> Result<Measure, Diagnostic> {
-    let points = || all.series.iter().flat_map(|one| &one.points);
-    let pairs = || all.series.iter().flat_map(|one| one.points.windows(2));
+    let points = || all.series.iter().flat_map(|series| &series.points);
+    let pairs = || {
+        all.series
+            .iter()
+            .flat_map(|series| series.points.windows(2))
+    };
     let rises = pairs().filter(|pair| pair[1].1 > pair[0].1).count();
     let falls = pairs().filter(|pair| pair[1].1 < pair[0].1).count();
     let keeps_rising = rises >= 6 && 9 * falls <= rises;
@@ -207,8 +219,8 @@ fn measure(
     let is_cumulative = keeps_rising && step_s < 0.8 * DAY_S;
     let first = &all.series[0];
     let name = excerpt(&first.name);
-    let stated = all.series.iter().find_map(|one| one.measure);
-    let differs = |one: &&Samples| one.measure.is_some_and(|own| Some(own) != stated);
+    let stated = all.series.iter().find_map(|series| series.measure);
+    let differs = |series: &&Samples| series.measure.is_some_and(|unit| Some(unit) != stated);
     if let Some(other) = all.series.iter().find(differs).filter(|_| given.is_none()) {
         let error = Diagnostic::error("series-units-differ").value("name", name);
         return Err(error.value("other", excerpt(&other.name)));
@@ -221,7 +233,7 @@ fn measure(
         (_, Some(Measure::Count)) if !keeps_rising => Measure::Count,
         _ if step_s == 1.0 => Measure::Rate(1.0),
         (_, None) if is_rate && !keeps_rising => {
-            remarks.push(Diagnostic::warning("series-unit-assumed"));
+            diagnostics.push(Diagnostic::warning("series-unit-assumed"));
             Measure::Rate(1.0)
         }
         _ => {
@@ -235,7 +247,7 @@ fn measure(
         return Err(Diagnostic::error("series-not-a-counter").value("name", name));
     }
     if measure != Measure::Counter && is_cumulative {
-        remarks.push(Diagnostic::warning("series-looks-cumulative"));
+        diagnostics.push(Diagnostic::warning("series-looks-cumulative"));
     }
     Ok(measure)
 }
@@ -253,13 +265,14 @@ fn increases(points: &[Point], step_s: f64, resets: &mut usize) -> Vec<Point> {
 }
 
 fn counts(
-    one: &Samples,
+    series: &Samples,
     step_s: f64,
     looks_back: bool,
     zone: &Zone,
 ) -> Result<Vec<Point>, Diagnostic> {
     let gaps = Vec::from_iter(
-        one.points
+        series
+            .points
             .windows(2)
             .map(|pair| (pair[0].0, pair[1].0 - pair[0].0)),
     );
@@ -271,36 +284,36 @@ fn counts(
         return Err(error.value("time", zone.date_and_time(run[0].0)));
     }
     let rate = |(index, (time_s, count)): (usize, &Point)| {
-        let own = if looks_back {
+        let position = if looks_back {
             index.wrapping_sub(1)
         } else {
             index
         };
         // Months differ in length.
-        let own = gaps
-            .get(own)
+        let interval = gaps
+            .get(position)
             .filter(|gap| step_s >= DAY_S && is_step(gap.1));
-        let length_s = own.map_or(step_s, |gap| gap.1);
+        let length_s = interval.map_or(step_s, |gap| gap.1);
         let side = if looks_back { -0.5 } else { 0.5 };
         (time_s + side * length_s, count / length_s)
     };
-    Ok(one.points.iter().enumerate().map(rate).collect())
+    Ok(series.points.iter().enumerate().map(rate).collect())
 }
 
 /// Adds series up on a common grid. One that is absent for long counts as zero, as a server that
 /// was removed does.
-fn sum(all: &[Samples], step_s: f64, remarks: &mut Vec<Diagnostic>) -> Vec<Point> {
-    let firsts = all.iter().filter_map(|one| one.points.first());
+fn sum(all: &[Samples], step_s: f64, diagnostics: &mut Vec<Diagnostic>) -> Vec<Point> {
+    let firsts = all.iter().filter_map(|series| series.points.first());
     let origin_s = firsts.map(|point| point.0).fold(f64::MAX, f64::min);
     let cell = |time_s: f64| ((time_s - origin_s) / step_s).round();
     // For each cell, the sum and whether any series has a sample in it.
     let mut cells: BTreeMap<i64, (f64, bool)> = BTreeMap::new();
     let mut absent = Vec::new();
-    for one in all {
+    for series in all {
         let mut previous: Option<Point> = None;
-        let own_s = own_step_s(one).unwrap_or_default().min(super::HOUR_S);
-        let bridged = (BRIDGED + 1.0).max(1.5 * own_s / step_s);
-        for same in one.points.chunk_by(|a, b| cell(a.0) == cell(b.0)) {
+        let series_step_s = own_step_s(series).unwrap_or_default().min(super::HOUR_S);
+        let bridged = (BRIDGED + 1.0).max(1.5 * series_step_s / step_s);
+        for same in series.points.chunk_by(|a, b| cell(a.0) == cell(b.0)) {
             let here = cell(same[0].0);
             let value = same.iter().map(|point| point.1).sum::<f64>() / same.len() as f64;
             let sum = cells.entry(here as i64).or_default();
@@ -312,20 +325,22 @@ fn sum(all: &[Samples], step_s: f64, remarks: &mut Vec<Diagnostic>) -> Vec<Point
                         cells.entry(between).or_default().0 += earlier + share * (value - earlier);
                     }
                 }
-                Some((before, _)) => absent.push((one.name.as_str(), before as i64, here as i64)),
+                Some((before, _)) => {
+                    absent.push((series.name.as_str(), before as i64, here as i64))
+                }
                 None => {}
             }
         }
     }
-    let names = examples(all.iter().map(|one| one.name.as_str()));
+    let names = examples(all.iter().map(|series| series.name.as_str()));
     let note = Diagnostic::note("series-summed").value("count", all.len());
-    remarks.push(note.value("names", names));
-    // A gap of all series is no absence of one.
+    diagnostics.push(note.value("names", names));
+    // A series does not count as absent while all series have a gap.
     absent.retain(|(_, before, after)| cells.range(before + 1..*after).take(3).count() == 3);
     absent.dedup_by_key(|(name, ..)| *name);
     if !absent.is_empty() {
         let names = examples(absent.iter().map(|(name, ..)| *name));
-        remarks.push(Diagnostic::note("series-absent").value("names", names));
+        diagnostics.push(Diagnostic::note("series-absent").value("names", names));
     }
     let seen = cells.into_iter().filter(|(_, (_, is_seen))| *is_seen);
     Vec::from_iter(seen.map(|(cell, (sum, _))| (origin_s + cell as f64 * step_s, sum)))

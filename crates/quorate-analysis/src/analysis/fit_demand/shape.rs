@@ -24,7 +24,7 @@ impl Slot {
         (self.weight > 0.0).then(|| self.sum / self.weight)
     }
 
-    /// The number of equally weighted occurrences that would say as much.
+    /// The effective sample size of the weighted occurrences.
     fn count(&self) -> f64 {
         (self.weight * self.weight / self.weight_squared).max(1.0)
     }
@@ -40,7 +40,7 @@ impl Slot {
     }
 }
 
-pub(super) fn fit(bins: &Bins, remarks: &mut Vec<Diagnostic>) -> Vec<Ranged> {
+pub(super) fn fit(bins: &Bins, diagnostics: &mut Vec<Diagnostic>) -> Vec<Ranged> {
     let mut slots = vec![Slot::default(); bins.slots];
     let regular: Vec<Bin> = bins.regular().copied().collect();
     for same in regular.chunk_by(|a, b| (a.day, a.slot) == (b.day, b.slot)) {
@@ -55,7 +55,7 @@ pub(super) fn fit(bins: &Bins, remarks: &mut Vec<Diagnostic>) -> Vec<Ranged> {
     let unseen = slots.iter().filter(|slot| slot.mean().is_none()).count();
     if unseen > 0 {
         let hours = unseen * bins.slot_hours;
-        remarks.push(Diagnostic::warning("series-hours-unseen").value("count", hours));
+        diagnostics.push(Diagnostic::warning("series-hours-unseen").value("count", hours));
     }
     let factors = Vec::from_iter((0..slots.len()).map(|at| interpolated(&slots, at)));
     let mean = factors.iter().sum::<f64>() / factors.len() as f64;
@@ -82,7 +82,7 @@ fn interpolated(slots: &[Slot], at: usize) -> f64 {
             .find_map(|steps| Some((steps as f64, slots[(at + steps * stride) % count].mean()?)))
     };
     match (nearest(count - 1), nearest(1)) {
-        (Some((0.0, own)), _) => own,
+        (Some((0.0, mean)), _) => mean,
         (Some((back, before)), Some((ahead, after))) => {
             (before * ahead + after * back) / (back + ahead)
         }

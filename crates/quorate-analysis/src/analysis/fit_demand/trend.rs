@@ -18,21 +18,21 @@ const LEAST_WEEKS: f64 = 8.0;
 const LEAST_VALUES: usize = 6;
 /// Older values are not used.
 const MAX_YEARS: f64 = 5.0;
-/// A range of the yearly factor whose ends differ by more says nothing.
+/// Growth is unknown if the ends of the yearly factor's range differ by a larger ratio.
 const WIDEST: f64 = 10.0;
 /// The yearly factor is refused beyond this, and its inverse.
 const MAX_FACTOR: f64 = 100.0;
 /// Assumed: future growth differs from past growth by this standard deviation, and by this share.
 const DRIFT: (f64, f64) = (0.02, 0.15);
 
-/// The standard deviations of the noise and of a week's change: 0.1% to 28%.
+/// The grid points for the standard deviations of the noise and of a week's change: 0.1% to 28%.
 const SIZES: usize = 13;
 const PERSISTENCE_WEEKS: [f64; 5] = [2.0, 10.0, 60.0, 400.0, 2000.0];
 /// The prior standard deviations of the yearly wave's two coefficients.
 const WAVES: [f64; 4] = [0.001, 0.02, 0.05, 0.12];
-/// That of the level and the slope, which must not pull growth towards zero.
+/// The prior standard deviation of level and slope: wide, so as not to pull growth towards zero.
 const FLAT: f64 = 20.0;
-/// That of the slope if there are too few values for growth.
+/// The prior standard deviation of the slope if there are too few values for growth.
 const USUAL_SLOPE: f64 = 1.5;
 
 /// The time in years before today, and the logarithm of a week's mean.
@@ -41,14 +41,14 @@ type Week = (f64, f64);
 pub(super) struct Trend {
     pub mean: Ranged,
     pub growth: Option<DemandGrowth>,
-    /// Of the logarithm, per year; 0 if the growth is unknown.
+    /// The yearly slope of the logarithm; 0 if the growth is unknown.
     slope: f64,
     intercept: f64,
     now_s: f64,
 }
 
 impl Trend {
-    pub fn fit(bins: &Bins, shape: &[Ranged], remarks: &mut Vec<Diagnostic>) -> Trend {
+    pub fn fit(bins: &Bins, shape: &[Ranged], diagnostics: &mut Vec<Diagnostic>) -> Trend {
         let now_s = bins.now_s();
         let week = |week: &Vec<Bin>| {
             let expected: f64 = week.iter().map(|bin| shape[bin.slot].estimate).sum();
@@ -65,7 +65,7 @@ impl Trend {
         let (level, slope) = posterior(&weeks);
         let [low, estimate, high] = [0.05, 0.5, 0.95].map(|p| libm::exp(level.quantile(p)));
         let span_s = (now_s - bins.start_s()).min(MAX_YEARS * YEAR_S);
-        let growth = growth(&weeks, &slope, span_s, remarks);
+        let growth = growth(&weeks, &slope, span_s, diagnostics);
         let slope = growth.map_or(0.0, |growth| libm::log(1.0 + growth.estimate));
         let residuals = weeks.iter().map(|(years, level)| level - slope * years);
         Trend {
@@ -96,11 +96,11 @@ fn growth(
     weeks: &[Week],
     slope: &Mixture,
     span_s: f64,
-    remarks: &mut Vec<Diagnostic>,
+    diagnostics: &mut Vec<Diagnostic>,
 ) -> Option<DemandGrowth> {
     if span_s < (LEAST_WEEKS - 0.1) * WEEK_S || weeks.len() < LEAST_VALUES {
         let warning = Diagnostic::warning("series-no-growth").value("length", span_s);
-        remarks.push(
+        diagnostics.push(
             warning
                 .value("weeks", LEAST_WEEKS)
                 .value("values", LEAST_VALUES),
@@ -110,7 +110,7 @@ fn growth(
     let (low, high) = (slope.quantile(0.05), slope.quantile(0.95));
     let centre = slope.quantile(0.5);
     if high - low > libm::log(WIDEST) || centre.abs() > libm::log(MAX_FACTOR) {
-        remarks.push(Diagnostic::warning("series-growth-unclear"));
+        diagnostics.push(Diagnostic::warning("series-growth-unclear"));
         return None;
     }
     let drift = UPPER_SCORE * libm::hypot(DRIFT.0, DRIFT.1 * centre);
@@ -128,11 +128,11 @@ fn growth(
             let warning = Diagnostic::warning("series-growth-changed");
             let warning = warning.value("length", recent_years * YEAR_S);
             let warning = warning.value("recent", libm::expm1(lately));
-            remarks.push(warning.value("whole", libm::expm1(centre)));
+            diagnostics.push(warning.value("whole", libm::expm1(centre)));
         }
     }
     if span_s < 0.98 * YEAR_S {
-        remarks.push(Diagnostic::warning("series-under-a-year").value("length", span_s));
+        diagnostics.push(Diagnostic::warning("series-under-a-year").value("length", span_s));
     }
     let bounds = |(low, high)| Bounds {
         low: libm::expm1(low),
@@ -169,7 +169,7 @@ impl Mixture {
     }
 }
 
-/// The beliefs about today's level and about the slope.
+/// The posterior distributions of today's level and of the slope.
 fn posterior(weeks: &[Week]) -> (Mixture, Mixture) {
     let offset = weeks[weeks.len() - 1].1;
     let row = |(years, level): &Week| {
@@ -199,7 +199,7 @@ fn posterior(weeks: &[Week]) -> (Mixture, Mixture) {
     let best = fits.iter().map(|fit| fit.evidence).fold(f64::MIN, f64::max);
     fits.retain(|fit| fit.evidence > best - 12.0);
     let mixture = |part: &dyn Fn(&Solved) -> (f64, f64)| {
-        let one = |fit: &Solved| {
+        let component = |fit: &Solved| {
             let (mean, variance) = part(fit);
             [
                 libm::exp(fit.evidence - best),
@@ -207,7 +207,7 @@ fn posterior(weeks: &[Week]) -> (Mixture, Mixture) {
                 variance.max(1e-12).sqrt(),
             ]
         };
-        Mixture(fits.iter().map(one).collect())
+        Mixture(fits.iter().map(component).collect())
     };
     (
         mixture(&|fit| (fit.level.0 + offset, fit.level.1)),

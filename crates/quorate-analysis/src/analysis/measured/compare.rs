@@ -6,7 +6,7 @@ use crate::diagnostic::Diagnostic;
 use crate::sort::Sort;
 use serde::Serialize;
 
-/// Downtime agrees within this share of the predicted median, or within so many seconds.
+/// Downtime agrees within this share of the predicted median, or within `TOLERANCE_S` seconds.
 pub(crate) const TOLERANCE: f64 = 0.25;
 pub(crate) const TOLERANCE_S: f64 = 1.5;
 /// The error in the alignment of a log that does not move an outage to another fault.
@@ -67,7 +67,7 @@ pub struct PredictedRun {
 pub enum Agreement {
     /// The same outcome, and within the tolerance of the predicted median.
     Agrees,
-    /// Not that, but within the predicted range.
+    /// No such agreement, but within the predicted range.
     InRange,
     /// Neither.
     Disagrees,
@@ -158,17 +158,17 @@ pub struct OutageComparison {
     pub steps: Vec<ScriptStep>,
     /// The measured outages that count.
     pub measured_outages: Vec<OutageSpan>,
-    /// Those of the simulation run with the median downtime.
+    /// The outages of the simulation run with the median downtime.
     pub predicted_outages: Vec<OutageSpan>,
 }
 
 impl OutageComparison {
-    /// The least tolerance. A gap between successes exceeds its outage by up to two intervals.
+    /// The minimum tolerance. A gap between successes exceeds its outage by up to two intervals.
     pub(crate) fn least_tolerance_s(&self) -> f64 {
         TOLERANCE_S.max(2.0 * self.probe_interval_s)
     }
 
-    /// The same if one side has no downtime, since it may have an outage just below the threshold.
+    /// The minimum if one side has no downtime: it may have an outage just below the threshold.
     pub(super) fn one_sided_tolerance_s(&self) -> f64 {
         TOLERANCE_S.max(self.threshold_s + 2.0 * self.probe_interval_s)
     }
@@ -207,14 +207,14 @@ impl OutageComparison {
             return None;
         }
         let share_of = |is_open| {
-            let alike = runs.iter().filter(|run| run.is_open == is_open);
-            alike.count() as f64 / runs.len() as f64
+            let matching = runs.iter().filter(|run| run.is_open == is_open);
+            matching.count() as f64 / runs.len() as f64
         };
-        let least_s = match (measured_s == 0.0) != (predicted.median_s == 0.0) {
+        let min_s = match (measured_s == 0.0) != (predicted.median_s == 0.0) {
             true => self.one_sided_tolerance_s(),
             false => self.least_tolerance_s(),
         };
-        let tolerance_s = |predicted_s: f64| least_s.max(TOLERANCE * predicted_s);
+        let tolerance_s = |predicted_s: f64| min_s.max(TOLERANCE * predicted_s);
         let mut row = ComparedOutage {
             step: step.clone(),
             measured_s,
@@ -258,12 +258,12 @@ pub fn compare_outages(log: &MeasuredOutages, runs: &[PredictedRun]) -> OutageCo
     let from_s = log.from_s.max(0.0).min(until_s);
     let to_s = log.to_s.min(until_s).max(from_s);
     let counted = |outages: &[OutageSpan], threshold_s: f64| {
-        let clipped = outages.iter().map(|one| OutageSpan {
-            start_s: one.start_s.max(from_s),
-            end_s: one.end_s.min(to_s),
-            recovered: one.recovered && one.end_s <= to_s,
+        let clipped = outages.iter().map(|span| OutageSpan {
+            start_s: span.start_s.max(from_s),
+            end_s: span.end_s.min(to_s),
+            recovered: span.recovered && span.end_s <= to_s,
         });
-        Vec::from_iter(clipped.filter(|one| one.length_s() > threshold_s))
+        Vec::from_iter(clipped.filter(|span| span.length_s() > threshold_s))
     };
     let measured = counted(&log.outages, log.threshold_s);
     let predicted = runs
@@ -279,10 +279,10 @@ pub fn compare_outages(log: &MeasuredOutages, runs: &[PredictedRun]) -> OutageCo
     );
     let shares = |outages: &[OutageSpan], run: Option<usize>| {
         let mut shares = vec![Share::default(); steps.all.len()];
-        for one in outages {
-            let share = &mut shares[steps.latest(run, one.start_s + slack_s)];
-            share.down_s += one.length_s();
-            share.is_open |= !one.recovered;
+        for span in outages {
+            let share = &mut shares[steps.latest(run, span.start_s + slack_s)];
+            share.down_s += span.length_s();
+            share.is_open |= !span.recovered;
         }
         shares
     };
@@ -290,7 +290,7 @@ pub fn compare_outages(log: &MeasuredOutages, runs: &[PredictedRun]) -> OutageCo
     let of_runs = Vec::from_iter(of_runs.map(|(run, outages)| shares(outages, Some(run))));
     let of_log = shares(&measured, None);
 
-    let total_s = |all: &[OutageSpan]| all.iter().fold(0.0, |sum, one| sum + one.length_s());
+    let total_s = |all: &[OutageSpan]| all.iter().fold(0.0, |sum, span| sum + span.length_s());
     let mut by_total = Vec::from_iter(predicted.iter().map(|all| (total_s(all), all)));
     by_total.order_by(|a, b| a.0.total_cmp(&b.0));
     let median_run = by_total.get(by_total.len() / 2);
@@ -349,7 +349,7 @@ fn as_probed(outages: &[OutageSpan], interval_s: f64) -> Vec<OutageSpan> {
 fn needed(steps: &[ScriptStep], runs: &[PredictedRun], until_s: f64, slack_s: f64) -> (f64, f64) {
     let last_event_s = |run: &PredictedRun| {
         let fault_s = run.faults.last().map_or(0.0, |(at_s, _)| *at_s);
-        fault_s.max(run.outages.last().map_or(0.0, |one| one.end_s))
+        fault_s.max(run.outages.last().map_or(0.0, |span| span.end_s))
     };
     let settled_s = quantile(runs.iter().map(last_event_s), 0.5).unwrap_or_default();
     let to_s = settled_s + AFTERMATH_S.min((until_s - settled_s) / 2.0);

@@ -25,11 +25,11 @@ use partial::PartialFailure;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-/// If so many probes precede the first fault and all fail, the log is misread.
+/// If at least this many probes precede the first fault and all fail, the log is misread.
 const EARLY_PROBES: usize = 3;
 /// A log sees no success where this share of the requests fails.
 const NEARLY_ALL: f64 = 0.99;
-/// The default threshold is the larger of so many seconds and so many probe intervals.
+/// The default threshold is the larger of this time and `THRESHOLD_INTERVALS` probe intervals.
 const THRESHOLD_S: f64 = 0.75;
 const THRESHOLD_INTERVALS: f64 = 3.0;
 
@@ -111,7 +111,7 @@ pub fn run(
     timeout_s: f64,
     anchor: Option<Anchor>,
 ) -> Result<MeasuredReplay, Diagnostic> {
-    let runs = Vec::from_iter(replay.timelines.iter().map(|one| predicted(one, service)));
+    let runs = Vec::from_iter(replay.timelines.iter().map(|run| predicted(run, service)));
     let gaps = gaps(log, threshold_s);
     let (start_s, assumption) = script_start(log, &gaps, &runs, threshold_s, anchor)?;
     let in_script = |time_s: f64| to_milliseconds(time_s - start_s);
@@ -249,8 +249,8 @@ fn script_start(
         let mut counted = run
             .outages
             .iter()
-            .filter(|one| one.length_s() > threshold_s);
-        counted.next().map_or(f64::INFINITY, |one| one.start_s)
+            .filter(|span| span.length_s() > threshold_s);
+        counted.next().map_or(f64::INFINITY, |span| span.start_s)
     };
     let outage_s = quantile(runs.iter().map(first_outage_s), 0.5).filter(|at_s| at_s.is_finite());
     // Failures at the top of a log do not say when their outage began.
@@ -309,22 +309,23 @@ fn cautions(
     let widened = Diagnostic::warning("measured-tolerance-widened")
         .value("least", result.least_tolerance_s())
         .value("one_sided", result.one_sided_tolerance_s());
-    let is_outside = |one: &&OutageSpan| one.end_s <= result.from_s || one.start_s >= result.to_s;
+    let is_outside =
+        |span: &&OutageSpan| span.end_s <= result.from_s || span.start_s >= result.to_s;
     let outside = log.outages.iter().filter(is_outside).count();
     let do_times_vary = runs.windows(2).any(|pair| pair[0].faults != pair[1].faults);
     let slack_s = result.least_tolerance_s();
-    let is_shifted = |one: &&OutageSpan| {
+    let is_shifted = |span: &&OutageSpan| {
         let overlaps = |other: &OutageSpan| {
-            other.start_s < one.end_s + slack_s && one.start_s < other.end_s + slack_s
+            other.start_s < span.end_s + slack_s && span.start_s < other.end_s + slack_s
         };
-        let alike = runs.iter().filter(|run| run.outages.iter().any(overlaps));
-        one.length_s() > result.one_sided_tolerance_s()
-            && (alike.count() as f64) < TAIL * runs.len() as f64
+        let matching = runs.iter().filter(|run| run.outages.iter().any(overlaps));
+        span.length_s() > result.one_sided_tolerance_s()
+            && (matching.count() as f64) < TAIL * runs.len() as f64
     };
     let shifted = result.measured_outages.iter().find(is_shifted);
     let shifted = shifted.filter(|_| result.verdict == Agreement::Agrees);
     let all = [
-        shifted.map(|one| Diagnostic::warning("measured-other-time").value("at", one.start_s)),
+        shifted.map(|span| Diagnostic::warning("measured-other-time").value("at", span.start_s)),
         (result.one_sided_tolerance_s() > TOLERANCE_S).then_some(widened),
         (outside > 0)
             .then(|| Diagnostic::warning("measured-outages-outside").value("count", outside)),

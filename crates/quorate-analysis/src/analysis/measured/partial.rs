@@ -43,10 +43,10 @@ impl PartialFailure {
             sum + (*failed as f64 * each_s).min(compared.threshold_s)
         });
         // Runs whose load was not sampled know nothing of overload.
-        let alike = runs
+        let sampled = runs
             .iter()
             .filter(|(timeline, _)| timeline.load().len() == runs[0].0.load().len());
-        let each = Vec::from_iter(alike.map(|(timeline, run)| {
+        let each = Vec::from_iter(sampled.map(|(timeline, run)| {
             let outages = Vec::from_iter(
                 run.outages
                     .iter()
@@ -59,12 +59,12 @@ impl PartialFailure {
                 .map(|(span, share)| share * time_up(span, compared, &outages))
                 .sum::<f64>()
         }));
-        let (predicted, least_s) = (
+        let (predicted, min_s) = (
             PredictedDowntime::of(each.iter().copied()),
             compared.one_sided_tolerance_s(),
         );
         let agreement = if (measured_s - predicted.median_s).abs()
-            <= least_s.max(TOLERANCE * predicted.median_s)
+            <= min_s.max(TOLERANCE * predicted.median_s)
         {
             Agreement::Agrees
         } else if (predicted.low_s..=predicted.high_s).contains(&measured_s) {
@@ -72,7 +72,7 @@ impl PartialFailure {
         } else {
             Agreement::Disagrees
         };
-        (measured_s.max(predicted.median_s) > least_s).then(|| PartialFailure {
+        (measured_s.max(predicted.median_s) > min_s).then(|| PartialFailure {
             failed_probes,
             measured_s: to_milliseconds(measured_s),
             predicted,

@@ -43,14 +43,17 @@ impl Steps {
             }
         }
         let median = |times: &[f64]| quantile(times.iter().copied(), 0.5).unwrap_or_default();
-        let mut in_order = Vec::from_iter(faults.iter().map(|one| median(&one.1)).zip(0..));
+        let mut in_order = Vec::from_iter(faults.iter().map(|fault| median(&fault.1)).zip(0..));
         in_order.order_by(|a: &(f64, usize), b| a.0.total_cmp(&b.0));
         let (mut all, mut step_of) = (vec![ScriptStep::default()], vec![0; faults.len()]);
         for close in in_order.chunk_by(|a, b| b.0 - a.0 <= slack_s) {
-            close.iter().for_each(|one| step_of[one.1] = all.len());
+            close.iter().for_each(|fault| step_of[fault.1] = all.len());
             all.push(ScriptStep {
                 at_s: close[0].0,
-                faults: close.iter().map(|one| faults[one.1].0.clone()).collect(),
+                faults: close
+                    .iter()
+                    .map(|fault| faults[fault.1].0.clone())
+                    .collect(),
             });
         }
         for (_, number) in of_runs.iter_mut().flatten() {
