@@ -36,7 +36,7 @@ pub struct Needed {
 }
 
 impl Needed {
-    /// The sizes with so many spare nodes in each group that shares load; the others keep `now`.
+    /// The sizes with `spares` extra nodes in each group that shares load; the others keep `now`.
     pub fn with_spares(&self, spares: u64, now: &[u64]) -> Vec<u64> {
         let size = |(needed, now): (&Option<u64>, &u64)| {
             needed.map_or(*now, |needed| (needed + spares).min(MAX_NODES))
@@ -72,16 +72,16 @@ impl Sizer<'_, '_> {
         let now = self.healthy(self.scenario)?.utilisation;
         let (mut shares_load, mut diagnostics) = (Vec::new(), Vec::new());
         for (group, name) in groups.iter().enumerate() {
-            let fewest = self.fewest(&counts, group, limit);
-            let lowest = fewest.map_or(now[group], |(_, utilisation)| utilisation);
+            let smallest = self.fewest(&counts, group, limit);
+            let lowest = smallest.map_or(now[group], |(_, utilisation)| utilisation);
             if exceeds(lowest, limit) {
-                let warning = match fewest {
+                let warning = match smallest {
                     Some(_) => Diagnostic::warning("sizes-beyond-limit").value("most", MAX_NODES),
                     None => Diagnostic::warning("sizes-do-not-help"),
                 };
                 diagnostics.push(warning.value("group", name).value("utilisation", lowest));
             }
-            if let Some((count, _)) = fewest.filter(|(count, _)| *count <= MAX_NODES) {
+            if let Some((count, _)) = smallest.filter(|(count, _)| *count <= MAX_NODES) {
                 counts[group] = count;
                 shares_load.push(group);
             }
@@ -117,7 +117,7 @@ impl Sizer<'_, '_> {
         let guess = ((now as f64 * before / limit).ceil() as u64).clamp(1, MAX_NODES);
         let mut largest = None;
         let mut upwards = (guess..=MAX_NODES).filter_map(with);
-        let Some(enough) = upwards.find(|one| fits(largest.insert(*one))) else {
+        let Some(enough) = upwards.find(|size| fits(largest.insert(*size))) else {
             return largest;
         };
         let downwards = (1..guess).rev().map_while(with).take_while(fits);
@@ -131,20 +131,20 @@ impl Sizer<'_, '_> {
         mut counts: Vec<u64>,
         groups: &[usize],
     ) -> Vec<u64> {
-        let mut missed = self.resized(&counts).map_or(0.0, |found| found.missed);
+        let mut missed = self.resized(&counts).map_or(0.0, |healthy| healthy.missed);
         while missed > target.allowed() {
             let grown = |groups: &[usize]| {
                 let mut larger = counts.clone();
                 groups.iter().for_each(|group| larger[*group] += 1);
                 let is_allowed = groups.iter().all(|group| larger[*group] <= MAX_NODES);
-                let found = (is_allowed && larger != counts).then(|| self.resized(&larger))??;
-                Some((larger, found.missed))
+                let healthy = (is_allowed && larger != counts).then(|| self.resized(&larger))??;
+                Some((larger, healthy.missed))
             };
             let helps = |(_, after): &(Vec<u64>, f64)| *after < missed * (1.0 - PROGRESS);
             let single = groups.chunks(1).filter_map(grown).filter(helps);
             let best = single.min_by(|a, b| a.1.total_cmp(&b.1));
             // While several tiers are overloaded, no single node makes a difference.
-            match best.or_else(|| grown(groups).filter(|one| helps(one) || missed > OVERLOADED)) {
+            match best.or_else(|| grown(groups).filter(|next| helps(next) || missed > OVERLOADED)) {
                 Some(next) => (counts, missed) = next,
                 None => break,
             }
@@ -159,7 +159,8 @@ impl Sizer<'_, '_> {
 
     fn healthy(&self, scenario: &Scenario) -> Option<Healthy> {
         let mut services = scenario.services.iter();
-        let service = services.position(|one| one.name == self.service && one.demand.is_some())?;
+        let service =
+            services.position(|spec| spec.name == self.service && spec.demand.is_some())?;
         let demand = PeakDemand {
             service,
             surge: self.surge,

@@ -20,10 +20,10 @@ use std::sync::atomic::AtomicBool;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct PlanningYear {
-    /// That day.
+    /// The busiest day.
     #[serde(flatten)]
     pub busiest: BusiestDay,
-    /// Their figures for the busiest hour are those of that day.
+    /// One row for each number of lost nodes, with the busiest hour of that day.
     pub rows: Vec<Row>,
 }
 
@@ -47,7 +47,7 @@ pub struct CapacityAnalysis {
     pub recovers_below: Option<RecoveryLimit>,
     /// One row for each number of lost nodes.
     pub rows: Vec<Row>,
-    /// The same with growth and dated peaks, if a day of the planning year is busier than day 0.
+    /// `rows` with growth and dated peaks, if a day of the planning year is busier than day 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub planning_year: Option<PlanningYear>,
     /// The k of N+k throughout the planning year. None if all nodes together do not suffice.

@@ -88,12 +88,15 @@ impl Further<'_> {
 
     /// What the search minimises: the yearly cost, with that of the downtime if it has a price.
     fn total_cost(&self, design: &Assessed) -> f64 {
-        let downtime = self
-            .downtime_cost
-            .zip(design.found.as_ref().ok())
-            .map(|(price, found)| {
-                downtime_cost(price, found.expected.unwrap_or(found.judged()).estimate)
-            });
+        let downtime =
+            self.downtime_cost
+                .zip(design.found.as_ref().ok())
+                .map(|(price, measured)| {
+                    downtime_cost(
+                        price,
+                        measured.expected.unwrap_or(measured.judged()).estimate,
+                    )
+                });
         design.cost_per_year + downtime.unwrap_or_default()
     }
 }
@@ -128,7 +131,7 @@ pub struct Size<'a> {
 pub struct Planned {
     /// The designs, in the order in which they were tried.
     pub tried: Vec<Assessed>,
-    /// Was it stopped before it was complete?
+    /// Whether the search was stopped before it was complete.
     pub interrupted: bool,
     /// What the search left out.
     pub diagnostics: Vec<Diagnostic>,
@@ -154,7 +157,10 @@ pub fn search(
     adaptive: bool,
     progress: &dyn ProgressObserver,
 ) -> Result<Planned, RunError> {
-    let expected = sizes.iter().map(|s| s.changes.len() + MAX_CHANGES).sum();
+    let expected = sizes
+        .iter()
+        .map(|size| size.changes.len() + MAX_CHANGES)
+        .sum();
     let mut search = Search::new(files, targets, config, adaptive, progress, expected);
     for size in sizes {
         if let Some(base) = search.assess(size, &[], None) {
@@ -171,11 +177,11 @@ struct Simulated {
     run: RunOutcome,
     /// The unavailability that the binding target is about.
     judged: Estimate,
-    /// The paired difference in that, if it is a share of requests.
+    /// Computes the paired difference in `judged`, if that is a share of requests.
     difference: Difference,
     /// See [`Measured::shortfall`].
     shortfall: f64,
-    /// How much of it the changes save.
+    /// How much of `judged` the changes save.
     saved: Option<Estimate>,
     is_overloaded: bool,
     /// The number of targets that it does not meet.
@@ -271,12 +277,17 @@ impl<'a> Search<'a> {
 
     /// The lowest total cost so far of a design that meets the targets.
     fn best_cost(&self) -> f64 {
-        let meets = |one: &&Assessed| one.found.as_ref().is_ok_and(|f| f.misses.is_empty());
+        let meets = |design: &&Assessed| {
+            design
+                .found
+                .as_ref()
+                .is_ok_and(|result| result.misses.is_empty())
+        };
         let costs = self
             .tried
             .iter()
             .filter(meets)
-            .map(|one| self.further.total_cost(one));
+            .map(|design| self.further.total_cost(design));
         costs.fold(f64::INFINITY, f64::min)
     }
 
@@ -302,12 +313,12 @@ impl<'a> Search<'a> {
             let simulated = self.assess(size, &[index], Some(base));
             helpful.extend(
                 simulated
-                    .and_then(|one| one.gain(base))
+                    .and_then(|design| design.gain(base))
                     .map(|gain| (index, gain)),
             );
         }
         let first = |helpful: &[(usize, f64)], count: usize| {
-            let mut chosen: Vec<usize> = helpful.iter().take(count).map(|one| one.0).collect();
+            let mut chosen: Vec<usize> = helpful.iter().take(count).map(|pair| pair.0).collect();
             chosen.order();
             chosen
         };
@@ -348,7 +359,7 @@ impl<'a> Search<'a> {
         let progress = shares.begin(what.trim_end());
         let extra: f64 = changes.iter().map(|change| change.cost_per_year).sum();
         let cost_per_year = size.cost_per_year + extra;
-        // Forecasts are too dear to spend on changes that cannot win.
+        // Forecasts are too expensive to spend on changes that cannot win.
         if self.further.required.is_some() && base.is_some() && cost_per_year > self.best_cost() {
             return None;
         }
@@ -356,45 +367,45 @@ impl<'a> Search<'a> {
             return None;
         }
         let evaluated = (size.scenario)(chosen).and_then(|scenario| {
-            let (found, simulated) = self.evaluate(&scenario, base, false, &progress)?;
+            let (measured, simulated) = self.evaluate(&scenario, base, false, &progress)?;
             let could_win = cost_per_year < self.best_cost() && simulated.has_effect(base);
             let may_extend =
                 self.adaptive && self.extensions > 0 && self.further.required.is_none();
-            if !(may_extend && could_win && found.needs_more_runs(self.allowed())) {
-                return Ok((found, simulated));
+            if !(may_extend && could_win && measured.needs_more_runs(self.allowed())) {
+                return Ok((measured, simulated));
             }
             self.extensions -= 1;
             let confirmed = records::confirm(
-                &found,
+                &measured,
                 &scenario,
                 (self.targets, &self.further),
                 None,
                 &progress,
             );
             // More work is worth it only for a design that seems to meet its target.
-            if let Some(found) = confirmed.map_err(|error| error.to_string())?
-                && !(found.needs_more_runs(self.allowed())
-                    && found.shortfall(self.allowed(), None) <= self.allowed())
+            if let Some(measured) = confirmed.map_err(|error| error.to_string())?
+                && !(measured.needs_more_runs(self.allowed())
+                    && measured.shortfall(self.allowed(), None) <= self.allowed())
             {
-                let misses = found.misses.len();
+                let misses = measured.misses.len();
                 return Ok((
-                    found,
+                    measured,
                     Simulated {
                         misses,
                         ..simulated
                     },
                 ));
             }
-            let (found, extended) = self.evaluate(&scenario, base, true, &progress)?;
+            let (measured, extended) = self.evaluate(&scenario, base, true, &progress)?;
             let saved = simulated.saved;
-            Ok((found, Simulated { saved, ..extended }))
+            Ok((measured, Simulated { saved, ..extended }))
         });
         // A run that was stopped half-way says nothing about its design.
         if self.is_stopped() {
             return None;
         }
-        let (found, simulated) = match evaluated {
-            Ok((found, simulated)) => (Ok(found), Some(simulated)),
+        let (measured, simulated) = match evaluated {
+            Ok((measured, simulated)) => (Ok(measured), Some(simulated)),
             Err(reason) => (Err(reason), None),
         };
         // Only materially less downtime justifies a change that can lose writes.
@@ -413,11 +424,13 @@ impl<'a> Search<'a> {
             groups: Vec::new(),
             set: Vec::new(),
             placement: Vec::new(),
-            has_effect: simulated.as_ref().is_some_and(|one| one.has_effect(base)),
-            is_error: found.is_err(),
+            has_effect: simulated
+                .as_ref()
+                .is_some_and(|design| design.has_effect(base)),
+            is_error: measured.is_err(),
             cost_per_year,
             changes,
-            found,
+            found: measured,
         });
         simulated
     }
@@ -478,31 +491,31 @@ impl<'a> Search<'a> {
         }
         let runs = (&run, judgement.as_ref());
         let (goals, seed) = ((self.targets, &self.further), self.config.seed);
-        let mut found = verdict::measure(goals, design, runs, seed, stop)?;
+        let mut measured = verdict::measure(goals, design, runs, seed, stop)?;
         // Of designs with changes, only those that could be recommended are worth the analysis.
-        let is_notable = base.is_none() || found.misses.is_empty();
-        found.examine_peak(goals, design, is_notable, seed, stop);
-        found.is_final = extended && !found.needs_more_runs(self.allowed());
-        let latency = found.binding_latency(self.allowed());
-        found.central = (!scenario.ranges().is_empty()).then(|| {
+        let is_notable = base.is_none() || measured.misses.is_empty();
+        measured.examine_peak(goals, design, is_notable, seed, stop);
+        measured.is_final = extended && !measured.needs_more_runs(self.allowed());
+        let latency = measured.binding_latency(self.allowed());
+        measured.central = (!scenario.ranges().is_empty()).then(|| {
             let (scenario, run) = (scenario.clone(), run.clone());
             Arc::new(CentralRun { scenario, run })
         });
         let simulated = Simulated {
             part: slice,
             run,
-            judged: latency.map_or(found.judged(), |missed| missed.share),
+            judged: latency.map_or(measured.judged(), |missed| missed.share),
             difference: if latency.is_some() {
                 paired::missed_share
             } else {
                 paired::failed_share
             },
-            shortfall: found.shortfall(self.allowed(), self.further.peak.lost),
+            shortfall: measured.shortfall(self.allowed(), self.further.peak.lost),
             saved,
-            is_overloaded: found.is_overloaded(self.allowed()),
-            misses: found.misses.len(),
+            is_overloaded: measured.is_overloaded(self.allowed()),
+            misses: measured.misses.len(),
             judgement,
         };
-        Ok((found, simulated))
+        Ok((measured, simulated))
     }
 }

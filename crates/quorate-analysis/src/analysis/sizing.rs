@@ -6,7 +6,7 @@
 
 use crate::runner::RunError;
 
-/// Combinations that a search evaluates at most, beyond those it is told to start with.
+/// The maximum number of combinations that a search evaluates beyond its starting points.
 pub(crate) const BUDGET: usize = 64;
 /// A step changes a group by up to this many of its allowed sizes: an even number of voters is
 /// often no better than the odd number below it.
@@ -91,7 +91,7 @@ pub(crate) fn search(
 
 /// One group a little smaller or larger; and all groups larger, for bottlenecks that are equal.
 fn neighbours(allowed: &[Vec<u64>], at: &[u64]) -> Vec<Vec<u64>> {
-    let mut found = Vec::new();
+    let mut neighbours = Vec::new();
     let mut all_larger = at.to_vec();
     for (group, sizes) in allowed.iter().enumerate() {
         let index = sizes.partition_point(|size| *size < at[group]);
@@ -99,12 +99,12 @@ fn neighbours(allowed: &[Vec<u64>], at: &[u64]) -> Vec<Vec<u64>> {
         for size in near.skip(index.saturating_sub(REACH)) {
             let mut counts = at.to_vec();
             counts[group] = *size;
-            found.push(counts);
+            neighbours.push(counts);
         }
         all_larger[group] = *sizes.get(index + 1).unwrap_or(&at[group]);
     }
-    found.push(all_larger);
-    found
+    neighbours.push(all_larger);
+    neighbours
 }
 
 #[cfg(test)]
@@ -124,7 +124,8 @@ mod tests {
             }))
         };
         let allowed = vec![(1..=64).collect::<Vec<u64>>(); 4];
-        let found = search(&allowed, vec![vec![1, 1, 2, 1]], &mut evaluate).expect("an answer");
-        assert_eq!(found.best.expect("a design").0, [3, 2, 1, 2]);
+        let neighbours =
+            search(&allowed, vec![vec![1, 1, 2, 1]], &mut evaluate).expect("an answer");
+        assert_eq!(neighbours.best.expect("a design").0, [3, 2, 1, 2]);
     }
 }

@@ -71,13 +71,13 @@ impl Solved {
         let at = self.at.map_or(1.0, |at| at.estimate);
         let mut tried = self.tried.clone();
         tried.order_by(|a, b| (a.at / at).ln().abs().total_cmp(&(b.at / at).ln().abs()));
-        let y = |one: &Tried| one.unavailability.estimate.max(MIN_UNAVAILABILITY).ln();
+        let y = |trial: &Tried| trial.unavailability.estimate.max(MIN_UNAVAILABILITY).ln();
         let Some(near) = tried.first() else {
             return 1.0;
         };
         let far = tried
             .iter()
-            .find(|one| !one.unavailability.overlaps(&near.unavailability));
+            .find(|trial| !trial.unavailability.overlaps(&near.unavailability));
         far.map_or(1.0, |far| (y(far) - y(near)) / (far.at / near.at).ln())
     }
 }
@@ -117,40 +117,40 @@ pub fn count(
     measure: &mut Measure<'_>,
 ) -> Result<Solved, RunError> {
     let mut solved = Solved::default();
-    let mut try_one = |count: u64| {
-        let found = measure(count as f64)?;
-        let tried = found.map(|unavailability| Tried {
+    let mut try_count = |count: u64| {
+        let result = measure(count as f64)?;
+        let tried = result.map(|unavailability| Tried {
             at: count as f64,
             unavailability,
         });
         solved.tried.extend(tried);
-        Result::<_, RunError>::Ok(found)
+        Result::<_, RunError>::Ok(result)
     };
-    let is_met = |found: Option<Estimate>| found.is_some_and(|down| meets(&down, allowed));
-    let estimate = |found: Option<Estimate>| found.map_or(f64::INFINITY, |down| down.estimate);
-    let first = try_one(from)?;
-    let mut least = is_met(first).then_some(from);
+    let is_met = |result: Option<Estimate>| result.is_some_and(|down| meets(&down, allowed));
+    let estimate = |result: Option<Estimate>| result.map_or(f64::INFINITY, |down| down.estimate);
+    let first = try_count(from)?;
+    let mut smallest = is_met(first).then_some(from);
     let mut above = first;
     for count in (1..from).rev() {
-        let found = try_one(count)?;
-        if is_met(found) {
-            least = Some(count);
-        } else if !is_met(above) && estimate(found) >= estimate(above) {
+        let result = try_count(count)?;
+        if is_met(result) {
+            smallest = Some(count);
+        } else if !is_met(above) && estimate(result) >= estimate(above) {
             // Skip one miss: an even count may be worse than the odd one below it.
             break;
         }
-        above = found;
+        above = result;
     }
-    if least.is_none() {
+    if smallest.is_none() {
         let mut best = estimate(first);
         let mut last_better = from;
         for count in from + 1..=max {
-            let found = try_one(count)?;
-            if is_met(found) {
-                least = Some(count);
+            let result = try_count(count)?;
+            if is_met(result) {
+                smallest = Some(count);
                 break;
             }
-            match found {
+            match result {
                 Some(down) if down.estimate < best => {
                     (best, last_better) = (down.estimate, count);
                 }
@@ -161,8 +161,8 @@ pub fn count(
         }
     }
     let confidence = first.map_or(0.95, |down| down.confidence);
-    solved.at = least.map(|count| Estimate::exact(count as f64, confidence));
-    solved.grows = least.map(|_| false);
+    solved.at = smallest.map(|count| Estimate::exact(count as f64, confidence));
+    solved.grows = smallest.map(|_| false);
     Ok(solved)
 }
 
@@ -197,14 +197,14 @@ impl Search<'_, '_> {
     /// Probes for a value whose downtime is significantly nearer to the target, or beyond it.
     fn first_step(&mut self, here: Point) -> Result<Option<Point>, RunError> {
         for factor in PROBES {
-            let found = self.run(factor.ln())?;
+            let result = self.run(factor.ln())?;
             let nearer = |next: &Point| {
                 let by = (next.y - here.y) * -here.y.signum();
                 by > MIN_EFFECT
                     && (!next.down.overlaps(&here.down)
                         || here.y > 0.0 && next.y < 0.0 && next.down.estimate > 0.0)
             };
-            if let Some(next) = found.filter(nearer) {
+            if let Some(next) = result.filter(nearer) {
                 return Ok(Some(next));
             }
         }
@@ -319,61 +319,67 @@ mod tests {
     fn a_power_is_found_with_its_interval() {
         // Pairs of failures: twice the repair time is four times the downtime.
         let solved = solve(1e-6, |at| Some(1e-4 * at * at));
-        let found = solved.at.expect("a factor");
-        assert!((found.estimate - 0.1).abs() < 1e-3, "{found:?}");
-        assert!((found.low - 0.1 / 1.1f64.sqrt()).abs() < 1e-3, "{found:?}");
-        assert!((found.high - 0.1 * 1.1f64.sqrt()).abs() < 1e-3, "{found:?}");
+        let result = solved.at.expect("a factor");
+        assert!((result.estimate - 0.1).abs() < 1e-3, "{result:?}");
+        assert!(
+            (result.low - 0.1 / 1.1f64.sqrt()).abs() < 1e-3,
+            "{result:?}"
+        );
+        assert!(
+            (result.high - 0.1 * 1.1f64.sqrt()).abs() < 1e-3,
+            "{result:?}"
+        );
         assert_eq!(solved.grows, Some(true));
         assert!(solved.tried.len() < 8, "{}", solved.tried.len());
     }
 
     #[test]
     fn what_makes_it_better_when_it_is_larger_is_found_too() {
-        // The life of a part, beside something that stays.
-        let found = solve(1e-5, |at| Some(2e-6 + 1e-4 / at));
-        let factor = found.at.expect("a factor").estimate;
+        // An MTBF, plus a constant share of downtime from other causes.
+        let result = solve(1e-5, |at| Some(2e-6 + 1e-4 / at));
+        let factor = result.at.expect("a factor").estimate;
         assert!((factor - 12.5).abs() < 0.3, "{factor}");
-        assert_eq!(found.grows, Some(false));
+        assert_eq!(result.grows, Some(false));
     }
 
     #[test]
     fn what_leaves_a_rest_does_not_reach_everything() {
-        let found = solve(1e-6, |at| Some(2e-6 + 1e-4 * at));
-        assert_eq!(found.at, None);
-        assert_eq!(found.grows, Some(true));
+        let result = solve(1e-6, |at| Some(2e-6 + 1e-4 * at));
+        assert_eq!(result.at, None);
+        assert_eq!(result.grows, Some(true));
         assert_eq!(solve(1e-6, |_| Some(1e-4)).grows, None);
     }
 
     #[test]
     fn a_target_that_is_passed_says_how_much_worse_it_may_be() {
-        let found = solve(1e-2, |at| Some(1e-6 + 1e-7 * at));
+        let result = solve(1e-2, |at| Some(1e-6 + 1e-7 * at));
         assert_eq!(
-            found.at, None,
+            result.at, None,
             "more than 10,000 times as much is no answer"
         );
-        let found = solve(1e-5, |at| Some(1e-6 + 1e-7 * at));
-        let factor = found.at.expect("a factor").estimate;
+        let result = solve(1e-5, |at| Some(1e-6 + 1e-7 * at));
+        let factor = result.at.expect("a factor").estimate;
         assert!((factor - 90.0).abs() < 2.0, "{factor}");
     }
 
     #[test]
     fn values_that_a_scenario_refuses_end_the_search() {
-        let found = solve(1e-6, |at| (at > 0.3).then_some(1e-4 * at));
-        assert_eq!(found.at, None);
+        let result = solve(1e-6, |at| (at > 0.3).then_some(1e-4 * at));
+        assert_eq!(result.at, None);
     }
 
     #[test]
     fn the_least_count_is_found_from_both_sides() {
         // A majority: an even number is no better than the odd one below it.
         let down = |count: f64| 1e-2f64.powi((count as i32 + 1) / 2);
-        let least = |allowed, from| {
+        let smallest = |allowed, from| {
             let solved = count(allowed, from, 64, &mut |at| Ok(Some(about(down(at)))));
             solved.expect("an answer").at.map(|at| at.estimate)
         };
-        assert_eq!(least(2e-6, 1), Some(5.0));
-        assert_eq!(least(2e-6, 9), Some(5.0));
-        assert_eq!(least(1.05e-6, 1), Some(7.0), "not by the estimate alone");
-        assert_eq!(least(1.0, 3), Some(1.0));
+        assert_eq!(smallest(2e-6, 1), Some(5.0));
+        assert_eq!(smallest(2e-6, 9), Some(5.0));
+        assert_eq!(smallest(1.05e-6, 1), Some(7.0), "not by the estimate alone");
+        assert_eq!(smallest(1.0, 3), Some(1.0));
         let stuck = count(1e-6, 2, 64, &mut |_| Ok(Some(about(1e-3)))).expect("an answer");
         assert_eq!(stuck.at, None);
         assert_eq!(stuck.tried.len(), 6);

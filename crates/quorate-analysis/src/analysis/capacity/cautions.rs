@@ -1,4 +1,4 @@
-//! What a capacity plan must say beside its figures.
+//! The warnings and notes of a capacity plan.
 
 use super::cluster::{Cluster, peak_per_s};
 use super::designs::{Designs, Lever};
@@ -27,14 +27,14 @@ pub(super) fn retry_storms(healthy: &Cluster, after: &Cluster, trend: &Trend) ->
             amplification: retry.amplification(1.0),
             recovers_below_per_s: whole * peak_per_s,
             recovers_after_loss_below_per_s: reduced.map(|capacity| capacity * peak_per_s),
-            from_days: known(trend.exceeds(reduced.map_or(whole, |one| one.min(whole)))),
+            from_days: known(trend.exceeds(reduced.map_or(whole, |rate| rate.min(whole)))),
         })
     };
-    let streams = (0..healthy.workload.streams.len()).filter(|one| healthy.can_storm(*one));
+    let streams = (0..healthy.workload.streams.len()).filter(|stream| healthy.can_storm(*stream));
     streams.filter_map(storm).collect()
 }
 
-/// What the model of the design may get wrong, or the loss leaves out.
+/// Warnings about the limits of the design's model and of the chosen loss.
 pub(super) fn of_design(
     designs: &Designs<'_>,
     [healthy, after]: [&Cluster; 2],
@@ -51,15 +51,15 @@ pub(super) fn of_design(
         let losses = designs.trial.losses_of_any(&designs.today, count)?;
         if let Some(case) = losses.cases.iter().find(|case| !case.down.is_empty()) {
             let warning = Diagnostic::warning("capacity-other-nodes");
-            let warning = warning.services(case.down.iter().map(|one| after.service(*one)));
+            let warning = warning.services(case.down.iter().map(|stream| after.service(*stream)));
             all.push(warning.value("nodes", after.names(&case.lost)));
         }
     }
     for (index, stream) in after.workload.streams.iter().enumerate() {
         let about = |warning: Diagnostic| warning.service(after.service(index));
         let cases = after.losses.cases.iter();
-        let failing = cases.fold(0.0, |most, one| {
-            (1.0 - one.readings[index].success).max(most)
+        let failing = cases.fold(0.0, |max, case| {
+            (1.0 - case.readings[index].success).max(max)
         });
         if is_up && failing >= NOTABLE {
             all.push(about(Diagnostic::warning("capacity-degraded")).value("share", failing));
@@ -89,14 +89,19 @@ fn writes_as_reads(designs: &Designs<'_>, healthy: &Cluster) -> Result<Vec<Diagn
                 || stage.each.is_some_and(|(set, _)| shared(set) > 0)
         };
         let streams = &healthy.workload.streams;
-        if streams.iter().flat_map(|one| &one.stages).any(replicates) {
+        if streams
+            .iter()
+            .flat_map(|stream| &stream.stages)
+            .any(replicates)
+        {
             continue;
         }
         let is_spread = |stage: &Stage| stage.work.cpu > 0.0 && shared(stage.on) > 1;
-        let spread = (0..streams.len()).filter(|one| streams[*one].stages.iter().any(is_spread));
+        let spread =
+            (0..streams.len()).filter(|stream| streams[*stream].stages.iter().any(is_spread));
         let warning = Diagnostic::warning("capacity-writes-as-reads").value("system", &system.name);
         let warning = warning.services(spread.map(|stream| healthy.service(stream)));
-        all.extend(Some(warning).filter(|one| !one.services.is_empty()));
+        all.extend(Some(warning).filter(|warning| !warning.services.is_empty()));
     }
     Ok(all)
 }
@@ -127,12 +132,16 @@ pub(super) fn of_choices(
 ) -> Result<Vec<Diagnostic>, RunError> {
     let groups = &designs.today.groups;
     let names =
-        |all: &BTreeSet<usize>| Vec::from_iter(all.iter().map(|one| groups[*one].name.clone()));
+        |all: &BTreeSet<usize>| Vec::from_iter(all.iter().map(|group| groups[*group].name.clone()));
     let size =
         |group: usize| (groups[group].members.first()).map(|node| designs.workload.sizes[*node]);
-    let stages = healthy.workload.streams.iter().flat_map(|one| &one.stages);
+    let stages = healthy
+        .workload
+        .streams
+        .iter()
+        .flat_map(|stream| &stream.stages);
     let tiers = Vec::from_iter(stages.map(|stage| healthy.groups_of(std::slice::from_ref(stage))));
-    let (mut paired, mut alike) = (BTreeSet::new(), BTreeSet::new());
+    let (mut paired, mut same_price) = (BTreeSet::new(), BTreeSet::new());
     for step in steps {
         let Lever::Nodes(group) = step.lever else {
             continue;
@@ -143,21 +152,21 @@ pub(super) fn of_choices(
         }
         for &other in tiers.iter().filter(|tier| tier.contains(&group)).flatten() {
             if size(other) != size(group) && items[other] == items[group] {
-                alike.extend([group, other]);
+                same_price.extend([group, other]);
             }
         }
     }
-    let remarks = [
+    let diagnostics = [
         (Diagnostic::note("capacity-quorum-pairs"), paired),
-        (Diagnostic::warning("capacity-same-price"), alike),
+        (Diagnostic::warning("capacity-same-price"), same_price),
     ];
-    let remarks = remarks.into_iter().filter(|(_, all)| !all.is_empty());
-    Ok(remarks
-        .map(|(remark, all)| remark.value("groups", names(&all)))
+    let diagnostics = diagnostics.into_iter().filter(|(_, all)| !all.is_empty());
+    Ok(diagnostics
+        .map(|(diagnostic, all)| diagnostic.value("groups", names(&all)))
         .collect())
 }
 
-/// What follows from the figures of a plan.
+/// Diagnostics about retry storms, late orders and the price of larger servers.
 pub(super) fn of_plan(plan: &CapacityPlan) -> Vec<Diagnostic> {
     let mut all = Vec::new();
     for storm in &plan.retry_storms {
@@ -176,14 +185,14 @@ pub(super) fn of_plan(plan: &CapacityPlan) -> Vec<Diagnostic> {
         };
         all.push(warning.service(&storm.service).value("rate", rate.floor()));
     }
-    let late = (plan.purchases.iter()).filter(|one| one.order_days < 0.0);
+    let late = (plan.purchases.iter()).filter(|purchase| purchase.order_days < 0.0);
     if let Some(latest) = late.min_by(|a, b| a.order_days.total_cmp(&b.order_days)) {
         let warning = Diagnostic::warning("capacity-order-is-late");
         let warning = warning.value("group", &latest.expansion.group);
         all.push(warning.value("days", (-latest.order_days).ceil()));
     }
     let mut purchases = plan.purchases.iter();
-    if purchases.any(|one| one.expansion.kind == ExpansionKind::LargerServers) {
+    if purchases.any(|purchase| purchase.expansion.kind == ExpansionKind::LargerServers) {
         all.push(Diagnostic::note("capacity-price-of-larger"));
     }
     all

@@ -42,9 +42,9 @@ pub(super) struct Room {
 pub(super) struct Cluster {
     pub scenario: Arc<Scenario>,
     pub losses: Arc<Losses>,
-    /// That of `losses`, with other sizes of servers or other values of the uncertain inputs.
+    /// The workload of `losses`, with other server sizes or other values of the uncertain inputs.
     pub workload: Workload,
-    /// For each loss.
+    /// The load on the nodes after each loss.
     burdens: Vec<Burden>,
     limit: f64,
 }
@@ -104,7 +104,7 @@ impl Cluster {
         rooms
     }
 
-    /// The room of the nodes of one tier under the utilisation limit.
+    /// Where the nodes of one tier first reach the utilisation limit.
     pub fn tier_room(&self, stage: &Stage) -> Option<Room> {
         self.room_of(|case| nodes_of(stage, case).collect(), self.limit)
     }
@@ -112,7 +112,8 @@ impl Cluster {
     fn room_of(&self, nodes: impl Fn(&Case) -> Vec<usize>, level: f64) -> Option<Room> {
         let cases = self.losses.cases.iter().enumerate();
         let rooms = cases.flat_map(|(index, case)| {
-            let both = move |node| [Resource::Cpu, Resource::Memory].map(|one| (index, node, one));
+            let both =
+                move |node| [Resource::Cpu, Resource::Memory].map(|kind| (index, node, kind));
             nodes(case).into_iter().flat_map(both)
         });
         tightest(rooms.filter_map(|(case, node, resource)| self.at(case, node, resource, level)))
@@ -145,10 +146,10 @@ impl Cluster {
     /// Bisects below the saturation of the busiest node, for those losses that are worse than all
     /// before.
     fn latency_room(&self, stream: usize) -> Option<Room> {
-        let own = &self.workload.streams[stream];
-        let objective = own.clients.latency?;
+        let spec = &self.workload.streams[stream];
+        let objective = spec.clients.latency?;
         let saturation = |(index, case): (usize, &Case)| {
-            let nodes = own.stages.iter().flat_map(|stage| nodes_of(stage, case));
+            let nodes = spec.stages.iter().flat_map(|stage| nodes_of(stage, case));
             tightest(nodes.filter_map(|node| self.at(index, node, Resource::Cpu, 1.0)))
         };
         let cases = self.losses.cases.iter().enumerate();
@@ -156,12 +157,12 @@ impl Cluster {
         saturations.order_by(|a, b| a.capacity.total_cmp(&b.capacity));
         let mut worst = *saturations.first()?;
         // Most losses leave the same queues as another.
-        let mut known = BTreeMap::new();
+        let mut cache = BTreeMap::new();
         for room in saturations {
             let mut is_met = |demand: f64| {
                 let route = self.route(room.case, stream, demand);
                 let missing = || route.latency().share_missing(objective.under_s);
-                *known.entry(digest(&route)).or_insert_with(missing) <= 1.0 - objective.share
+                *cache.entry(digest(&route)).or_insert_with(missing) <= 1.0 - objective.share
             };
             if worst.capacity == 0.0 || is_met(worst.capacity) {
                 continue;
@@ -184,20 +185,25 @@ impl Cluster {
 
     /// Whether the retries of a demand can keep its servers busy with requests that have timed out.
     pub fn can_storm(&self, stream: usize) -> bool {
-        let (own, regime) = (&self.workload.streams[stream], self.workload.at_rest());
+        let (spec, regime) = (&self.workload.streams[stream], self.workload.at_rest());
         let case = &self.losses.cases[0];
         let network = Network::new(&self.workload, &case.members, &case.readings, &regime);
-        let mut tiers = own.stages.iter().zip(&network.servers[stream]);
-        let can_stall =
-            tiers.any(|(stage, all)| all.iter().any(|one| one.stall_s(own, stage).is_some()));
-        can_stall && own.clients.shed.is_none() && own.clients.retry.amplification(1.0) > 1.0
+        let mut tiers = spec.stages.iter().zip(&network.servers[stream]);
+        let can_stall = tiers.any(|(stage, servers)| {
+            servers
+                .iter()
+                .any(|server| server.stall_s(spec, stage).is_some())
+        });
+        can_stall && spec.clients.shed.is_none() && spec.clients.retry.amplification(1.0) > 1.0
     }
 
     /// The demand below which an overload ends by itself, unless a service is down.
     pub fn recovers_below(&self) -> Option<f64> {
         let cases = self.losses.cases.iter();
-        let below = cases.map(|one| recovers_below(&self.workload, &one.members, &one.readings));
-        let below = below.map(|one| one.factor).fold(f64::INFINITY, f64::min);
+        let below = cases.map(|case| recovers_below(&self.workload, &case.members, &case.readings));
+        let below = below
+            .map(|limit| limit.factor)
+            .fold(f64::INFINITY, f64::min);
         let below = below / self.workload.settings.peak_factor();
         Some(below).filter(|below| below.is_finite() && self.outage().is_none())
     }
@@ -207,7 +213,7 @@ impl Cluster {
         let members = &self.losses.cases[room.case].members;
         let (mut alone, mut main) = (self.workload.clone(), (-1.0, (0, 0)));
         for (index, stream) in self.workload.streams.iter().enumerate() {
-            if matches!(limit, Limit::Latency(own) if own != index) {
+            if matches!(limit, Limit::Latency(limited) if limited != index) {
                 continue;
             }
             for (tier, stage) in stream.stages.iter().enumerate() {
@@ -254,8 +260,9 @@ impl Cluster {
 
     /// The name of the service of a demand.
     pub fn service(&self, stream: usize) -> String {
-        let mut services = (self.scenario.services.iter()).filter(|one| one.demand.is_some());
-        (services.nth(stream)).map_or_else(String::new, |one| one.name.clone())
+        let mut services =
+            (self.scenario.services.iter()).filter(|service| service.demand.is_some());
+        (services.nth(stream)).map_or_else(String::new, |service| service.name.clone())
     }
 
     pub fn names(&self, nodes: &[usize]) -> Vec<String> {
@@ -273,7 +280,11 @@ pub(super) fn limited(resource: Resource) -> LimitedResource {
 
 /// The requests per second of all demands in today's busiest hour.
 pub(super) fn peak_per_s(workload: &Workload) -> f64 {
-    let mean: f64 = workload.streams.iter().map(|one| one.rate_per_s).sum();
+    let mean: f64 = workload
+        .streams
+        .iter()
+        .map(|stream| stream.rate_per_s)
+        .sum();
     mean * workload.settings.peak_factor()
 }
 

@@ -19,7 +19,7 @@ pub(super) const MAX_ENLARGEMENT: u64 = 64;
 /// The largest `size` that a scenario accepts.
 const MAX_SIZE: f64 = 1000.0;
 
-/// Something that raises the capacity.
+/// A scaling option: a setting that raises the capacity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Lever {
     /// The `max` of autoscaling: a demand and its tier.
@@ -48,7 +48,7 @@ impl Layout {
     /// The levers whose level differs in `other`.
     pub fn changes(&self, other: &Layout) -> Vec<Lever> {
         let levers = other.0.keys().copied();
-        (levers.filter(|one| self.level(*one) != other.level(*one))).collect()
+        (levers.filter(|lever| self.level(*lever) != other.level(*lever))).collect()
     }
 }
 
@@ -78,7 +78,7 @@ impl<'a> Designs<'a> {
         limit: f64,
     ) -> Result<Designs<'a>, RunError> {
         let today = Arc::new(scenario.clone());
-        let counts = today.groups.iter().map(|one| one.members.len() as u64);
+        let counts = today.groups.iter().map(|group| group.members.len() as u64);
         Ok(Designs {
             workload: crate::experiment::capacity_losses::workload(scenario, design.files)?,
             resized: RefCell::new([(counts.collect(), Ok(today.clone()))].into()),
@@ -93,11 +93,14 @@ impl<'a> Designs<'a> {
 
     pub fn layout_today(&self) -> Layout {
         let groups = self.today.groups.iter().enumerate();
-        let counts = groups.map(|(index, one)| (Lever::Nodes(index), one.members.len() as u64));
+        let counts = groups.map(|(index, group)| (Lever::Nodes(index), group.members.len() as u64));
         let mut levels: BTreeMap<Lever, u64> = counts.collect();
         for (index, stream) in self.workload.streams.iter().enumerate() {
             for (tier, stage) in stream.stages.iter().enumerate() {
-                let max = stage.serving.autoscale.map(|one| u64::from(one.max));
+                let max = stage
+                    .serving
+                    .autoscale
+                    .map(|scaling| u64::from(scaling.max));
                 let max = max.map(|max| max.max(stage.pool as u64));
                 levels.extend(max.map(|max| (Lever::Autoscale(index, tier), max)));
             }
@@ -129,7 +132,7 @@ impl<'a> Designs<'a> {
         self.cluster_with(layout, lost, &self.workload)
     }
 
-    /// The same with the work of today's design at other values of its uncertain inputs.
+    /// Like `cluster`, with today's workload at other values of its uncertain inputs.
     pub fn cluster_with(
         &self,
         layout: &Layout,
@@ -138,8 +141,10 @@ impl<'a> Designs<'a> {
     ) -> Result<Cluster, RunError> {
         let scenario = (self.resized(layout)).map_err(|why| RunError::Effort(why.reason))?;
         let (counts, mut all) = (self.counts(layout), self.losses.borrow_mut());
-        let known = all.iter().find(|one| one.0 == counts && one.1 == lost);
-        let losses = match known {
+        let cached = all
+            .iter()
+            .find(|entry| entry.0 == counts && entry.1 == lost);
+        let losses = match cached {
             Some((.., losses)) => losses.clone(),
             None => {
                 let losses = Arc::new(self.trial.losses(&scenario, lost)?);
@@ -149,7 +154,9 @@ impl<'a> Designs<'a> {
         };
         let mut workload = drawn.clone();
         let groups = scenario.nodes.iter().map(|node| node.group);
-        workload.sizes = groups.map(|one| self.size(layout, one, drawn)).collect();
+        workload.sizes = groups
+            .map(|group| self.size(layout, group, drawn))
+            .collect();
         for (index, stream) in workload.streams.iter_mut().enumerate() {
             for (tier, stage) in stream.stages.iter_mut().enumerate() {
                 stage.pool = losses.workload.streams[index].stages[tier].pool;
@@ -164,7 +171,7 @@ impl<'a> Designs<'a> {
     /// If the nodes of a group are VMs that take memory or cores: the group of their last host.
     pub fn hosts_of(&self, group: usize) -> Option<usize> {
         let first = self.today.groups[group].members.first()?;
-        let vms = (self.today.vms.group_of(*first)).filter(|one| one.is_sized())?;
+        let vms = (self.today.vms.group_of(*first)).filter(|vms| vms.is_sized())?;
         Some(self.today.nodes[*vms.hosts.last()?].group)
     }
 
@@ -172,10 +179,10 @@ impl<'a> Designs<'a> {
     /// have more than today's.
     pub fn has_room(&self, layout: &Layout, lost: Lost) -> bool {
         let is_tight = |scenario: &Scenario| {
-            (scenario.diagnostics.iter()).any(|one| one.is("design-vms-lack-spare-host"))
+            (scenario.diagnostics.iter()).any(|warning| warning.is("design-vms-lack-spare-host"))
         };
         let may_be_tight = lost == Lost::Nodes(0) && is_tight(&self.today);
-        (self.resized(layout)).is_ok_and(|one| may_be_tight || !is_tight(&one))
+        (self.resized(layout)).is_ok_and(|resized| may_be_tight || !is_tight(&resized))
     }
 
     fn size(&self, layout: &Layout, group: usize, today: &Workload) -> f64 {
@@ -185,11 +192,11 @@ impl<'a> Designs<'a> {
 
     /// The higher levels that a lever can take, in ascending order.
     pub fn levels(&self, layout: &Layout, lever: Lever) -> Result<Vec<u64>, RunError> {
-        let (now, most) = (layout.level(lever), MAX_NODES as u64);
+        let (now, max) = (layout.level(lever), MAX_NODES as u64);
         Ok(match lever {
-            Lever::Autoscale(..) => (now + 1..=most).collect(),
+            Lever::Autoscale(..) => (now + 1..=max).collect(),
             Lever::Nodes(group) => {
-                let free = most.saturating_sub(self.counts(layout).iter().sum());
+                let free = max.saturating_sub(self.counts(layout).iter().sum());
                 let parity = self.parity(layout, group)?;
                 let is_useful = |count: &u64| parity.is_none_or(|parity| count % 2 == parity);
                 (now + 1..=now + free).filter(is_useful).collect()
@@ -198,17 +205,17 @@ impl<'a> Designs<'a> {
             Lever::Size(group) if self.hosts_of(group).is_some() => Vec::new(),
             Lever::Size(group) => {
                 let size = self.size(&self.layout_today(), group, &self.workload);
-                let most = MAX_ENLARGEMENT.min((MAX_SIZE / size) as u64);
+                let max = MAX_ENLARGEMENT.min((MAX_SIZE / size) as u64);
                 let doublings = (1..).map(|doublings| now << doublings);
-                doublings.take_while(|level| *level <= most).collect()
+                doublings.take_while(|level| *level <= max).collect()
             }
         })
     }
 
     /// A group has a quorum if only every second node that is added lets it lose one more.
     pub fn parity(&self, layout: &Layout, group: usize) -> Result<Option<u64>, RunError> {
-        if let Some(known) = self.parities.borrow().get(&group) {
-            return Ok(*known);
+        if let Some(cached) = self.parities.borrow().get(&group) {
+            return Ok(*cached);
         }
         // The smallest clusters have rules of their own.
         let first = layout.level(Lever::Nodes(group)).max(3);
@@ -260,7 +267,11 @@ impl<'a> Designs<'a> {
                 (ExpansionKind::LargerServers, count, count, set)
             }
             Lever::Autoscale(stream, tier) => {
-                let service = self.today.behaviours().nth(stream).map_or("", |one| one.0);
+                let service = self
+                    .today
+                    .behaviours()
+                    .nth(stream)
+                    .map_or("", |demand| demand.0);
                 let tier = match &*self.workload.streams[stream].stages[tier].serving.name {
                     "" => String::new(),
                     name => format!(".tiers.{name}"),

@@ -21,7 +21,7 @@ pub fn add_latency_limits(
     question: &Question,
     stop: &AtomicBool,
 ) -> Result<(), RunError> {
-    if (scenario.behaviours()).all(|(_, one)| one.clients.latency.is_none()) {
+    if (scenario.behaviours()).all(|(_, demand)| demand.clients.latency.is_none()) {
         return Ok(());
     }
     let trial = Trial {

@@ -34,7 +34,7 @@ use std::sync::atomic::AtomicBool;
 
 /// The default horizon, unless the first shortfall is later.
 const USUAL_YEARS: f64 = 3.0;
-/// The line of demand has this many segments, and the corners of so many peaks.
+/// The number of segments in the demand curve, apart from the corners of peaks.
 const SEGMENTS: u32 = 48;
 const MAX_DRAWN_PEAKS: usize = 200;
 /// A moment before or after a peak begins, in days.
@@ -47,7 +47,7 @@ pub struct Question<'a> {
     pub years: Option<f64>,
     pub limit: f64,
     pub seed: u64,
-    /// Each purchase covers the growth of so many days.
+    /// Each purchase covers this many days of growth.
     pub cover_days: f64,
     /// By node group.
     pub lead_times_days: Vec<f64>,
@@ -98,8 +98,8 @@ pub fn plan(
 }
 
 fn check(scenario: &Scenario, lost: Lost) -> Result<(), Diagnostic> {
-    if scenario.services.iter().all(|one| one.demand.is_none()) {
-        let service = scenario.services.first().map_or("NAME", |one| &one.name);
+    if scenario.services.iter().all(|spec| spec.demand.is_none()) {
+        let service = scenario.services.first().map_or("NAME", |spec| &spec.name);
         return Err(Diagnostic::error("capacity-no-demand").value("service", service));
     }
     check_area(scenario, lost)
@@ -120,12 +120,14 @@ pub fn check_area(scenario: &Scenario, lost: Lost) -> Result<(), Diagnostic> {
 fn assumed(scenario: &Scenario, spread: Option<&Spread>) -> Assumed {
     let mut assumed = Assumed::of_capacity(scenario);
     let inputs = || spread.iter().flat_map(|spread| &spread.inputs);
-    let is_used = |name: &serde_json::Value| inputs().any(|one| *name == *one.input);
-    assumed.assumptions.retain(|one| match one.code.as_str() {
-        "assumed-operator" | "assumed-central-values" => false,
-        "assumed-range" => one.values.get("name").is_some_and(is_used),
-        _ => true,
-    });
+    let is_used = |name: &serde_json::Value| inputs().any(|range| *name == *range.input);
+    assumed
+        .assumptions
+        .retain(|entry| match entry.code.as_str() {
+            "assumed-operator" | "assumed-central-values" => false,
+            "assumed-range" => entry.values.get("name").is_some_and(is_used),
+            _ => true,
+        });
     assumed
 }
 
@@ -146,8 +148,8 @@ impl Planning<'_> {
         let (today, scenario) = (designs.layout_today(), &designs.today);
         let mut kinds = vec![Lost::Nodes(0), Lost::Nodes(1), Lost::Nodes(2)];
         kinds.retain(|kind| *kind != lost);
-        let own = self.headroom(lost)?;
-        let first = own.shortfall_days;
+        let planned = self.headroom(lost)?;
+        let first = planned.shortfall_days;
         let needed_years = first.map_or(0.0, |days| (days / DAYS_PER_YEAR).floor() + 1.0);
         let years = (self.question.years).unwrap_or(needed_years.clamp(USUAL_YEARS, MAX_YEARS));
         let horizon_days = years * DAYS_PER_YEAR;
@@ -177,11 +179,11 @@ impl Planning<'_> {
 
         let losses = kinds.into_iter().map(|kind| self.headroom(kind));
         let mut losses = losses.collect::<Result<Vec<_>, _>>()?;
-        let place = match lost {
+        let position = match lost {
             Lost::Nodes(count) => count.min(losses.len()),
             _ => losses.len(),
         };
-        losses.insert(place, own.clone());
+        losses.insert(position, planned.clone());
         let purchases = self.purchases(&schedule.steps, horizon_days, spread)?;
         let mut plan = CapacityPlan {
             schema: crate::runner::outcome::SCHEMA,
@@ -194,11 +196,11 @@ impl Planning<'_> {
             peak_per_s: self.peak_per_s * self.trend.at(0.0),
             growth_per_year: scenario.traffic.growth.map(|factor| factor - 1.0),
             first_shortfall_days: first.filter(|days| *days <= horizon_days),
-            first_shortfall_reason: self.reason(&own, horizon_days),
+            first_shortfall_reason: self.reason(&planned, horizon_days),
             shortfall_probability: shortfalls.as_ref().map(within),
             first_shortfall_range_days: shortfalls.map(|days| day_range(days, 0.0)),
-            headroom: own.headroom,
-            bottleneck: own.bottleneck,
+            headroom: planned.headroom,
+            bottleneck: planned.bottleneck,
             losses,
             capacity: self.capacity(&layouts, &purchases, spread)?,
             purchases,
@@ -215,9 +217,9 @@ impl Planning<'_> {
         };
         let ended = diagnostics.drain(..usize::from(plan.unmet_from_days.is_some()));
         plan.diagnostics = ended.chain(cautions::of_plan(&plan)).collect();
-        for one in diagnostics {
-            if !plan.diagnostics.contains(&one) {
-                plan.diagnostics.push(one);
+        for diagnostic in diagnostics {
+            if !plan.diagnostics.contains(&diagnostic) {
+                plan.diagnostics.push(diagnostic);
             }
         }
         Ok(plan)
@@ -242,7 +244,7 @@ impl Planning<'_> {
     }
 
     fn reason(&self, row: &Headroom, horizon_days: f64) -> ShortfallReason {
-        let resource = row.bottleneck.as_ref().map(|one| one.resource);
+        let resource = row.bottleneck.as_ref().map(|limit| limit.resource);
         let is_beyond = |days: Option<f64>| days.is_none_or(|days| days > horizon_days);
         match (row.shortfall_days, resource) {
             _ if !row.down.is_empty() => ShortfallReason::ServiceDown,
@@ -278,7 +280,11 @@ impl Planning<'_> {
         };
         if let Some(case) = cluster.outage() {
             row.lost_nodes = cluster.names(&case.lost);
-            row.down = case.down.iter().map(|one| cluster.service(*one)).collect();
+            row.down = case
+                .down
+                .iter()
+                .map(|stream| cluster.service(*stream))
+                .collect();
             row.shortfall_days = Some(0.0);
             return Ok(row);
         }
@@ -303,7 +309,7 @@ impl Planning<'_> {
                     shortfall_days: known(self.trend.exceeds(room.capacity)),
                 })
             }));
-            let room = rooms.iter().find(|one| one.0 == Limit::Latency(index));
+            let room = rooms.iter().find(|entry| entry.0 == Limit::Latency(index));
             if let Some(((_, room), objective)) = room.zip(stream.clients.latency) {
                 let latency = cluster.route(room.case, index, today).latency();
                 row.latency.push(LatencyHeadroom {
@@ -400,13 +406,16 @@ impl Planning<'_> {
         purchases: &[Purchase],
         spread: Option<&Spread>,
     ) -> Result<Vec<RatePoint>, RunError> {
-        let deliveries = (purchases.iter()).map(|one| one.needed_days.max(one.lead_time_days));
+        let deliveries =
+            (purchases.iter()).map(|order| order.needed_days.max(order.lead_time_days));
         let (mut steps, mut days) = (Vec::<RatePoint>::new(), 0f64);
         for (index, delivery) in std::iter::once(0.0).chain(deliveries).enumerate() {
             days = days.max(delivery);
             let cluster = self.designs.cluster(layouts[index], self.question.lost)?;
             let capacities = (cluster.limits().into_iter()).map(|limit| cluster.capacity(limit));
-            let band = |all: &Spread| all.band(|c| c.peak_per_s * all.capacity(c, index, |_| true));
+            let band = |all: &Spread| {
+                all.band(|case| case.peak_per_s * all.capacity(case, index, |_| true))
+            };
             if index > 1 {
                 steps.pop_if(|last| last.days == days);
             }

@@ -26,7 +26,7 @@ const KNOTS: [f64; 5] = [
     0.5 * UPPER_SCORE,
     UPPER_SCORE,
 ];
-/// Zero and infinity have no logarithm.
+/// Values are clamped between this and its reciprocal, so that their logarithms are finite.
 const EXTREME: f64 = 1e12;
 /// A response begins with the growth and the request rate, and has this many numbers for each peak.
 const HEAD: usize = 2;
@@ -61,24 +61,28 @@ impl Spread {
             return Ok(None);
         }
         let limits = designs.cluster(layouts[0], lost)?.limits();
-        let respond = |scenario: &Scenario, known: Option<&[f64]>| {
+        let respond = |scenario: &Scenario, cached: Option<&[f64]>| {
             let workload = capacity_losses::workload(scenario, designs.trial.files)?;
             let mut all = vec![
                 scenario.traffic.growth.unwrap_or(1.0),
                 peak_per_s(&workload),
             ];
-            for one in surges(&scenario.traffic) {
-                all.extend([one.factor, one.at, one.lasts, one.every]);
+            for surge in surges(&scenario.traffic) {
+                all.extend([surge.factor, surge.at, surge.lasts, surge.every]);
             }
             let logarithm = |value: f64| libm::log(value.clamp(1.0 / EXTREME, EXTREME));
             all.iter_mut().for_each(|value| *value = logarithm(*value));
-            match known.filter(|_| work(scenario) == work(&designs.today)) {
+            match cached.filter(|_| work(scenario) == work(&designs.today)) {
                 Some(central) => all.extend(&central[all.len()..]),
                 None => {
-                    let cluster = |one: &&Layout| designs.cluster_with(one, lost, &workload);
+                    let cluster = |layout: &&Layout| designs.cluster_with(layout, lost, &workload);
                     let clusters: Result<Vec<_>, RunError> = layouts.iter().map(cluster).collect();
                     let capacities = parallel::map(&clusters?, |cluster| {
-                        Vec::from_iter(limits.iter().map(|one| logarithm(cluster.capacity(*one))))
+                        Vec::from_iter(
+                            limits
+                                .iter()
+                                .map(|limit| logarithm(cluster.capacity(*limit))),
+                        )
                     });
                     all.extend(capacities.concat());
                 }
@@ -88,7 +92,7 @@ impl Spread {
         let central = respond(&designs.today, None)?;
         let mut responses = Vec::new();
         for (_, scenarios) in &drawn {
-            let knots = scenarios.iter().map(|one| respond(one, Some(&central)));
+            let knots = scenarios.iter().map(|knot| respond(knot, Some(&central)));
             responses.push(knots.collect::<Result<Vec<_>, _>>()?);
         }
         let peaks = designs.today.traffic.peaks.len();
@@ -117,8 +121,8 @@ impl Spread {
                 shortfall_days,
             });
         }
-        let swing = |one: &ShortfallInput| {
-            let [a, b] = one.shortfall_days.map(|day| day.unwrap_or(MAX_DAYS));
+        let swing = |input: &ShortfallInput| {
+            let [a, b] = input.shortfall_days.map(|day| day.unwrap_or(MAX_DAYS));
             (a - b).abs()
         };
         spread.inputs.order_by(|a, b| swing(b).total_cmp(&swing(a)));
@@ -130,7 +134,7 @@ impl Spread {
         let capacities = &case.capacities[layout * self.limits.len()..];
         let both = self.limits.iter().zip(capacities);
         let counted = both.filter(|(limit, _)| counts(**limit));
-        counted.fold(f64::INFINITY, |least, (_, one)| least.min(*one))
+        counted.fold(f64::INFINITY, |min, (_, capacity)| min.min(*capacity))
     }
 
     /// For each case, the day on which demand exceeds that capacity.
@@ -149,13 +153,13 @@ impl Spread {
 impl Plausible {
     fn of(logarithms: &[f64], peaks: usize) -> Plausible {
         let value = |logarithm: &f64| Some(libm::exp(*logarithm)).filter(|v| *v > 2.0 / EXTREME);
-        let values = Vec::from_iter(logarithms.iter().map(|one| value(one).unwrap_or(0.0)));
+        let values = Vec::from_iter(logarithms.iter().map(|log| value(log).unwrap_or(0.0)));
         let (surges, capacities) = values[HEAD..].split_at(PER_SURGE * peaks);
-        let surge = |one: &[f64]| Surge {
-            factor: one[0],
-            at: one[1],
-            lasts: one[2],
-            every: one[3],
+        let surge = |fields: &[f64]| Surge {
+            factor: fields[0],
+            at: fields[1],
+            lasts: fields[2],
+            every: fields[3],
         };
         let surges = Vec::from_iter(surges.chunks(PER_SURGE).map(surge));
         Plausible {
@@ -171,7 +175,7 @@ pub(super) fn known(day: f64) -> Option<f64> {
     day.is_finite().then_some(day)
 }
 
-/// The percentiles of dates, so many days earlier.
+/// The percentiles of dates, moved back by `earlier` days.
 pub(super) fn day_range(days: Vec<f64>, earlier: f64) -> DayRange {
     let [low, median, high] = percentiles(days).map(|day| known(day - earlier));
     DayRange { low, median, high }
@@ -201,7 +205,7 @@ fn add_effect(sum: &mut [f64], knots: &[Vec<f64>], score: f64) {
 
 /// All that the capacity of a design depends on, apart from its structure.
 fn work(scenario: &Scenario) -> String {
-    let demands = Vec::from_iter(scenario.services.iter().map(|one| &one.demand));
+    let demands = Vec::from_iter(scenario.services.iter().map(|service| &service.demand));
     let (load, traffic) = (&scenario.load, &scenario.traffic);
     format!("{:?}", (demands, load, &traffic.sizes, &traffic.demands))
 }
@@ -212,8 +216,8 @@ fn relevant<'d>(
     warnings: &mut Vec<Diagnostic>,
 ) -> Vec<(&'d Range, Vec<Scenario>)> {
     let today: &Scenario = &designs.today;
-    let load = |one: &Scenario| (work(one), one.traffic.growth, surges(&one.traffic));
-    let (central, mut found) = (load(today), Vec::new());
+    let load = |design: &Scenario| (work(design), design.traffic.growth, surges(&design.traffic));
+    let (central, mut ranges) = (load(today), Vec::new());
     for range in today.ranges() {
         let at = |score: f64| {
             let scores = |name: &str| if name == range.name { score } else { 0.0 };
@@ -225,7 +229,7 @@ fn relevant<'d>(
             continue;
         }
         match KNOTS.into_iter().map(at).collect() {
-            Ok(scenarios) => found.push((range, scenarios)),
+            Ok(scenarios) => ranges.push((range, scenarios)),
             Err(error) => warnings.push(
                 Diagnostic::warning("capacity-range-left-out")
                     .value("input", range.label())
@@ -233,5 +237,5 @@ fn relevant<'d>(
             ),
         }
     }
-    found
+    ranges
 }

@@ -24,7 +24,7 @@ pub struct CapacityPlan {
     pub years: f64,
     /// If the demand was measured: the date on which its series ends, which stands for today.
     pub series_end: Option<String>,
-    /// Day 0 is so many days after that date, or after today: `after` of `[load]`.
+    /// The days from that date, or from today, to day 0: `after` of `[load]`.
     #[serde(default)]
     pub after_days: f64,
     /// The utilisation that should not be exceeded.
@@ -81,7 +81,7 @@ pub struct CapacityPlan {
 impl CapacityPlan {
     /// The entry of `losses` for the loss that the schedule covers.
     pub fn planned_loss(&self) -> Option<&Headroom> {
-        self.losses.iter().find(|one| one.lost == self.lost)
+        self.losses.iter().find(|row| row.lost == self.lost)
     }
 }
 
@@ -181,13 +181,13 @@ pub struct TierHeadroom {
     pub tier: String,
     /// Its first node to reach the limit.
     pub node: String,
-    /// The resource that does.
+    /// The resource that reaches the limit.
     pub resource: LimitedResource,
     /// Today's utilisation of that resource, by all the work of the node.
     pub utilisation: f64,
     /// By how much today's demand can grow until then.
     pub headroom: f64,
-    /// When it has; none if not within 30 years.
+    /// When demand reaches the limit; none if not within 30 years.
     pub shortfall_days: Option<f64>,
 }
 
@@ -205,7 +205,7 @@ pub struct LatencyHeadroom {
     pub latency_s: Option<f64>,
     /// By how much today's demand can grow until the objective is missed.
     pub headroom: f64,
-    /// When it has; none if not within 30 years.
+    /// When the objective is first missed; none if not within 30 years.
     pub shortfall_days: Option<f64>,
 }
 
@@ -277,9 +277,9 @@ pub struct RetryStorm {
     pub service: String,
     /// The attempts for each request while all of them time out.
     pub amplification: f64,
-    /// That demand with all nodes up.
+    /// The threshold with all nodes up.
     pub recovers_below_per_s: f64,
-    /// That demand while the loss lasts; none if the loss takes a service down.
+    /// The threshold while the loss lasts; none if the loss takes a service down.
     pub recovers_after_loss_below_per_s: Option<f64>,
     /// When demand first exceeds the lower of the two; none if not within 30 years.
     pub from_days: Option<f64>,

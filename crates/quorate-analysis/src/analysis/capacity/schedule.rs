@@ -49,7 +49,7 @@ pub(super) struct Planner<'a> {
     pub lost: Lost,
     pub trend: &'a Trend,
     pub horizon_days: f64,
-    /// Each purchase covers the growth of so many days.
+    /// Each purchase covers this many days of growth.
     pub cover_days: f64,
     /// The yearly cost of one of today's servers, by group.
     pub prices: &'a [f64],
@@ -70,9 +70,11 @@ impl Planner<'_> {
             let rooms = cluster.rooms().into_iter();
             let dated = rooms.map(|(limit, room)| (self.trend.exceeds(room.capacity), limit, room));
             // On the same day, what relieves a busy node may also restore the latency.
-            let order = |one: &(f64, Limit, Room)| (one.0, matches!(one.1, Limit::Latency(_)));
+            let order =
+                |entry: &(f64, Limit, Room)| (entry.0, matches!(entry.1, Limit::Latency(_)));
             let first = dated.reduce(|a, b| if order(&b) < order(&a) { b } else { a });
-            let Some((day, limit, room)) = first.filter(|one| one.0 <= self.horizon_days) else {
+            let Some((day, limit, room)) = first.filter(|entry| entry.0 <= self.horizon_days)
+            else {
                 return Ok(schedule);
             };
             let day = day.max(schedule.steps.last().map_or(0.0, |step| step.day));
@@ -143,10 +145,10 @@ impl Planner<'_> {
             return Ok(None);
         }
         for (lever, levels) in ladders {
-            let least = first_of(0, levels.len() - 1, |i| {
+            let lowest = first_of(0, levels.len() - 1, |i| {
                 is_up(&layout.with(lever, levels[i]))
             })?;
-            layout = layout.with(lever, levels[least]);
+            layout = layout.with(lever, levels[lowest]);
         }
         Ok(Some(layout))
     }
@@ -174,7 +176,7 @@ impl Planner<'_> {
         levers.extend(groups.into_iter().map(Lever::Nodes));
         match self.cheapest(from, &levers, limit, to)? {
             None => self.raise(from, Lever::Size(group), limit, to),
-            found => Ok(found),
+            cheapest => Ok(cheapest),
         }
     }
 
@@ -187,8 +189,8 @@ impl Planner<'_> {
         groups.order_by(|a, b| capacity(a).total_cmp(&capacity(b)));
         let mut levers = autoscaled(&cluster, stream);
         levers.extend(groups.iter().copied().map(Lever::Nodes));
-        if let Some(found) = self.cheapest(from, &levers, limit, to)? {
-            return Ok(Some(found));
+        if let Some(cheapest) = self.cheapest(from, &levers, limit, to)? {
+            return Ok(Some(cheapest));
         }
         let largest = |all: Layout, group: &usize| all.with(Lever::Size(*group), MAX_ENLARGEMENT);
         let largest = groups.iter().fold(from.clone(), largest);
@@ -200,7 +202,7 @@ impl Planner<'_> {
             for &group in &groups {
                 let doubled = layout.with(Lever::Size(group), 2 * layout.level(Lever::Size(group)));
                 let capacity = self.cluster(&doubled)?.capacity(limit);
-                if best.is_none_or(|(most, _)| capacity > most) {
+                if best.is_none_or(|(max, _)| capacity > max) {
                     best = Some((capacity, group));
                 }
             }
@@ -219,8 +221,8 @@ impl Planner<'_> {
         Ok(None)
     }
 
-    /// Of the levers that lift a limit, the one that costs least for the capacity that it adds; among
-    /// equals, the first. Capacity beyond the demand at the end of the horizon does not count.
+    /// Raises the lever that lifts a limit at the lowest cost per added capacity; the first wins a
+    /// tie. Capacity beyond the demand at the end of the horizon does not count.
     fn cheapest(
         &self,
         from: &Layout,
@@ -239,13 +241,14 @@ impl Planner<'_> {
         for &lever in levers.iter().take(MAX_CANDIDATES) {
             let is_cheaper = |cost: f64| {
                 best.as_ref()
-                    .is_none_or(|(least, _)| cost < *least * (1.0 - MIN_SAVING))
+                    .is_none_or(|(lowest, _)| cost < *lowest * (1.0 - MIN_SAVING))
             };
             if !is_cheaper(price(lever) / gain(useful)) {
                 continue;
             }
             if let Some(layout) = self.raise(from, lever, limit, target)? {
-                let added = |one: Lever| price(one) * (layout.level(one) - from.level(one)) as f64;
+                let added =
+                    |lever: Lever| price(lever) * (layout.level(lever) - from.level(lever)) as f64;
                 let cost: f64 = from.changes(&layout).into_iter().map(added).sum();
                 let cost = cost / gain(self.cluster(&layout)?.capacity(limit));
                 if is_cheaper(cost) {
@@ -279,14 +282,14 @@ impl Planner<'_> {
             return Ok(None);
         };
         let (mut low, mut high) = (0, 0);
-        while let Some(short) = capacity(high)?.filter(|found| !fits(target, *found)) {
+        while let Some(short) = capacity(high)?.filter(|after| !fits(target, *after)) {
             if high == last || (levels[high] - now >= self.plateau() && !helps(high, short)) {
                 return Ok(None);
             }
             (low, high) = (high + 1, (2 * high + 1).min(last));
         }
         // A size that is not valid bounds the search like one that is enough.
-        let ends = |index| Ok(capacity(index)?.is_none_or(|found| fits(target, found)));
+        let ends = |index| Ok(capacity(index)?.is_none_or(|after| fits(target, after)));
         let index = first_of(low, high, ends)?;
         match capacity(index)?.is_some_and(|after| helps(index, after)) {
             true => self.with_hosts(from, lever, levels[index]),
@@ -314,13 +317,13 @@ impl Planner<'_> {
         let fits = |count: usize| self.designs.has_room(&with(count), self.lost);
         // No added VM needs more than a host of its own, and one more may be the spare.
         let now = from.level(hosts) as usize;
-        let most = now + (level - from.level(lever)) as usize + 1;
+        let max = now + (level - from.level(lever)) as usize + 1;
         let (mut low, mut high) = (now, now);
         while !fits(high) {
-            if high == most {
+            if high == max {
                 return Ok(None);
             }
-            (low, high) = (high + 1, (2 * high - now + 1).min(most));
+            (low, high) = (high + 1, (2 * high - now + 1).min(max));
         }
         Ok(Some(with(first_of(low, high, |count| Ok(fits(count)))?)))
     }

@@ -9,9 +9,9 @@ pub const DAYS_PER_YEAR: f64 = 365.25;
 /// No date lies further ahead.
 pub const MAX_YEARS: f64 = 30.0;
 pub const MAX_DAYS: f64 = MAX_YEARS * DAYS_PER_YEAR;
-/// A peak that recurs within so many days is part of the usual demand.
+/// A peak that recurs at least this often is part of the usual demand.
 const ROUTINE_DAYS: f64 = 7.0;
-/// A demand that equals the capacity but for rounding fits.
+/// A demand that exceeds the capacity only by rounding error still fits.
 const ROUNDING: f64 = 1e-9;
 
 pub fn days(time: Nanos) -> f64 {
@@ -54,7 +54,7 @@ impl Trend {
     /// `growth` is the factor of a year. Every peak is taken to fall on the busiest hour.
     pub fn new(growth: f64, surges: &[Surge]) -> Trend {
         let mut changes: Vec<(f64, f64)> = Vec::new();
-        for surge in surges.iter().filter(|one| one.factor > 1.0) {
+        for surge in surges.iter().filter(|surge| surge.factor > 1.0) {
             let rise = libm::log(surge.factor);
             if surge.every <= ROUTINE_DAYS {
                 let is_under_way = surge.at <= surge.every;
@@ -97,7 +97,10 @@ impl Trend {
     }
 
     fn period(&self, day: f64) -> usize {
-        self.periods.partition_point(|one| one.0 <= day).max(1) - 1
+        self.periods
+            .partition_point(|period| period.0 <= day)
+            .max(1)
+            - 1
     }
 
     fn end(&self, period: usize) -> f64 {
@@ -112,11 +115,11 @@ impl Trend {
     pub fn highest(&self, day: f64, span: f64) -> f64 {
         let first = self.period(day);
         let (mut level, mut highest) = (f64::INFINITY, self.at(day));
-        for (index, (start, own)) in self.periods.iter().enumerate().skip(first) {
+        for (index, (start, log_factor)) in self.periods.iter().enumerate().skip(first) {
             if *start > day + span {
                 break;
             }
-            level = level.min(*own);
+            level = level.min(*log_factor);
             highest = highest.max(libm::exp(
                 self.rate * self.end(index).min(day + span) + level,
             ));

@@ -11,7 +11,7 @@ use std::sync::atomic::AtomicBool;
 
 /// The load of the planning year with all nodes up.
 pub struct YearLoad {
-    /// That of the busiest node in the busiest hour. None if some requests find no node.
+    /// The utilisation of the busiest node in the busiest hour. None if some requests find no node.
     pub utilisation: Option<f64>,
     /// Set if growth alone overloads the design or breaks a latency objective. Simulations keep the
     /// demand of day 0 between peaks, so they cannot show then that a target is met.
@@ -27,7 +27,7 @@ impl YearLoad {
         })
     }
 
-    /// Only that part, which takes no time without growth.
+    /// Computes only the field `outgrown`. Without growth it returns at once.
     pub fn outgrown(
         design: (&Scenario, &dyn Files),
         seed: u64,
@@ -49,7 +49,7 @@ impl YearLoad {
         }
     }
 
-    /// For a result that gives no verdict on them: a missed limit, and an outgrown design.
+    /// Warnings about a missed limit and an outgrown design, for results with no verdict on them.
     pub fn warnings(self, scenario: &Scenario) -> impl Iterator<Item = Diagnostic> + use<> {
         let missed =
             stated_limit(scenario).filter(|limit| self.status(*limit) == TargetStatus::Missed);
@@ -68,7 +68,11 @@ fn all_up(
     seed: u64,
     stop: &AtomicBool,
 ) -> Option<Row> {
-    design.0.services.iter().find(|one| one.demand.is_some())?;
+    design
+        .0
+        .services
+        .iter()
+        .find(|spec| spec.demand.is_some())?;
     let (question, reach) = (Question::at_once(0, None, seed), Reach::at(surge));
     survey_within(design, &question, reach, stop)
         .ok()?
@@ -81,7 +85,7 @@ fn outgrown(first: &Row, last: &Row) -> Option<Diagnostic> {
     if exceeds(last.busiest(), 1.0) {
         return Some(Diagnostic::warning("year-overloaded").value("utilisation", last.busiest()));
     }
-    let holds = |service: &ServiceRow| service.latency_objective.map(|one| one.holds);
+    let holds = |service: &ServiceRow| service.latency_objective.map(|objective| objective.holds);
     let mut services = first.services.iter().zip(&last.services);
     let (slow, _) = services.find(|(before, after)| holds(before) > holds(after))?;
     Some(Diagnostic::warning("year-too-slow").service(&slow.service))

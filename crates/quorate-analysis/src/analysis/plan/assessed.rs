@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
 
-/// What was found about one design.
+/// One evaluated design.
 #[derive(Clone, Debug)]
 pub struct Assessed {
     /// Nodes of the first group.
@@ -31,7 +31,7 @@ pub struct Assessed {
     pub changes: Vec<Change>,
     /// What it costs in a year.
     pub cost_per_year: f64,
-    /// What was found, or why it could not be run.
+    /// Its figures, or why it could not be run.
     pub found: Result<Measured, String>,
 }
 
@@ -44,7 +44,7 @@ pub struct Measured {
     pub failed_share: Option<Estimate>,
     /// The 99th percentile of failovers in seconds with its high end, where there were any.
     pub failover_s: Option<(f64, f64)>,
-    /// What a reader should know about these numbers.
+    /// Notes and warnings about these numbers.
     pub remarks: Vec<String>,
     /// `remarks` as data.
     pub diagnostics: Vec<Diagnostic>,
@@ -99,9 +99,9 @@ impl Measured {
 
     /// Whether only sampling error keeps it from meeting the targets.
     pub(super) fn needs_more_runs(&self, allowed: f64) -> bool {
-        let is_open = |one: &Unknown| one.diagnostic.is("plan-interval-includes-target");
+        let is_open = |target: &Unknown| target.diagnostic.is("plan-interval-includes-target");
         let judged = latency_target::joint(self.judged(), allowed, self.latency);
-        let open = self.unknown.iter().filter(|one| is_open(one)).count();
+        let open = self.unknown.iter().filter(|target| is_open(target)).count();
         open > 0 && open == self.misses.len() && judged.relative_half_width() >= NEGLIGIBLE
     }
 }
@@ -122,7 +122,7 @@ pub enum TargetKind {
     Utilisation,
     /// The share of requests that succeed within the time of the latency objective.
     Latency,
-    /// The same in the busiest hour, after a loss of nodes.
+    /// The latency objective in the busiest hour, after a loss of nodes.
     #[serde(rename = "peak latency")]
     PeakLatency,
     /// The writes that a failover or a disaster loses.

@@ -60,18 +60,18 @@ impl PeakGoal {
         stop: &AtomicBool,
     ) -> Vec<BusiestHour> {
         let target = LatencyTarget::of(scenario, service);
-        let survey = |most, choices| {
+        let survey = |max_lost, choices| {
             let reach = Reach {
                 choices,
                 ..Reach::at(planning_year::surge(scenario))
             };
-            let question = Question::at_once(most, limit, seed);
-            let found = survey_within((scenario, files), &question, reach, stop).ok()?;
-            let hour = |row| BusiestHour::of(row, service, target, found.limit);
-            found.rows.iter().map(hour).collect::<Option<Vec<_>>>()
+            let question = Question::at_once(max_lost, limit, seed);
+            let analysis = survey_within((scenario, files), &question, reach, stop).ok()?;
+            let hour = |row| BusiestHour::of(row, service, target, analysis.limit);
+            analysis.rows.iter().map(hour).collect::<Option<Vec<_>>>()
         };
-        let most = self.lost.unwrap_or_default().max(SPARES);
-        let mut hours = survey(most, load::MAX_CHOICES).unwrap_or_default();
+        let max_lost = self.lost.unwrap_or_default().max(SPARES);
+        let mut hours = survey(max_lost, load::MAX_CHOICES).unwrap_or_default();
         let is_open = |lost: &usize| hours.get(*lost).is_some_and(|hour| hour.holds.is_none());
         let lost = self.lost.filter(is_open);
         if let Some(confirmed) = lost.and_then(|lost| survey(lost, MAX_CHOICES_TO_CONFIRM)) {
@@ -88,12 +88,12 @@ impl BusiestHour {
         target: Option<LatencyTarget>,
         limit: f64,
     ) -> Option<Self> {
-        let own = row.services.iter().find(|one| one.service == service)?;
-        let is_up = own.up == row.choices && row.unserved.iter().all(|name| name != service);
+        let figures = row.services.iter().find(|entry| entry.service == service)?;
+        let is_up = figures.up == row.choices && row.unserved.iter().all(|name| name != service);
         let utilisation = row.busiest();
-        let missed_share = own
+        let missed_share = figures
             .latency_objective
-            .map(|found| if is_up { found.peak_missed_share } else { 1.0 });
+            .map(|goal| if is_up { goal.peak_missed_share } else { 1.0 });
         let fits = match target.zip(missed_share) {
             Some((target, missed)) => missed <= target.allowed(),
             None => is_up && !exceeds(utilisation, limit),
@@ -102,7 +102,10 @@ impl BusiestHour {
             lost: row.lost,
             is_up,
             utilisation,
-            latency_p99_s: own.peak_latency_s.filter(|_| is_up).map(|found| found.p99),
+            latency_p99_s: figures
+                .peak_latency_s
+                .filter(|_| is_up)
+                .map(|times| times.p99),
             missed_share,
             holds: (!fits || !row.is_sample()).then_some(fits),
             has_capacity: matches!(row.state(limit), State::WithinLimit | State::NoWork),

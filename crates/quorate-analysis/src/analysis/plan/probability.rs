@@ -49,8 +49,8 @@ impl Requirement<'_> {
         let central = run.service(&targets.service);
         let allowed = 1.0 - targets.availability;
         let misses_centrally =
-            central.is_some_and(|found| objective::judged(found, allowed).low > allowed);
-        if misses_centrally && self.probability.is_none_or(|least| least >= BEYOND_CENTRAL) {
+            central.is_some_and(|service| objective::judged(service, allowed).low > allowed);
+        if misses_centrally && self.probability.is_none_or(|min| min >= BEYOND_CENTRAL) {
             return Ok(Judgement::without_forecast(Verdict::Missed));
         }
         // A second forecast of practically the same design could pass by sampling error alone.
@@ -70,7 +70,7 @@ impl Requirement<'_> {
         })
     }
 
-    /// For a run that has its forecast, or the reason why there is none.
+    /// Judges a run that has its forecast, or the reason why there is none.
     pub(super) fn by_forecast(
         &self,
         targets: &Targets,
@@ -79,14 +79,14 @@ impl Requirement<'_> {
     ) -> Judgement {
         let by_requests = objective::has_demand(scenario, &targets.service);
         let forecast = DesignForecast::in_record(run, &targets.service)
-            .map(|found| found.against_both(targets.availability, by_requests));
+            .map(|range| range.against_both(targets.availability, by_requests));
         let mut diagnostics = run.forecast_warnings();
         diagnostics.retain(|warning| warning.concerns(&targets.service));
         let verdict = match (&forecast, self.probability) {
-            (Some(found), Some(least)) if found.target_probability >= least => Verdict::Met,
+            (Some(range), Some(min)) if range.target_probability >= min => Verdict::Met,
             (Some(_), Some(_)) => Verdict::Missed,
-            (Some(found), None) => {
-                let down = found.design.of(by_requests).expected(run.confidence);
+            (Some(range), None) => {
+                let down = range.design.of(by_requests).expected(run.confidence);
                 let missed = run.service(&targets.service).and_then(Missed::of);
                 Verdict::of(
                     &latency_target::joint(down, 1.0 - targets.availability, missed),

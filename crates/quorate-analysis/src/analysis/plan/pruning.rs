@@ -16,7 +16,7 @@ pub(super) fn is_slow(run: &RunOutcome) -> bool {
 /// Whether two designs differ in their requests, or in how those are served.
 pub(super) fn changes_load(before: &Scenario, after: &Scenario) -> bool {
     let load = |scenario: &Scenario| {
-        let demands = Vec::from_iter(scenario.services.iter().map(|one| &one.demand));
+        let demands = Vec::from_iter(scenario.services.iter().map(|service| &service.demand));
         format!("{demands:?} {:?}", scenario.load)
     };
     load(before) != load(after)

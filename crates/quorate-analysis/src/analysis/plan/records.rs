@@ -12,10 +12,10 @@ impl Assessed {
     /// What a plan for this design leaves open about lost writes.
     #[doc(hidden)]
     pub fn loss_cautions(&self, design: Variant<'_>) -> Result<Vec<Diagnostic>, RunError> {
-        let Ok(found) = &self.found else {
+        let Ok(measured) = &self.found else {
             return Ok(Vec::new());
         };
-        if let Some(cautions) = &found.recovery_cautions {
+        if let Some(cautions) = &measured.recovery_cautions {
             return Ok(cautions.clone());
         }
         let variant = Variant {
@@ -29,16 +29,22 @@ impl Assessed {
         ))
     }
 
-    /// Returns whether there was anything to do. `known` is the record, if the caller has it.
+    /// Replaces the search's figures by those of the record, which the caller may pass as `cached`.
+    /// Returns whether there was anything to do.
     #[doc(hidden)]
     pub fn confirm(
         &mut self,
         design: Variant<'_>,
         goals: (&Targets, &Further<'_>),
-        known: Option<RunOutcome>,
+        cached: Option<RunOutcome>,
         progress: &dyn ProgressObserver,
     ) -> Result<bool, RunError> {
-        let Some(found) = self.found.as_mut().ok().filter(|found| !found.is_final) else {
+        let Some(measured) = self
+            .found
+            .as_mut()
+            .ok()
+            .filter(|measured| !measured.is_final)
+        else {
             return Ok(false);
         };
         let variant = Variant {
@@ -46,30 +52,30 @@ impl Assessed {
             ..design
         };
         let scenario = variant.scenario().map_err(RunError::Scenario)?;
-        found.is_final = true;
+        measured.is_final = true;
         // A search that has run on until its verdict knows more than the record.
-        if let Some(confirmed) = confirm(found, &scenario, goals, known, progress)?
-            && (confirmed.unknown.len() <= found.unknown.len() || goals.1.required.is_some())
+        if let Some(confirmed) = confirm(measured, &scenario, goals, cached, progress)?
+            && (confirmed.unknown.len() <= measured.unknown.len() || goals.1.required.is_some())
         {
-            *found = confirmed;
+            *measured = confirmed;
         }
         Ok(true)
     }
 }
 
-/// None in a search without records.
+/// The figures of a design from its full record. None in a search without records.
 pub(super) fn confirm(
     rough: &Measured,
     scenario: &Scenario,
     (targets, further): (&Targets, &Further<'_>),
-    known: Option<RunOutcome>,
+    cached: Option<RunOutcome>,
     progress: &dyn ProgressObserver,
 ) -> Result<Option<Measured>, RunError> {
     let Some(records) = further.records else {
         return Ok(None);
     };
     let (read, files) = (read_by_target(scenario, &targets.service), records.files);
-    let record = match known {
+    let record = match cached {
         Some(record) => record,
         None => records
             .evaluator
@@ -83,7 +89,7 @@ pub(super) fn confirm(
         .required
         .map(|required| required.by_forecast(targets, scenario, &record));
     let (goals, seed, stop) = ((targets, further), record.seed, progress.stop());
-    let mut found = verdict::measure(
+    let mut measured = verdict::measure(
         goals,
         (scenario, files),
         (&record, judgement.as_ref()),
@@ -91,11 +97,11 @@ pub(super) fn confirm(
         stop,
     )
     .map_err(RunError::Effort)?;
-    let is_notable = !rough.peak.is_empty() || found.misses.is_empty();
-    found.examine_peak(goals, (scenario, files), is_notable, seed, stop);
+    let is_notable = !rough.peak.is_empty() || measured.misses.is_empty();
+    measured.examine_peak(goals, (scenario, files), is_notable, seed, stop);
     Ok(Some(Measured {
         central: rough.central.clone(),
         is_final: true,
-        ..found
+        ..measured
     }))
 }

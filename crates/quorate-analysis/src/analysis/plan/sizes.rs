@@ -66,7 +66,7 @@ pub(super) fn by_group(
     let is_listed = sizes.iter().map(|sizes| !sizes.is_empty()).collect();
     for (sizes, (name, now)) in sizes.iter_mut().zip(&groups) {
         if sizes.is_empty() {
-            // The VMs are what the hosts are bought for.
+            // VM groups keep their size: they are the workload for which the hosts are sized.
             let reach = DEFAULT_REACH * u64::from(!scenario.vms.has_group(name));
             sizes.extend(now.saturating_sub(reach).max(1)..=now + reach);
         }
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn sizes_are_ranges_or_lists_with_an_optional_group() {
-        let parsed = |text| NodeCounts::parse(text).map(|one| (one.group, one.counts));
+        let parsed = |text| NodeCounts::parse(text).map(|sizes| (sizes.group, sizes.counts));
         assert_eq!(parsed("2..4"), Ok((None, vec![2, 3, 4])));
         assert_eq!(parsed("2..=4"), Ok((None, vec![2, 3, 4])));
         assert_eq!(parsed("db = 3, 5"), Ok((Some("db".into()), vec![3, 5])));

@@ -58,7 +58,7 @@ pub struct Space<'a> {
 /// A combination of sizes that was evaluated without changes.
 struct EvaluatedSize {
     counts: Vec<u64>,
-    /// That of its machines.
+    /// The yearly cost of its machines.
     cost: f64,
     score: Score,
     simulated: Simulated,
@@ -138,14 +138,14 @@ pub fn search(
     );
     search.further = further;
     let mut sized: Vec<EvaluatedSize> = Vec::new();
-    let found = sizing::search(&space.allowed, starts, &mut |counts| {
-        let is_optional = !is_exhaustive && landmarks.iter().all(|one| one != counts);
+    let result = sizing::search(&space.allowed, starts, &mut |counts| {
+        let is_optional = !is_exhaustive && landmarks.iter().all(|sizes| sizes != counts);
         if is_optional && search.prunes(space.size(counts, &[])?.cost_per_year) {
             return Ok(None);
         }
-        let one = space.evaluate(&mut search, counts)?;
-        let score = one.as_ref().map(|one| one.score);
-        sized.extend(one);
+        let evaluated = space.evaluate(&mut search, counts)?;
+        let score = evaluated.as_ref().map(|size| size.score);
+        sized.extend(evaluated);
         Ok(score)
     })?;
     let mut notes = needed.map_or(Vec::new(), |needed| needed.diagnostics);
@@ -153,11 +153,11 @@ pub fn search(
         notes.push(
             Diagnostic::note("plan-local-search")
                 .value("tried", search.tried.len())
-                .value("over_budget", found.is_over_budget),
+                .value("over_budget", result.is_over_budget),
         );
     }
-    let is_affordable = |one: &EvaluatedSize, search: &Search<'_>| one.cost <= search.best_cost();
-    sized.retain(|one| is_affordable(one, &search));
+    let is_affordable = |size: &EvaluatedSize, search: &Search<'_>| size.cost <= search.best_cost();
+    sized.retain(|size| is_affordable(size, &search));
     if sized.len() > MAX_REFINED {
         notes.push(
             Diagnostic::note("plan-sizes-not-refined")
@@ -169,15 +169,15 @@ pub fn search(
     sized.order_by(|a, b| a.cost.total_cmp(&b.cost));
     // Limited work goes first to the sizes that are nearest to the target.
     if further.allowance.is_some() && search.best_cost().is_infinite() {
-        let least = sized
+        let min = sized
             .iter()
             .map(|size| size.score.unavailability)
             .fold(f64::INFINITY, f64::min);
-        sized.order_by_key(|size| is_materially_worse(size.score.unavailability, least));
+        sized.order_by_key(|size| is_materially_worse(size.score.unavailability, min));
     }
-    for one in &sized {
-        if is_affordable(one, &search) && !search.is_stopped() {
-            match space.refine(&mut search, one) {
+    for size in &sized {
+        if is_affordable(size, &search) && !search.is_stopped() {
+            match space.refine(&mut search, size) {
                 Err(RunError::Interrupted) => break,
                 other => other?,
             }
@@ -225,8 +225,8 @@ impl<'a> Space<'a> {
             return Err(AnalysisError::Refused(error));
         }
         // A size without a group is valid only where the override `nodes` is unambiguous.
-        let unnamed = listed.iter().filter(|one| one.group.is_none());
-        for count in unnamed.flat_map(|one| &one.counts) {
+        let unnamed = listed.iter().filter(|sizes| sizes.group.is_none());
+        for count in unnamed.flat_map(|sizes| &sizes.counts) {
             let set = [("nodes".to_owned(), count.to_string())];
             design.with(&set).document()?;
         }
@@ -237,7 +237,11 @@ impl<'a> Space<'a> {
             scenario,
             inventory: Inventory::of(scenario),
             allowed,
-            centre: Vec::from_iter(modification::group_sizes(scenario).iter().map(|one| one.1)),
+            centre: Vec::from_iter(
+                modification::group_sizes(scenario)
+                    .iter()
+                    .map(|group| group.1),
+            ),
             is_named,
             costs,
             catalogue: Catalogue::built_in()?,
@@ -269,11 +273,11 @@ impl<'a> Space<'a> {
 
     /// Replaces the default sizes of each group that shares load by N to N + `spares`.
     fn centre_on(&mut self, needed: &Needed, spares: u64) {
-        let [least, most] = [0, spares].map(|spares| needed.with_spares(spares, &self.centre));
+        let [min, max] = [0, spares].map(|spares| needed.with_spares(spares, &self.centre));
         self.centre = needed.with_spares(1, &self.centre);
         for (group, sizes) in self.allowed.iter_mut().enumerate() {
             if needed.counts[group].is_some() && !self.is_named[group] {
-                *sizes = (least[group]..=most[group]).collect();
+                *sizes = (min[group]..=max[group]).collect();
             }
         }
     }
@@ -289,7 +293,7 @@ impl<'a> Space<'a> {
         let now = Vec::from_iter(
             modification::group_sizes(self.scenario)
                 .iter()
-                .map(|one| one.1),
+                .map(|group| group.1),
         );
         let majority = (2 * lost + 1).min(modification::MAX_NODES);
         for (group, sizes) in self.allowed.iter_mut().enumerate() {
@@ -297,9 +301,9 @@ impl<'a> Space<'a> {
                 continue;
             }
             if let Some(needed) = needed.counts[group] {
-                let most = (needed + spares + GROWTH).min(modification::MAX_NODES);
+                let max = (needed + spares + GROWTH).min(modification::MAX_NODES);
                 let usual = (needed as f64 / surge) as u64;
-                sizes.extend(usual.saturating_sub(SHRINKAGE).max(1)..=most);
+                sizes.extend(usual.saturating_sub(SHRINKAGE).max(1)..=max);
             }
             sizes.extend([now[group]].into_iter().chain(now[group]..=majority));
             sizes.order();
@@ -338,7 +342,7 @@ impl<'a> Space<'a> {
                 let rejected = (*size != now).then(|| modification::built(&resized).err());
                 let rejected = rejected
                     .flatten()
-                    .filter(|one| one.kind == Rejection::Ambiguous);
+                    .filter(|rejected| rejected.kind == Rejection::Ambiguous);
                 let Some(rejected) = rejected else {
                     return true;
                 };
@@ -386,15 +390,15 @@ impl<'a> Space<'a> {
     /// first.
     fn keep_promising(&self, sized: &mut Vec<EvaluatedSize>) {
         let nearest = self.nearest();
-        let scores: Vec<Score> = sized.iter().map(|one| one.score).collect();
-        let rank = |one: &EvaluatedSize| {
+        let scores: Vec<Score> = sized.iter().map(|size| size.score).collect();
+        let rank = |size: &EvaluatedSize| {
             let Score {
                 cost,
                 unavailability,
                 ..
-            } = one.score;
+            } = size.score;
             let beats = |other: &Score| other.cost <= cost && other.unavailability < unavailability;
-            (one.counts != nearest, scores.iter().any(beats))
+            (size.counts != nearest, scores.iter().any(beats))
         };
         sized.order_by(|a, b| {
             let by_downtime = a.score.unavailability.total_cmp(&b.score.unavailability);
@@ -416,16 +420,16 @@ impl<'a> Space<'a> {
     ) -> Result<Size<'s>, RunError> {
         let price = |items: &[(String, f64)]| self.costs.per_year(items).map_err(RunError::Effort);
         let resized = self.resized(counts).scenario();
-        let change = |one: &Modification| {
+        let change = |change: &Modification| {
             let changed = self
-                .changed(counts, &[one])
+                .changed(counts, &[change])
                 .ok()
                 .and_then(|variant| variant.scenario().ok());
             let before = resized.as_ref().unwrap_or(self.scenario);
             Ok(Change {
-                id: one.id.clone(),
-                text: one.text.clone(),
-                cost_per_year: price(&one.items(before, changed.as_ref()))?,
+                id: change.id.clone(),
+                text: change.text.clone(),
+                cost_per_year: price(&change.items(before, changed.as_ref()))?,
             })
         };
         // A size that is no valid design is still listed with its price.
@@ -450,11 +454,15 @@ impl<'a> Space<'a> {
 
     /// Adds what the search does not know of a design: its sizes, and how to reproduce it.
     fn describe(&self, assessed: &mut Assessed, counts: &[u64], all: &[Modification]) {
-        let is_chosen = |one: &&Modification| assessed.changes.iter().any(|c| c.id == one.id);
+        let is_chosen =
+            |change: &&Modification| assessed.changes.iter().any(|tried| tried.id == change.id);
         let chosen: Vec<&Modification> = all.iter().filter(is_chosen).collect();
         let variant = self.changed(counts, &chosen);
         assessed.groups = self.groups(counts);
-        assessed.set = variant.iter().flat_map(|one| one.set.clone()).collect();
+        assessed.set = variant
+            .iter()
+            .flat_map(|design| design.set.clone())
+            .collect();
         match variant.and_then(|variant| modification::accepted(&variant, self.scenario)) {
             Ok(scenario) => {
                 let placement = modification::placement(self.scenario, &scenario);
@@ -506,13 +514,15 @@ impl<'a> Space<'a> {
         let scenario = design.scenario().map_err(RunError::Scenario)?;
         let mut all =
             modification::from_catalogue(&self.catalogue, &design).map_err(RunError::Scenario)?;
-        all.retain(|one| !one.resizes);
+        all.retain(|change| !change.resizes);
         let (service, shares) = (&search.targets.service, search.shares());
         let progress = shares.begin("diagnosis");
         let (base, config) = ((&design, &scenario), search.config);
         if search.prunes_if(sized.simulated.is_overloaded) {
-            let changed = |one: &Modification| one.apply(&design).ok()?.scenario().ok();
-            all.retain(|one| changed(one).is_none_or(|after| changes_load(&scenario, &after)));
+            let changed = |change: &Modification| change.apply(&design).ok()?.scenario().ok();
+            all.retain(|change| {
+                changed(change).is_none_or(|after| changes_load(&scenario, &after))
+            });
         } else {
             modification::add_tuned(&mut all, &self.catalogue, base, service, config, &progress)?;
         }
@@ -521,7 +531,7 @@ impl<'a> Space<'a> {
         all.extend(
             remedies
                 .into_iter()
-                .filter(|one| !one.id.starts_with("autoscaling")),
+                .filter(|change| !change.id.starts_with("autoscaling")),
         );
         let before = search.tried.len();
         search.refine(&self.size(&sized.counts, &all)?, &sized.simulated);

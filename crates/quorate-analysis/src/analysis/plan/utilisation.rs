@@ -15,8 +15,8 @@ use crate::scenario::{Files, Scenario};
 use std::sync::atomic::AtomicBool;
 
 impl Measured {
-    /// The limit holds with `lost` nodes lost, or else without an `area`. Without that, the latency
-    /// objective of the service has to hold too.
+    /// Judges the limit with `lost` nodes lost, or with an `area` lost if one is given. In that
+    /// case the latency objective of the service has to hold too.
     pub(super) fn add_utilisation(
         &mut self,
         (service, (limit, lost), area): (&str, (f64, usize), Option<Lost>),
@@ -106,7 +106,7 @@ fn after_loss(
     reach: Reach,
     stop: &AtomicBool,
 ) -> Result<Row, Diagnostic> {
-    if design.0.services.iter().all(|one| one.demand.is_none()) {
+    if design.0.services.iter().all(|spec| spec.demand.is_none()) {
         return Err(Diagnostic::warning("plan-no-demand"));
     }
     let failed = |error: RunError| {

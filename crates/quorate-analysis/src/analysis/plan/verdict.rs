@@ -49,8 +49,8 @@ impl Measured {
     fn add_recovery(&mut self, design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) {
         let recoveries = disaster::of(design, seed, stop);
         self.recovery_cautions = Some(disaster::cautions(design.0, &recoveries));
-        for found in recoveries {
-            for (objective, _, status) in found.targets() {
+        for recovery in recoveries {
+            for (objective, _, status) in recovery.targets() {
                 let kind = match objective {
                     Objective::Rpo => TargetKind::Rpo,
                     Objective::Rto => TargetKind::Rto,
@@ -62,7 +62,7 @@ impl Measured {
                         Verdict::Unknown(Diagnostic::warning("plan-recovery-unknown"))
                     }
                 };
-                self.record(kind, format!("{kind} of {}", found.data), verdict);
+                self.record(kind, format!("{kind} of {}", recovery.data), verdict);
             }
         }
     }
@@ -112,10 +112,10 @@ pub(super) fn measure(
             diagnostics.push(warning.clone());
         }
     }
-    let mut found = Measured {
+    let mut measured = Measured {
         unavailability: service.unavailability,
         failed_share: objective::failed_share(service),
-        failover_s: failovers.map(|q| (q.p99, q.intervals.p99[1])),
+        failover_s: failovers.map(|times| (times.p99, times.intervals.p99[1])),
         remarks: diagnostics.iter().map(ToString::to_string).collect(),
         diagnostics,
         brief_misses: Vec::new(),
@@ -123,7 +123,7 @@ pub(super) fn measure(
         utilisation: None,
         misses: Vec::new(),
         unknown: Vec::new(),
-        forecast: judgement.and_then(|one| one.forecast.clone()),
+        forecast: judgement.and_then(|judged| judged.forecast.clone()),
         latency: Missed::of(service),
         latency_p99_s: (further.peak.is_shown)
             .then(|| latency_target::p99_s(service))
@@ -134,19 +134,19 @@ pub(super) fn measure(
         recovery_cautions: None,
         expected: None,
     };
-    let by_requests = found.failed_share.is_some();
-    found.expected = match &found.forecast {
+    let by_requests = measured.failed_share.is_some();
+    measured.expected = match &measured.forecast {
         Some(forecast) => Some(forecast.design.of(by_requests).expected(run.confidence)),
-        None => scenario.ranges().is_empty().then(|| found.judged()),
+        None => scenario.ranges().is_empty().then(|| measured.judged()),
     };
-    let kind = match found.failed_share {
+    let kind = match measured.failed_share {
         Some(_) => TargetKind::RequestAvailability,
         None => TargetKind::Availability,
     };
     let allowed = 1.0 - targets.availability;
     let verdicts = match judgement {
         Some(judgement) => {
-            let is_latency = further.is_latency_only || found.binding_latency(allowed).is_some();
+            let is_latency = further.is_latency_only || measured.binding_latency(allowed).is_some();
             let kind = if is_latency {
                 TargetKind::Latency
             } else {
@@ -156,45 +156,45 @@ pub(super) fn measure(
         }
         None => [
             (!further.is_latency_only)
-                .then(|| (kind, Verdict::of(&found.judged(), targets.availability))),
-            (found.latency).map(|one| {
+                .then(|| (kind, Verdict::of(&measured.judged(), targets.availability))),
+            (measured.latency).map(|missed| {
                 (
                     TargetKind::Latency,
-                    Verdict::of(&one.share, one.target.share),
+                    Verdict::of(&missed.share, missed.target.share),
                 )
             }),
         ],
     };
     let outgrown =
-        (found.failed_share).and_then(|_| YearLoad::outgrown((scenario, files), seed, stop));
+        (measured.failed_share).and_then(|_| YearLoad::outgrown((scenario, files), seed, stop));
     for (kind, verdict) in verdicts.into_iter().flatten() {
         let verdict = match (verdict, &outgrown) {
             (Verdict::Met, Some(reason)) => Verdict::Unknown(reason.clone()),
             (verdict, _) => verdict,
         };
-        found.record(kind, kind.to_string(), verdict);
+        measured.record(kind, kind.to_string(), verdict);
     }
     if let Some(limit_s) = targets.failover_s {
         let (crashes, failure) = match failover::of_services((scenario, files), seed, stop) {
             Ok(mut all) => (all.remove(&targets.service), None),
             Err(error) => (None, failover::not_examined(error).pop()),
         };
-        let times_s = crashes.map(|one| one.times_s);
+        let times_s = crashes.map(|crashes| crashes.times_s);
         let p99 = (times_s.as_ref().filter(|times| !times.is_empty()))
             .map(|times| sample_quantile(times, 0.99, run.confidence));
-        found.failover_s = p99.map(|p99| (p99.estimate, p99.high));
+        measured.failover_s = p99.map(|p99| (p99.estimate, p99.high));
         let verdict = match times_s {
             Some(times_s) => p99_within(&times_s, limit_s, run.confidence),
             None => Verdict::Unknown(failure.unwrap_or(Diagnostic::warning("plan-no-failover"))),
         };
-        found.record(
+        measured.record(
             TargetKind::Failover,
             TargetKind::Failover.to_string(),
             verdict,
         );
     }
     if let Some(limit) = targets.utilisation {
-        found.add_utilisation(
+        measured.add_utilisation(
             (&targets.service, limit, further.peak.area),
             (scenario, files),
             seed,
@@ -203,20 +203,20 @@ pub(super) fn measure(
     }
     if let Some(risk) = further
         .accepted_risks
-        .and_then(|known| safety::new_risk(scenario, known))
+        .and_then(|accepted| safety::new_risk(scenario, accepted))
     {
         let kind = TargetKind::DataSafety;
-        found.record(kind, format!("{kind} ({})", risk.code), Verdict::Missed);
-        found.diagnostics.push(risk.warning());
+        measured.record(kind, format!("{kind} ({})", risk.code), Verdict::Missed);
+        measured.diagnostics.push(risk.warning());
     }
     if scenario.has_recovery_targets() {
-        found.add_recovery((scenario, files), seed, stop);
+        measured.add_recovery((scenario, files), seed, stop);
     }
-    Ok(found)
+    Ok(measured)
 }
 
 impl Verdict {
-    /// For a bad share and the good share that is required.
+    /// Judges a bad share against the good share that `target` requires.
     pub(super) fn of(share: &Estimate, target: f64) -> Verdict {
         match TargetStatus::of(share, target) {
             TargetStatus::Met => Verdict::Met,
@@ -228,7 +228,7 @@ impl Verdict {
     }
 }
 
-/// For ascending failover times. A design that never fails over misses every limit.
+/// Judges ascending failover times. A design that never fails over misses every limit.
 fn p99_within(times_s: &[f64], limit_s: f64, confidence: f64) -> Verdict {
     if times_s.is_empty() || sample_quantile(times_s, 0.99, confidence).high > limit_s {
         Verdict::Missed

@@ -43,13 +43,13 @@ pub struct Trial {
     pub at: f64,
     pub set: Overrides,
     pub unavailability: Estimate,
-    /// Where the service has a demand.
+    /// The share of requests that fail, if the service has a demand.
     pub failed_share: Option<Estimate>,
-    /// Where it has a latency objective.
+    /// The requests that miss the latency objective, if it has one.
     pub missed: Option<Missed>,
     /// For settings of a data set: its RPO or RTO as a multiple of the target, whichever is larger.
     pub recovery: f64,
-    /// What a user of these values should know.
+    /// Notes and warnings about these values.
     pub remarks: Vec<Diagnostic>,
     is_full: bool,
 }
@@ -63,11 +63,11 @@ impl Trial {
     /// One unavailability for that target, the latency objective, and the RPO and RTO.
     pub fn judged(&self, allowed: f64) -> Estimate {
         let joint = latency_target::joint(self.down(), allowed, self.missed);
-        let least = (self.recovery * allowed).min(1.0);
+        let floor = (self.recovery * allowed).min(1.0);
         Estimate {
-            estimate: joint.estimate.max(least),
-            low: joint.low.max(least),
-            high: joint.high.max(least),
+            estimate: joint.estimate.max(floor),
+            low: joint.low.max(floor),
+            high: joint.high.max(floor),
             ..joint
         }
     }
@@ -178,7 +178,7 @@ impl Question<'_> {
         answer.settings = sizes
             .map(|(group, n)| modification::resize(group, *n))
             .collect();
-        // The VMs are what the hosts are bought for.
+        // VM groups keep their size: they are the workload for which the hosts are sized.
         let sizes = |(group, now): (&String, &u64)| {
             if self.scenario.vms.has_group(group) {
                 vec![*now]
@@ -192,7 +192,7 @@ impl Question<'_> {
             starts.extend([0, 1].map(|spares| needed.with_spares(spares, &now)));
         }
         answer.chosen = self.confirmed_search(answer, &mut |answer| {
-            let found = sizing::search(&allowed, starts.clone(), &mut |counts| {
+            let result = sizing::search(&allowed, starts.clone(), &mut |counts| {
                 let set = modification::resize_all(self.scenario, counts);
                 let down = self.record_once(counts[0] as f64, set, answer)?;
                 Ok(down.map(|down| Score {
@@ -201,11 +201,11 @@ impl Question<'_> {
                     cost: counts.iter().sum::<u64>() as f64,
                 }))
             })?;
-            answer.notes.push(match found.is_over_budget {
+            answer.notes.push(match result.is_over_budget {
                 true => Diagnostic::note("solve-for-over-budget"),
                 false => Diagnostic::note("solve-for-groups-searched"),
             });
-            let best = found.best.filter(|(_, score)| score.misses == 0);
+            let best = result.best.filter(|(_, score)| score.misses == 0);
             Ok(best.map(|(counts, _)| modification::resize_all(self.scenario, &counts)))
         })?;
         answer.solved.at = answer
@@ -218,10 +218,10 @@ impl Question<'_> {
     fn scale(&self, settings: &[Setting], answer: &mut Answer) -> Result<(), RunError> {
         let now = settings
             .iter()
-            .map(|one| (one.path.clone(), one.value.clone()));
+            .map(|setting| (setting.path.clone(), setting.value.clone()));
         answer.settings = now.collect();
         let written = |at: f64| -> Overrides {
-            let value = |one: &Setting| Some((one.path.clone(), one.written(at)?));
+            let value = |setting: &Setting| Some((setting.path.clone(), setting.written(at)?));
             settings.iter().filter_map(value).collect()
         };
         let mut solved = factor(self.allowed, &mut |at| self.record(at, written(at), answer))?;
@@ -255,16 +255,16 @@ impl Question<'_> {
     ) -> Result<(), RunError> {
         let now = settings
             .iter()
-            .map(|one| (one.path.clone(), one.value.clone()));
+            .map(|setting| (setting.path.clone(), setting.value.clone()));
         answer.settings = now.collect();
         let whole = settings[0].count();
         let written = |factor: f64| -> (f64, Overrides) {
             let count = whole.map(|now| (now.max(1) as f64 * factor).round().max(1.0));
-            let value = |one: &Setting| {
+            let value = |setting: &Setting| {
                 let value = count
                     .map(|count| count.to_string())
-                    .or(one.written(factor))?;
-                Some((one.path.clone(), value))
+                    .or(setting.written(factor))?;
+                Some((setting.path.clone(), value))
             };
             let at = count.unwrap_or_else(|| settings[0].written_factor(factor));
             (at, settings.iter().filter_map(value).collect())
@@ -347,8 +347,8 @@ impl Question<'_> {
         set: Overrides,
         answer: &mut Answer,
     ) -> Result<Option<Estimate>, RunError> {
-        match answer.trials.iter().find(|known| known.set == set) {
-            Some(known) => Ok(Some(known.judged(self.allowed))),
+        match answer.trials.iter().find(|trial| trial.set == set) {
+            Some(trial) => Ok(Some(trial.judged(self.allowed))),
             None => self.record(at, set, answer),
         }
     }
@@ -410,7 +410,7 @@ impl Question<'_> {
         self.progress.about(&in_words(&set));
         let (service, run) = (self.service, self.evaluate(&scenario, is_full)?);
         self.allowance.charge(run.work());
-        let Some(found) = run.service(service) else {
+        let Some(outcome) = run.service(service) else {
             return Ok(Err(Rejected {
                 kind: Rejection::Invalid,
                 reason: format!("it has no service `{service}`"),
@@ -418,13 +418,13 @@ impl Question<'_> {
             }));
         };
         // Wrapped, because a result does not list the diagnostics of a design among its notes.
-        let placed = |one| Diagnostic::note("solve-for-placement").value("placement", one);
+        let placed = |note| Diagnostic::note("solve-for-placement").value("placement", note);
         let refused = |why| Diagnostic::warning("solve-for-value-refused").value("reason", why);
         let placement = modification::placement(self.scenario, &scenario);
-        let mut remarks: Vec<Diagnostic> = placement.into_iter().map(placed).collect();
-        remarks.extend(modification::new_refusal(self.scenario, &scenario).map(refused));
+        let mut diagnostics: Vec<Diagnostic> = placement.into_iter().map(placed).collect();
+        diagnostics.extend(modification::new_refusal(self.scenario, &scenario).map(refused));
         let (design, stop) = ((&scenario, self.design.files), self.progress.stop());
-        remarks.extend(safety::data_risks(&scenario).iter().map(DataRisk::warning));
+        diagnostics.extend(safety::data_risks(&scenario).iter().map(DataRisk::warning));
         let mut recovery = 0.0;
         if scenario.has_recovery_targets() && set.iter().any(|(path, _)| path.starts_with("data."))
         {
@@ -432,9 +432,9 @@ impl Question<'_> {
                 .iter()
                 .map(DisasterRecovery::share_of_targets)
                 .fold(0.0, f64::max);
-            remarks.push(Diagnostic::warning("solve-for-recovery-targets"));
+            diagnostics.push(Diagnostic::warning("solve-for-recovery-targets"));
         } else {
-            remarks.extend(disaster::missed_targets(&disaster::with_targets(
+            diagnostics.extend(disaster::missed_targets(&disaster::with_targets(
                 design, run.seed, stop,
             )));
         }
@@ -442,10 +442,10 @@ impl Question<'_> {
             at,
             set,
             recovery,
-            unavailability: found.judged_share(false),
-            failed_share: found.load.as_ref().map(|_| found.judged_share(true)),
-            missed: Missed::of(found),
-            remarks,
+            unavailability: outcome.judged_share(false),
+            failed_share: outcome.load.as_ref().map(|_| outcome.judged_share(true)),
+            missed: Missed::of(outcome),
+            remarks: diagnostics,
             is_full,
         }))
     }
@@ -478,8 +478,8 @@ impl Question<'_> {
         };
         if is_full {
             let record = evaluator.availability_of(&read, (scenario, files), progress)?;
-            let is_open = record.service(service).is_some_and(|found| {
-                TargetStatus::at_most(&objective::judged(found, allowed), allowed)
+            let is_open = record.service(service).is_some_and(|outcome| {
+                TargetStatus::at_most(&objective::judged(outcome, allowed), allowed)
                     == TargetStatus::Undecided
             });
             if is_open && by_requests && self.may_extend && !evaluator.has_ranges() {
@@ -512,11 +512,11 @@ impl Question<'_> {
         let notes = answer.notes.len();
         loop {
             answer.notes.truncate(notes);
-            let found = search(answer)?;
+            let chosen = search(answer)?;
             let Some(trial) = answer
                 .trials
                 .iter_mut()
-                .find(|trial| Some(&trial.set) == found.as_ref())
+                .find(|trial| Some(&trial.set) == chosen.as_ref())
             else {
                 return Ok(None);
             };

@@ -32,13 +32,13 @@ pub(super) fn search(
         return Ok(None);
     };
     // The exponent of the probes, and the farthest factor on the side of the present value.
-    let mut ways: Vec<(i32, f64)> = match grows {
+    let mut directions: Vec<(i32, f64)> = match grows {
         Some(grows) => vec![(if grows == is_met_now { 1 } else { -1 }, 1.0)],
         None => vec![(1, 1.0), (-1, 1.0)],
     };
     for probe in PROBES {
         let mut open = Vec::new();
-        for (exponent, mut near) in ways {
+        for (exponent, mut near) in directions {
             let (mut at, mut rejected) = (probe.powi(exponent), None);
             for _ in 0..=RETREATS {
                 match is_met(at)? {
@@ -56,7 +56,7 @@ pub(super) fn search(
                 at = (near * rejected).sqrt();
             }
         }
-        ways = open;
+        directions = open;
     }
     Ok(None)
 }
@@ -83,7 +83,7 @@ mod tests {
     fn found(grows: Option<bool>, fails: impl Fn(f64) -> Option<bool>) -> Option<f64> {
         let down = |fails| Estimate::exact(if fails { 1.0 } else { 1e-6 }, 0.95);
         let bracket = search(1e-3, grows, &mut |at| Ok(fails(at).map(down)));
-        bracket.expect("an answer").map(|one| one.met)
+        bracket.expect("an answer").map(|bracket| bracket.met)
     }
 
     #[test]

@@ -52,7 +52,9 @@ impl Variable {
             false => Vec::new(),
         };
         if Variable::is_demand(name) {
-            let scale = of_load.into_iter().find(|one| one.path == LOAD_SCALE);
+            let scale = of_load
+                .into_iter()
+                .find(|setting| setting.path == LOAD_SCALE);
             let error = Diagnostic::error("solve-for-no-demand").service(service);
             return scale
                 .map(Variable::Demand)
@@ -70,13 +72,13 @@ impl Variable {
             [] => Variable::of_load(name, service, &of_load)
                 .unwrap_or_else(|| Err(unknown(name, &[all, of_load].concat())))
                 .map_err(AnalysisError::Refused),
-            [one] if one.count().is_some() => Ok(Variable::Count {
-                path: one.path.clone(),
-                now: one.count().unwrap_or_default(),
+            [only] if only.count().is_some() => Ok(Variable::Count {
+                path: only.path.clone(),
+                now: only.count().unwrap_or_default(),
             }),
             some if some.iter().all(Setting::is_continuous) => Ok(Variable::Values(chosen)),
-            [one, ..] => Err(AnalysisError::Refused(
-                Diagnostic::error("solve-for-not-numeric").value("path", &one.path),
+            [first, ..] => Err(AnalysisError::Refused(
+                Diagnostic::error("solve-for-not-numeric").value("path", &first.path),
             )),
         }
     }
@@ -88,30 +90,37 @@ impl Variable {
     /// A name means the numbers of `service` before those of other services. A table, such as the
     /// percentiles of `time`, is scaled as a whole.
     fn of_load(name: &str, service: &str, all: &[Setting]) -> Option<Result<Variable, Diagnostic>> {
-        let (suffix, own) = (format!(".{name}"), format!("service.{service}."));
-        let is_named = |one: &&Setting| {
-            let path = format!(".{}", one.path);
+        let (suffix, prefix) = (format!(".{name}"), format!("service.{service}."));
+        let is_named = |setting: &&Setting| {
+            let path = format!(".{}", setting.path);
             let table = path.rsplit_once('.').map(|(table, _)| table);
             let table = table.filter(|table| table.ends_with(".time"));
             path.ends_with(&suffix) || table.is_some_and(|table| table.ends_with(&suffix))
         };
         let mut chosen: Vec<Setting> = all.iter().filter(is_named).cloned().collect();
-        if chosen.iter().any(|one| one.path.starts_with(&own)) {
-            chosen.retain(|one| one.path.starts_with(&own));
+        if chosen
+            .iter()
+            .any(|setting| setting.path.starts_with(&prefix))
+        {
+            chosen.retain(|setting| setting.path.starts_with(&prefix));
         }
         Some(match &chosen[..] {
             [] => return None,
-            [one] if one.path == LOAD_SCALE => Ok(Variable::Demand(one.clone())),
-            [one] if one.count().is_some() => Ok(Variable::OfLoad(chosen)),
+            [only] if only.path == LOAD_SCALE => Ok(Variable::Demand(only.clone())),
+            [only] if only.count().is_some() => Ok(Variable::OfLoad(chosen)),
             some if some.iter().all(Setting::is_continuous) => Ok(Variable::OfLoad(chosen)),
-            [one, ..] => Err(Diagnostic::error("solve-for-not-numeric").value("path", &one.path)),
+            [first, ..] => {
+                Err(Diagnostic::error("solve-for-not-numeric").value("path", &first.path))
+            }
         })
     }
 
     /// Whether it can change the latency of an idle system.
     pub fn may_change_service_time(&self) -> bool {
         match self {
-            Variable::Values(settings) => settings.iter().any(|one| one.path.ends_with(".size")),
+            Variable::Values(settings) => settings
+                .iter()
+                .any(|setting| setting.path.ends_with(".size")),
             Variable::Count { path, .. } => path.ends_with(".size"),
             Variable::OfLoad(_) => true,
             Variable::Tiers | Variable::Demand(_) => false,
@@ -144,14 +153,17 @@ impl Variable {
 }
 
 fn unknown(name: &str, all: &[Setting]) -> Diagnostic {
-    let known = all.iter().filter(|one| one.is_continuous());
-    let last = |one: &Setting| one.path.rsplit('.').next().map(str::to_owned);
-    let mut names: Vec<String> = known.filter_map(last).chain([NODES.to_owned()]).collect();
-    if all.iter().any(|one| one.path == LOAD_SCALE) {
+    let continuous = all.iter().filter(|setting| setting.is_continuous());
+    let last = |setting: &Setting| setting.path.rsplit('.').next().map(str::to_owned);
+    let mut names: Vec<String> = continuous
+        .filter_map(last)
+        .chain([NODES.to_owned()])
+        .collect();
+    if all.iter().any(|setting| setting.path == LOAD_SCALE) {
         names.push(DEMAND[0].to_owned());
     }
     for time in [MTBF, MTTR] {
-        if names.iter().any(|known| known == time.expands_to) {
+        if names.iter().any(|name| name == time.expands_to) {
             names.push(time.key.to_owned());
         }
     }
