@@ -44,7 +44,7 @@ pub struct Advice {
     pub baseline: RunOutcome,
     /// The candidates, in their order.
     pub tried: Vec<Tried>,
-    /// Was it stopped before it was complete?
+    /// Whether it was stopped before it was complete.
     pub interrupted: bool,
     /// The share of requests of the ranked service that fail, where it has a demand.
     pub failed_share: Option<Estimate>,
@@ -167,8 +167,8 @@ pub fn search_from(
     Ok(advice)
 }
 
-/// The service to judge where none is named: of these `candidates` the main one, or else the one
-/// that is down longest in a run.
+/// The service to rank by if none is named: the main service if it is among `candidates`, or else
+/// the candidate with the most downtime in a run.
 pub fn default_service(
     scenario: &Scenario,
     candidates: &[&str],
@@ -200,7 +200,7 @@ impl Tried {
         progress: &dyn ProgressObserver,
     ) -> Tried {
         let scenario = candidate.scenario.as_ref().map_err(String::clone);
-        let found = scenario.and_then(|scenario| match new_refusal(baseline, scenario) {
+        let result = scenario.and_then(|scenario| match new_refusal(baseline, scenario) {
             Some(refusal) => Err(refusal),
             // A variant that fails to run is reported with its candidate, not as an error.
             None => savings
@@ -211,8 +211,8 @@ impl Tried {
             id: candidate.id.clone(),
             text: candidate.text.clone(),
             cost_per_year: candidate.cost_per_year,
-            replications: found.as_ref().map_or(0, |(_, replications)| *replications),
-            found: found.map(|(services, _)| services),
+            replications: result.as_ref().map_or(0, |(_, replications)| *replications),
+            found: result.map(|(services, _)| services),
             requests: None,
         }
     }
@@ -228,7 +228,11 @@ fn worst_of(run: &RunOutcome, is_candidate: impl Fn(&str) -> bool + Clone) -> St
         .services
         .iter()
         .filter(move |(name, _)| is_candidate(name));
-    let worst = least_available(services.clone().map(|(_, one)| one.unavailability.estimate));
-    let worst = worst.and_then(|place| services.nth(place));
+    let worst = least_available(
+        services
+            .clone()
+            .map(|(_, service)| service.unavailability.estimate),
+    );
+    let worst = worst.and_then(|index| services.nth(index));
     worst.map_or(String::new(), |(name, _)| name.clone())
 }

@@ -19,7 +19,7 @@ use std::sync::LazyLock;
 
 /// The ids of changes that come from the diagnosis begin with this.
 pub(crate) const TUNE: &str = "tune-";
-/// Those of them that lengthen a timeout begin with this.
+/// The id prefix of tuning changes that lengthen a timeout.
 pub(crate) const LONGER: &str = "tune-longer-";
 /// The ids of changes that add a node to a group begin with this.
 pub(crate) const ONE_MORE: &str = "one-more-node";
@@ -31,7 +31,7 @@ pub(crate) const MAX_NODES: u64 = 64;
 /// A setting is tuned if its timers may account for this share of the downtime, and are estimated
 /// at half of it or more.
 const SIGNIFICANT: f64 = 0.1;
-/// Replications of the diagnosis at most: those of `explain`.
+/// The maximum number of replications of the diagnosis, as in `explain`.
 const MAX_REPLICATIONS: u64 = 100;
 /// The event budget of the diagnosis, which reduces the replications of a large model.
 const EVENTS: u64 = 1_000_000;
@@ -41,7 +41,7 @@ const MIN_REPLICATIONS: u64 = 16;
 pub(crate) static CATALOGUE: LazyLock<Option<Catalogue>> =
     LazyLock::new(|| Catalogue::built_in().ok());
 
-/// Among the `causes` that a change addresses.
+/// The name of lost writes among the `causes` that a change addresses.
 pub(crate) const LOST_WRITES: &str = "lost_writes";
 
 pub(crate) fn headline(id: &str) -> Option<(&'static Headline, Option<&str>)> {
@@ -200,9 +200,9 @@ pub(crate) fn accepted(variant: &Variant<'_>, before: &Scenario) -> Result<Scena
 
 /// What the real software would refuse in `after` and not in `before`.
 pub(crate) fn new_refusal(before: &Scenario, after: &Scenario) -> Option<String> {
-    let known = refused::all(before);
+    let existing = refused::all(before);
     let mut refusals = refused::all(after).into_iter();
-    let new = refusals.find(|one| known.iter().all(|old| old.message != one.message))?;
+    let new = refusals.find(|new| existing.iter().all(|old| old.message != new.message))?;
     Some(format!("{}: {}", new.message, new.says))
 }
 
@@ -260,18 +260,19 @@ pub(crate) fn resize_all(scenario: &Scenario, counts: &[u64]) -> Overrides {
 
 /// Where the nodes are that `after` has more or fewer than `before`.
 pub(crate) fn placement(before: &Scenario, after: &Scenario) -> Vec<Diagnostic> {
-    let is_new = |one: &&Diagnostic| one.is("design-resized") && !before.diagnostics.contains(one);
+    let is_new =
+        |note: &&Diagnostic| note.is("design-resized") && !before.diagnostics.contains(note);
     after.diagnostics.iter().filter(is_new).cloned().collect()
 }
 
 /// One server more in each group, and one fewer where two or more are left.
 pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
-    let (mut found, inventory) = (Vec::new(), Inventory::of(scenario));
+    let (mut changes, inventory) = (Vec::new(), Inventory::of(scenario));
     let mut groups = group_sizes(scenario);
     groups.retain(|(name, _)| scenario.has_nodes && !scenario.vms.has_group(name));
     for (index, (group, now)) in groups.into_iter().enumerate() {
         let mut add = |id: &str, word: &str, count: u64| {
-            found.push(Modification {
+            changes.push(Modification {
                 id: match index {
                     0 => id.to_owned(),
                     _ => format!("{id}-{group}"),
@@ -287,7 +288,7 @@ pub(crate) fn resizes(scenario: &Scenario, costs: &Costs) -> Vec<Modification> {
             add(ONE_FEWER, "fewer", now - 1);
         }
     }
-    found
+    changes
 }
 
 /// One server more in a group.
@@ -356,10 +357,13 @@ pub(crate) fn add_tuned(
             name: &rule.timer,
         };
         for tuning in catalogue.tunings.of(timer, scenario, &settings) {
-            match candidates.iter_mut().find(|s| s.tuning.path == tuning.path) {
-                Some(known) => {
-                    known.share += waited.share.estimate;
-                    known.share_high += waited.share.high;
+            match candidates
+                .iter_mut()
+                .find(|entry| entry.tuning.path == tuning.path)
+            {
+                Some(existing) => {
+                    existing.share += waited.share.estimate;
+                    existing.share_high += waited.share.high;
                 }
                 None => candidates.push(TuningCandidate {
                     tuning,
@@ -370,28 +374,28 @@ pub(crate) fn add_tuned(
             }
         }
     }
-    candidates.retain(|one| one.share >= SIGNIFICANT / 2.0 && one.share_high >= SIGNIFICANT);
+    candidates.retain(|wait| wait.share >= SIGNIFICANT / 2.0 && wait.share_high >= SIGNIFICANT);
     let tuned = |candidate: &TuningCandidate| candidate.modification(design, scenario);
     add_new(changes, candidates.iter().map(tuned).collect(), design);
     Ok(())
 }
 
-/// Adds the changes in `found` that the catalogue does not have under a name of its own.
+/// Adds the changes in `proposed` that the catalogue does not have under a name of its own.
 pub(super) fn add_new(
     changes: &mut Vec<Modification>,
-    mut found: Vec<Modification>,
+    mut proposed: Vec<Modification>,
     design: &Variant<'_>,
 ) {
-    let result = |one: &Modification| Some(told(&one.apply(design).ok()?.scenario().ok()?));
-    if !found.is_empty() {
-        let known: Vec<String> = changes
+    let result = |change: &Modification| Some(told(&change.apply(design).ok()?.scenario().ok()?));
+    if !proposed.is_empty() {
+        let existing: Vec<String> = changes
             .iter()
-            .filter(|one| !one.resizes)
+            .filter(|change| !change.resizes)
             .filter_map(result)
             .collect();
-        found.retain(|one| result(one).is_none_or(|design| !known.contains(&design)));
+        proposed.retain(|change| result(change).is_none_or(|design| !existing.contains(&design)));
     }
-    changes.extend(found);
+    changes.extend(proposed);
 }
 
 impl TuningCandidate {

@@ -11,7 +11,7 @@ use crate::scenario::Scenario;
 use crate::sort::{Sort, sort_numbers};
 use serde::{Deserialize, Serialize};
 
-/// The changes that get a forecast, at most.
+/// The maximum number of changes that get a forecast.
 const MAX_CHANGES: usize = 12;
 /// "Every plausible case" allows for this share of exceptions: the tails of a range have no end.
 const EXCEPTIONS: f64 = 0.01;
@@ -120,7 +120,11 @@ fn that_matter<'a>(
         let mut services = tried.found.iter().flatten();
         let gain = match advice.ranks_by_requests {
             true => tried.requests?.saved_share,
-            false => services.find(|one| one.service == service)?.saved_minutes,
+            false => {
+                services
+                    .find(|saving| saving.service == service)?
+                    .saved_minutes
+            }
         };
         (gain.estimate != 0.0).then_some((gain, tried, (*scenario)?))
     };

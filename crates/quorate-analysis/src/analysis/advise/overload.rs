@@ -20,8 +20,8 @@ pub(crate) fn remedies(
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<Vec<Modification>, RunError> {
-    let mut demands = scenario.services.iter().flat_map(|one| &one.demand);
-    let gives_up = demands.any(|one| one.timeout.is_some() || one.places.is_some());
+    let mut demands = scenario.services.iter().flat_map(|service| &service.demand);
+    let gives_up = demands.any(|demand| demand.timeout.is_some() || demand.places.is_some());
     // Otherwise overload only delays requests.
     if !has_demand(scenario, service) || !(gives_up || scenario.follows_queues()) {
         return Ok(Vec::new());

@@ -73,7 +73,7 @@ pub struct Alternative {
     pub set: Overrides,
     /// Where nodes were added or removed.
     pub placement: Vec<Diagnostic>,
-    /// One that the unchanged design does not have.
+    /// A risk of data loss that the unchanged design does not have.
     pub data_risk: Option<DataRisk>,
     text: String,
     cost_per_year: Option<f64>,
@@ -114,7 +114,8 @@ impl Question<'_> {
             .map(DataRisk::warning)
             .chain(no_remedy(scenario, &record, &service))
             .collect();
-        let candidates = Vec::from_iter(alternatives.iter().map(|one| one.candidate(scenario)));
+        let candidates =
+            Vec::from_iter(alternatives.iter().map(|change| change.candidate(scenario)));
         let ranked = Some(service.as_str());
         let sampling = (config, adaptive);
         let mut advice = search_from(ranked, (design, record), &candidates, sampling, progress)?;
@@ -127,7 +128,7 @@ impl Question<'_> {
                 other => excess_failures = other?,
             }
         }
-        let changed = Vec::from_iter(alternatives.iter().map(|one| one.changed().scenario));
+        let changed = Vec::from_iter(alternatives.iter().map(|change| change.changed().scenario));
         let forecaster = ServiceForecaster {
             evaluator: self.evaluator.clone(),
             files: self.files,
@@ -157,9 +158,15 @@ impl Question<'_> {
         let mut changes = modification::from_catalogue(&catalogue, design)?;
         let set = |change: &Modification| change.apply(design).ok().map(|variant| variant.set);
         // The catalogue has its own text and price for resizing some groups.
-        let known: Vec<_> = changes.iter().filter(|one| one.resizes).map(set).collect();
+        let existing: Vec<_> = changes
+            .iter()
+            .filter(|change| change.resizes)
+            .map(set)
+            .collect();
         let resizes = modification::resizes(scenario, self.costs).into_iter();
-        changes.extend(resizes.filter(|one| only.contains(&one.id) || !known.contains(&set(one))));
+        changes.extend(
+            resizes.filter(|change| only.contains(&change.id) || !existing.contains(&set(change))),
+        );
         let wants_diagnosis = only.is_empty() || only.iter().any(|id| id.starts_with(TUNE));
         if wants_diagnosis && !scenario.services.is_empty() {
             let (base, config) = ((design, scenario), self.evaluator.config());
@@ -173,10 +180,10 @@ impl Question<'_> {
                 &catalogue, base, service, config, progress,
             )?);
         }
-        let known: Vec<&str> = changes.iter().map(|change| change.id.as_str()).collect();
-        if let Some(id) = only.iter().find(|id| !known.contains(&id.as_str())) {
+        let ids: Vec<&str> = changes.iter().map(|change| change.id.as_str()).collect();
+        if let Some(id) = only.iter().find(|id| !ids.contains(&id.as_str())) {
             let unknown = Diagnostic::error("advise-no-such-change").value("id", id);
-            return Err(AnalysisError::Refused(unknown.value("known", known)));
+            return Err(AnalysisError::Refused(unknown.value("known", ids)));
         }
         changes.retain(|change| only.is_empty() || only.contains(&change.id));
         Ok(changes)
@@ -184,7 +191,10 @@ impl Question<'_> {
 
     fn alternative(&self, change: Modification) -> Result<Alternative, RunError> {
         let variant = change.apply(&self.design);
-        let set = variant.iter().flat_map(|one| one.set.clone()).collect();
+        let set = variant
+            .iter()
+            .flat_map(|variant| variant.set.clone())
+            .collect();
         let scenario = variant.and_then(|variant| modification::accepted(&variant, self.scenario));
         let items = change.items(self.scenario, scenario.as_ref().ok());
         let placement = |after| modification::placement(self.scenario, after);
@@ -201,7 +211,7 @@ impl Question<'_> {
     }
 }
 
-/// Says so if the catalogue has nothing for the main cause.
+/// A warning if the catalogue has no remedy for the main cause.
 fn no_remedy(scenario: &Scenario, record: &RunOutcome, service: &str) -> Option<Diagnostic> {
     let root = record
         .service(service)?

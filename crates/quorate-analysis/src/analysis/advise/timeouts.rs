@@ -10,7 +10,7 @@ use crate::runner::{self, ProgressObserver, RunConfig, RunError};
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Catalogue, Overrides, Tuning, Variant};
 
-/// Two thirds serve daemons that refuse half of their default.
+/// Factors on the timeout. Two thirds is for daemons that reject half of their default.
 const SHORTER_BY: [f64; 5] = [0.5, 2.0 / 3.0, 0.25, 0.125, 0.0625];
 const LONGER_BY: [f64; 4] = [2.0, 4.0, 8.0, 16.0];
 /// All factors are searched if gray failures cause this share of the downtime.
@@ -43,7 +43,7 @@ pub(super) fn add(
     };
     let is_gray = search.gray_share(&part)? >= SIGNIFICANT;
     let settings = design.settings(scenario).map_err(RunError::Scenario)?;
-    let mut found = Vec::new();
+    let mut proposals = Vec::new();
     for protocol in &part.protocols {
         for (prefix, factors, purpose) in [
             (TUNE, &SHORTER_BY[..], "to detect failures sooner"),
@@ -53,14 +53,14 @@ pub(super) fn add(
                 continue;
             };
             let id = format!("{prefix}{}", tuning.path);
-            let is_diagnosed = changes.iter().any(|one| one.id == id);
+            let is_diagnosed = changes.iter().any(|change| change.id == id);
             if let Some(set) = search.pick(&tuning, is_gray || is_diagnosed)? {
-                changes.retain(|one| one.id != id);
-                found.push(Modification::tuned(id, &tuning, set, purpose));
+                changes.retain(|change| change.id != id);
+                proposals.push(Modification::tuned(id, &tuning, set, purpose));
             }
         }
     }
-    modification::add_new(changes, found, design);
+    modification::add_new(changes, proposals, design);
     Ok(())
 }
 
@@ -77,9 +77,9 @@ impl Search<'_> {
     fn gray_share(&self, part: &Scenario) -> Result<f64, RunError> {
         let run = runner::run(part, self.design.files, &self.config, self.progress)?;
         let service = run.service(self.service).into_iter();
-        let causes = service.flat_map(|one| &one.causes.root_causes);
-        Ok((causes.filter(|one| one.kind == "gray_failure"))
-            .map(|one| one.share)
+        let causes = service.flat_map(|service| &service.causes.root_causes);
+        Ok((causes.filter(|cause| cause.kind == "gray_failure"))
+            .map(|cause| cause.share)
             .sum())
     }
 
@@ -91,7 +91,7 @@ impl Search<'_> {
             other => other.ok(),
         };
         let service = run.as_ref().and_then(|run| run.service(self.service));
-        Ok(service.map_or(f64::INFINITY, |one| one.unavailability.estimate))
+        Ok(service.map_or(f64::INFINITY, |service| service.unavailability.estimate))
     }
 
     /// The best of the values that the software accepts, or without a search the first.
@@ -100,7 +100,7 @@ impl Search<'_> {
         tuning: &'t Tuning,
         searches: bool,
     ) -> Result<Option<&'t Overrides>, RunError> {
-        let (mut best, mut least) = (None, f64::INFINITY);
+        let (mut best, mut lowest) = (None, f64::INFINITY);
         for set in &tuning.attempts {
             let Ok(variant) = accepted(&self.design.with(set), self.scenario) else {
                 continue;
@@ -109,9 +109,9 @@ impl Search<'_> {
                 return Ok(Some(set));
             }
             let down = self.unavailability(&variant)?;
-            if down < least {
-                (best, least) = (Some(set), down);
-            } else if down > HOPELESS * least {
+            if down < lowest {
+                (best, lowest) = (Some(set), down);
+            } else if down > HOPELESS * lowest {
                 break;
             }
         }

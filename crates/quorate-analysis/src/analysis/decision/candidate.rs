@@ -1,5 +1,5 @@
-//! A design as the few numbers that decide, so that the rule also applies to the rows of a sweep, and
-//! between them.
+//! Reduces a design to the figures that the decision rule reads, so that the rule also applies to
+//! the rows of a sweep, and between them.
 
 use super::downtime::Downtimes;
 use super::{Decision, DesignFigures, TargetStatus, downtime_cost};
@@ -75,7 +75,7 @@ impl Candidate {
             .filter(|service| self.terms.main_service.is_none_or(|main| main == *service))
     }
 
-    /// That of the service by which it is judged.
+    /// The unavailability of the service by which the design is judged.
     pub(crate) fn share(&self) -> Option<Estimate> {
         self.judged_services()
             .map(|service| self.shares[service])
@@ -117,23 +117,27 @@ impl Candidate {
     }
 
     /// Interpolates. That is exact for prices and targets, and for figures that follow a power law.
-    pub(super) fn towards(&self, next: &Candidate, way: Way) -> Candidate {
-        let stated = |from: f64, to: f64| from + way.linear * (to - from);
-        let found = |from: f64, to: f64| match from > 0.0 && to > 0.0 {
-            true => from * libm::pow(to / from, way.logarithmic),
-            false => stated(from, to),
+    pub(super) fn towards(&self, next: &Candidate, position: Way) -> Candidate {
+        let linear = |from: f64, to: f64| from + position.linear * (to - from);
+        let geometric = |from: f64, to: f64| match from > 0.0 && to > 0.0 {
+            true => from * libm::pow(to / from, position.logarithmic),
+            false => linear(from, to),
         };
         let estimate = |from: &Estimate, to: &Estimate| Estimate {
-            estimate: found(from.estimate, to.estimate),
-            low: found(from.low, to.low),
-            high: found(from.high, to.high),
+            estimate: geometric(from.estimate, to.estimate),
+            low: geometric(from.low, to.low),
+            high: geometric(from.high, to.high),
             ..*from
         };
-        let optional = |from: Option<f64>, to: Option<f64>| Some(stated(from?, to?));
-        let nearer = if way.logarithmic < 0.5 { self } else { next };
+        let optional = |from: Option<f64>, to: Option<f64>| Some(linear(from?, to?));
+        let nearer = if position.logarithmic < 0.5 {
+            self
+        } else {
+            next
+        };
         let (from, to) = (&self.terms, &next.terms);
         let mut terms = nearer.terms.clone();
-        terms.cost.per_year = stated(from.cost.per_year, to.cost.per_year);
+        terms.cost.per_year = linear(from.cost.per_year, to.cost.per_year);
         terms.downtime_cost_per_hour =
             optional(from.downtime_cost_per_hour, to.downtime_cost_per_hour);
         terms.rpo_s = optional(from.rpo_s, to.rpo_s);

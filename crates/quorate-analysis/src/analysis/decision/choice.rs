@@ -21,12 +21,12 @@ pub(crate) fn downtime_cost(price: f64, share: f64) -> f64 {
 
 /// The `best` design for a service, if `design` does not suit it.
 fn objection(service: &Downtimes<'_>, design: usize, best: Option<usize>) -> Option<usize> {
-    let [own, other] = [design, best?].map(|design| Some(service.judged(design)?.estimate));
-    is_materially_worse(own?, other?).then_some(best?)
+    let [share, other] = [design, best?].map(|design| Some(service.judged(design)?.estimate));
+    is_materially_worse(share?, other?).then_some(best?)
 }
 
 impl Decision {
-    /// Before any design is chosen. `has_target` is about availability.
+    /// A decision in which no design is chosen yet. `has_target` refers to availability targets.
     pub(super) fn open(
         designs: Vec<DesignFigures>,
         downtime_cost_per_hour: Option<f64>,
@@ -144,12 +144,13 @@ impl Decision {
                 has_sound && design.is_overloaded(),
             )
         };
-        let fewest = offers.iter().map(faults).min();
-        offers.retain(|offer| Some(faults(offer)) == fewest);
+        let min_faults = offers.iter().map(faults).min();
+        offers.retain(|offer| Some(faults(offer)) == min_faults);
         offers
     }
 
-    /// Of those, the ones that suit every service, if any do: the least available may be indifferent.
+    /// The least faulty designs that suit every service, or all of them if none does. The least
+    /// available service alone may be indifferent.
     pub(super) fn offers(&self, judged: &[Downtimes<'_>]) -> Vec<Offer> {
         let mut offers = self.least_faulty(judged);
         if self.rule != DecisionRule::Value || judged.len() < 2 {
@@ -172,7 +173,7 @@ impl Decision {
         offers
     }
 
-    /// Their order breaks exact ties: the most tolerated failures first, then by name.
+    /// The offers in the order that breaks exact ties: most tolerated failures first, then by name.
     fn ranked(&self, judged: &[Downtimes<'_>]) -> Vec<Offer> {
         let offer = |(design, figures): (usize, &DesignFigures)| {
             Some(Offer {
@@ -257,7 +258,7 @@ impl Decision {
     }
 
     fn recommend<'a>(&mut self, judged: &[Downtimes<'a>], deciding: &Downtimes<'a>, chosen: usize) {
-        // The doubts are those of the services that lead to the choice.
+        // Only the services that lead to the choice can make it a close call.
         let with_offers = [judged, slice::from_ref(deciding)]
             .map(|services| (services, self.least_faulty(services)));
         let (judged, offers) = with_offers

@@ -25,7 +25,7 @@ pub(super) struct Downtimes<'a> {
     by_requests: Option<Vec<Option<Estimate>>>,
 }
 
-/// Of these services, the one that is least available in a design, with its unavailability.
+/// The least available service of a design, with its unavailability.
 pub(super) fn worst<'d, 'a>(
     services: &'d [Downtimes<'a>],
     design: usize,
@@ -39,10 +39,10 @@ pub(super) fn worst<'d, 'a>(
 /// [`Downtimes::excess`] of the least available service of each design.
 pub(super) fn excess_of_worst(services: &[Downtimes<'_>], a: usize, b: usize) -> Estimate {
     match (worst(services, a), worst(services, b)) {
-        (Some((own, of_a)), Some((other, of_b))) if own.service != other.service => {
+        (Some((first, of_a)), Some((other, of_b))) if first.service != other.service => {
             independent_difference(&of_a, &of_b)
         }
-        (own, _) => own
+        (first, _) => first
             .map_or(&services[0], |(service, _)| service)
             .excess(a, b),
     }
@@ -54,15 +54,16 @@ impl<'a> Downtimes<'a> {
         service: &'a str,
         paired: &'a Paired<'a>,
     ) -> Downtimes<'a> {
-        let results = || outcomes.iter().map(|one| one.service(service));
+        let results = || outcomes.iter().map(|run| run.service(service));
         let expected = |by_requests: bool| {
             let is_known = |share: &Estimate| !share.estimate.is_nan();
             Vec::from_iter(
-                results().map(|found| Some(found?.expected_share(by_requests)).filter(is_known)),
+                results().map(|result| Some(result?.expected_share(by_requests)).filter(is_known)),
             )
         };
         let hides_failures = results().flatten().any(ServiceOutcome::hides_failures);
-        let is_by_requests = hides_failures || results().flatten().any(|one| one.load.is_some());
+        let is_by_requests =
+            hides_failures || results().flatten().any(|result| result.load.is_some());
         Downtimes {
             outcomes,
             paired,
@@ -74,7 +75,7 @@ impl<'a> Downtimes<'a> {
         }
     }
 
-    /// From the shares alone. Their differences are not paired, so the intervals of those are too wide.
+    /// Uses the shares alone. Differences are then unpaired, so their intervals are too wide.
     #[cfg(feature = "studies")]
     pub fn of_shares(service: &'a str, shares: Vec<Option<Estimate>>) -> Downtimes<'a> {
         Downtimes {
@@ -93,7 +94,7 @@ impl<'a> Downtimes<'a> {
         self.by_requests.as_ref().unwrap_or(&self.by_time)[design]
     }
 
-    /// The one figure that says most about a design.
+    /// The share to display: of failed requests if downtime hides them, otherwise of time.
     pub fn shown(&self, design: usize) -> Option<Estimate> {
         match self.hides_failures {
             true => self.judged(design),
@@ -101,7 +102,7 @@ impl<'a> Downtimes<'a> {
         }
     }
 
-    /// That of the best ranked design.
+    /// The lowest unavailability of any ranked design.
     pub fn least(&self) -> f64 {
         let real = (0..self.by_time.len()).filter(|design| self.is_ranked(*design));
         let shares = real.filter_map(|design| Some(self.judged(design)?.estimate));
@@ -162,8 +163,8 @@ impl<'a> Downtimes<'a> {
         let mut results = self
             .outcomes
             .iter()
-            .filter_map(|one| one.service(self.service));
-        results.find_map(|one| one.label.clone())
+            .filter_map(|outcome| outcome.service(self.service));
+        results.find_map(|result| result.label.clone())
     }
 
     /// Sets the downtime and the failed requests of a design.
@@ -172,10 +173,10 @@ impl<'a> Downtimes<'a> {
             .outcomes
             .get(design)
             .and_then(|outcome| outcome.service(self.service));
-        let forecast = result.and_then(|one| one.forecast.as_ref());
+        let forecast = result.and_then(|result| result.forecast.as_ref());
         let year = Nanos::SECONDS_PER_YEAR;
         figures.downtime_s_per_year = self.by_time[design].map(|share| share.scaled(year));
-        figures.downtime_range_s = forecast.map(|one| [one.low * year, one.high * year]);
+        figures.downtime_range_s = forecast.map(|range| [range.low * year, range.high * year]);
         figures.failed_share = self.by_requests.as_ref().and_then(|all| all[design]);
     }
 }

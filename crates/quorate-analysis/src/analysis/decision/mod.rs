@@ -45,17 +45,17 @@ pub struct Entrant<'a> {
     pub description: &'a Description,
     /// Its number of nodes, if nothing else sets it apart.
     pub size: Option<u64>,
-    /// The same for the nodes of one named group.
+    /// A group and its number of nodes, if nothing else sets the design apart.
     pub group_size: Option<(String, u64)>,
     pub has_witness: bool,
     pub cost: Cost,
 }
 
-/// What the user wants the choice to follow.
+/// The user's criteria for the choice.
 pub struct Question<'a> {
     /// The services that count. Empty for all.
     pub services: &'a [String],
-    /// The one of them by which all designs are judged.
+    /// The service by which all designs are judged.
     pub deciding: Option<&'a str>,
     pub downtime_cost_per_hour: Option<f64>,
     pub costs: &'a Costs,
@@ -69,7 +69,7 @@ pub fn decide(
     question: &Question<'_>,
     stop: &AtomicBool,
 ) -> Option<Decision> {
-    let descriptions = Vec::from_iter(entrants.iter().map(|one| Some(one.description)));
+    let descriptions = Vec::from_iter(entrants.iter().map(|entrant| Some(entrant.description)));
     let paired = paired_runs(outcomes);
     let complete = |index: usize, figures: &mut DesignFigures| {
         let (entrant, seed) = (&entrants[index], outcomes[index].seed);
@@ -124,7 +124,7 @@ fn paired_runs(outcomes: &[RunOutcome]) -> impl Fn(usize, usize, &str, bool) -> 
     }
 }
 
-/// The decision from what the results say. `complete` adds the other figures of each ranked design.
+/// Decides from the results. `complete` adds the other figures of each ranked design.
 fn among(
     (descriptions, outcomes): (&[Option<&Description>], &[RunOutcome]),
     question: &Question<'_>,
@@ -171,7 +171,7 @@ fn among(
     };
     let designs = outcomes.iter().enumerate().map(figures).collect();
     let mut decision = Decision {
-        interrupted: outcomes.iter().any(|one| one.interrupted),
+        interrupted: outcomes.iter().any(|run| run.interrupted),
         currency: question.costs.currency.clone(),
         has_example_prices: question.has_example_prices,
         ..Decision::open(
@@ -180,7 +180,7 @@ fn among(
             required.iter().any(Required::limits_downtime),
         )
     };
-    // Tolerated failures break ties, but are too dear to find for every service.
+    // Tolerated failures break ties, but are too expensive to compute for every service.
     let service = decision
         .deciding(&judged, decision.best_for(&judged))
         .service;
@@ -197,7 +197,7 @@ fn among(
 }
 
 /// The services that count, in the order of the scenarios.
-fn services<'a>(outcomes: &'a [RunOutcome], asked: &'a [String]) -> Vec<&'a str> {
+fn services<'a>(outcomes: &'a [RunOutcome], selected: &'a [String]) -> Vec<&'a str> {
     let names = |count| {
         outcomes
             .iter()
@@ -205,12 +205,12 @@ fn services<'a>(outcomes: &'a [RunOutcome], asked: &'a [String]) -> Vec<&'a str>
             .flat_map(|outcome| &outcome.services)
             .map(|(name, _)| name.as_str())
     };
-    if !asked.is_empty() {
-        let mut asked = Vec::from_iter(asked.iter().map(String::as_str));
-        asked.order_by_key(|service| names(outcomes.len()).position(|name| name == *service));
-        return asked;
+    if !selected.is_empty() {
+        let mut selected = Vec::from_iter(selected.iter().map(String::as_str));
+        selected.order_by_key(|service| names(outcomes.len()).position(|name| name == *service));
+        return selected;
     }
-    if outcomes.iter().any(|one| one.repeated_service().is_some()) {
+    if outcomes.iter().any(|run| run.repeated_service().is_some()) {
         return vec![MAIN];
     }
     names(1)
@@ -222,7 +222,7 @@ fn services<'a>(outcomes: &'a [RunOutcome], asked: &'a [String]) -> Vec<&'a str>
         .collect()
 }
 
-/// Of the services that most designs have, those that are marked as main, or else all.
+/// The services that most designs have; only the main ones among them, if any is marked so.
 fn judged<'a>(
     all: &[Downtimes<'a>],
     designs: &[Option<&Description>],
@@ -266,32 +266,32 @@ impl DesignFigures {
         let scenario = entrant.scenario;
         let crashes = outcome
             .service(service)
-            .and_then(|found| found.crashes.as_ref());
+            .and_then(|result| result.crashes.as_ref());
         if let Some(crashes) = crashes.filter(|_| scenario.has_nodes) {
             (self.failover_s, self.failover_tier) = (crashes.failover, crashes.tier.clone());
         }
-        let found = match outcome.tolerance(service, (scenario, entrant.files), stop) {
-            Ok(Some(found)) => found,
+        let tolerance = match outcome.tolerance(service, (scenario, entrant.files), stop) {
+            Ok(Some(tolerance)) => tolerance,
             Ok(None) => return,
             Err(warnings) => return self.diagnostics.extend(warnings),
         };
-        self.failures_tolerated = Some(found.at_once);
-        self.failures_tolerated_in_sequence = Some(found.in_sequence);
-        self.may_tolerate_more = found.may_tolerate_more;
-        self.tolerates_only_crashes = found.tolerates_only_crashes;
-        self.weakest_tier = found.tier;
-        self.survives_site_loss = found.survives_site_loss;
-        self.diagnostics.extend(found.warning);
+        self.failures_tolerated = Some(tolerance.at_once);
+        self.failures_tolerated_in_sequence = Some(tolerance.in_sequence);
+        self.may_tolerate_more = tolerance.may_tolerate_more;
+        self.tolerates_only_crashes = tolerance.tolerates_only_crashes;
+        self.weakest_tier = tolerance.tier;
+        self.survives_site_loss = tolerance.survives_site_loss;
+        self.diagnostics.extend(tolerance.warning);
     }
 
     /// The busiest node at the peak, as `load` finds it; without a demand, the growth of its share.
     fn add_load(&mut self, entrant: &Entrant<'_>, record: &RunOutcome, stop: &AtomicBool) {
         match record.utilisation((entrant.scenario, entrant.files), stop) {
-            Ok(Some(found)) => {
-                (self.utilisation, self.utilisation_one_lost) = (found.intact, found.one_lost);
-                self.busiest_tier = found.tier;
-                self.busiest_resource = found.resource;
-                let one_lost = found.one_lost.unwrap_or_default();
+            Ok(Some(load)) => {
+                (self.utilisation, self.utilisation_one_lost) = (load.intact, load.one_lost);
+                self.busiest_tier = load.tier;
+                self.busiest_resource = load.resource;
+                let one_lost = load.one_lost.unwrap_or_default();
                 if exceeds(one_lost, 1.0) && entrant.scenario.follows_queues() {
                     self.diagnostics
                         .push(Diagnostic::warning("decision-tolerance-ignores-load"));
@@ -313,8 +313,8 @@ impl DesignFigures {
         let all = services
             .iter()
             .filter_map(|name| outcome.service(name)?.expected_lost_writes());
-        let most = LostWrites::most_frequent(all);
-        self.lost_writes_per_year = most.map(|lost| lost.data_loss_events);
-        self.lost_seconds_per_year = most.map(|lost| lost.lost_seconds);
+        let worst = LostWrites::most_frequent(all);
+        self.lost_writes_per_year = worst.map(|lost| lost.data_loss_events);
+        self.lost_seconds_per_year = worst.map(|lost| lost.lost_seconds);
     }
 }

@@ -52,7 +52,7 @@ pub(crate) fn cause_key(root: &RootCause, scenario: &Scenario) -> &'static str {
     }
 }
 
-/// The compared designs, as changes need them.
+/// The inputs of the search for remedies.
 pub struct Search<'a> {
     pub variants: &'a [Variant<'a>],
     pub designs: &'a [Design<'a>],
@@ -90,9 +90,9 @@ impl Search<'_> {
                 .map(|(remedy, _)| remedy);
         }
         let mut adds_commit_latency = false;
-        for (place, other) in decision.designs.iter().enumerate() {
+        for (position, other) in decision.designs.iter().enumerate() {
             if loses_materially_more(other.lost_writes(), design.lost_writes())
-                && self.is_asynchronous(place)?
+                && self.is_asynchronous(position)?
             {
                 adds_commit_latency = !self.is_asynchronous(index)?;
                 break;
@@ -159,7 +159,8 @@ impl Search<'_> {
                 .utilisation_one_lost
                 .is_some_and(|load| exceeds(load, 1.0))
         });
-        let (changes, most) = match (bottleneck, result.expected_causes().root_causes.first()) {
+        let (changes, max_saving) = match (bottleneck, result.expected_causes().root_causes.first())
+        {
             (Some(tier), _) => (
                 Vec::from_iter(modification::one_more(scenario, tier, self.costs)),
                 share,
@@ -178,7 +179,7 @@ impl Search<'_> {
                 .is_none_or(|price| downtime_cost(price, saved) > remedy.cost_per_year)
         };
         let candidate = self.cheapest(index, changes).filter(|(remedy, _)| {
-            remedy.cost_per_year <= step.cost && beats_step(most) && pays(remedy, most)
+            remedy.cost_per_year <= step.cost && beats_step(max_saving) && pays(remedy, max_saving)
         });
         let Some((mut remedy, changed)) = candidate else {
             return Ok(None);

@@ -114,7 +114,7 @@ pub struct DesignFigures {
     pub failed_share: Option<Estimate>,
     /// How many nodes, whichever they are, may lose power at once.
     pub failures_tolerated: Option<u64>,
-    /// The same for one loss after another.
+    /// How many nodes may lose power one after another.
     pub failures_tolerated_in_sequence: Option<u64>,
     /// Whether these two are lower bounds, because more losses have too many combinations.
     pub may_tolerate_more: bool,
@@ -143,7 +143,7 @@ pub struct DesignFigures {
     pub diagnostics: Vec<Diagnostic>,
     /// The utilisation of the busiest node at the peak, with all nodes up.
     pub utilisation: Option<f64>,
-    /// The same after the worst loss of one node. None also if that stops a service.
+    /// `utilisation` after the worst loss of one node. None also if that stops a service.
     pub utilisation_one_lost: Option<f64>,
     /// `utilisation` in the busiest hour of the planning year, with growth and dated peaks.
     #[serde(default)]
@@ -224,7 +224,7 @@ impl DesignFigures {
     }
 }
 
-/// The step from a cheaper design to a dearer one.
+/// The step from a cheaper design to a more expensive one.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Step {
@@ -267,6 +267,6 @@ impl Decision {
 
     /// The design with this name.
     pub fn design(&self, name: &str) -> Option<&DesignFigures> {
-        self.designs.iter().find(|one| one.name == name)
+        self.designs.iter().find(|design| design.name == name)
     }
 }

@@ -10,14 +10,14 @@ use crate::runner::failover_loss::RARE_PER_YEAR;
 pub(crate) const MATERIAL_SHARE: f64 = 0.25;
 pub(crate) const MATERIAL_S: f64 = 60.0;
 
-/// It loses materially more writes if it loses this many times as much or as often.
+/// A design loses materially more writes if it loses this many times as much or as often.
 const LOSS_FACTOR: f64 = 2.0;
 /// Smaller differences of the amount, in seconds of writes a year, are those of replication lag.
 const LOSS_S: f64 = 1.0;
 /// Less than this fraction of the unavailability is no improvement worth showing.
 pub(crate) const NEGLIGIBLE: f64 = 0.01;
 
-/// For two unavailabilities.
+/// Whether one unavailability exceeds the other by both `MATERIAL_SHARE` and `MATERIAL_S`.
 pub(crate) fn is_materially_worse(share: f64, other: f64) -> bool {
     share - other > (MATERIAL_SHARE * other).max(MATERIAL_S / Nanos::SECONDS_PER_YEAR)
 }
@@ -27,17 +27,18 @@ pub(crate) fn is_worthwhile(saved: f64, share: f64) -> bool {
     saved > (NEGLIGIBLE * share).max(MATERIAL_S / Nanos::SECONDS_PER_YEAR)
 }
 
-/// Beyond sampling error. The amount must be larger in any case, so this never holds both ways.
-pub(crate) fn loses_materially_more(own: Option<LostWrites>, other: Option<LostWrites>) -> bool {
-    let exceeds = |own: Estimate, other: Estimate, least| {
-        own.estimate > LOSS_FACTOR * other.estimate && own.low - other.high > least
+/// Whether `lost` is materially more than `other`, beyond sampling error. The amount must be larger
+/// in any case, so this never holds both ways.
+pub(crate) fn loses_materially_more(lost: Option<LostWrites>, other: Option<LostWrites>) -> bool {
+    let exceeds = |lost: Estimate, other: Estimate, margin| {
+        lost.estimate > LOSS_FACTOR * other.estimate && lost.low - other.high > margin
     };
-    own.zip(other).is_some_and(|(own, other)| {
+    lost.zip(other).is_some_and(|(lost, other)| {
         // Rarer losses meet any RPO, and their amount is too uncertain to decide.
-        own.data_loss_events.estimate > RARE_PER_YEAR
-            && own.lost_seconds.low > other.lost_seconds.low
-            && (exceeds(own.data_loss_events, other.data_loss_events, RARE_PER_YEAR)
-                || exceeds(own.lost_seconds, other.lost_seconds, LOSS_S))
+        lost.data_loss_events.estimate > RARE_PER_YEAR
+            && lost.lost_seconds.low > other.lost_seconds.low
+            && (exceeds(lost.data_loss_events, other.data_loss_events, RARE_PER_YEAR)
+                || exceeds(lost.lost_seconds, other.lost_seconds, LOSS_S))
     })
 }
 
@@ -63,10 +64,10 @@ impl Offer {
     }
 
     fn with_certain_losses(&self) -> Offer {
-        self.with_losses(|found| Estimate::exact(found.estimate, found.confidence))
+        self.with_losses(|loss| Estimate::exact(loss.estimate, loss.confidence))
     }
 
-    /// A wide interval does not save it if an offer that loses less is ruled out.
+    /// Like `yields_to`, but a wide interval is ignored if an offer that loses less is ruled out.
     pub fn yields_among(&self, all: &[Offer], other: &Offer) -> bool {
         let amounts = |offer: &Offer| {
             offer
@@ -76,7 +77,7 @@ impl Offer {
         let loses_less = |third: &Offer| {
             amounts(third)
                 .zip(amounts(self))
-                .is_some_and(|(third, own)| third[0] <= own[0] && third[1] <= own[1])
+                .is_some_and(|(third, lost)| third[0] <= lost[0] && third[1] <= lost[1])
         };
         self.yields_to(other)
             || self
@@ -104,11 +105,11 @@ pub(crate) enum Rule {
 }
 
 impl Rule {
-    /// Of equal offers it takes the one with less downtime, then the first.
+    /// Chooses a design. Ties go to the offer with less downtime, then to the first.
     pub fn choose(self, all: &[Offer]) -> Option<usize> {
         let mut offers = all.to_vec();
         offers.retain(|offer| !all.iter().any(|other| offer.yields_among(all, other)));
-        let best = offers.iter().map(|one| one.share).reduce(f64::min)?;
+        let best = offers.iter().map(|offer| offer.share).reduce(f64::min)?;
         let price = |offer: &Offer| match self {
             Rule::NotMateriallyWorse if is_materially_worse(offer.share, best) => f64::INFINITY,
             Rule::Cheapest | Rule::NotMateriallyWorse => offer.cost,
@@ -128,16 +129,16 @@ impl Rule {
         excess: impl Fn(usize) -> Estimate,
     ) -> Option<usize> {
         let chosen = self.choose(offers)?;
-        let mut others = (0..offers.len()).filter(|place| offers[*place].design != chosen);
-        let by_downtime = others.find_map(|place| {
-            let excess = excess(offers[place].design);
+        let mut others = (0..offers.len()).filter(|index| offers[*index].design != chosen);
+        let by_downtime = others.find_map(|index| {
+            let excess = excess(offers[index].design);
             // Equal downtime on the same random numbers is a tie, which no longer run would break.
-            if excess.estimate == 0.0 && offers[place].share > 0.0 {
+            if excess.estimate == 0.0 && offers[index].share > 0.0 {
                 return None;
             }
             [excess.low, excess.high].into_iter().find_map(|end| {
                 let mut shifted = offers.to_vec();
-                shifted[place].share += end - excess.estimate;
+                shifted[index].share += end - excess.estimate;
                 self.choose(&shifted).filter(|other| *other != chosen)
             })
         });
@@ -149,13 +150,13 @@ impl Rule {
             .or_else(|| {
                 offers.iter().map(|offer| offer.design).find(|rival| {
                     let favouring = |offer: &Offer| {
-                        offer.with_losses(|found| Estimate {
+                        offer.with_losses(|loss| Estimate {
                             estimate: if offer.design == *rival {
-                                found.low
+                                loss.low
                             } else {
-                                found.high
+                                loss.high
                             },
-                            ..found
+                            ..loss
                         })
                     };
                     *rival != chosen

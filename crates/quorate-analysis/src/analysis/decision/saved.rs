@@ -26,7 +26,7 @@ pub(crate) fn decide_again(
 ) -> Option<Decision> {
     let mut outcomes = outcomes.to_vec();
     saved.inspect(|saved| adopt_means(&mut outcomes, saved));
-    let descriptions = Vec::from_iter(entrants.iter().map(|one| one.description));
+    let descriptions = Vec::from_iter(entrants.iter().map(|entrant| entrant.description));
     let complete = |index: usize, figures: &mut DesignFigures| {
         if let Some(cost) = &entrants[index].cost {
             figures.set_cost(cost);
@@ -56,9 +56,9 @@ pub(crate) fn decide_again(
     )?;
     for ((figures, entrant), outcome) in decision.designs.iter_mut().zip(entrants).zip(&outcomes) {
         let result = outcome.service(&decision.service);
-        figures.failover_tier = result.and_then(|found| found.crashes.as_ref()?.tier.clone());
+        figures.failover_tier = result.and_then(|result| result.crashes.as_ref()?.tier.clone());
         figures.failover_s = result
-            .and_then(|one| one.failover_time())
+            .and_then(|service| service.failover_time())
             .unwrap_or_default();
         if let Some((earlier, _)) = saved.and(entrant.figures) {
             figures.size = earlier.size;
@@ -90,7 +90,7 @@ fn adopt_means(outcomes: &mut [RunOutcome], saved: &Decision) {
             (
                 &saved.service,
                 true,
-                figures.failed_share.map(|one| one.estimate),
+                figures.failed_share.map(|failed| failed.estimate),
             ),
         ];
         for (name, by_requests, mean) in others.chain(deciding) {

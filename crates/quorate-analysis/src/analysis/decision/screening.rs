@@ -11,12 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Gathers what the rule needs of the finished points.
 #[derive(Default)]
 pub struct Screening<'a> {
-    /// Those with a risk, and whether there is one without.
+    /// The points with a data risk, and whether any point has none.
     risks: BTreeMap<usize, &'a [DataRisk]>,
     has_safe: bool,
     /// Whether each point with an RPO or RTO meets it.
     recovery: BTreeMap<usize, bool>,
-    /// Those that follow writes.
+    /// The points whose models track lost writes.
     offers: BTreeMap<usize, Offer>,
 }
 
@@ -38,7 +38,7 @@ impl<'a> Screening<'a> {
         self.recovery.insert(point, meets_targets);
     }
 
-    /// Adds one service of a point, after its recovery. Its least available one counts.
+    /// Adds one service of a point; call it after `add_recovery`. The least available one counts.
     pub fn add_losses(&mut self, point: usize, share: Estimate, lost: LostWrites) {
         let may_lose = self.recovery.get(&point) == Some(&true);
         let share = share.estimate;
@@ -46,7 +46,7 @@ impl<'a> Screening<'a> {
             && self
                 .offers
                 .get(&point)
-                .is_none_or(|known| known.share < share)
+                .is_none_or(|offer| offer.share < share)
         {
             self.offers.insert(
                 point,
@@ -62,7 +62,7 @@ impl<'a> Screening<'a> {
     }
 
     pub fn finish(self) -> RuledOut {
-        let mut found = RuledOut::default();
+        let mut result = RuledOut::default();
         let safest = self
             .risks
             .values()
@@ -70,7 +70,7 @@ impl<'a> Screening<'a> {
             .min_by_key(|risks| risks.len())
             .filter(|_| !self.has_safe)
             .unwrap_or_default();
-        found.reasons.extend(
+        result.reasons.extend(
             safest
                 .first()
                 .map(|risk| message("summary-caution").value("text", risk.warning())),
@@ -79,34 +79,36 @@ impl<'a> Screening<'a> {
             .risks
             .iter()
             .filter(|(_, risks)| risks.len() > safest.len());
-        found.points.extend(riskier.clone().map(|(point, _)| point));
+        result
+            .points
+            .extend(riskier.clone().map(|(point, _)| point));
         if let Some(risk) = riskier
             .flat_map(|(_, risks)| *risks)
             .find(|risk| !safest.contains(risk))
         {
-            found.reasons.push(
+            result.reasons.push(
                 message("points-unsafe")
-                    .value("count", found.points.len())
+                    .value("count", result.points.len())
                     .value("risk", risk.consequence()),
             );
         }
         let safe = self
             .recovery
             .into_iter()
-            .filter(|(point, _)| !found.points.contains(point));
+            .filter(|(point, _)| !result.points.contains(point));
         let (met, missed): (Vec<_>, Vec<_>) = safe.partition(|(_, meets)| *meets);
         if !met.is_empty() && !missed.is_empty() {
-            found.points.extend(missed.iter().map(|(point, _)| point));
-            found.reasons.push(message("points-miss-recovery"));
+            result.points.extend(missed.iter().map(|(point, _)| point));
+            result.reasons.push(message("points-miss-recovery"));
         }
         let mut offers = Vec::from_iter(
             self.offers
                 .into_values()
-                .filter(|offer| !found.points.contains(&offer.design)),
+                .filter(|offer| !result.points.contains(&offer.design)),
         );
         offers.order_by(|a, b| a.share.total_cmp(&b.share));
-        let before = found.points.len();
-        // Only until the leader stands: a test of all pairs would take quadratic time.
+        let before = result.points.len();
+        // Stop once the leader is not ruled out: testing all pairs would take quadratic time.
         while let Some(safer) = offers
             .iter()
             .copied()
@@ -115,15 +117,15 @@ impl<'a> Screening<'a> {
             let (ruled_out, kept): (Vec<Offer>, _) = offers
                 .iter()
                 .partition(|offer| offer.yields_among(&offers, &safer));
-            found
+            result
                 .points
                 .extend(ruled_out.iter().map(|offer| offer.design));
             offers = kept;
         }
-        let count = found.points.len() - before;
-        found
+        let count = result.points.len() - before;
+        result
             .reasons
             .extend((count > 0).then(|| message("points-lose-writes").value("count", count)));
-        found
+        result
     }
 }

@@ -75,9 +75,9 @@ impl Input {
             false => self
                 .values
                 .iter()
-                .position(|known| {
-                    known == value
-                        || number(known).is_some_and(|known| Some(known) == number(value))
+                .position(|listed| {
+                    listed == value
+                        || number(listed).is_some_and(|listed| Some(listed) == number(value))
                 })
                 .map(|index| index as f64),
         };
@@ -90,7 +90,8 @@ impl Input {
             .collect()
     }
 
-    /// The value at or below a coordinate, and the way to the next one if it lies between them.
+    /// The value at or below a coordinate and, if it lies between two, the next one and its
+    /// position.
     fn locate(&self, coordinate: f64) -> (usize, Option<(usize, Way)>) {
         let at = if self.is_continuous {
             coordinate
@@ -103,7 +104,7 @@ impl Input {
             .max(1);
         let (below, above) = (self.order[rank - 1], self.order.get(rank));
         let from = self.coordinates[below];
-        let way = |above: &usize| {
+        let position = |above: &usize| {
             let to = self.coordinates[*above];
             let log = |number: f64| {
                 libm::log(if self.is_availability {
@@ -126,7 +127,7 @@ impl Input {
                 },
             )
         };
-        (below, above.filter(|_| at > from).map(way))
+        (below, above.filter(|_| at > from).map(position))
     }
 }
 
@@ -134,7 +135,7 @@ impl Input {
 #[derive(Clone, Default)]
 struct Cell {
     points: Vec<usize>,
-    /// Those that are finished, each with the index of its size.
+    /// The finished points, each with the index of its size.
     candidates: Vec<(usize, Candidate)>,
     choice: Option<Choice>,
 }
@@ -235,8 +236,8 @@ impl Survey {
             .downtime_cost_per_hour
     }
 
-    /// Whether the recommendation is the answer. The point with the least downtime is none if downtime has
-    /// a price, or if targets or demands are varied.
+    /// Whether the recommendation is the headline, instead of the point with the least downtime: if
+    /// downtime has a price, or if targets or demands are varied.
     pub fn leads(&self) -> bool {
         (self.price().is_some()
             || self
@@ -336,13 +337,13 @@ impl Survey {
         };
         let at_value = |value| self.interpolate(at, &[key, &[value]].concat());
         let (below, above) = input.locate(at[key.len()]);
-        let Some((above, way)) = above else {
+        let Some((above, position)) = above else {
             return at_value(below);
         };
         let (from, to) = (at_value(below)?, at_value(above)?);
         let between = |(size, from): (usize, Candidate)| {
             let (_, to) = to.iter().find(|(other, _)| *other == size)?;
-            Some((size, from.towards(to, way)))
+            Some((size, from.towards(to, position)))
         };
         Some(from.into_iter().filter_map(between).collect())
     }
@@ -360,7 +361,7 @@ impl Survey {
         };
         let coordinates = self.inputs[input].ascending();
         let (mut low, mut current) = (coordinates[0], winner(coordinates[0]));
-        let mut found = Vec::from_iter(current.map(|design| (low, design)));
+        let mut boundaries = Vec::from_iter(current.map(|design| (low, design)));
         for end in coordinates {
             while winner(end) != current {
                 let mut high = end;
@@ -373,10 +374,10 @@ impl Survey {
                     }) = middle;
                 }
                 (low, current) = (high, winner(high));
-                found.extend(current.map(|design| (low, design)));
+                boundaries.extend(current.map(|design| (low, design)));
             }
             low = end;
         }
-        found
+        boundaries
     }
 }

@@ -26,11 +26,11 @@ impl<'a> Required<'a> {
     ) -> Required<'a> {
         let all = designs.iter().zip(outcomes);
         let targets = all.filter_map(|(design, outcome)| own_target(*design, outcome, service));
-        let mut results = outcomes.iter().filter_map(|one| one.service(service));
+        let mut results = outcomes.iter().filter_map(|run| run.service(service));
         Required {
             service,
             target: targets.reduce(f64::max),
-            has_latency_objective: results.any(|one| Missed::of(one).is_some()),
+            has_latency_objective: results.any(|result| Missed::of(result).is_some()),
         }
     }
 
@@ -41,9 +41,9 @@ impl<'a> Required<'a> {
     }
 
     fn status(&self, design: Option<&Description>, outcome: &RunOutcome) -> Option<TargetStatus> {
-        let own = own_target(design, outcome, self.service);
+        let stated = own_target(design, outcome, self.service);
         let [availability, latency] = match outcome.service(self.service) {
-            Some(service) => statuses(service, own.or(self.target)),
+            Some(service) => statuses(service, stated.or(self.target)),
             None => [self.target.map(|_| TargetStatus::Undecided), None],
         };
         let unmeasured = self
@@ -65,25 +65,25 @@ pub(super) fn of_services(
 ) -> Option<TargetStatus> {
     required
         .iter()
-        .filter_map(|one| one.status(design, outcome))
+        .filter_map(|service| service.status(design, outcome))
         .max()
 }
 
 /// The status of the RPO and RTO that any of the designs asks for, if one does.
 pub(super) fn of_data_sets(outcome: &RunOutcome, all: &[RunOutcome]) -> Option<TargetStatus> {
-    let asking = all.iter().flat_map(|one| &one.disaster_recovery);
-    let statuses = asking.flat_map(|asks| {
-        let own = (outcome.disaster_recovery.iter()).find(|one| one.data == asks.data);
-        asks.targets().map(move |(objective, limit_s, _)| {
-            own.map_or(TargetStatus::Undecided, |own| {
-                own.status(objective, own.target_s(objective).unwrap_or(limit_s))
+    let data_sets = all.iter().flat_map(|run| &run.disaster_recovery);
+    let statuses = data_sets.flat_map(|wanted| {
+        let recovery = (outcome.disaster_recovery.iter()).find(|data| data.data == wanted.data);
+        wanted.targets().map(move |(objective, limit_s, _)| {
+            recovery.map_or(TargetStatus::Undecided, |data| {
+                data.status(objective, data.target_s(objective).unwrap_or(limit_s))
             })
         })
     });
     statuses.max()
 }
 
-/// That status together with what the planning year adds: a utilisation limit, and growth.
+/// Combines `status` with the checks of the planning year: a utilisation limit, and growth.
 pub(super) fn in_planning_year(
     status: Option<TargetStatus>,
     scenario: &Scenario,

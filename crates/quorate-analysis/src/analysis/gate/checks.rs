@@ -10,7 +10,7 @@ use crate::experiment::error::AnalysisError;
 use crate::runner::disaster::{DisasterRecovery, Objective};
 use crate::scenario::{Scenario, ServiceSpec};
 
-/// The checks of the selected services, and remarks about them. It is an error if there is none.
+/// The checks of the selected services, with diagnostics. It is an error if there is no check.
 pub(super) fn list(
     design: &Scenario,
     baseline: Option<&Scenario>,
@@ -18,7 +18,7 @@ pub(super) fn list(
 ) -> Result<(Vec<GateCheck>, Vec<Diagnostic>), AnalysisError> {
     let named = question.services;
     let is_selected = |spec: &&ServiceSpec| named.is_empty() || named.contains(&spec.name);
-    let (mut checks, mut remarks, mut unchecked) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut checks, mut notes, mut unchecked) = (Vec::new(), Vec::new(), Vec::new());
     for spec in design.services.iter().filter(is_selected) {
         let before = checks.len();
         checks.extend(targets(design, spec, question.target));
@@ -26,16 +26,16 @@ pub(super) fn list(
             match find(baseline, &spec.name) {
                 Some(old) => {
                     checks.extend(regressions(design, spec, old));
-                    remarks.extend(changes((design, spec), (baseline, old), question));
+                    notes.extend(changes((design, spec), (baseline, old), question));
                 }
-                None => remarks.push(Diagnostic::note("gate-service-new").service(&spec.name)),
+                None => notes.push(Diagnostic::note("gate-service-new").service(&spec.name)),
             }
         }
         if checks.len() == before {
             unchecked.push(&spec.name);
         }
     }
-    let old = baseline.iter().flat_map(|one| &one.services);
+    let old = baseline.iter().flat_map(|design| &design.services);
     let gone = (old.filter(is_selected)).filter(|old| find(design, &old.name).is_none());
     checks.extend(gone.map(|old| GateCheck {
         verdict: GateVerdict::Fail,
@@ -51,9 +51,9 @@ pub(super) fn list(
         }));
     }
     if !unchecked.is_empty() {
-        remarks.push(Diagnostic::warning("gate-service-unchecked").services(unchecked));
+        notes.push(Diagnostic::warning("gate-service-unchecked").services(unchecked));
     }
-    Ok((checks, remarks))
+    Ok((checks, notes))
 }
 
 /// The service under which the utilisation limit is listed, if the scenario states one.
@@ -98,7 +98,7 @@ pub(super) fn add_planning_year(
 }
 
 /// The checks of the RPO and RTO of one data set.
-pub(super) fn of_recovery(found: &DisasterRecovery, confidence: f64) -> Vec<GateCheck> {
+pub(super) fn of_recovery(data: &DisasterRecovery, confidence: f64) -> Vec<GateCheck> {
     let check = |(objective, limit_s, status): (_, f64, _)| {
         let measure = match objective {
             Objective::Rpo => GateMeasure::Rpo,
@@ -107,12 +107,12 @@ pub(super) fn of_recovery(found: &DisasterRecovery, confidence: f64) -> Vec<Gate
         GateCheck {
             verdict: GateVerdict::from(status),
             method: Some(GateMethod::Recovery),
-            value: (found.value_s(objective)).map(|seconds| Estimate::exact(seconds, confidence)),
+            value: (data.value_s(objective)).map(|seconds| Estimate::exact(seconds, confidence)),
             limit: Some(limit_s),
-            ..GateCheck::new(&found.data, GateCheckKind::Target, measure)
+            ..GateCheck::new(&data.data, GateCheckKind::Target, measure)
         }
     };
-    found.targets().map(check).collect()
+    data.targets().map(check).collect()
 }
 
 /// A warning for each data set of the baseline that is gone, or less protected.
@@ -121,7 +121,7 @@ pub(super) fn less_protected(
     before: &[DisasterRecovery],
 ) -> Vec<Diagnostic> {
     let is_worse = |old: &&DisasterRecovery| {
-        let new = now.iter().find(|one| one.data == old.data);
+        let new = now.iter().find(|new| new.data == old.data);
         new.is_none_or(|new| new.is_worse_than(old))
     };
     let warning = |old: &DisasterRecovery| {
@@ -194,8 +194,8 @@ fn latency_objective(scenario: &Scenario, service: &str) -> Option<(f64, f64)> {
 /// requests as slow.
 pub(super) fn adopt_objectives(scenario: &mut Scenario, design: &Scenario) {
     for (name, behaviour) in &mut scenario.traffic.demands {
-        let own = design.traffic.demands.get(name);
-        behaviour.clients.latency = own.and_then(|own| own.clients.latency);
+        let demand = design.traffic.demands.get(name);
+        behaviour.clients.latency = demand.and_then(|demand| demand.clients.latency);
     }
 }
 
@@ -219,8 +219,8 @@ fn changes(
         ),
         (is_relaxed, "gate-latency-relaxed"),
     ];
-    let found = all.into_iter().filter(|(applies, _)| *applies);
-    found
+    let applicable = all.into_iter().filter(|(applies, _)| *applies);
+    applicable
         .map(|(_, code)| Diagnostic::warning(code).service(name))
         .collect()
 }

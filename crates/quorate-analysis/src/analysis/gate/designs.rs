@@ -88,7 +88,10 @@ impl<'a> Designs<'a> {
         let first = self.all[0].0;
         (slice.run, slice.rate_sources) = (first.run.clone(), first.rate_sources);
         (slice.profile, slice.arithmetic) = (None, None);
-        slice.services.iter_mut().for_each(|one| one.claimed = None);
+        slice
+            .services
+            .iter_mut()
+            .for_each(|spec| spec.claimed = None);
         Some((part::told(&slice), files.contents.into_inner()))
     }
 }

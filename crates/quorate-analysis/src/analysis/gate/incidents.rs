@@ -81,9 +81,9 @@ impl<'a> IncidentSample<'a> {
                 let Some((service, series)) = service.zip(series.get_mut(side)) else {
                     continue;
                 };
-                let bad_s = totals.sum(service, |one| match check.measure {
-                    GateMeasure::Time => one.down_s,
-                    _ => one.failed_s,
+                let bad_s = totals.sum(service, |incident| match check.measure {
+                    GateMeasure::Time => incident.down_s,
+                    _ => incident.failed_s,
                 });
                 series.values.push(bad_s / self.config.horizon.seconds());
             }
@@ -93,8 +93,9 @@ impl<'a> IncidentSample<'a> {
 
     /// The replications of each design that a check reads, if each has shown downtime.
     pub fn series(&self, check: &GateCheck) -> Option<&[Series]> {
-        let is_same = |own: &GateCheck| {
-            (&own.service, own.kind, own.measure) == (&check.service, check.kind, check.measure)
+        let is_same = |other: &GateCheck| {
+            (&other.service, other.kind, other.measure)
+                == (&check.service, check.kind, check.measure)
         };
         let sides = &self.series[self.checks.iter().position(is_same)?];
         let has_downtime = |side: &Series| side.values.iter().any(|value| *value > 0.0);

@@ -35,9 +35,9 @@ use result::{
 use rule::{Rule, Series, Unseen};
 use sample::{EVENTS_PER_CASE, RUNS_PER_CASE, Sample};
 
-/// The most runs of each design.
+/// The maximum number of runs of each design.
 pub const MAX_RUNS: u64 = 4_000_000;
-/// The most runs times checks, whose values are kept in memory.
+/// The limit on runs times checks, because all their values are kept in memory.
 const MAX_VALUES: u64 = 25_000_000;
 /// The Sobol sequence of plausible cases has this many points.
 const MAX_CASES: u64 = 1 << 16;
@@ -77,7 +77,7 @@ pub fn run(
     let config = evaluator.config();
     target(config, 1, u64::MAX)?;
     let (scenario, before) = (design.0, baseline.map(|(scenario, _)| scenario));
-    let (checks, mut remarks) = checks::list(scenario, before, question)?;
+    let (checks, mut diagnostics) = checks::list(scenario, before, question)?;
     let designs = Designs::new(
         [design].into_iter().chain(baseline).collect(),
         evaluator.clone(),
@@ -85,12 +85,13 @@ pub fn run(
     let over_ranges = designs.evaluator.has_ranges();
     let mut cautions = scenario.latency_cautions();
     let times = |check: &&GateCheck| check.measure == GateMeasure::Latency;
-    cautions.retain(|one| (checks.iter().filter(times)).any(|check| one.concerns(&check.service)));
-    remarks.extend(cautions);
+    cautions
+        .retain(|note| (checks.iter().filter(times)).any(|check| note.concerns(&check.service)));
+    diagnostics.extend(cautions);
     let has_target = (checks.iter()).any(|check| check.kind == GateCheckKind::Target);
     let probability = question.probability.filter(|_| over_ranges && has_target);
     if question.probability != probability {
-        remarks.push(Diagnostic::warning("gate-probability-unused"));
+        diagnostics.push(Diagnostic::warning("gate-probability-unused"));
     }
     let sizes = sample_sizes(
         config.replications,
@@ -119,7 +120,7 @@ pub fn run(
         checks,
         runs: 0,
         events: 0,
-        remarks,
+        remarks: diagnostics,
     };
     let year = YearLoad::of((scenario, design.1), config.seed, progress.stop());
     let interrupted = match search.decide() {
@@ -127,16 +128,16 @@ pub fn run(
         other => other.map(|()| false)?,
     };
     if let Some(year) = year {
-        let asked = (question, config.confidence);
-        let outgrown = checks::add_planning_year(&mut search.checks, scenario, year, asked);
+        let options = (question, config.confidence);
+        let outgrown = checks::add_planning_year(&mut search.checks, scenario, year, options);
         search.remarks.splice(0..0, outgrown);
     }
-    let recover = |one: Design<'_>| disaster::of((one.0, one.1), config.seed, progress.stop());
+    let recover = |side: Design<'_>| disaster::of((side.0, side.1), config.seed, progress.stop());
     let is_judged = baseline.is_some() || scenario.has_recovery_targets();
     let [now, earlier] =
-        [is_judged.then_some(design), baseline].map(|one| one.map(recover).unwrap_or_default());
-    for found in &now {
-        (search.checks).extend(checks::of_recovery(found, config.confidence));
+        [is_judged.then_some(design), baseline].map(|side| side.map(recover).unwrap_or_default());
+    for recovery in &now {
+        (search.checks).extend(checks::of_recovery(recovery, config.confidence));
     }
     search
         .remarks
@@ -149,7 +150,7 @@ pub fn run(
         schema: SCHEMA,
         version: env!("CARGO_PKG_VERSION"),
         scenario: scenario.name.clone(),
-        baseline: before.map(|one| one.name.clone()),
+        baseline: before.map(|design| design.name.clone()),
         verdict: verdicts.min().unwrap_or(GateVerdict::Undecided),
         checks: search.checks,
         tolerance: before.map(|_| question.tolerance),
@@ -168,7 +169,7 @@ pub fn run(
         diagnostics: Vec::new(),
         settings: serde_json::Map::new(),
         assumed: Assumed::of(scenario, Basis::Forecast),
-        labels: labels.flat_map(|one| one.labels.clone()).collect(),
+        labels: labels.flat_map(|design| design.labels.clone()).collect(),
     };
     report.diagnose(search.remarks);
     Ok(report)
@@ -176,13 +177,13 @@ pub fn run(
 
 /// The number of runs at each analysis.
 fn sample_sizes(first: u64, question: &Question<'_>, checks: usize, over_ranges: bool) -> Vec<u64> {
-    let (mut first, mut most) = (first, question.max_runs.min(MAX_VALUES / checks as u64));
+    let (mut first, mut max) = (first, question.max_runs.min(MAX_VALUES / checks as u64));
     if over_ranges {
         let whole = |runs: u64| runs.div_ceil(RUNS_PER_CASE).min(MAX_CASES) * RUNS_PER_CASE;
-        (first, most) = (whole(first.max(MIN_CASES * RUNS_PER_CASE)), whole(most));
+        (first, max) = (whole(first.max(MIN_CASES * RUNS_PER_CASE)), whole(max));
     }
-    let next = |runs: &u64| (*runs < most).then(|| most.min(2 * runs));
-    std::iter::successors(Some(first.min(most)), next).collect()
+    let next = |runs: &u64| (*runs < max).then(|| max.min(2 * runs));
+    std::iter::successors(Some(first.min(max)), next).collect()
 }
 
 /// The confidence level of each interval, such that all hold together at `overall`.
@@ -190,12 +191,14 @@ fn single_confidence(
     overall: f64,
     checks: &[GateCheck],
     question: &Question<'_>,
-    looks: usize,
+    analyses: usize,
 ) -> f64 {
     let tests = |check| rule::tests(check, &question.tolerance);
     // The other engines have analyses of their own.
-    let others = question.states.map_or(0, |_| looks.max(SOLVED_CASES.len()));
-    let intervals = checks.iter().map(tests).sum::<usize>() * (looks + others);
+    let others = question
+        .states
+        .map_or(0, |_| analyses.max(SOLVED_CASES.len()));
+    let intervals = checks.iter().map(tests).sum::<usize>() * (analyses + others);
     (1.0 - (1.0 - overall) / intervals.max(1) as f64).min(1.0 - 1e-12)
 }
 
@@ -226,30 +229,36 @@ impl<'a> Search<'a> {
         let mut open = Vec::new();
         for index in 0..self.checks.len() {
             let mut check = self.checks[index].clone();
-            let known = self.without_sampling(&mut check)?;
+            let estimates = self.without_sampling(&mut check)?;
             self.checks[index] = check;
-            open.extend(known.map(|known| Open { index, known }));
+            open.extend(estimates.map(|estimates| Open {
+                index,
+                known: estimates,
+            }));
         }
         if open.is_empty() {
             return Ok(());
         }
-        let checks = open.iter().map(|one| self.checks[one.index].clone());
+        let checks = open
+            .iter()
+            .map(|pending| self.checks[pending.index].clone());
         let mut sample = Sample::new(self.records.designs, checks.collect(), &self.records.config)?;
         let (before, mut incidents) = (self.events, None);
-        for (look, size) in self.sizes.iter().enumerate() {
+        for (analysis, size) in self.sizes.iter().enumerate() {
             self.records.observer.about(&format!("{size} runs"));
             let spent = sample.events;
             sample.extend(*size, self.records.observer)?;
             self.events += sample.events - spent;
             self.runs = *size;
             self.note_invalid_cases(&sample)?;
-            for (place, one) in open.iter_mut().enumerate() {
-                if self.checks[one.index].verdict == GateVerdict::Undecided {
-                    self.analyse(one, &sample.series(place), look)?;
+            for (position, pending) in open.iter_mut().enumerate() {
+                if self.checks[pending.index].verdict == GateVerdict::Undecided {
+                    self.analyse(pending, &sample.series(position), analysis)?;
                 }
             }
             self.consult_incidents(&open, &mut incidents)?;
-            let is_open = |one: &Open| self.checks[one.index].verdict == GateVerdict::Undecided;
+            let is_open =
+                |pending: &Open| self.checks[pending.index].verdict == GateVerdict::Undecided;
             // The next analysis costs as much as all before it.
             if self.has_failed() || !open.iter().any(is_open) || !self.affords(self.events - before)
             {
@@ -264,7 +273,7 @@ impl<'a> Search<'a> {
     }
 
     fn affords(&self, events: u64) -> bool {
-        (self.question.max_events).is_none_or(|most| self.events + events <= most)
+        (self.question.max_events).is_none_or(|max| self.events + events <= max)
     }
 
     fn required_probability(&self, check: &GateCheck) -> Option<f64> {
@@ -282,12 +291,12 @@ impl<'a> Search<'a> {
             check.change = Some(Estimate::exact(0.0, self.rule.confidence));
             return Ok(None);
         }
-        let mut known = [None; 2];
+        let mut estimates = [None; 2];
         if let Some(required) = self.required_probability(check) {
-            return Ok((!self.by_forecast(check, Some(required))?).then_some(known));
+            return Ok((!self.by_forecast(check, Some(required))?).then_some(estimates));
         }
         let Some(states) = self.question.states else {
-            return Ok(Some(known));
+            return Ok(Some(estimates));
         };
         if designs.evaluator.has_ranges() {
             // Unweighted cases miss the tails of the ranges, which can hold most of the mean.
@@ -295,22 +304,22 @@ impl<'a> Search<'a> {
                 GateCheckKind::Target => self.by_forecast(check, None)?,
                 _ => self.fails_by_forecasts(check)?,
             };
-            return Ok((!is_judged && !self.by_solved_cases(check)?).then_some(known));
+            return Ok((!is_judged && !self.by_solved_cases(check)?).then_some(estimates));
         }
-        for (side, slot) in known.iter_mut().enumerate().take(check.sides()) {
+        for (side, slot) in estimates.iter_mut().enumerate().take(check.sides()) {
             let solved = self.records.solve((side, None), check, states)?;
-            *slot = solved.map(|found| (found, GateMethod::Solve));
+            *slot = solved.map(|share| (share, GateMethod::Solve));
         }
-        let solved = Vec::from_iter(known.iter().flatten().map(|(found, _)| *found));
+        let solved = Vec::from_iter(estimates.iter().flatten().map(|(share, _)| *share));
         if solved.len() == check.sides() {
             self.rule.by_estimates(check, &solved, GateMethod::Solve);
         } else if check.kind == GateCheckKind::Target {
-            known[0] = self.expected(0, check, self.sizes[0])?;
-            if let Some((share, method)) = known[0] {
+            estimates[0] = self.expected(0, check, self.sizes[0])?;
+            if let Some((share, method)) = estimates[0] {
                 self.rule.by_estimates(check, &[share], method);
             }
         }
-        Ok((check.verdict == GateVerdict::Undecided).then_some(known))
+        Ok((check.verdict == GateVerdict::Undecided).then_some(estimates))
     }
 
     /// Judges a target by the mean of a forecast, or by the `required` share of its cases.
@@ -320,10 +329,10 @@ impl<'a> Search<'a> {
         check: &mut GateCheck,
         required: Option<f64>,
     ) -> Result<bool, RunError> {
-        let most = self.question.max_runs;
-        let first = self.records.config.replications.min(most);
+        let max = self.question.max_runs;
+        let first = self.records.config.replications.min(max);
         let sizes = std::iter::successors(Some(first), |size| {
-            Some(HALVING * size).filter(|next| *next <= most)
+            Some(HALVING * size).filter(|next| *next <= max)
         });
         for size in sizes.take(self.sizes.len().max(SOLVED_CASES.len())) {
             let (forecast, events) = self.records.forecast(0, check, size)?;
@@ -393,7 +402,12 @@ impl<'a> Search<'a> {
     }
 
     /// One interim analysis of one check.
-    fn analyse(&mut self, open: &mut Open, runs: &[Series], look: usize) -> Result<(), RunError> {
+    fn analyse(
+        &mut self,
+        open: &mut Open,
+        runs: &[Series],
+        analysis: usize,
+    ) -> Result<(), RunError> {
         let mut check = self.checks[open.index].clone();
         let per_case = if self.records.designs.evaluator.has_ranges() {
             RUNS_PER_CASE as usize
@@ -416,15 +430,18 @@ impl<'a> Search<'a> {
         for (side, series) in sides.iter().enumerate() {
             let is_solved = matches!(open.known[side], Some((_, GateMethod::Solve)));
             // Every second analysis halves the error of a record.
-            let is_due = look.is_multiple_of(2) && !self.records.designs.needs_load(&check);
+            let is_due = analysis.is_multiple_of(2) && !self.records.designs.needs_load(&check);
             if !is_solved && is_due && is_rare(series) && !self.has_failed() {
                 open.known[side] = self.expected(side, &check, self.runs)?.or(open.known[side]);
             }
         }
-        let best = |(side, known): (&Series, &Option<(Estimate, GateMethod)>)| {
+        let best = |(side, other): (&Series, &Option<(Estimate, GateMethod)>)| {
             let simulated = side.mean(self.rule.confidence);
-            let known = known.filter(|(found, _)| found.half_width() < simulated.half_width());
-            (known.map_or(simulated, |one| one.0), known.map(|one| one.1))
+            let other = other.filter(|(share, _)| share.half_width() < simulated.half_width());
+            (
+                other.map_or(simulated, |pair| pair.0),
+                other.map(|pair| pair.1),
+            )
         };
         let (means, methods): (Vec<_>, Vec<_>) = sides.iter().zip(&open.known).map(best).unzip();
         // An exact side is not what limits the answer.
@@ -434,7 +451,8 @@ impl<'a> Search<'a> {
         };
         let mut unpaired = check.clone();
         self.rule.by_estimates(&mut unpaired, &means, method);
-        let width = |one: &GateCheck| one.change.or(one.value).map(|found| found.half_width());
+        let width =
+            |check: &GateCheck| check.change.or(check.value).map(|share| share.half_width());
         if unpaired.verdict != GateVerdict::Undecided || width(&unpaired) < width(&check) {
             self.checks[open.index] = unpaired;
         }
@@ -461,7 +479,7 @@ impl<'a> Search<'a> {
         open: &[Open],
         sample: &mut Option<IncidentSample<'a>>,
     ) -> Result<(), RunError> {
-        let mut indices = Vec::from_iter(open.iter().map(|one| one.index));
+        let mut indices = Vec::from_iter(open.iter().map(|pending| pending.index));
         indices.retain(|index| self.suits_incidents(&self.checks[*index]) && !self.has_failed());
         let Records {
             designs,
@@ -497,10 +515,10 @@ impl<'a> Search<'a> {
         check: &GateCheck,
         runs: u64,
     ) -> Result<Option<(Estimate, GateMethod)>, RunError> {
-        let (found, events) = self.records.expected(side, check, runs)?;
+        let (expected, events) = self.records.expected(side, check, runs)?;
         self.events += events;
         self.runs = self.runs.max(runs);
-        Ok(found)
+        Ok(expected)
     }
 
     fn note_invalid_cases(&mut self, sample: &Sample<'_>) -> Result<(), AnalysisError> {
@@ -516,7 +534,7 @@ impl<'a> Search<'a> {
             let error = Diagnostic::error("gate-cases-invalid");
             return Err(AnalysisError::Refused(with_values(error)));
         }
-        self.remarks.retain(|one| !one.is("gate-cases-left-out"));
+        self.remarks.retain(|note| !note.is("gate-cases-left-out"));
         (self.remarks).push(with_values(Diagnostic::warning("gate-cases-left-out")));
         Ok(())
     }

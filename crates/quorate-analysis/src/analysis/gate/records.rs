@@ -14,7 +14,7 @@ use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, parallel}
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::ops::Range;
 
-/// Evaluates each design of a gate once at each size. `side` is its place in [`Designs`].
+/// Evaluates each design of a gate once at each size. `side` is its index in [`Designs`].
 pub(super) struct Records<'a> {
     pub designs: &'a Designs<'a>,
     /// With the confidence level of a single interval.
@@ -27,7 +27,7 @@ impl Records<'_> {
     /// The record with the work of this many replications, and the events that were spent on it now.
     fn record(&mut self, side: usize, replications: u64) -> Result<(&RunOutcome, u64), RunError> {
         let entry = match self.known.entry((side, replications)) {
-            Entry::Occupied(known) => return Ok((known.into_mut(), 0)),
+            Entry::Occupied(cached) => return Ok((cached.into_mut(), 0)),
             Entry::Vacant(entry) => entry,
         };
         let evaluator = self.designs.evaluator.sized(replications);
@@ -50,21 +50,21 @@ impl Records<'_> {
             let (forecast, events) = self.forecast(side, check, replications)?;
             return Ok((
                 forecast
-                    .map(|found| (found.expected(self.config.confidence), GateMethod::Forecast)),
+                    .map(|range| (range.expected(self.config.confidence), GateMethod::Forecast)),
                 events,
             ));
         }
         let confidence = self.config.confidence;
         let unseen = unseen_bound(self.designs.all[side], &check.service, &self.config)?;
         let (record, events) = self.record(side, replications)?;
-        let is_doubtful = record
+        let has_warning = record
             .remarks_on(&check.service)
             .iter()
-            .any(|remark| remark.severity != Severity::Note && !remark.services.is_empty());
+            .any(|note| note.severity != Severity::Note && !note.services.is_empty());
         let method = record
             .service(&check.service)
-            .and_then(|found| found.unavailability_method);
-        let found = bad_share(record, check)
+            .and_then(|service| service.unavailability_method);
+        let expected = bad_share(record, check)
             .map(|share| widened(share, confidence))
             .zip(method)
             .map(|(share, method)| match method {
@@ -80,7 +80,7 @@ impl Records<'_> {
                 ),
             });
         Ok((
-            found.filter(|(_, method)| *method == GateMethod::Simulate || !is_doubtful),
+            expected.filter(|(_, method)| *method == GateMethod::Simulate || !has_warning),
             events,
         ))
     }
@@ -93,7 +93,7 @@ impl Records<'_> {
         replications: u64,
     ) -> Result<(Option<Forecast>, u64), RunError> {
         let (record, events) = self.record(side, replications)?;
-        let found = record
+        let measured = record
             .service(&check.service)
             .and_then(|service| match check.measure {
                 // A baseline's record counts slow requests by its own objective.
@@ -105,7 +105,7 @@ impl Records<'_> {
                 measure => service.measured(measure == GateMeasure::Requests).1,
             });
         Ok((
-            found
+            measured
                 .filter(|forecast| forecast.sampling_error().is_finite())
                 .cloned(),
             events,
@@ -145,7 +145,7 @@ impl Records<'_> {
         for (side, series) in sides.iter_mut().enumerate() {
             let solved = parallel::try_map(&Vec::from_iter(cases.clone()), |case| {
                 match self.solve((side, Some(*case)), check, cases::CASE_STATES) {
-                    Ok(Some(found)) => Ok(found.estimate),
+                    Ok(Some(share)) => Ok(share.estimate),
                     // The other cases are then of no use.
                     other => Err(other.err()),
                 }
@@ -188,7 +188,7 @@ fn widened(share: Estimate, confidence: f64) -> Estimate {
 
 fn bad_share(run: &RunOutcome, check: &GateCheck) -> Option<Estimate> {
     let service = run.service(&check.service)?;
-    let found = match check.measure {
+    let share = match check.measure {
         GateMeasure::Time => service.unavailability,
         GateMeasure::Latency => {
             service
@@ -200,5 +200,5 @@ fn bad_share(run: &RunOutcome, check: &GateCheck) -> Option<Estimate> {
         }
         _ => service.failed_share_with_outages(),
     };
-    found.estimate.is_finite().then_some(found)
+    share.estimate.is_finite().then_some(share)
 }

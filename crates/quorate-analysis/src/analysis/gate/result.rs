@@ -146,7 +146,7 @@ pub enum GateMeasure {
     Utilisation,
     /// The RPO of a data set, in seconds. `service` has its name.
     Rpo,
-    /// The same for its RTO.
+    /// The RTO of a data set, in seconds. `service` has its name.
     Rto,
 }
 

@@ -92,11 +92,11 @@ impl Series {
         const OF_A_CASE: f64 = 0.95;
         let (mut cases, mut meet, mut seem, mut miss) = (0, 0, 0, 0);
         for case in self.values.chunks(runs) {
-            let found = mean(case, self.unseen, OF_A_CASE);
+            let share = mean(case, self.unseen, OF_A_CASE);
             cases += 1;
-            meet += u64::from(found.high <= limit);
-            seem += u64::from(found.estimate <= limit);
-            miss += u64::from(found.low > limit);
+            meet += u64::from(share.high <= limit);
+            seem += u64::from(share.estimate <= limit);
+            miss += u64::from(share.low > limit);
         }
         // Markov's inequality covers a service whose outages no single case shows.
         let by_mean = 1.0 - self.by_case(runs).mean(confidence).high / limit;
@@ -156,11 +156,11 @@ impl Rule {
         }
         let (relative, floor) = (self.tolerance.relative, self.tolerance.floor(check));
         let (change, baseline) = (excess(1.0), means[1]);
-        let least = match check.measure {
+        let epsilon = match check.measure {
             GateMeasure::Time => 4.0 * SMALLEST,
             _ => NO_REQUESTS,
         };
-        let rounding = ROUNDING * baseline.estimate + least;
+        let rounding = ROUNDING * baseline.estimate + epsilon;
         // The baseline is itself an estimate, so the relative part is tested pair by pair too.
         let by_ratio = (relative > 0.0).then(|| at_most(&excess(1.0 + relative), rounding));
         let by_size = (floor > 0.0 || relative == 0.0).then(|| at_most(&change, floor + rounding));
@@ -188,16 +188,16 @@ pub(super) fn allowed(check: &GateCheck) -> f64 {
 /// The verdict of a check if its estimate had no error.
 pub(super) fn leaning(check: &GateCheck) -> GateVerdict {
     match check.change.or(check.value) {
-        Some(found) if found.estimate <= allowed(check) => GateVerdict::Pass,
+        Some(share) if share.estimate <= allowed(check) => GateVerdict::Pass,
         Some(_) => GateVerdict::Fail,
         None => GateVerdict::Undecided,
     }
 }
 
 /// Judges a target by the share of plausible cases that meet it.
-pub(super) fn by_probability(check: &mut GateCheck, found: Estimate, required: f64) {
-    check.target_probability = Some(found);
-    check.verdict = at_most(&found.scaled(-1.0), -required);
+pub(super) fn by_probability(check: &mut GateCheck, share: Estimate, required: f64) {
+    check.target_probability = Some(share);
+    check.verdict = at_most(&share.scaled(-1.0), -required);
 }
 
 fn at_most(value: &Estimate, limit: f64) -> GateVerdict {

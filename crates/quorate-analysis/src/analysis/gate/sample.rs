@@ -86,7 +86,8 @@ impl<'a> Sample<'a> {
         };
         let simulate = |scenarios: Vec<Scenario>, runs: Range<u64>| {
             let sides = scenarios.iter().enumerate();
-            let batches = sides.map(|(side, one)| self.simulate(side, one, runs.clone(), &counter));
+            let batches =
+                sides.map(|(side, design)| self.simulate(side, design, runs.clone(), &counter));
             batches.collect::<Result<Vec<Batch>, RunError>>()
         };
         let read = |case: Option<usize>| {
@@ -128,7 +129,7 @@ impl<'a> Sample<'a> {
         }
     }
 
-    /// The runs of each design that a check reads. `index` is its place in this sample.
+    /// The runs of each design that a check reads. `index` is the check's position in this sample.
     pub fn series(&self, index: usize) -> Vec<Series> {
         let series = |side: &Side| {
             let values = side.values[index].clone();
@@ -164,7 +165,7 @@ impl<'a> Sample<'a> {
             true => {
                 // All demands compete for the nodes.
                 let mut part = scenario.clone();
-                (part.services).retain(|one| one.demand.is_some() || names.contains(&one.name));
+                (part.services).retain(|spec| spec.demand.is_some() || names.contains(&spec.name));
                 part
             }
             false => restricted_to(scenario, &names),
@@ -190,7 +191,7 @@ impl<'a> Sample<'a> {
     }
 }
 
-/// The unavailability by outages that nobody ends, which a simulation may have missed.
+/// A bound on the unavailability from outages that never end, which a simulation may have missed.
 pub(super) fn unseen_bound(
     (scenario, files): Design<'_>,
     service: &str,
@@ -208,18 +209,21 @@ fn unrepaired_bound(scenario: &Scenario, config: &RunConfig) -> f64 {
 
 /// The time to failure and the repair time of each node, component and dependency.
 fn repairable(scenario: &Scenario) -> impl Iterator<Item = (&Distribution, &Distribution)> {
-    let nodes = scenario.nodes.iter().map(|one| (&one.failure, &one.repair));
+    let nodes = scenario
+        .nodes
+        .iter()
+        .map(|spec| (&spec.failure, &spec.repair));
     nodes
-        .chain((scenario.components.iter()).map(|one| (&one.failure, &one.repair)))
-        .chain((scenario.dependencies.iter()).map(|one| (&one.failure, &one.repair)))
+        .chain((scenario.components.iter()).map(|spec| (&spec.failure, &spec.repair)))
+        .chain((scenario.dependencies.iter()).map(|spec| (&spec.failure, &spec.repair)))
 }
 
 /// Whether nothing fails, as in a pure capacity study.
 fn never_fails(scenario: &Scenario) -> bool {
     let mut failures = (repairable(scenario).map(|(failure, _)| failure))
-        .chain(scenario.processes.iter().map(|one| &one.failure))
-        .chain(scenario.shocks.iter().map(|one| &one.every))
-        .chain(scenario.partitions.iter().map(|one| &one.every));
+        .chain(scenario.processes.iter().map(|spec| &spec.failure))
+        .chain(scenario.shocks.iter().map(|spec| &spec.every))
+        .chain(scenario.partitions.iter().map(|spec| &spec.every));
     failures.all(|time| time.mean().is_infinite())
         && scenario.transitions.is_empty()
         && scenario.maintenances.is_empty()
