@@ -41,13 +41,13 @@ pub struct Missed {
 
 impl Missed {
     pub fn of(service: &ServiceOutcome) -> Option<Missed> {
-        let found = service.load.as_ref()?.latency_objective.as_ref()?;
+        let objective = service.load.as_ref()?.latency_objective.as_ref()?;
         Some(Missed {
             target: LatencyTarget {
-                share: found.share,
-                under_s: found.under_s,
+                share: objective.share,
+                under_s: objective.under_s,
             },
-            share: found.judged_share(),
+            share: objective.judged_share(),
         })
     }
 

@@ -9,7 +9,7 @@ use crate::scenario::Scenario;
 
 pub fn has_demand(scenario: &Scenario, service: &str) -> bool {
     let mut services = scenario.services.iter();
-    services.any(|one| one.name == service && one.demand.is_some())
+    services.any(|spec| spec.name == service && spec.demand.is_some())
 }
 
 /// The share of requests that fail, where the run followed a demand.

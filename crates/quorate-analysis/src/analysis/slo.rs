@@ -60,7 +60,8 @@ pub fn run(
     progress: &dyn ProgressObserver,
 ) -> Result<SloReport, RunError> {
     let services = question.services;
-    let is_selected = |name: &str| services.is_empty() || services.iter().any(|one| one == name);
+    let is_selected =
+        |name: &str| services.is_empty() || services.iter().any(|other| other == name);
     let outcome = evaluator.availability((scenario, files), progress)?;
     let stated = |name: &str| question.target.or_else(|| own_target(scenario, name));
     let mut report = report(&outcome, |name| {
@@ -114,7 +115,8 @@ pub struct SloReport {
     #[serde(serialize_with = "in_order")]
     #[serde(default, deserialize_with = "saved::in_order")]
     pub services: Vec<(String, Objective)>,
-    /// The same over the ranges of the inputs; empty without ranges. JSON has them in `services`.
+    /// The services over the ranges of the inputs; empty without ranges. JSON has them in
+    /// `services`.
     #[serde(skip)]
     pub forecasts: Vec<(String, ObjectiveForecast)>,
     /// The services that have a latency objective. JSON has them in `services`, as `latency`.
@@ -144,14 +146,14 @@ diagnosed!(SloReport, notes; listed as in RunOutcome);
 impl SloReport {
     /// One service over the ranges of the inputs.
     pub fn forecast(&self, service: &str) -> Option<&ObjectiveForecast> {
-        let found = self.forecasts.iter().find(|(name, _)| name == service);
-        found.map(|(_, forecast)| forecast)
+        let entry = self.forecasts.iter().find(|(name, _)| name == service);
+        entry.map(|(_, forecast)| forecast)
     }
 
     /// One service and its latency objective, if it has one.
     pub fn latency(&self, service: &str) -> Option<&LatencyBudget> {
-        let found = self.latency.iter().find(|(name, _)| name == service);
-        found.map(|(_, budget)| budget)
+        let entry = self.latency.iter().find(|(name, _)| name == service);
+        entry.map(|(_, budget)| budget)
     }
 }
 
@@ -191,8 +193,8 @@ impl<'de> Deserialize<'de> for SloReport {
             let Added { forecast, latency } = added;
             report
                 .forecasts
-                .extend(forecast.map(|one| (name.clone(), one)));
-            report.latency.extend(latency.map(|one| (name, one)));
+                .extend(forecast.map(|forecast| (name.clone(), forecast)));
+            report.latency.extend(latency.map(|budget| (name, budget)));
         }
         Ok(report)
     }
@@ -363,20 +365,20 @@ impl Period {
     fn of(replications: &[Vec<f64>], budget_s: f64, confidence: f64) -> Period {
         let (mut breaches, mut used) = (Moments::new(), Moments::new());
         let mut all: Vec<f64> = Vec::new();
-        let mut in_one = 1;
+        let mut per_run = 1;
         for periods in replications.iter().filter(|periods| !periods.is_empty()) {
             let count = periods.len() as f64;
             let breached = periods.iter().filter(|down| **down > budget_s).count();
             breaches.push(breached as f64 / count);
             used.push(periods.iter().sum::<f64>() / count / budget_s);
             all.extend(periods);
-            in_one = periods.len();
+            per_run = periods.len();
         }
         sort_numbers(&mut all);
         let quantile = |share| sample_quantile(&all, share, confidence);
         Period {
             budget_s,
-            breach_probability: rare_total(&breaches, 1.0 / in_one as f64, confidence)
+            breach_probability: rare_total(&breaches, 1.0 / per_run as f64, confidence)
                 .clamped(0.0, 1.0),
             budget_used: mean(&used, confidence).clamped(0.0, f64::INFINITY),
             p50_s: quantile(0.50),
@@ -450,10 +452,10 @@ mod tests {
     #[test]
     fn a_budget_is_broken_by_what_exceeds_it() {
         let periods = [vec![0.0, 10.0, 20.0, 30.0], vec![0.0, 0.0, 0.0, 30.0]];
-        let found = Period::of(&periods, 15.0, 0.95);
-        assert_eq!(found.breach_probability.estimate, 3.0 / 8.0);
-        assert_eq!(found.budget_used.estimate, 90.0 / 8.0 / 15.0);
-        assert!(found.breach_probability.low < 0.375 && found.breach_probability.high > 0.375);
+        let entry = Period::of(&periods, 15.0, 0.95);
+        assert_eq!(entry.breach_probability.estimate, 3.0 / 8.0);
+        assert_eq!(entry.budget_used.estimate, 90.0 / 8.0 / 15.0);
+        assert!(entry.breach_probability.low < 0.375 && entry.breach_probability.high > 0.375);
         let none = Period::of(&[vec![0.0; 12], vec![0.0; 12]], 15.0, 0.95);
         assert!(
             none.breach_probability.high > 0.0,

@@ -64,12 +64,12 @@ impl LatencyForecast {
 
 impl DesignForecast {
     pub(crate) fn in_record(record: &RunOutcome, service: &str) -> Option<DesignForecast> {
-        let found = record.service(service)?;
+        let outcome = record.service(service)?;
         Some(DesignForecast {
-            forecast: found.forecast.clone()?,
-            expected: found.expected.clone(),
-            request_forecast: found.request_forecast.clone(),
-            latency_forecast: found.latency_forecast.clone().map(LatencyForecast::new),
+            forecast: outcome.forecast.clone()?,
+            expected: outcome.expected.clone(),
+            request_forecast: outcome.request_forecast.clone(),
+            latency_forecast: outcome.latency_forecast.clone().map(LatencyForecast::new),
         })
     }
 
@@ -131,7 +131,7 @@ impl ServiceForecaster<'_> {
         }
     }
 
-    /// That forecast, measured against a target and the latency objective.
+    /// The forecast of a variant, measured against a target and the latency objective.
     pub fn against(
         &self,
         target: f64,
@@ -140,9 +140,9 @@ impl ServiceForecaster<'_> {
     ) -> Result<Forecasted<TargetForecast>, RunError> {
         let run = self.complete(design, progress)?;
         let by_requests = objective::has_demand(design.0, self.service);
-        let found = DesignForecast::in_record(&run, self.service);
+        let result = DesignForecast::in_record(&run, self.service);
         Ok((
-            found.map(|found| found.against_both(target, by_requests)),
+            result.map(|result| result.against_both(target, by_requests)),
             run.forecast_warnings(),
         ))
     }
@@ -155,17 +155,17 @@ impl ServiceForecaster<'_> {
         progress: &dyn ProgressObserver,
     ) -> Result<Option<DesignForecast>, RunError> {
         let baseline = (&baseline.forecast, baseline.request_forecast.as_ref());
-        let found = self.evaluator.forecast_variant(
+        let result = self.evaluator.forecast_variant(
             (scenario, self.files),
             self.service,
             baseline,
             progress,
         )?;
-        Ok(found.map(|found| DesignForecast {
-            forecast: found.unavailability,
+        Ok(result.map(|result| DesignForecast {
+            forecast: result.unavailability,
             expected: None,
-            request_forecast: found.failed_requests,
-            latency_forecast: found.missed_latency.map(LatencyForecast::new),
+            request_forecast: result.failed_requests,
+            latency_forecast: result.missed_latency.map(LatencyForecast::new),
         }))
     }
 }

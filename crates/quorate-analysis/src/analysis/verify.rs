@@ -76,7 +76,7 @@ pub struct EngineReport {
     pub because: Option<String>,
     /// The engine's notes on approximations and omissions.
     pub notes: Vec<String>,
-    /// The same as data.
+    /// `notes` as data.
     pub diagnostics: Vec<Diagnostic>,
     /// Whether its results are exact, up to rounding.
     pub exact: bool,
@@ -119,10 +119,10 @@ pub fn verify(
     progress: &dyn ProgressObserver,
 ) -> Result<Verification, RunError> {
     let answers = answers(scenario, files, config, states, progress)?;
-    let mut found = compare(scenario, config, answers);
+    let mut verification = compare(scenario, config, answers);
     // An engine that was interrupted without a result is listed as not applicable.
-    found.interrupted |= progress.stop().load(Ordering::Relaxed);
-    Ok(found)
+    verification.interrupted |= progress.stop().load(Ordering::Relaxed);
+    Ok(verification)
 }
 
 /// Runs every engine at the confidence level that [`compare`] assumes.
@@ -223,10 +223,10 @@ fn within_horizon(
             config.horizon.seconds() / 3600.0
         ));
     }
-    let wider = |found: Estimate| Estimate {
-        low: found.low * (1.0 - part),
-        high: found.high * (1.0 + part),
-        ..found
+    let wider = |value: Estimate| Estimate {
+        low: value.low * (1.0 - part),
+        high: value.high * (1.0 + part),
+        ..value
     };
     for (_, service) in &mut outcome.services {
         service.unavailability = wider(service.unavailability);
@@ -269,8 +269,8 @@ pub fn compare(scenario: &Scenario, config: &RunConfig, answers: Vec<Answer>) ->
         for (quantity, of) in quantities {
             comparisons.push(Comparison::of(&spec.name, quantity, &outcomes, |outcome| {
                 let services = outcome.services.iter();
-                let mut found = services.filter(|(name, _)| *name == spec.name);
-                found.next().map(|(_, service)| of(service))
+                let mut matches = services.filter(|(name, _)| *name == spec.name);
+                matches.next().map(|(_, service)| of(service))
             }));
         }
     }
@@ -286,7 +286,7 @@ pub fn compare(scenario: &Scenario, config: &RunConfig, answers: Vec<Answer>) ->
         fingerprint: format!("{:016x}", scenario.fingerprint),
         seed: config.seed,
         confidence: confidence(scenario),
-        agrees: comparisons.iter().all(|c| c.disagree.is_empty()),
+        agrees: comparisons.iter().all(|row| row.disagree.is_empty()),
         interrupted: outcomes.iter().any(|(_, outcome)| outcome.interrupted),
         engines: answers.into_iter().map(EngineReport::of).collect(),
         comparisons,
@@ -303,7 +303,7 @@ impl EngineReport {
                 engine,
                 diagnostics: outcome
                     .remarks()
-                    .filter(|one| one.severity == Severity::Note)
+                    .filter(|note| note.severity == Severity::Note)
                     .cloned()
                     .collect(),
                 method: Some(
@@ -350,11 +350,11 @@ impl Comparison {
 }
 
 /// The pairs of engines whose intervals do not overlap.
-fn disagreements(found: &[Finding]) -> Vec<(&'static str, &'static str)> {
-    let pairs = found
+fn disagreements(findings: &[Finding]) -> Vec<(&'static str, &'static str)> {
+    let pairs = findings
         .iter()
         .enumerate()
-        .flat_map(|(index, a)| found[index + 1..].iter().map(move |b| (a, b)));
+        .flat_map(|(index, a)| findings[index + 1..].iter().map(move |b| (a, b)));
     pairs
         .filter(|(a, b)| !a.value.overlaps(&b.value))
         .map(|(a, b)| (a.engine, b.engine))

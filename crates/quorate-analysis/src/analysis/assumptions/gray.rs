@@ -30,15 +30,15 @@ pub(super) fn is_absence(code: &str) -> bool {
 pub(super) fn included(scenario: &Scenario, basis: Basis) -> Vec<&GrayFault> {
     let all = scenario.gray.faults.iter();
     match basis.is_random() {
-        true => scenario.gray.occurring().map(|(one, _)| one).collect(),
-        false => all.filter(|one| one.arrival.is_none()).collect(),
+        true => scenario.gray.occurring().map(|(fault, _)| fault).collect(),
+        false => all.filter(|fault| fault.arrival.is_none()).collect(),
     }
 }
 
 /// When a slow path counts as down, and what stands in for the rules that systems lack.
 pub(super) fn simplifications(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     let faults = included(scenario, basis);
-    let degrades = |one: &&GrayFault| matches!(one.effect, Effect::Degrade { .. });
+    let degrades = |fault: &&GrayFault| matches!(fault.effect, Effect::Degrade { .. });
     let timeout = faults.iter().any(degrades).then(|| {
         Diagnostic::note("assumed-client-timeout")
             .value("timeout_s", scenario.gray.client_timeout.seconds())
@@ -65,7 +65,8 @@ pub(super) fn absent(scenario: &Scenario, basis: Basis) -> Vec<&'static str> {
         return vec!["not-modelled-gray-failures"];
     }
     // For a script, one entry already stands for all faults that it does not list.
-    let lacks = |class: &str| basis.is_random() && faults.iter().all(|f| f.effect.class() != class);
+    let lacks =
+        |class: &str| basis.is_random() && faults.iter().all(|fault| fault.effect.class() != class);
     let missing = CLASSES.into_iter().filter(|(class, _)| lacks(class));
     missing.map(|(_, code)| code).collect()
 }
@@ -73,5 +74,6 @@ pub(super) fn absent(scenario: &Scenario, basis: Basis) -> Vec<&'static str> {
 /// Whether a list of omissions covers a code. One entry can stand for all classes of gray failure.
 pub fn is_omitted(code: &str, omitted: &[String]) -> bool {
     let is_class = CLASSES.iter().any(|(_, class)| *class == code);
-    (omitted.iter()).any(|one| one == code || (is_class && one == "not-modelled-gray-failures"))
+    (omitted.iter())
+        .any(|entry| entry == code || (is_class && entry == "not-modelled-gray-failures"))
 }

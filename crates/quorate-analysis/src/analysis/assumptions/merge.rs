@@ -1,4 +1,4 @@
-//! One list for several designs.
+//! Merges the assumptions of several designs into one list.
 
 use super::{Assumed, DESIGNS, readable};
 use crate::diagnostic::Diagnostic;
@@ -16,19 +16,19 @@ pub(super) fn lists(
     list: fn(&Assumed) -> &[Diagnostic],
 ) -> Vec<Diagnostic> {
     let mut subjects: Vec<Vec<Variant<'_>>> = Vec::new();
-    let mut places = HashMap::new();
+    let mut indices = HashMap::new();
     for (design, assumed) in designs {
         for entry in list(assumed) {
             let subject = (
                 &entry.code,
                 ["name", "system"].map(|key| entry.values.get(key)),
             );
-            let place = *places.entry(subject).or_insert(subjects.len());
-            if place == subjects.len() {
+            let index = *indices.entry(subject).or_insert(subjects.len());
+            if index == subjects.len() {
                 subjects.push(Vec::new());
             }
-            let variants = &mut subjects[place];
-            match variants.iter_mut().find(|(known, _)| *known == entry) {
+            let variants = &mut subjects[index];
+            match variants.iter_mut().find(|(variant, _)| *variant == entry) {
                 Some((_, names)) => names.push(design),
                 None => variants.push((entry, vec![design])),
             }

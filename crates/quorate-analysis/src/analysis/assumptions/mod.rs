@@ -93,14 +93,16 @@ impl Assumed {
     /// Whether some input is a range.
     #[doc(hidden)]
     pub fn has_ranges(&self) -> bool {
-        self.assumptions.iter().any(|one| one.is("assumed-range"))
+        self.assumptions
+            .iter()
+            .any(|entry| entry.is("assumed-range"))
     }
 
     /// The causes of downtime that it leaves out and that a failure profile could add.
     #[doc(hidden)]
     pub fn missing_causes(&self) -> impl Iterator<Item = &Diagnostic> {
         let is_cause = |code: &str| omitted::CAUSES.contains(&code) || gray::is_absence(code);
-        (self.not_modelled.iter()).filter(move |one| is_cause(&one.code))
+        (self.not_modelled.iter()).filter(move |entry| is_cause(&entry.code))
     }
 
     /// Whether every design lacks the usual causes of downtime other than node failures.
@@ -118,14 +120,17 @@ impl Assumed {
             "not-modelled-gray-failures",
             "not-modelled-external-dependencies",
         ];
-        let of_all = || (self.not_modelled.iter()).filter(|one| !one.values.contains_key(DESIGNS));
-        OTHERS.iter().all(|code| of_all().any(|one| one.is(code)))
+        let of_all =
+            || (self.not_modelled.iter()).filter(|entry| !entry.values.contains_key(DESIGNS));
+        OTHERS
+            .iter()
+            .all(|code| of_all().any(|entry| entry.is(code)))
     }
 
     /// Whether it includes one of the [missing causes](Assumed::missing_causes) of another result.
     #[doc(hidden)]
     pub fn faces(&self, cause: &Diagnostic) -> bool {
-        let omitted = Vec::from_iter(self.not_modelled.iter().map(|one| one.code.clone()));
+        let omitted = Vec::from_iter(self.not_modelled.iter().map(|entry| entry.code.clone()));
         !is_omitted(&cause.code, &omitted)
     }
 
@@ -134,7 +139,7 @@ impl Assumed {
     pub fn decisive_omissions(&self) -> impl Iterator<Item = &Diagnostic> {
         self.not_modelled
             .iter()
-            .filter(|one| one.values.contains_key("effect"))
+            .filter(|entry| entry.values.contains_key("effect"))
     }
 
     /// For a result that covers the demand of every date.
@@ -145,7 +150,7 @@ impl Assumed {
             "assumed-demand-series",
             "assumed-demand-later-peak",
         ];
-        (self.assumptions).retain(|one| !dated.contains(&one.code.as_str()));
+        (self.assumptions).retain(|entry| !dated.contains(&entry.code.as_str()));
         self
     }
 
@@ -153,20 +158,21 @@ impl Assumed {
     #[doc(hidden)]
     pub fn without_overload(mut self) -> Assumed {
         let of_demands = ["assumed-demand-", "assumed-retries", "assumed-work-"];
-        (self.assumptions).retain(|one| !of_demands.iter().any(|code| one.code.starts_with(code)));
-        (self.not_modelled).retain(|one| {
-            !one.is("not-modelled-retry-storms") && !one.is("not-modelled-cold-caches")
+        (self.assumptions)
+            .retain(|entry| !of_demands.iter().any(|code| entry.code.starts_with(code)));
+        (self.not_modelled).retain(|entry| {
+            !entry.is("not-modelled-retry-storms") && !entry.is("not-modelled-cold-caches")
         });
         (self.not_modelled).insert(0, Diagnostic::note("not-modelled-overload"));
         self
     }
 
-    /// Those of several designs, each with its name, as one.
+    /// Merges the assumptions of several named designs.
     #[doc(hidden)]
     pub fn merged(designs: &[(String, Assumed)]) -> Assumed {
         Assumed {
-            assumptions: merge::lists(designs, |one| &one.assumptions),
-            not_modelled: merge::lists(designs, |one| &one.not_modelled),
+            assumptions: merge::lists(designs, |design| &design.assumptions),
+            not_modelled: merge::lists(designs, |design| &design.not_modelled),
         }
     }
 }

@@ -27,22 +27,32 @@ pub(super) const CAUSES: [&str; 14] = [
 ];
 
 pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
-    let rounds = || (scenario.maintenances.iter()).filter(|one| occurs(&one.every, &one.first));
-    let is_bad = |one: &MaintenanceSpec| one.bad.as_ref().is_some_and(|bad| bad.probability > 0.0);
-    let is_release = |one: &MaintenanceSpec| one.work == Work::Restart || is_bad(one);
+    let rounds = || (scenario.maintenances.iter()).filter(|task| occurs(&task.every, &task.first));
+    let is_bad =
+        |task: &MaintenanceSpec| task.bad.as_ref().is_some_and(|bad| bad.probability > 0.0);
+    let is_release = |task: &MaintenanceSpec| task.work == Work::Restart || is_bad(task);
     let changes =
-        |role| rounds().filter(move |one| is_release(one) && changes(scenario, one, role));
-    let fails = |kind| failing(scenario).any(|one| one.kind == kind && !is_common_cause(one));
+        |role| rounds().filter(move |task| is_release(task) && changes(scenario, task, role));
+    let fails = |kind| failing(scenario).any(|part| part.kind == kind && !is_common_cause(part));
     let is_cluster = scenario.nodes.len() > 1;
     // A script, a search or a record has faults of its own, whatever the scenario's rates.
     let lacks = |has: bool| basis.is_random() && !has;
-    let has_partitions = scenario.partitions.iter().any(|one| is_finite(&one.every));
-    let has_errors = scenario.human_errors.iter().any(|e| e.probability > 0.0)
-        || rounds().any(|one| one.wrong_node > 0.0);
-    let has_demand = scenario.services.iter().any(|one| one.demand.is_some());
+    let has_partitions = scenario
+        .partitions
+        .iter()
+        .any(|split| is_finite(&split.every));
+    let has_errors = scenario
+        .human_errors
+        .iter()
+        .any(|error| error.probability > 0.0)
+        || rounds().any(|task| task.wrong_node > 0.0);
+    let has_demand = scenario
+        .services
+        .iter()
+        .any(|service| service.demand.is_some());
     let demands = || scenario.behaviours().map(|(_, demand)| demand);
-    let has_retries = demands().any(|one| one.clients.retry.attempts > 1);
-    let has_cold_caches = demands().any(|one| one.tiers().any(|tier| tier.cold.is_some()));
+    let has_retries = demands().any(|demand| demand.clients.retry.attempts > 1);
+    let has_cold_caches = demands().any(|demand| demand.tiers().any(|tier| tier.cold.is_some()));
     let causes = [
         ("not-modelled-unscripted-faults", basis == Basis::Script),
         ("not-modelled-unrecorded-faults", basis == Basis::Record),
@@ -50,7 +60,7 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         (
             "not-modelled-node-failures",
             lacks(
-                scenario.nodes.iter().any(|one| is_finite(&one.failure))
+                scenario.nodes.iter().any(|node| is_finite(&node.failure))
                     || has_node_shocks(scenario),
             ),
         ),
@@ -71,7 +81,7 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         ("not-modelled-operator-error", lacks(has_errors)),
         (
             "not-modelled-patching",
-            lacks(rounds().any(|one| one.work == Work::Reboot)),
+            lacks(rounds().any(|task| task.work == Work::Reboot)),
         ),
         (
             "not-modelled-correlated-failures",
@@ -107,7 +117,7 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
                 && !scenario
                     .services
                     .iter()
-                    .any(|s| scenario.has_client_path(s)),
+                    .any(|service| scenario.has_client_path(service)),
         ),
         ("not-modelled-overload", !has_demand),
         ("not-modelled-retry-storms", has_demand && !has_retries),
@@ -140,12 +150,12 @@ fn changes(scenario: &Scenario, task: &MaintenanceSpec, role: Role) -> bool {
     if environment.upgrades.as_ref() == Some(&task.name) {
         return role == Role::Platform;
     }
-    let is_released = |name: &str| task.processes.iter().any(|one| one == name);
-    let mut daemons = scenario.protocols.iter().flat_map(|one| one.daemons());
+    let is_released = |name: &str| task.processes.iter().any(|process| process == name);
+    let mut daemons = scenario.protocols.iter().flat_map(|spec| spec.daemons());
     let mut roles = environment.roles.iter();
     match environment.roles.is_empty() {
         true => role == Role::Application || daemons.any(is_released),
-        false => roles.any(|(name, own)| *own == role && is_released(name)),
+        false => roles.any(|(name, assigned)| *assigned == role && is_released(name)),
     }
 }
 
@@ -154,7 +164,10 @@ fn has_only_local_bursts(scenario: &Scenario) -> bool {
     let mut zones = scenario.zones();
     zones.retain(|zone| zone.members.len() < scenario.machines());
     let crosses = |shock: &Shock, zone: &Group| {
-        let inside = shock.nodes.iter().filter(|one| zone.members.contains(one));
+        let inside = shock
+            .nodes
+            .iter()
+            .filter(|node| zone.members.contains(node));
         (1..shock.nodes.len()).contains(&inside.count())
     };
     let mut shocks = scenario.shocks.iter();
@@ -170,7 +183,7 @@ pub(super) fn occurs(every: &Distribution, first: &Distribution) -> bool {
 }
 
 pub(super) fn failing(scenario: &Scenario) -> impl Iterator<Item = &Component> {
-    (scenario.components.iter()).filter(|one| is_finite(&one.failure) && !one.nodes.is_empty())
+    (scenario.components.iter()).filter(|part| is_finite(&part.failure) && !part.nodes.is_empty())
 }
 
 /// The reader turns a beta factor into a power feed of this name.
@@ -189,32 +202,33 @@ fn has_node_shocks(scenario: &Scenario) -> bool {
 
 /// Whether one event can take several nodes down, or one failure makes another more likely.
 pub(super) fn is_correlated(scenario: &Scenario) -> bool {
-    has_correlated_nodes(scenario) || failing(scenario).any(|one| one.nodes.len() > 1)
+    has_correlated_nodes(scenario) || failing(scenario).any(|part| part.nodes.len() > 1)
 }
 
-/// The same, apart from the components that nodes share.
+/// Like `is_correlated`, but ignores the components that nodes share.
 #[doc(hidden)]
 pub fn has_correlated_nodes(scenario: &Scenario) -> bool {
     has_node_shocks(scenario)
-        || (scenario.gray.occurring()).any(|(one, arrival)| arrival.together && one.nodes.len() > 1)
-        || (scenario.nodes.iter()).any(|one| !one.failure_pace.is_empty())
+        || (scenario.gray.occurring())
+            .any(|(fault, arrival)| arrival.together && fault.nodes.len() > 1)
+        || (scenario.nodes.iter()).any(|node| !node.failure_pace.is_empty())
 }
 
 fn crashes(scenario: &Scenario) -> bool {
     let unused = &scenario.environment.unused;
-    (scenario.processes.iter()).any(|one| is_finite(&one.failure) && !unused.contains(&one.name))
+    (scenario.processes.iter()).any(|unit| is_finite(&unit.failure) && !unused.contains(&unit.name))
         || failing_resources(scenario).next().is_some()
 }
 
 fn hangs(scenario: &Scenario) -> bool {
     let mut hangs = scenario.environment.hangs.iter();
-    hangs.any(|one| is_finite(&one.every) && !one.processes.is_empty())
+    hangs.any(|hang| is_finite(&hang.every) && !hang.processes.is_empty())
 }
 
 fn failovers_fail(scenario: &Scenario, basis: Basis) -> bool {
     let general = scenario.environment.failover.as_ref();
-    scenario.coverages.iter().any(|one| one.works < 1.0)
-        || (basis != Basis::Search && general.is_some_and(|one| one.works < 1.0))
+    scenario.coverages.iter().any(|spec| spec.works < 1.0)
+        || (basis != Basis::Search && general.is_some_and(|failover| failover.works < 1.0))
         || failing_actions(scenario).next().is_some()
 }
 
@@ -222,13 +236,14 @@ fn failovers_fail(scenario: &Scenario, basis: Basis) -> bool {
 fn failure_parameters(scenario: &Scenario) -> impl Iterator<Item = (String, &Parameters, &str)> {
     scenario.protocols.iter().flat_map(|spec| {
         let paths = spec.parameters.iter().map(|(path, _)| path);
-        let own = paths.filter(|path| path.ends_with("failure") && spec.parameters.is_own(path));
-        own.map(|path| (format!("{}.{path}", spec.name), &spec.parameters, path))
+        let explicit =
+            paths.filter(|path| path.ends_with("failure") && spec.parameters.is_own(path));
+        explicit.map(|path| (format!("{}.{path}", spec.name), &spec.parameters, path))
     })
 }
 
-/// The resources, guests and roles that crash, each with its time between failures. That of a
-/// recorded distribution is not known without its file.
+/// The resources, guests and roles that crash, each with its time between failures: `None` for a
+/// recorded distribution, which needs its file.
 pub(super) fn failing_resources(
     scenario: &Scenario,
 ) -> impl Iterator<Item = (String, Option<Distribution>)> {

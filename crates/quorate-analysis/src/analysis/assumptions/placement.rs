@@ -48,16 +48,18 @@ fn witnesses(scenario: &Scenario) -> Vec<Diagnostic> {
     }
     let inventory = Inventory::of(scenario);
     let groups = scenario.groups.iter();
-    let place = |group: &Group| {
+    let entry = |group: &Group| {
         let node = scenario.machine_of(*group.members.first()?);
-        Some(match sites.iter().find(|one| one.members.contains(&node)) {
-            Some(site) => named("assumed-witness-site", &group.name).value("site", &site.name),
-            None => named("assumed-witness-elsewhere", &group.name),
-        })
+        Some(
+            match sites.iter().find(|site| site.members.contains(&node)) {
+                Some(site) => named("assumed-witness-site", &group.name).value("site", &site.name),
+                None => named("assumed-witness-elsewhere", &group.name),
+            },
+        )
     };
     (groups
-        .filter(|one| inventory.is_witness(&one.name))
-        .filter_map(place))
+        .filter(|group| inventory.is_witness(&group.name))
+        .filter_map(entry))
     .collect()
 }
 
@@ -67,11 +69,11 @@ fn of_data(data: &DataSet) -> Vec<Diagnostic> {
         .iter()
         .map(|(key, text)| format!("{key} = {text}"));
     let defaults = Vec::from_iter(defaults);
-    let backups = data.backups.iter().map(|one| {
-        named("assumed-backup", &format!("{}.{}", data.name, one.name))
-            .value("every_s", rounded(one.every_s))
-            .value("restore_s", rounded(one.restore_s))
-            .value("works", rounded(one.works))
+    let backups = data.backups.iter().map(|backup| {
+        named("assumed-backup", &format!("{}.{}", data.name, backup.name))
+            .value("every_s", rounded(backup.every_s))
+            .value("restore_s", rounded(backup.restore_s))
+            .value("works", rounded(backup.works))
     });
     let defaults = (!defaults.is_empty())
         .then(|| named("assumed-data-defaults", &data.name).value("values", defaults));
@@ -84,9 +86,9 @@ fn of_data(data: &DataSet) -> Vec<Diagnostic> {
 
 pub(super) fn omitted(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     let groups = &scenario.vms.groups;
-    let mut perfect = groups
-        .iter()
-        .filter(|one| !one.is_pinned() && one.storage.is_none() && one.replicate_every.is_none());
+    let mut perfect = groups.iter().filter(|group| {
+        !group.is_pinned() && group.storage.is_none() && group.replicate_every.is_none()
+    });
     let storage = perfect
         .next()
         .filter(|_| basis != Basis::Script)
@@ -94,7 +96,7 @@ pub(super) fn omitted(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
             let effect = message("assumptions-perfect-storage").value("group", &group.name);
             Diagnostic::note("not-modelled-shared-storage").value("effect", effect)
         });
-    let migrations = (groups.iter().any(|one| one.migrates))
+    let migrations = (groups.iter().any(|group| group.migrates))
         .then(|| Diagnostic::note("not-modelled-migration-time"));
     let has_links = !scenario.environment.site_links.is_empty();
     let lacks_links = basis.is_random() && scenario.placement.is_declared && !has_links;

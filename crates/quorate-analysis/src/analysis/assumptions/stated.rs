@@ -41,9 +41,9 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
                 false => Diagnostic::note("assumed-independent-failures"),
             });
         }
-        let transitions = scenario.transitions.iter().map(|one| {
-            let entry = named("assumed-transition", &one.name);
-            entry.value("after_s", mean(&one.after))
+        let transitions = scenario.transitions.iter().map(|transition| {
+            let entry = named("assumed-transition", &transition.name);
+            entry.value("after_s", mean(&transition.after))
         });
         all.extend(transitions);
     }
@@ -51,13 +51,14 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     all.extend(scenario.protocols.iter().filter_map(evidence));
     all.extend(scenario.protocols.iter().filter_map(arp_cache));
     let services = || scenario.services.iter();
-    all.extend(services().filter_map(|one| clients(scenario, one)));
-    all.extend(services().filter_map(|one| dns(scenario, one)));
+    all.extend(services().filter_map(|service| clients(scenario, service)));
+    all.extend(services().filter_map(|service| dns(scenario, service)));
     all.extend(gray::simplifications(scenario, basis));
     all.extend(failovers(scenario, basis));
-    all.extend(scenario.operators.iter().map(|one| {
-        let entry = named("assumed-operator", &one.name).value("action", &one.action);
-        (entry.value("notices_s", rounded(one.notices.mean()))).value("acts_s", mean(&one.acts))
+    all.extend(scenario.operators.iter().map(|operator| {
+        let entry = named("assumed-operator", &operator.name).value("action", &operator.action);
+        (entry.value("notices_s", rounded(operator.notices.mean())))
+            .value("acts_s", mean(&operator.acts))
     }));
     all.extend(demands(scenario));
     all.extend(uncertainty(scenario, basis));
@@ -115,7 +116,7 @@ fn dns(scenario: &Scenario, service: &ServiceSpec) -> Option<Diagnostic> {
 }
 
 fn source_of_rates(profile: &str, sources: RateSources) -> Diagnostic {
-    let own = match (sources.mtbf, sources.mttr) {
+    let overridden = match (sources.mtbf, sources.mttr) {
         (RateSource::Profile, RateSource::Profile) => {
             return Diagnostic::note("assumed-profile-rates").value("profile", profile);
         }
@@ -130,7 +131,7 @@ fn source_of_rates(profile: &str, sources: RateSources) -> Diagnostic {
     (Diagnostic::note("assumed-mixed-rates").value("profile", profile))
         .value("mtbf_from", sources.mtbf)
         .value("mttr_from", sources.mttr)
-        .value("own", own)
+        .value("own", overridden)
 }
 
 /// The name of a distribution in a scenario.
@@ -187,33 +188,33 @@ fn nodes(scenario: &Scenario) -> Vec<Diagnostic> {
 }
 
 fn shared_faults(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
-    let components = scenario.components.iter().map(|one| {
-        let code = match one.kind {
-            _ if omitted::is_common_cause(one) => "assumed-common-cause",
-            _ if scenario.placement.declares_zone(&one.name) => "assumed-zone",
-            _ if scenario.placement.declares_region(&one.name) => "assumed-region",
+    let components = scenario.components.iter().map(|component| {
+        let code = match component.kind {
+            _ if omitted::is_common_cause(component) => "assumed-common-cause",
+            _ if scenario.placement.declares_zone(&component.name) => "assumed-zone",
+            _ if scenario.placement.declares_region(&component.name) => "assumed-region",
             ComponentKind::Power => "assumed-power",
             ComponentKind::Switch => "assumed-switch",
             ComponentKind::Site => "assumed-site",
         };
-        rates(code, &one.name, &one.failure, &one.repair)
+        rates(code, &component.name, &component.failure, &component.repair)
     });
-    let shocks = scenario.shocks.iter().filter(|one| omitted::strikes(one));
-    let shocks = shocks.map(|one| {
-        named("assumed-correlated-failure", &one.name).value("every_s", mean(&one.every))
+    let shocks = scenario.shocks.iter().filter(|spec| omitted::strikes(spec));
+    let shocks = shocks.map(|shock| {
+        named("assumed-correlated-failure", &shock.name).value("every_s", mean(&shock.every))
     });
     let partitions = scenario.partitions.iter();
-    let partitions = (partitions.filter(|one| omitted::is_finite(&one.every))).map(|one| {
-        let entry = named("assumed-partition", &one.name).value("every_s", mean(&one.every));
-        entry.value("lasts_s", mean(&one.lasts))
+    let partitions = (partitions.filter(|split| omitted::is_finite(&split.every))).map(|split| {
+        let entry = named("assumed-partition", &split.name).value("every_s", mean(&split.every));
+        entry.value("lasts_s", mean(&split.lasts))
     });
-    let dependencies = scenario.dependencies.iter().map(|one| {
-        let code = match one.is_component {
-            _ if scenario.data_sets.iter().any(|data| data.name == one.name) => "assumed-restores",
+    let dependencies = scenario.dependencies.iter().map(|spec| {
+        let code = match spec.is_component {
+            _ if scenario.data_sets.iter().any(|data| data.name == spec.name) => "assumed-restores",
             true => "assumed-storage",
             false => "assumed-dependency",
         };
-        rates(code, &one.name, &one.failure, &one.repair)
+        rates(code, &spec.name, &spec.failure, &spec.repair)
     });
     components
         .chain(shocks)
@@ -222,23 +223,23 @@ fn shared_faults(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
 }
 
 fn software(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
-    let processes = scenario.processes.iter().map(|one| {
-        if scenario.environment.unused.contains(&one.name) {
-            return named("assumed-process-unused", &one.name);
+    let processes = scenario.processes.iter().map(|unit| {
+        if scenario.environment.unused.contains(&unit.name) {
+            return named("assumed-process-unused", &unit.name);
         }
-        if !omitted::is_finite(&one.failure) {
-            return named("assumed-process-never-crashes", &one.name);
+        if !omitted::is_finite(&unit.failure) {
+            return named("assumed-process-never-crashes", &unit.name);
         }
-        let entry = match one.restart {
-            RestartRule::No if one.is_hosted() => named("assumed-process-monitored", &one.name),
-            RestartRule::No => named("assumed-process-without-restart", &one.name)
-                .value("start_s", mean(&one.start)),
-            _ => named("assumed-process", &one.name).value(
+        let entry = match unit.restart {
+            RestartRule::No if unit.is_hosted() => named("assumed-process-monitored", &unit.name),
+            RestartRule::No => named("assumed-process-without-restart", &unit.name)
+                .value("start_s", mean(&unit.start)),
+            _ => named("assumed-process", &unit.name).value(
                 "mttr_s",
-                rounded(one.restart_delay.seconds() + one.start.mean()),
+                rounded(unit.restart_delay.seconds() + unit.start.mean()),
             ),
         };
-        with_mtbf(entry, &one.failure)
+        with_mtbf(entry, &unit.failure)
     });
     let resources = omitted::failing_resources(scenario).filter_map(|(path, time)| {
         let name = path.trim_end_matches(".failure");
@@ -261,19 +262,19 @@ fn roles(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
 }
 
 fn gray_failures(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
-    scenario.gray.occurring().map(|(one, arrival)| {
-        let entry = match one.effect {
-            Effect::Degrade { loss, delay_s, .. } => named("assumed-degraded-path", &one.name)
+    scenario.gray.occurring().map(|(fault, arrival)| {
+        let entry = match fault.effect {
+            Effect::Degrade { loss, delay_s, .. } => named("assumed-degraded-path", &fault.name)
                 .value("loss", rounded(loss))
                 .value("delay_s", rounded(delay_s)),
             Effect::Disk(Disk::Slow { latency_s }) => {
-                named("assumed-slow-disk", &one.name).value("latency_s", rounded(latency_s))
+                named("assumed-slow-disk", &fault.name).value("latency_s", rounded(latency_s))
             }
-            _ => named("assumed-gray-failure", &one.name),
+            _ => named("assumed-gray-failure", &fault.name),
         };
         entry
             .value("every_s", mean(&arrival.every))
-            .value("lasts_s", mean(&one.lasts))
+            .value("lasts_s", mean(&fault.lasts))
             .value("per_node", !arrival.together)
     })
 }
@@ -282,46 +283,47 @@ fn gray_failures(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
 fn changes(scenario: &Scenario) -> Vec<Diagnostic> {
     let mut all = Vec::new();
     let rounds = scenario.maintenances.iter();
-    for one in rounds.filter(|one| omitted::occurs(&one.every, &one.first)) {
-        let entry = match one.work {
-            Work::Reboot => named("assumed-reboots", &one.name),
-            Work::Restart => named("assumed-restarts", &one.name),
+    for task in rounds.filter(|task| omitted::occurs(&task.every, &task.first)) {
+        let entry = match task.work {
+            Work::Reboot => named("assumed-reboots", &task.name),
+            Work::Restart => named("assumed-restarts", &task.name),
         };
-        all.push((entry.value("every_s", mean(&one.every))).value("takes_s", mean(&one.takes)));
-        if let Some(bad) = one.bad.as_ref().filter(|bad| bad.probability > 0.0) {
-            let entry = named("assumed-bad-releases", &one.name);
+        all.push((entry.value("every_s", mean(&task.every))).value("takes_s", mean(&task.takes)));
+        if let Some(bad) = task.bad.as_ref().filter(|bad| bad.probability > 0.0) {
+            let entry = named("assumed-bad-releases", &task.name);
             let entry = entry.value("probability", rounded(bad.probability));
             all.push(entry.value("rollback_s", mean(&bad.rollback)));
         }
-        if one.wrong_node > 0.0 {
-            let entry = named("assumed-wrong-node", &one.name);
-            all.push(entry.value("probability", rounded(one.wrong_node)));
+        if task.wrong_node > 0.0 {
+            let entry = named("assumed-wrong-node", &task.name);
+            all.push(entry.value("probability", rounded(task.wrong_node)));
         }
     }
     let errors = scenario.human_errors.iter();
-    all.extend(errors.filter(|one| one.probability > 0.0).map(|one| {
-        named("assumed-operator-error", &one.name).value("probability", rounded(one.probability))
+    all.extend(errors.filter(|spec| spec.probability > 0.0).map(|spec| {
+        named("assumed-operator-error", &spec.name).value("probability", rounded(spec.probability))
     }));
     all
 }
 
 fn failovers(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     let mut all = Vec::new();
-    let coverages = scenario.coverages.iter().filter(|one| one.works < 1.0);
-    for one in coverages {
+    let coverages = scenario.coverages.iter().filter(|spec| spec.works < 1.0);
+    for coverage in coverages {
         all.push(match basis {
-            Basis::Script => named("assumed-scripted-failovers", &one.name),
-            _ => named("assumed-failover-coverage", &one.name)
-                .value("works", rounded(one.works))
-                .value("intervenes_s", mean(&one.intervenes)),
+            Basis::Script => named("assumed-scripted-failovers", &coverage.name),
+            _ => named("assumed-failover-coverage", &coverage.name)
+                .value("works", rounded(coverage.works))
+                .value("intervenes_s", mean(&coverage.intervenes)),
         });
     }
     let general = scenario.environment.failover.iter();
     let general =
-        general.filter(|one| one.works < 1.0 && !matches!(basis, Basis::Script | Basis::Search));
-    all.extend(general.map(|one| {
-        let entry = Diagnostic::note("assumed-failover-success").value("works", rounded(one.works));
-        entry.value("intervenes_s", mean(&one.intervenes))
+        general.filter(|spec| spec.works < 1.0 && !matches!(basis, Basis::Script | Basis::Search));
+    all.extend(general.map(|failover| {
+        let entry =
+            Diagnostic::note("assumed-failover-success").value("works", rounded(failover.works));
+        entry.value("intervenes_s", mean(&failover.intervenes))
     }));
     all.extend(omitted::failing_actions(scenario).map(|(name, share)| {
         named("assumed-failing-action", &name).value("probability", rounded(share))

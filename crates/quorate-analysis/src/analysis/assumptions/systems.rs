@@ -66,14 +66,18 @@ fn context(
         faults.extend(matches!(fault.peer, Peer::Node(_)).then_some("link"));
     }
     let mut zones = scenario.zones();
-    zones.retain(|zone| zone.members.iter().any(|one| protocol.nodes.contains(one)));
+    zones.retain(|zone| {
+        zone.members
+            .iter()
+            .any(|node| protocol.nodes.contains(node))
+    });
     context! {
         basis => name,
         faults => Vec::from_iter(faults),
         zones => zones.len(),
-        manages_vms => (scenario.vms.groups.iter()).any(|one| one.manager() == Some(&protocol.name)),
+        manages_vms => (scenario.vms.groups.iter()).any(|vms| vms.manager() == Some(&protocol.name)),
         on_paths => scenario.is_on_paths(protocol),
-        has_demand => scenario.services.iter().any(|one| one.demand.is_some()),
+        has_demand => scenario.services.iter().any(|service| service.demand.is_some()),
         ..facts::of(scenario, protocol)
     }
 }
@@ -82,16 +86,16 @@ fn random(scenario: &Scenario, protocol: &ProtocolSpec) -> BTreeSet<&'static str
     let is_member = |node: &usize| protocol.nodes.contains(node);
     let outages = |is_of_network: bool| {
         let failing = omitted::failing(scenario);
-        failing.filter(move |one| (one.kind == ComponentKind::Switch) == is_of_network)
+        failing.filter(move |part| (part.kind == ComponentKind::Switch) == is_of_network)
     };
-    let holds_all = |nodes: &[usize]| protocol.nodes.iter().all(|one| nodes.contains(one));
+    let holds_all = |nodes: &[usize]| protocol.nodes.iter().all(|node| nodes.contains(node));
     let processes = || {
         let all = scenario.processes.iter();
-        all.filter(|one| one.nodes.iter().any(is_member))
+        all.filter(|process| process.nodes.iter().any(is_member))
     };
-    let hangs = |one: &ProcessSpec| {
+    let hangs = |process: &ProcessSpec| {
         let mut hangs = scenario.environment.hangs.iter();
-        hangs.any(|all| all.processes.contains(&one.name))
+        hangs.any(|hang| hang.processes.contains(&process.name))
     };
     let mut members = protocol.nodes.iter().map(|node| &scenario.nodes[*node]);
     let mut rounds = scenario.maintenances.iter();
@@ -99,25 +103,28 @@ fn random(scenario: &Scenario, protocol: &ProtocolSpec) -> BTreeSet<&'static str
     let kinds = [
         (
             "node",
-            members.any(|one| omitted::is_finite(&one.failure))
-                || outages(false).any(|one| one.nodes.iter().any(is_member)),
+            members.any(|node| omitted::is_finite(&node.failure))
+                || outages(false).any(|part| part.nodes.iter().any(is_member)),
         ),
-        ("all_nodes", outages(false).any(|one| holds_all(&one.nodes))),
+        (
+            "all_nodes",
+            outages(false).any(|part| holds_all(&part.nodes)),
+        ),
         (
             "crash",
-            processes().any(|one| omitted::is_finite(&one.failure)),
+            processes().any(|process| omitted::is_finite(&process.failure)),
         ),
         ("hang", processes().any(hangs)),
         (
             "maintenance",
-            rounds.any(|one| {
-                omitted::occurs(&one.every, &one.first) && one.nodes.iter().any(is_member)
+            rounds.any(|task| {
+                omitted::occurs(&task.every, &task.first) && task.nodes.iter().any(is_member)
             }),
         ),
         (
             "partition",
-            partitions.any(|one| omitted::is_finite(&one.every))
-                || outages(true).any(|one| one.nodes.iter().any(is_member)),
+            partitions.any(|partition| omitted::is_finite(&partition.every))
+                || outages(true).any(|part| part.nodes.iter().any(is_member)),
         ),
     ];
     let present = kinds.into_iter().filter(|(_, is_present)| *is_present);

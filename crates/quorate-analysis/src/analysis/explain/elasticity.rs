@@ -17,7 +17,7 @@ const STEP: f64 = 1.2;
 /// Forecasts a variant beside the unchanged design.
 pub(super) type Paired<'a> = dyn Fn(&Scenario) -> Result<Option<DesignForecast>, RunError> + 'a;
 
-/// The significant ones, the strongest first.
+/// The statistically significant elasticities, the strongest first.
 pub(super) fn over_ranges(
     (scenario, source): (&Scenario, &Variant<'_>),
     (baseline, central): (&Forecast, &[Sensitivity]),
@@ -28,14 +28,14 @@ pub(super) fn over_ranges(
     let leading = |is_assumption| {
         central
             .iter()
-            .filter(move |found| found.is_assumption() == is_assumption)
+            .filter(move |effect| effect.is_assumption() == is_assumption)
             .take(LEADING)
     };
     let mut settings = source.settings(scenario).map_err(RunError::Scenario)?;
     settings.retain(|setting| {
         leading(true)
             .chain(leading(false))
-            .any(|found| found.parameter == setting.path)
+            .any(|effect| effect.parameter == setting.path)
             || inputs
                 .iter()
                 .take(LEADING)
@@ -55,7 +55,7 @@ pub(super) fn over_ranges(
             continue;
         };
         let change =
-            paired(&variant)?.and_then(|found| found.forecast.log_ratio(baseline, confidence));
+            paired(&variant)?.and_then(|after| after.forecast.log_ratio(baseline, confidence));
         let significant = change.filter(|change| change.low > 0.0 || change.high < 0.0);
         all.extend(significant.map(|change| Sensitivity {
             parameter: setting.path,

@@ -66,7 +66,7 @@ pub fn run(
     progress.about("3 of 3, sensitivity to settings");
     let sample = run
         .service(service)
-        .and_then(|one| one.incidents.as_deref());
+        .and_then(|result| result.incidents.as_deref());
     let mut effects = sensitivity::run_from(sample, scenario, source, service, config, progress)?;
     if let Some(estimate) = run.service(service) {
         effects.tell_of(estimate.downtime_s_per_year.estimate);
@@ -153,7 +153,7 @@ pub struct Explanation {
     /// The inputs on which those depend.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub uncertainty: Option<Uncertainty>,
-    /// The failed requests that downtime does not explain, if they are most.
+    /// The failed requests that downtime does not explain, if they are the majority.
     #[serde(skip)]
     pub(crate) excess_failures: Option<ExcessFailures>,
     /// Downtime by root cause and by mechanism.

@@ -18,18 +18,18 @@ pub fn run(
     question: &Question,
     progress: &dyn ProgressObserver,
 ) -> Result<OutageReport, AnalysisError> {
-    let found = trace(scenario, files, question, progress)?;
+    let traced = trace(scenario, files, question, progress)?;
     let service = &scenario.services[question.subject.index].name;
     Ok(OutageReport {
-        root_cause: Some(found.root_cause),
+        root_cause: Some(traced.root_cause),
         diagnostics: question.subject.note.iter().cloned().collect(),
         ..OutageReport::new(
             &scenario.name,
             question.seed,
             service,
-            found.details,
-            &found.timeline,
-            &found.signals,
+            traced.details,
+            &traced.timeline,
+            &traced.signals,
         )
     })
 }

@@ -15,7 +15,7 @@ use crate::scenario::Scenario;
 use crate::scenario::advice::Variant;
 use serde::Serialize;
 
-/// The most nines that stand in for a target.
+/// The maximum number of nines of a default target.
 const MAX_NINES: f64 = 12.0;
 
 /// What the ranges of the inputs mean for a service.
@@ -26,7 +26,7 @@ pub struct Uncertainty {
     pub measure: &'static str,
     /// The inputs that contribute to the range of the forecast, the largest share first.
     pub inputs: Vec<InputShare>,
-    /// The first of them.
+    /// The input with the largest share.
     pub measure_next: Option<String>,
     /// The forecast if that input were known to have its central value.
     pub forecast_if_measured: Option<Forecast>,
@@ -104,10 +104,10 @@ impl Question<'_> {
         progress: &dyn ProgressObserver,
     ) -> Result<(), RunError> {
         let (scenario, service) = (self.design.0, &explanation.service.clone());
-        let spec = scenario.services.iter().find(|one| one.name == *service);
+        let spec = scenario.services.iter().find(|spec| spec.name == *service);
         let given = self.target.map(|target| (target, TargetSource::Option));
         let given = given.or_else(|| Some((spec?.claimed?, TargetSource::Claimed)));
-        let Some(found) = DesignForecast::in_record(record, service) else {
+        let Some(forecasts) = DesignForecast::in_record(record, service) else {
             return Ok(());
         };
         progress.about("sensitivity of the forecast");
@@ -117,7 +117,7 @@ impl Question<'_> {
             service,
         };
         let by_requests = objective::has_demand(scenario, service);
-        let forecast = found.of(by_requests);
+        let forecast = forecasts.of(by_requests);
         let (target, target_source) =
             given.unwrap_or((nearest_nines(forecast.central()), TargetSource::Nines));
         let inputs = forecast.input_shares();
@@ -138,11 +138,15 @@ impl Question<'_> {
             alternatives: Vec::new(),
             sensitivity: Vec::new(),
         });
-        let baseline = &*explanation.forecast.insert(found);
+        let baseline = &*explanation.forecast.insert(forecasts);
         let paired = |design: &Scenario| forecaster.paired(design, baseline, progress);
-        let known = (&baseline.forecast, &explanation.sensitivity[..]);
-        uncertainty.sensitivity =
-            elasticity::over_ranges((scenario, &self.variant), known, &paired, record.confidence)?;
+        let central = (&baseline.forecast, &explanation.sensitivity[..]);
+        uncertainty.sensitivity = elasticity::over_ranges(
+            (scenario, &self.variant),
+            central,
+            &paired,
+            record.confidence,
+        )?;
         if given.is_none() {
             uncertainty.alternatives = self.alternatives(baseline, &paired, by_requests)?;
         }

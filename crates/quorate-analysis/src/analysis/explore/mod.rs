@@ -143,32 +143,32 @@ fn search_within(
     further: bool,
     budget: u64,
 ) -> Result<Exploration, AnalysisError> {
-    let found = explore::find(scenario, files, question, progress, further, budget)?;
+    let result = explore::find(scenario, files, question, progress, further, budget)?;
     let mut exploration = Exploration {
         schema: SCHEMA,
         version: env!("CARGO_PKG_VERSION"),
         scenario: scenario.name.clone(),
         engine: "explore",
-        nodes: found.nodes,
-        seed: found.seed,
-        lost: found.lost,
-        start: found.start,
-        survivability: found.survivability,
-        windows: found.windows,
-        distance: found.distance,
-        minimal_cut_sequences: found.minimal_cut_sequences,
-        dead_ends: found.dead_ends,
-        returned_states: found.returned_states,
-        after_return: found.after_return,
-        further_cut_sequences: found.further_cut_sequences,
-        interrupted: found.interrupted,
-        complete: found.left_out.is_empty() && !found.interrupted,
-        left_out: found.left_out.iter().map(Diagnostic::to_string).collect(),
+        nodes: result.nodes,
+        seed: result.seed,
+        lost: result.lost,
+        start: result.start,
+        survivability: result.survivability,
+        windows: result.windows,
+        distance: result.distance,
+        minimal_cut_sequences: result.minimal_cut_sequences,
+        dead_ends: result.dead_ends,
+        returned_states: result.returned_states,
+        after_return: result.after_return,
+        further_cut_sequences: result.further_cut_sequences,
+        interrupted: result.interrupted,
+        complete: result.left_out.is_empty() && !result.interrupted,
+        left_out: result.left_out.iter().map(Diagnostic::to_string).collect(),
         notes: Vec::new(),
         diagnostics: Vec::new(),
         settings: Map::new(),
         assumed: Assumed::default(),
     };
-    exploration.diagnose(found.left_out.into_iter().chain(found.diagnostics));
+    exploration.diagnose(result.left_out.into_iter().chain(result.diagnostics));
     Ok(exploration)
 }

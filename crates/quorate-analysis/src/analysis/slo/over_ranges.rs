@@ -15,9 +15,9 @@ use crate::runner::share::Shares;
 use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome, parallel};
 use serde::{Deserialize, Serialize};
 
-/// The plausible designs that are simulated, at least and at most.
+/// The minimum and maximum number of plausible designs that are simulated.
 const POINTS: (u64, u64) = (32, 128);
-/// They get the replications of the plain run divided by this.
+/// Together, the points get the replications of the plain run divided by this.
 const DIVISOR: u64 = 2;
 /// A month, a quarter and a year, in months.
 const PERIODS: [usize; 3] = [1, 3, MONTHS];
@@ -38,11 +38,11 @@ pub struct ObjectiveForecast {
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct BreachRisk {
-    /// Of a month.
+    /// The probability for a month.
     pub month_breach_probability: Option<Estimate>,
-    /// Of a quarter.
+    /// The probability for a quarter.
     pub quarter_breach_probability: Option<Estimate>,
-    /// Of a year.
+    /// The probability for a year.
     pub year_breach_probability: Option<Estimate>,
 }
 
@@ -76,15 +76,24 @@ pub(super) fn add(
             return Err(RunError::Interrupted);
         }
         let of_availability = report.services.iter().map(|(name, objective)| {
-            let found = run.service(name);
-            let months = found.map(|it| it.load.as_ref().map_or(&it.months, |load| &load.months));
+            let service = run.service(name);
+            let months = service.map(|service| {
+                service
+                    .load
+                    .as_ref()
+                    .map_or(&service.months, |load| &load.months)
+            });
             breaches(&run, months, objective.target)
         });
         let of_latency = report.latency.iter().map(|(name, budget)| {
-            let found = run
+            let objective = run
                 .service(name)
-                .and_then(|it| it.load.as_ref()?.latency_objective.as_ref());
-            breaches(&run, found.map(|it| &it.months), budget.target.share)
+                .and_then(|service| service.load.as_ref()?.latency_objective.as_ref());
+            breaches(
+                &run,
+                objective.map(|goal| &goal.months),
+                budget.target.share,
+            )
         });
         Ok(Vec::from_iter(of_availability.chain(of_latency)))
     };
@@ -93,7 +102,7 @@ pub(super) fn add(
         result => Ok(result),
     })?;
     let mut mixed: Vec<&Vec<Breaches>> = results.iter().flatten().collect();
-    if let Some(reason) = results.iter().find_map(|one| one.as_ref().err()) {
+    if let Some(reason) = results.iter().find_map(|result| result.as_ref().err()) {
         let share = 1.0 - mixed.len() as f64 / points as f64;
         let warning = Diagnostic::warning("slo-cases-left-out").value("share", share);
         report.diagnose([warning.value("reason", reason.to_string())]);
@@ -118,7 +127,8 @@ pub(super) fn add(
     for (index, (name, objective)) in report.services.iter().enumerate() {
         let expected = DesignForecast::in_record(record, name);
         let forecast = ObjectiveForecast {
-            expected: expected.map(|it| it.against(objective.target, objective.counts_requests())),
+            expected: expected
+                .map(|design| design.against(objective.target, objective.counts_requests())),
             over_ranges: risk(index),
         };
         report.forecasts.push((name.clone(), forecast));

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 const MINUTE: u64 = 60 * Nanos::SECOND.0;
 /// How long a script goes on after its last fault, and again after the repair.
 const HOLD: Nanos = Nanos(20 * MINUTE);
-/// Nodes with the same role that get faults, and such nodes in all.
+/// The maximum number of nodes that get faults, per role and in total.
 const NODES_PER_ROLE: usize = 4;
 const MAX_NODES: usize = 32;
 /// A node is cut off from at most this many peers path by path.
@@ -56,10 +56,10 @@ impl Trial {
             action: action.clone(),
             origin: origin.clone(),
         };
-        let mut faults = Vec::from_iter(self.steps.iter().map(|one| fault(one.at, &one.action)));
-        let mut until = self.steps.last().map_or(START, |one| one.at + one.takes) + HOLD;
+        let mut faults = Vec::from_iter(self.steps.iter().map(|step| fault(step.at, &step.action)));
+        let mut until = self.steps.last().map_or(START, |step| step.at + step.takes) + HOLD;
         if self.is_repaired {
-            let repairs = self.steps.iter().flat_map(|one| &one.repair);
+            let repairs = self.steps.iter().flat_map(|step| &step.repair);
             faults.extend(repairs.map(|action| fault(until, action)));
             until = until + HOLD;
         }
@@ -226,7 +226,7 @@ impl List<'_> {
                 step(kind, alone, Some(Action::Heal(Vec::new()))),
             );
         }
-        let mut systems = Vec::from_iter(scenario.protocols.iter().map(|one| &one.nodes));
+        let mut systems = Vec::from_iter(scenario.protocols.iter().map(|spec| &spec.nodes));
         systems.order();
         systems.dedup();
         for (index, members) in systems.into_iter().enumerate() {
@@ -257,7 +257,7 @@ impl List<'_> {
 
     fn add_bad_releases(&mut self) {
         let rounds = self.scenario.maintenances.iter();
-        for (index, round) in rounds.filter(|one| one.bad.is_some()).enumerate() {
+        for (index, round) in rounds.filter(|task| task.bad.is_some()).enumerate() {
             let turns = round.nodes.len().div_ceil(round.batch.max(1)) as f64;
             let turn_s = round.takes.mean() + round.pause.mean() + GRACE.seconds();
             let action = Action::Maintain {

@@ -30,7 +30,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::atomic::Ordering;
 
-/// The work for single faults, and again for pairs.
+/// The work budget for single faults. Pairs get the same again.
 const BUDGET: f64 = 50e6;
 /// Replays of each single fault, with different timer offsets.
 const REPLICATIONS: u64 = 3;
@@ -59,24 +59,24 @@ pub fn search(
     let mut result = search.result;
     result.findings.order_by_key(rank);
     result.nodes = Vec::from_iter(nodes.iter().map(|node| scenario.nodes[*node].name.clone()));
-    result.complete = result.faults.iter().all(|one| one.skipped == 0);
+    result.complete = result.faults.iter().all(|kind| kind.skipped == 0);
     Ok(result)
 }
 
 /// The order of findings. The length of an outage is that of its script, so it does not count, and
 /// a cut path to the clients stops nearly every design with one primary, so it comes late.
-fn rank(one: &HarmFinding) -> (HarmKind, bool, usize, Reverse<Nanos>, bool) {
-    let seconds = if one.harm == HarmKind::Outage {
+fn rank(finding: &HarmFinding) -> (HarmKind, bool, usize, Reverse<Nanos>, bool) {
+    let seconds = if finding.harm == HarmKind::Outage {
         0.0
     } else {
-        one.seconds
+        finding.seconds
     };
     (
-        one.harm,
-        !one.not_modelled.is_empty(),
-        one.kinds.len(),
+        finding.harm,
+        !finding.not_modelled.is_empty(),
+        finding.kinds.len(),
         Reverse(Nanos::from_seconds(seconds)),
-        one.kinds.contains(&FaultKind::ClientPath),
+        finding.kinds.contains(&FaultKind::ClientPath),
     )
 }
 
@@ -99,7 +99,7 @@ struct Search<'a> {
     question: &'a Question,
     progress: &'a dyn ProgressObserver,
     origin: Origin,
-    /// For all scripts without gray failures.
+    /// The replayer for all scripts without gray failures.
     plain: Rc<dyn Replayer>,
     /// The parts of the model that the selected services depend on.
     parts: Vec<String>,
@@ -122,10 +122,13 @@ fn unrepaired(steps: &[Step]) -> Trial {
 
 /// Without the repair, then with it if there is one: some harm shows only when a node returns.
 fn trials(steps: &[Step]) -> impl Iterator<Item = Trial> {
-    let repaired = steps.iter().all(|one| one.repair.is_some()).then(|| Trial {
-        steps: steps.to_vec(),
-        is_repaired: true,
-    });
+    let repaired = steps
+        .iter()
+        .all(|step| step.repair.is_some())
+        .then(|| Trial {
+            steps: steps.to_vec(),
+            is_repaired: true,
+        });
     std::iter::once(unrepaired(steps)).chain(repaired)
 }
 
@@ -185,7 +188,7 @@ impl<'a> Search<'a> {
         if self.must_stop() {
             return None;
         }
-        if case.steps.iter().all(|one| one.action.gray().is_none()) {
+        if case.steps.iter().all(|step| step.action.gray().is_none()) {
             return Some(self.plain.clone());
         }
         let script = unrepaired(&case.steps).script(&self.origin);
@@ -198,9 +201,10 @@ impl<'a> Search<'a> {
     }
 
     /// The harm of one replay that concerns the question.
-    fn harms(&mut self, on: &dyn Replayer, trial: &Trial, replication: u64) -> Option<Harms> {
-        let mut observe =
-            |trial: &Trial| on.observe(&trial.script(&self.origin), replication, &mut self.meter);
+    fn harms(&mut self, replayer: &dyn Replayer, trial: &Trial, replication: u64) -> Option<Harms> {
+        let mut observe = |trial: &Trial| {
+            replayer.observe(&trial.script(&self.origin), replication, &mut self.meter)
+        };
         let mut seen = observe(trial)?;
         if let Some(good) = trial.with_good_release() {
             // A rollback ends the outage, and a good round may have downtime too.
@@ -211,25 +215,25 @@ impl<'a> Search<'a> {
             seen.harms.retain(|(kind, _), _| *kind != HarmKind::Outage);
             seen.harms.append(&mut seen.downtimes);
         }
-        let is_asked = |(kind, subject): &Harm| match kind {
+        let is_relevant = |(kind, subject): &Harm| match kind {
             HarmKind::Outage => is_selected(&self.question.services, subject),
             _ => self.parts.contains(subject),
         };
         seen.harms
-            .retain(|harm, _| is_asked(harm) && !self.baseline.contains_key(harm));
+            .retain(|harm, _| is_relevant(harm) && !self.baseline.contains_key(harm));
         Some(seen.harms)
     }
 
     /// The systems without a rule for the replayer's gray failure; for a disk that nothing in the
     /// model uses, the group of its node.
-    fn without_rule(&self, on: &dyn Replayer) -> Vec<String> {
-        let scenario = on.scenario();
+    fn without_rule(&self, replayer: &dyn Replayer) -> Vec<String> {
+        let scenario = replayer.scenario();
         let mut names = Vec::new();
         for fault in scenario
             .gray
             .faults
             .iter()
-            .filter(|one| one.arrival.is_none())
+            .filter(|fault| fault.arrival.is_none())
         {
             let systems = warnings::unmodelled(fault, scenario)
                 .into_iter()
@@ -260,13 +264,16 @@ impl<'a> Search<'a> {
 
     /// Tries one fault. None if its effect remains unknown.
     fn single<'c>(&mut self, case: &'c Case) -> Option<Single<'c>> {
-        let found = self
-            .replayer(case)
-            .and_then(|on| Some((self.harms_alone(&*on, case)?, self.without_rule(&*on))));
+        let result = self.replayer(case).and_then(|replayer| {
+            Some((
+                self.harms_alone(&*replayer, case)?,
+                self.without_rule(&*replayer),
+            ))
+        });
         let blind = self.blind_to(case.kind);
         let is_noticed = blind.len() < services(self.scenario, self.question).len();
         let coverage = &mut self.result.faults[case.kind as usize];
-        let Some((harms, without_rule)) = found else {
+        let Some((harms, without_rule)) = result else {
             coverage.skipped += 1;
             return None;
         };
@@ -281,16 +288,16 @@ impl<'a> Search<'a> {
         is_known.then_some(Single { case, harms })
     }
 
-    fn harms_alone(&mut self, on: &dyn Replayer, case: &Case) -> Option<Harms> {
+    fn harms_alone(&mut self, replayer: &dyn Replayer, case: &Case) -> Option<Harms> {
         let mut all = Harms::new();
         for trial in trials(&case.steps) {
             for replication in 0..REPLICATIONS {
-                for (harm, seconds) in self.harms(on, &trial, replication)? {
+                for (harm, seconds) in self.harms(replayer, &trial, replication)? {
                     // The state search reports the outages after a crash.
-                    let is_told = (case.kind, harm.0) == (FaultKind::Crash, HarmKind::Outage);
-                    if all.insert(harm.clone(), seconds).is_none() && !is_told {
+                    let is_reported = (case.kind, harm.0) == (FaultKind::Crash, HarmKind::Outage);
+                    if all.insert(harm.clone(), seconds).is_none() && !is_reported {
                         let shape = Shape::Single { class: case.class };
-                        self.report(on, (shape, harm), (&trial, replication), seconds)?;
+                        self.report(replayer, (shape, harm), (&trial, replication), seconds)?;
                     }
                 }
             }
@@ -300,8 +307,9 @@ impl<'a> Search<'a> {
 
     /// Follows one fault of each symmetry class by every crash, then isolation, then cut path.
     fn pairs(&mut self, singles: &[Single<'_>]) {
-        let is_first =
-            |one: &&Single<'_>| one.case.rank == 0 && one.case.kind != FaultKind::BadRelease;
+        let is_first = |single: &&Single<'_>| {
+            single.case.rank == 0 && single.case.kind != FaultKind::BadRelease
+        };
         for kind in [FaultKind::Crash, FaultKind::Isolation, FaultKind::Path] {
             for first in singles.iter().filter(is_first) {
                 // A second partition would replace the first.
@@ -310,13 +318,14 @@ impl<'a> Search<'a> {
                 }
                 let prepared = self
                     .replayer(first.case)
-                    .and_then(|on| Some((self.moments(&*on, first.case)?, on)));
+                    .and_then(|replayer| Some((self.moments(&*replayer, first.case)?, replayer)));
                 let others = singles
                     .iter()
-                    .filter(|one| !std::ptr::eq(one.case, first.case));
-                for second in others.filter(|one| one.case.kind == kind) {
-                    let done = (prepared.as_ref().filter(|_| !self.must_stop()))
-                        .and_then(|(moments, on)| self.pair(&**on, [first, second], moments));
+                    .filter(|single| !std::ptr::eq(single.case, first.case));
+                for second in others.filter(|single| single.case.kind == kind) {
+                    let done = (prepared.as_ref().filter(|_| !self.must_stop())).and_then(
+                        |(moments, replayer)| self.pair(&**replayer, [first, second], moments),
+                    );
                     let coverage = &mut self.result.faults[FaultKind::SecondFault as usize];
                     coverage.tried += usize::from(done.is_some());
                     coverage.skipped += usize::from(done.is_none());
@@ -327,10 +336,10 @@ impl<'a> Search<'a> {
 
     /// Times within the first, the middle and the last phase of the reaction to a fault. A phase
     /// lasts from one change of the timeline to the next.
-    fn moments(&self, on: &dyn Replayer, case: &Case) -> Option<Vec<Nanos>> {
+    fn moments(&self, replayer: &dyn Replayer, case: &Case) -> Option<Vec<Nanos>> {
         let mut script = unrepaired(&case.steps).script(&self.origin);
         script.until = START + GRACE;
-        let timeline = on.timeline(&script, 0)?;
+        let timeline = replayer.timeline(&script, 0)?;
         let changes_ms = timeline.events().map(|(t_s, _)| (t_s * 1e3).round() as u64);
         let in_nanos = |ms: u64| Nanos(ms * 1_000_000);
         let mut changes = Vec::from_iter(changes_ms.filter(|ms| in_nanos(*ms) >= START));
@@ -351,22 +360,22 @@ impl<'a> Search<'a> {
     /// outage counts only if the same faults cause none when the first failover is over.
     fn pair(
         &mut self,
-        on: &dyn Replayer,
+        replayer: &dyn Replayer,
         [first, second]: [&Single<'_>; 2],
         moments: &[Nanos],
     ) -> Option<()> {
         let settled = START + GRACE;
-        let mut known = first.harms.clone();
-        known.extend(second.harms.clone());
+        let mut seen = first.harms.clone();
+        seen.extend(second.harms.clone());
         for &at in std::iter::once(&settled).chain(moments) {
             let mut later = second.case.steps.clone();
             later.iter_mut().for_each(|step| step.at = at);
             for trial in trials(&[&first.case.steps[..], &later[..]].concat()) {
-                for (harm, seconds) in self.harms(on, &trial, 0)? {
+                for (harm, seconds) in self.harms(replayer, &trial, 0)? {
                     let is_expected = at == settled && harm.0 == HarmKind::Outage;
-                    if known.insert(harm.clone(), seconds).is_none() && !is_expected {
+                    if seen.insert(harm.clone(), seconds).is_none() && !is_expected {
                         let shape = Shape::Pair(first.case.kind, second.case.kind);
-                        self.report(on, (shape, harm), (&trial, 0), seconds)?;
+                        self.report(replayer, (shape, harm), (&trial, 0), seconds)?;
                     }
                 }
             }
@@ -377,7 +386,7 @@ impl<'a> Search<'a> {
     /// The trial without one of its faults, if that does the same harm, and the seconds of it.
     fn shorter(
         &mut self,
-        on: &dyn Replayer,
+        replayer: &dyn Replayer,
         harm: &Harm,
         (trial, replication): (&Trial, u64),
     ) -> Option<(Trial, f64)> {
@@ -385,7 +394,7 @@ impl<'a> Search<'a> {
         removable.rev().find_map(|index| {
             let mut shorter = trial.clone();
             shorter.steps.remove(index);
-            let seconds = *self.harms(on, &shorter, replication)?.get(harm)?;
+            let seconds = *self.harms(replayer, &shorter, replication)?.get(harm)?;
             Some((shorter, seconds))
         })
     }
@@ -393,7 +402,7 @@ impl<'a> Search<'a> {
     /// Adds a finding with its minimal script, or counts it as similar to an earlier one.
     fn report(
         &mut self,
-        on: &dyn Replayer,
+        replayer: &dyn Replayer,
         key: (Shape, Harm),
         (trial, replication): (&Trial, u64),
         seconds: f64,
@@ -402,12 +411,12 @@ impl<'a> Search<'a> {
             self.result.findings[*index].similar += 1;
             return Some(());
         }
-        if let Some((shorter, seconds)) = self.shorter(on, &key.1, (trial, replication)) {
-            return self.report(on, key, (&shorter, replication), seconds);
+        if let Some((shorter, seconds)) = self.shorter(replayer, &key.1, (trial, replication)) {
+            return self.report(replayer, key, (&shorter, replication), seconds);
         }
         let ((harm, subject), faults) = (key.1.clone(), words::faults(trial));
         let is_same =
-            |one: &HarmFinding| (one.harm, &one.subject, &one.faults) == (harm, &subject, &faults);
+            |old: &HarmFinding| (old.harm, &old.subject, &old.faults) == (harm, &subject, &faults);
         if self.result.findings.iter().any(is_same) {
             return Some(());
         }
@@ -416,12 +425,12 @@ impl<'a> Search<'a> {
         let finding = HarmFinding {
             harm,
             subject,
-            kinds: trial.steps.iter().map(|one| one.kind).collect(),
+            kinds: trial.steps.iter().map(|step| step.kind).collect(),
             seconds,
             faults,
-            reason: words::reason(&on.timeline(&script, replication)?, &key.1),
+            reason: words::reason(&replayer.timeline(&script, replication)?, &key.1),
             similar: 0,
-            not_modelled: self.without_rule(on),
+            not_modelled: self.without_rule(replayer),
             script: written::script(&script),
             replication,
         };
@@ -433,7 +442,7 @@ impl<'a> Search<'a> {
 
 /// The names of the selected services.
 fn services(scenario: &Scenario, question: &Question) -> Vec<String> {
-    let names = scenario.services.iter().map(|one| one.name.clone());
+    let names = scenario.services.iter().map(|step| step.name.clone());
     names
         .filter(|name| is_selected(&question.services, name))
         .collect()

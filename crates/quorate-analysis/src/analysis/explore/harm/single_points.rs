@@ -64,7 +64,7 @@ impl<'a> SinglePoints<'a> {
         unattended
             .coverages
             .iter_mut()
-            .for_each(|one| one.works = 1.0);
+            .for_each(|coverage| coverage.works = 1.0);
         let mut meter = Meter::default();
         let replayer = harm::replayer(unattended, files, scenario.run.seed, &mut meter)?;
         meter.allow(BUDGET as u64);
@@ -126,7 +126,7 @@ impl<'a> SinglePoints<'a> {
         }
     }
 
-    /// Adds the machines that only a new cluster can lose.
+    /// Adds the machines whose loss is fatal only after rounds of maintenance.
     fn search_after_rounds(&mut self, files: &dyn Files) {
         let losses = Vec::from_iter((0..self.scenario.machines()).map(|node| vec![node]));
         let fatal = node_loss::fatal_after_rounds(
@@ -169,7 +169,7 @@ impl<'a> SinglePoints<'a> {
         let node = |node: &usize| named(&scenario.nodes[*node].name);
         let act = |verb, nodes: &[usize], process: Option<usize>| {
             let nodes = nodes.iter().map(node).collect();
-            let process = process.map(|one| named(&scenario.processes[one].name));
+            let process = process.map(|index| named(&scenario.processes[index].name));
             step(
                 FaultKind::Crash,
                 Action::Do {
@@ -224,7 +224,7 @@ impl<'a> SinglePoints<'a> {
         self.lose_after(&[], loss, machines);
     }
 
-    /// The same after a round of each of these maintenances.
+    /// Like `lose`, after one round of each maintenance task in `rounds`.
     fn lose_after(&mut self, rounds: &[&str], loss: Loss, machines: &[usize]) {
         if self.meter.is_exhausted()
             || self
@@ -272,18 +272,18 @@ impl<'a> SinglePoints<'a> {
     }
 
     fn remove_explained(&mut self, services: &mut Vec<String>, loss: Loss, machines: &[usize]) {
-        for known in &mut self.found {
-            let is_machine = matches!(known.loss, Loss::Machine(node) if machines.contains(&node));
+        for point in &mut self.found {
+            let is_machine = matches!(point.loss, Loss::Machine(node) if machines.contains(&node));
             let before = services.len();
-            if is_machine || [Loss::Nothing, loss].contains(&known.loss) {
-                services.retain(|service| !known.services.contains(service));
+            if is_machine || [Loss::Nothing, loss].contains(&point.loss) {
+                services.retain(|service| !point.services.contains(service));
             }
             if let Loss::Process { process, .. } = loss
                 && is_machine
                 && services.len() < before
-                && !known.processes.contains(&process)
+                && !point.processes.contains(&process)
             {
-                known.processes.push(process);
+                point.processes.push(process);
             }
         }
     }

@@ -71,22 +71,22 @@ pub(super) fn faults(trial: &Trial) -> Text {
             .is_repaired
             .then(|| said(&message("harm-then-repair"))),
     );
-    translated(|language| Vec::from_iter(parts.iter().map(|one| one.get(language))).join(", "))
+    translated(|language| Vec::from_iter(parts.iter().map(|part| part.get(language))).join(", "))
 }
 
 /// The sentence of the timeline that explains a harm.
 pub(super) fn reason(timeline: &Timeline, (harm, subject): &Harm) -> Text {
     let incidents = |kind| {
         let all = timeline.incidents().iter();
-        all.filter(move |one| one.kind == kind && one.part == *subject)
+        all.filter(move |event| event.kind == kind && event.part == *subject)
     };
     let incident = match harm {
         HarmKind::Outage => return reason_for_outage(timeline, subject),
         HarmKind::SplitBrain => incidents(IncidentKind::SplitBrain).next(),
         HarmKind::LostWrites => incidents(IncidentKind::LostWrites)
-            .reduce(|most, one| if one.lost_s > most.lost_s { one } else { most }),
+            .reduce(|max, next| if next.lost_s > max.lost_s { next } else { max }),
     };
-    incident.map_or_else(|| Text::same("-"), |one| said(&one.sentence))
+    incident.map_or_else(|| Text::same("-"), |event| said(&event.sentence))
 }
 
 pub(super) fn reason_for_outage(timeline: &Timeline, service: &str) -> Text {
