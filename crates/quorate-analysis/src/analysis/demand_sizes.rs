@@ -72,7 +72,7 @@ impl Sizer<'_, '_> {
         let now = self.healthy(self.scenario)?.utilisation;
         let (mut shares_load, mut diagnostics) = (Vec::new(), Vec::new());
         for (group, name) in groups.iter().enumerate() {
-            let smallest = self.fewest(&counts, group, limit);
+            let smallest = self.min_size(&counts, group, limit);
             let lowest = smallest.map_or(now[group], |(_, utilisation)| utilisation);
             if exceeds(lowest, limit) {
                 let warning = match smallest {
@@ -100,7 +100,7 @@ impl Sizer<'_, '_> {
 
     /// The smallest size of a group within the limit, or else its largest, with its utilisation.
     /// None if its utilisation does not depend on its size.
-    fn fewest(&self, counts: &[u64], group: usize, limit: f64) -> Option<(u64, f64)> {
+    fn min_size(&self, counts: &[u64], group: usize, limit: f64) -> Option<(u64, f64)> {
         let with = |count: u64| {
             let mut counts = counts.to_vec();
             counts[group] = count;

@@ -38,7 +38,7 @@ const ROUNDING: f64 = 1e-9;
 /// Relative slack for the upper bound: an exact result's interval includes the initial transient.
 const EXACT: f64 = 1e-3;
 /// The scan of counts stops after this many without improvement.
-const PATIENCE: u64 = 4;
+const MAX_STALLED: u64 = 4;
 
 /// Returns the unavailability for a factor or a count; `None` if the scenario rejects the value.
 pub type Measure<'a> = dyn FnMut(f64) -> Result<Option<Estimate>, RunError> + 'a;
@@ -155,7 +155,7 @@ pub fn count(
                     (best, last_better) = (down.estimate, count);
                 }
                 // An even number may be no better than the odd one before it.
-                _ if count >= last_better + PATIENCE => break,
+                _ if count >= last_better + MAX_STALLED => break,
                 _ => {}
             }
         }

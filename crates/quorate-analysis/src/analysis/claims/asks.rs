@@ -14,7 +14,7 @@ use crate::scenario::faults::{Action, FaultScript};
 use crate::sort::Sort;
 
 /// The maximum number of further nodes, and of further causes, that are tried.
-const OTHERS: usize = 6;
+const MAX_CANDIDATES: usize = 6;
 
 /// The frequency of a cause per year, and the share of time for which it is present.
 pub type Cause = (f64, f64);
@@ -58,7 +58,7 @@ pub fn causes(scenario: &Scenario) -> Vec<(Change, Cause)> {
     });
     let mut causes: Vec<(Change, Cause)> = components.chain(partitions).chain(rounds).collect();
     causes.order_by(|(_, a), (_, b)| b.0.total_cmp(&a.0));
-    causes.truncate(OTHERS);
+    causes.truncate(MAX_CANDIDATES);
     causes
 }
 
@@ -202,7 +202,7 @@ impl Dependencies {
         let left = (0..scenario.machines()).filter(|node| !gone(node));
         let (mut candidates, others): (Vec<usize>, Vec<usize>) =
             left.partition(|&node| lost.contains(&group(node)));
-        candidates.truncate(OTHERS / 2);
+        candidates.truncate(MAX_CANDIDATES / 2);
         let mut seen = Vec::new();
         for node in others {
             if !seen.contains(&group(node)) {
@@ -210,7 +210,7 @@ impl Dependencies {
                 candidates.push(node);
             }
         }
-        let names = candidates.iter().take(OTHERS);
+        let names = candidates.iter().take(MAX_CANDIDATES);
         names
             .map(|&node| scenario.nodes[node].name.clone())
             .collect()

@@ -225,7 +225,7 @@ impl Decision {
         }
         let share = |service: &&Downtimes<'_>| {
             best.and_then(|best| service.judged(best))
-                .map_or_else(|| service.least(), |share| share.estimate)
+                .map_or_else(|| service.min_share(), |share| share.estimate)
         };
         services[least_available(services.iter().map(share)).unwrap_or_default()]
     }

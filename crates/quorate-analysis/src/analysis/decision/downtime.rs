@@ -103,7 +103,7 @@ impl<'a> Downtimes<'a> {
     }
 
     /// The lowest unavailability of any ranked design.
-    pub fn least(&self) -> f64 {
+    pub fn min_share(&self) -> f64 {
         let real = (0..self.by_time.len()).filter(|design| self.is_ranked(*design));
         let shares = real.filter_map(|design| Some(self.judged(design)?.estimate));
         shares.reduce(f64::min).unwrap_or_default()

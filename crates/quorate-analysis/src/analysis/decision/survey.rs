@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, HashMap};
 /// Whole numbers up to this count things, such as sites, so there is nothing between them.
 const MAX_COUNT: u64 = 20;
 /// Shares from this one on are availabilities, which are spaced by their nines.
-const LEAST_AVAILABILITY: f64 = 0.9;
+const MIN_AVAILABILITY: f64 = 0.9;
 /// Bisections that find a boundary to more digits than any output has.
 const BISECTIONS: u32 = 40;
 /// The cases in which a summary looks for winners between the listed prices: about a second of work.
@@ -50,7 +50,7 @@ impl Input {
                 .collect(),
             is_availability: coordinates
                 .iter()
-                .all(|share| (LEAST_AVAILABILITY..1.0).contains(share)),
+                .all(|share| (MIN_AVAILABILITY..1.0).contains(share)),
             coordinates,
             is_continuous,
             changes_load,

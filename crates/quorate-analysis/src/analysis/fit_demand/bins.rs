@@ -7,12 +7,12 @@ use crate::history::time::{DAY_S, Zone};
 use crate::scenario::series::HOURS_OF_WEEK;
 
 /// Shorter fluctuations are left to the queueing model.
-const LEAST_WIDTH_S: f64 = 300.0;
+const MIN_WIDTH_S: f64 = 300.0;
 /// The lengths that a slot of the week can have.
 const SLOT_HOURS: [usize; 8] = [1, 2, 3, 4, 6, 8, 12, 24];
 const MAX_YEARS: f64 = 30.0;
 /// A mean below this many requests per second counts as no demand.
-const LEAST_RATE: f64 = 1e-7;
+const MIN_RATE: f64 = 1e-7;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mark {
@@ -47,7 +47,7 @@ pub(super) struct Bins {
 
 impl Bins {
     pub fn of(rates: &Rates, diagnostics: &mut Vec<Diagnostic>) -> Result<Bins, Diagnostic> {
-        let width_s = rates.step_s.max(LEAST_WIDTH_S);
+        let width_s = rates.step_s.max(MIN_WIDTH_S);
         let fits = |hours: &usize| rates.step_s < 1.1 * HOUR_S * *hours as f64;
         let slot_hours = SLOT_HOURS.into_iter().find(fits).unwrap_or(HOURS_OF_WEEK);
         let window = |point: &(f64, f64)| (point.0 / width_s).floor();
@@ -78,7 +78,7 @@ impl Bins {
         let step = |code: &str| Diagnostic::warning(code).value("step", rates.step_s);
         diagnostics.extend(match slot_hours {
             24.. => Some(step("series-no-hours")),
-            _ if rates.step_s > 3.0 * LEAST_WIDTH_S => Some(step("series-coarse")),
+            _ if rates.step_s > 3.0 * MIN_WIDTH_S => Some(step("series-coarse")),
             _ => None,
         });
         Ok(bins)
@@ -88,7 +88,7 @@ impl Bins {
         if self.all.len() < 3 {
             return Err(Diagnostic::error("series-no-samples"));
         }
-        if self.all.iter().map(|bin| bin.value).sum::<f64>() < LEAST_RATE * self.all.len() as f64 {
+        if self.all.iter().map(|bin| bin.value).sum::<f64>() < MIN_RATE * self.all.len() as f64 {
             return Err(Diagnostic::error("series-no-traffic"));
         }
         if self.span_s() > MAX_YEARS * YEAR_S {

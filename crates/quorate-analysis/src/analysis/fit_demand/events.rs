@@ -11,7 +11,7 @@ use std::ops::Range;
 const DAYS_AROUND: usize = 10;
 /// A peak exceeds the usual demand by this many standard deviations, and by this share.
 const SIGMAS: f64 = 6.0;
-const LEAST_EXCESS: f64 = 0.3;
+const MIN_EXCESS: f64 = 0.3;
 /// In an outage, demand is below this share of the usual.
 const OUTAGE_SHARE: f64 = 0.1;
 /// Higher demand that lasts longer is a change of the level.
@@ -151,7 +151,7 @@ fn outages(bins: &mut Bins, usual: &[f64], sigma: f64) -> Option<Diagnostic> {
 
 /// Runs of raised demand that reach the threshold, joined if they are less than a day apart.
 fn excursions(bins: &Bins, usual: &[f64], deviations: &[f64], sigma: f64) -> Vec<Event> {
-    let threshold = (SIGMAS * sigma).max(LEAST_EXCESS);
+    let threshold = (SIGMAS * sigma).max(MIN_EXCESS);
     let is_raised = |at: usize| deviations[at] > threshold / 3.0;
     // Half as much a week apart makes it a weekly event.
     let is_high = |at: usize| {
@@ -205,7 +205,7 @@ fn keep_recurring(bins: &Bins, events: &mut Vec<Event>) -> Option<Diagnostic> {
     let mut heights: Vec<f64> = events.iter().map(height).collect();
     heights.order_by(|a, b| b.total_cmp(a));
     let needed = RECURRING.max((bins.span_s() / RECENT_S) as usize);
-    let recurring = (1.0 + LEAST_EXCESS) * heights.get(needed - 1)?;
+    let recurring = (1.0 + MIN_EXCESS) * heights.get(needed - 1)?;
     events.retain(|event| height(event) > recurring);
     Some(Diagnostic::note("series-recurring").value("count", heights.len() - events.len()))
 }

@@ -14,8 +14,8 @@ use crate::scenario::range::UPPER_SCORE;
 use std::f64::consts::TAU;
 
 /// Growth needs this many weeks, and this many values.
-const LEAST_WEEKS: f64 = 8.0;
-const LEAST_VALUES: usize = 6;
+const MIN_WEEKS: f64 = 8.0;
+const MIN_VALUES: usize = 6;
 /// Older values are not used.
 const MAX_YEARS: f64 = 5.0;
 /// Growth is unknown if the ends of the yearly factor's range differ by a larger ratio.
@@ -98,12 +98,12 @@ fn growth(
     span_s: f64,
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Option<DemandGrowth> {
-    if span_s < (LEAST_WEEKS - 0.1) * WEEK_S || weeks.len() < LEAST_VALUES {
+    if span_s < (MIN_WEEKS - 0.1) * WEEK_S || weeks.len() < MIN_VALUES {
         let warning = Diagnostic::warning("series-no-growth").value("length", span_s);
         diagnostics.push(
             warning
-                .value("weeks", LEAST_WEEKS)
-                .value("values", LEAST_VALUES),
+                .value("weeks", MIN_WEEKS)
+                .value("values", MIN_VALUES),
         );
         return None;
     }
@@ -119,7 +119,7 @@ fn growth(
     let mut future = (centre - reach, centre + reach);
     let recent_years = (span_s / YEAR_S / 2.0).min(1.0);
     let recent = &weeks[weeks.partition_point(|(years, _)| *years < -recent_years)..];
-    if recent.len() >= 2 * LEAST_VALUES {
+    if recent.len() >= 2 * MIN_VALUES {
         let slope = posterior(recent).1;
         let lately = slope.quantile(0.5);
         let is_beyond = lately < future.0 || lately > future.1;
@@ -178,7 +178,7 @@ fn posterior(weeks: &[Week]) -> (Mixture, Mixture) {
     };
     let rows: Vec<Row> = weeks.iter().map(row).collect();
     let sizes = || std::iter::successors(Some(0.001), |size| Some(size * 1.6)).take(SIZES);
-    let slope = if weeks.len() < LEAST_VALUES {
+    let slope = if weeks.len() < MIN_VALUES {
         USUAL_SLOPE
     } else {
         FLAT

@@ -8,7 +8,7 @@ use crate::history::time::Zone;
 
 const HOUR_S: f64 = 3600.0;
 /// Less time per year is not drawn.
-const LEAST_S: f64 = 1e-6;
+const MIN_DRAWN_S: f64 = 1e-6;
 /// Whole numbers up to this one each have a tick.
 const FEW: usize = 10;
 /// With fewer failures, the prior shapes the fit as much as the record does.
@@ -166,7 +166,7 @@ fn nodes_down(fit: &Fit, language: Language) -> Option<Chart> {
         let all = (0..)
             .zip(&fit.together)
             .map(|(x, row)| (f64::from(x) + shift, 60.0 * minutes(row)));
-        Vec::from_iter(all.filter(|(_, seconds)| *seconds >= LEAST_S))
+        Vec::from_iter(all.filter(|(_, seconds)| *seconds >= MIN_DRAWN_S))
     };
     let series = [
         ("figure-recorded-mean", 0, points(-0.12, |row| row.recorded)),

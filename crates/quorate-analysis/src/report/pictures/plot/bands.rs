@@ -6,8 +6,8 @@ use crate::diagnostic::Language;
 /// A band that is thinner than this share of the axis is hardly more than its line.
 const THIN: f64 = 0.03;
 /// With more lines, or more points on a line, error bars clutter the chart too.
-const MOST_LINES: usize = 5;
-const MOST_POINTS: usize = 12;
+const MAX_LINES: usize = 5;
+const MAX_POINTS: usize = 12;
 
 /// From left to right: x, and the lower and upper edge as shares of the axis.
 pub(super) type Band = Vec<[f64; 3]>;
@@ -25,7 +25,7 @@ impl Intervals {
     /// Bands, unless more than half of one lies under others. Bars need series that are shifted apart.
     pub(super) fn choose(bands: &[Band], is_shifted: bool) -> Intervals {
         let is_sparse =
-            bands.len() <= MOST_LINES && bands.iter().all(|band| band.len() <= MOST_POINTS);
+            bands.len() <= MAX_LINES && bands.iter().all(|band| band.len() <= MAX_POINTS);
         match (0..bands.len()).any(|index| is_hidden(bands, index)) {
             false => Intervals::Bands,
             true if is_shifted && is_sparse => Intervals::Bars,

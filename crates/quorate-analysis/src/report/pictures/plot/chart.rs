@@ -10,7 +10,7 @@ use super::error::PlotError;
 use super::frame::{BELOW_KEY, Page};
 use super::key::{Key, Picture};
 use super::scene::{Mark, Scene};
-use super::size::{MOST_PIXELS, Size};
+use super::size::{MAX_PIXELS, Size};
 use super::{raster, svg, text};
 use crate::diagnostic::{Diagnostic, Language};
 use crate::report::files::replace::replace;
@@ -127,7 +127,7 @@ impl Chart {
             warnings.push(Diagnostic::warning("figure-labels-shortened"));
         }
         let mut png_size = size;
-        let max_scale = (MOST_PIXELS / (scene.width * scene.height)).sqrt().max(1.0);
+        let max_scale = (MAX_PIXELS / (scene.width * scene.height)).sqrt().max(1.0);
         if size.scale > max_scale {
             (png_size.scale, png_size.dpi) = (max_scale, size.dpi * max_scale / size.scale);
             warnings.push(Diagnostic::warning("figure-coarser").value("dpi", png_size.dpi.round()));

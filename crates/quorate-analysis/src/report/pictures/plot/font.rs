@@ -56,13 +56,13 @@ pub(super) fn shape(
 ///
 /// A character that the embedded font lacks counts as one em, whichever font draws it later.
 pub(super) fn width(text: &str, px: f64, bold: bool) -> f64 {
-    const MOST_REMEMBERED: usize = 10_000;
+    const MAX_CACHED: usize = 10_000;
     thread_local! {
         // Layout measures the same texts again and again, and shaping takes most of its time.
         static KNOWN: RefCell<HashMap<(String, bool), f64>> = RefCell::default();
     }
     KNOWN.with_borrow_mut(|cache| {
-        if cache.len() >= MOST_REMEMBERED {
+        if cache.len() >= MAX_CACHED {
             cache.clear();
         }
         *cache
@@ -110,7 +110,7 @@ pub(super) fn words(text: &str) -> Vec<&str> {
 
 /// `text` in lines of at most `max_width` pixels, broken at spaces. What does not fit is clipped.
 pub(super) fn wrap(text: &str, px: f64, bold: bool, max_width: f64) -> Vec<String> {
-    const MOST_LINES: usize = 5;
+    const MAX_LINES: usize = 5;
     let mut lines: Vec<String> = Vec::new();
     // A bound stays with its number.
     let text = text.replace("> ", ">\u{a0}").replace("< ", "<\u{a0}");
@@ -122,10 +122,7 @@ pub(super) fn wrap(text: &str, px: f64, bold: bool, max_width: f64) -> Vec<Strin
             false => words(word),
         };
         for (number, piece) in pieces.into_iter().enumerate() {
-            let (is_last, space) = (
-                lines.len() == MOST_LINES,
-                if number == 0 { " " } else { "" },
-            );
+            let (is_last, space) = (lines.len() == MAX_LINES, if number == 0 { " " } else { "" });
             match lines.last_mut() {
                 Some(line) if is_last || fits(&format!("{line}{space}{piece}")) => {
                     line.extend([space, piece])

@@ -25,7 +25,7 @@ const TALLEST: f64 = 96.0;
 const WIDEST_LABEL: f64 = 200.0;
 const NUMBER_PX: f64 = 16.0;
 /// More rows or columns than this cannot be told apart on a page.
-const MOST: usize = 120;
+const MAX_PER_AXIS: usize = 120;
 
 /// A bound gets no colour of the scale, which would rank it among the values.
 const UNRESOLVED: Colour = GRID;
@@ -95,7 +95,7 @@ impl Heat {
 
     fn chart_for(&self, measure: Option<Measure>) -> Option<Chart> {
         let (rows, columns) = (self.rows.labels.len(), self.columns.labels.len());
-        let drawable = (1..=MOST).contains(&rows) && (1..=MOST).contains(&columns);
+        let drawable = (1..=MAX_PER_AXIS).contains(&rows) && (1..=MAX_PER_AXIS).contains(&columns);
         let mut data = self.clone();
         data.cells.retain(|point| match measure {
             Some(_) => point.unavailability.is_finite(),

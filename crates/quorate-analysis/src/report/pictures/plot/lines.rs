@@ -29,7 +29,7 @@ const ARROW: f64 = 30.0;
 /// The least distance between the markers of a line in pixels: more would hide it.
 const MARKER_PITCH: f64 = 20.0;
 /// Beyond this number, values would be closer together than the width of a line.
-const MOST_VALUES: usize = 500;
+const MAX_VALUES: usize = 500;
 
 /// The result at one swept value.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -94,7 +94,7 @@ struct Placed {
 impl Lines {
     /// Lays the chart out; `None` without a point, or with too many values.
     pub fn chart(&self) -> Option<Chart> {
-        if self.points().next().is_none() || self.swept.labels.len() > MOST_VALUES {
+        if self.points().next().is_none() || self.swept.labels.len() > MAX_VALUES {
             return None;
         }
         let data = self.clone();

@@ -16,7 +16,7 @@ const GAP: f64 = 84.0;
 /// The widest bar in pixels.
 const WIDEST: f64 = 48.0;
 /// More rows than this are too narrow to tell bars apart.
-const MOST: usize = 64;
+const MAX_ROWS: usize = 64;
 const MEAN: usize = 0;
 const WORST: usize = 1;
 
@@ -63,12 +63,12 @@ struct Frame {
     right: f64,
     top: f64,
     bottom: f64,
-    most: f64,
+    max: f64,
 }
 
 impl Frame {
     fn y(&self, utilisation: f64) -> f64 {
-        self.bottom - (self.bottom - self.top) * (utilisation / self.most).min(1.0)
+        self.bottom - (self.bottom - self.top) * (utilisation / self.max).min(1.0)
     }
 }
 
@@ -85,8 +85,8 @@ impl Load {
 
     fn chart_titled(&self, title: fn(&str, Language) -> String) -> Option<Chart> {
         let rows = self.panels.iter().map(|panel| panel.points.len()).max()?;
-        let max = self.most();
-        if rows == 0 || rows > MOST || max <= 0.0 || !max.is_finite() {
+        let max = self.max();
+        if rows == 0 || rows > MAX_ROWS || max <= 0.0 || !max.is_finite() {
             return None;
         }
         let data = self.clone();
@@ -124,7 +124,7 @@ impl Load {
                 right: left + width,
                 top: top + heading,
                 bottom: top + heading + height,
-                most: (1.12 * self.most()).max(1.1),
+                max: (1.12 * self.max()).max(1.1),
             };
             for (number, line) in titles[index].iter().enumerate() {
                 let baseline = top + 16.0 + TEXT_LINE * number as f64;
@@ -149,7 +149,7 @@ impl Load {
         self.panels.iter().flat_map(|panel| &panel.points)
     }
 
-    fn most(&self) -> f64 {
+    fn max(&self) -> f64 {
         self.points()
             .flat_map(|point| {
                 [
@@ -162,9 +162,9 @@ impl Load {
     }
 
     fn draw_axis(&self, scene: &mut Scene, frame: &Frame) {
-        let step = step(frame.most);
+        let step = step(frame.max);
         let mut at = 0.0;
-        while at <= frame.most {
+        while at <= frame.max {
             let y = frame.y(at);
             scene.path(vec![(frame.left, y), (frame.right, y)], 1.0, GRID);
             let label = Label::new(percent(at), frame.left - 8.0, y + 5.0);

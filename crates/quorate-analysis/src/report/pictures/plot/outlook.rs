@@ -52,14 +52,14 @@ struct Area {
     top: f64,
     bottom: f64,
     days: f64,
-    most: f64,
+    max: f64,
 }
 
 impl Area {
     fn at(&self, day: f64, value: f64) -> Point {
         (
             self.left + (self.right - self.left) * (day / self.days).min(1.0),
-            self.bottom - (self.bottom - self.top) * (value / self.most).min(1.0),
+            self.bottom - (self.bottom - self.top) * (value / self.max).min(1.0),
         )
     }
 }
@@ -69,11 +69,11 @@ impl Outlook {
     pub fn chart(mut self) -> Option<Chart> {
         self.capacity.retain(|step| step.day <= self.horizon_days);
         self.deliveries.retain(|item| item.day <= self.horizon_days);
-        let is_sound = self.most() > 0.0 && self.most().is_finite() && !self.capacity.is_empty();
+        let is_sound = self.max() > 0.0 && self.max().is_finite() && !self.capacity.is_empty();
         is_sound.then(|| Chart::new(&self.caption.clone(), move |page| self.scene(page)))
     }
 
-    fn most(&self) -> f64 {
+    fn max(&self) -> f64 {
         let all = || self.demand.iter().chain(&self.capacity);
         let lines = all().map(|rate| rate.value).fold(0.0, f64::max);
         let bands = all().filter_map(|rate| rate.band).map(|band| band[1]);
@@ -92,7 +92,7 @@ impl Outlook {
         let title = text!("figure-peak-rate", page.language);
         let title = font::clip(&title, TEXT_PX, true, page.room());
         scene.text(Label::new(title, MARGIN, top + 10.0).bold());
-        let (top, max) = (top + 28.0, self.most());
+        let (top, max) = (top + 28.0, self.max());
         let step = round_step(max / 7.0);
         let ticks = (0..).map(|tick| f64::from(tick) * step);
         let ticks = Vec::from_iter(ticks.take_while(|value| *value <= max));
@@ -103,7 +103,7 @@ impl Outlook {
             top,
             bottom: top + page.flexible(420.0, 150.0),
             days: self.horizon_days,
-            most: max,
+            max,
         };
         for value in ticks {
             let (_, y) = area.at(0.0, value);

@@ -18,8 +18,8 @@ use std::collections::HashSet;
 /// The least distance between the markers of a line in pixels: more would hide it.
 const MARKER_PITCH: f64 = 20.0;
 /// The maximum number of labelled designs on a front, and their minimum distance in pixels.
-const MOST_NAMED: usize = 10;
-const APART: f64 = 30.0;
+const MAX_NAMED: usize = 10;
+const MIN_SPACING: f64 = 30.0;
 /// Half the width of the cap of an error bar.
 const CAP: f64 = 5.0;
 
@@ -346,11 +346,11 @@ impl Panels {
             let (x, y) = self.at(window, dot.x, dot.y);
             x - y
         };
-        if front.len() > MOST_NAMED {
+        if front.len() > MAX_NAMED {
             let step =
-                (distance(front[front.len() - 1]) - distance(front[0])) / (MOST_NAMED - 1) as f64;
+                (distance(front[front.len() - 1]) - distance(front[0])) / (MAX_NAMED - 1) as f64;
             front.reverse();
-            front.dedup_by(|next, kept| distance(kept) - distance(next) < step.max(APART));
+            front.dedup_by(|next, kept| distance(kept) - distance(next) < step.max(MIN_SPACING));
             front.reverse();
         }
         front

@@ -12,7 +12,7 @@ const HALVINGS: usize = 6;
 /// The error of a boundary: less than half a pixel.
 const TOLERANCE: f64 = 6e-4;
 /// Refinement stops after this many calls of the function.
-const MOST_CALLS: usize = 24_000;
+const MAX_CALLS: usize = 24_000;
 
 /// The values along a vertical line from the bottom, each with the height at which it ends.
 #[derive(Clone, Debug)]
@@ -102,7 +102,7 @@ impl<T: Copy + PartialEq> Regions<T> {
         // Breadth first, so that a lack of calls costs the same precision everywhere.
         for _ in 0..HALVINGS {
             for gap in (0..is_settled.len()).rev() {
-                if is_settled[gap] || calls.get() > MOST_CALLS {
+                if is_settled[gap] || calls.get() > MAX_CALLS {
                     continue;
                 }
                 let pair = &columns[gap..gap + 2];

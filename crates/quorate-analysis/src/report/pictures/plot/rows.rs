@@ -18,8 +18,8 @@ const INDENT: f64 = 30.0;
 /// Height in pixels of a group's own name and of the space between groups.
 const GROUP_NAME: f64 = 26.0;
 const GROUP_GAP: f64 = 10.0;
-const LEAST_PITCH: f64 = 22.0;
-const MOST_PITCH: f64 = 34.0;
+const MIN_PITCH: f64 = 22.0;
+const MAX_PITCH: f64 = 34.0;
 /// Height in pixels that the rows fill where they may.
 const ROOM: f64 = 440.0;
 
@@ -57,8 +57,8 @@ impl<'a, T: Row> Rows<'a, T> {
         let order = in_order(rows.iter().map(Row::design));
         let services = in_order(rows.iter().map(Row::service));
         let overhead = services.len() as f64 * (GROUP_NAME + GROUP_GAP);
-        let usual = ((ROOM - overhead) / rows.len() as f64).clamp(LEAST_PITCH, MOST_PITCH);
-        let pitch = page.flexible(usual, LEAST_PITCH - 3.0);
+        let usual = ((ROOM - overhead) / rows.len() as f64).clamp(MIN_PITCH, MAX_PITCH);
+        let pitch = page.flexible(usual, MIN_PITCH - 3.0);
         let (mut slots, mut groups, mut y) = (Vec::new(), Vec::new(), GROUP_GAP / 2.0);
         for service in services {
             groups.push((service, y));

@@ -41,8 +41,8 @@ pub enum Unit {
 pub struct Scale {
     name: String,
     unit: Unit,
-    least: f64,
-    most: f64,
+    min: f64,
+    max: f64,
     is_logarithmic: bool,
     /// Whether it ends exactly at `min` and `max`, so that data may lie outside.
     is_limited: bool,
@@ -63,8 +63,8 @@ impl Scale {
         Some(Scale {
             name: name.to_owned(),
             unit,
-            least: min,
-            most: max,
+            min,
+            max,
             is_logarithmic,
             is_limited: false,
         })
@@ -75,7 +75,7 @@ impl Scale {
     pub(crate) fn from_zero(name: &str, unit: Unit, values: &[f64]) -> Option<Scale> {
         let mut scale = Scale::new(name, unit, values)?;
         if !scale.is_logarithmic {
-            scale.least = 0.0;
+            scale.min = 0.0;
         }
         Some(scale)
     }
@@ -91,9 +91,9 @@ impl Scale {
     /// enclose nothing are ignored, as are those of names.
     pub(crate) fn within(mut self, limits: [f64; 2]) -> Scale {
         let or = |limit: f64, current: f64| if limit.is_finite() { limit } else { current };
-        let (min, max) = (or(limits[0], self.least), or(limits[1], self.most));
+        let (min, max) = (or(limits[0], self.min), or(limits[1], self.max));
         if max - min > 1e-12 * max.abs() && self.is_continuous() {
-            (self.least, self.most, self.is_limited) = (min, max, true);
+            (self.min, self.max, self.is_limited) = (min, max, true);
             self.is_logarithmic &= min > 0.0;
         }
         self
@@ -101,7 +101,7 @@ impl Scale {
 
     /// The same axis, logarithmic or linear. It stays linear unless its ends are positive.
     pub(crate) fn logarithmic(mut self, is: bool) -> Scale {
-        self.is_logarithmic = is && self.least > 0.0;
+        self.is_logarithmic = is && self.min > 0.0;
         self
     }
 
@@ -109,7 +109,7 @@ impl Scale {
     pub(super) fn without_inset(&self) -> Scale {
         let mut scale = self.clone();
         if let Unit::Names(names) = &self.unit {
-            (scale.least, scale.most) = (-0.5, names.len() as f64 - 0.5);
+            (scale.min, scale.max) = (-0.5, names.len() as f64 - 0.5);
         }
         scale.is_limited = true;
         scale
@@ -121,19 +121,19 @@ impl Scale {
 
     /// Where 100% lies on an axis that goes beyond it, as that of a utilisation can.
     pub(super) fn saturation(&self, ends: (f64, f64)) -> Option<f64> {
-        (self.unit == Unit::Share && self.least < 1.0 && self.most > 1.0)
+        (self.unit == Unit::Share && self.min < 1.0 && self.max > 1.0)
             .then(|| self.place(1.0, ends))
     }
 
     /// The value at a share of an axis without inset.
     pub(super) fn value(&self, share: f64) -> f64 {
         let value = match self.is_logarithmic {
-            true => self.least * libm::pow(self.most / self.least, share),
-            false => self.least + (self.most - self.least) * share,
+            true => self.min * libm::pow(self.max / self.min, share),
+            false => self.min + (self.max - self.min) * share,
         };
         match self.is_continuous() {
-            true => value.clamp(self.least, self.most),
-            false => value.round().min(self.most.floor()).max(0.0),
+            true => value.clamp(self.min, self.max),
+            false => value.round().min(self.max.floor()).max(0.0),
         }
     }
 
@@ -164,7 +164,7 @@ impl Scale {
             true => libm::log(value.max(0.0)),
             false => value,
         };
-        let share = (scaled(value) - scaled(self.least)) / (scaled(self.most) - scaled(self.least));
+        let share = (scaled(value) - scaled(self.min)) / (scaled(self.max) - scaled(self.min));
         let inset = if self.is_limited { 0.0 } else { INSET };
         inset + (1.0 - 2.0 * inset) * share
     }
@@ -174,7 +174,7 @@ impl Scale {
         let values = match &self.unit {
             Unit::Levels(levels) => levels.clone(),
             Unit::Names(names) => (0..).map(f64::from).zip(names.clone()).collect(),
-            _ if self.is_logarithmic && self.most >= 10.0 * self.least => self.powers(),
+            _ if self.is_logarithmic && self.max >= 10.0 * self.min => self.powers(),
             _ => self.multiples(),
         };
         let placed = values
@@ -194,7 +194,7 @@ impl Scale {
                 .find(|(size, _)| value >= *size)
                 .unwrap_or(&TIMES[5]),
             Unit::Share => (0.01, "%"),
-            Unit::Number if self.most >= 1e6 => *LARGE
+            Unit::Number if self.max >= 1e6 => *LARGE
                 .iter()
                 .find(|(size, _)| value >= *size)
                 .unwrap_or(&(1.0, "")),
@@ -204,10 +204,10 @@ impl Scale {
 
     fn multiples(&self) -> Vec<(f64, String)> {
         let (size, suffix) = self.said_in(match self.unit {
-            Unit::Number => self.most,
-            _ => self.most / 2.0,
+            Unit::Number => self.max,
+            _ => self.max / 2.0,
         });
-        let (min, max) = (self.least / size, self.most / size);
+        let (min, max) = (self.min / size, self.max / size);
         let rough = (max - min) / 6.0;
         let power = libm::exp10(libm::log10(rough).floor());
         let step = power
@@ -226,10 +226,10 @@ impl Scale {
     }
 
     fn powers(&self) -> Vec<(f64, String)> {
-        let decades = libm::log10(self.most / self.least);
+        let decades = libm::log10(self.max / self.min);
         let mut ticks: Vec<(f64, String)> = Vec::new();
-        let mut value = self.least / 1.5;
-        while value < self.most * 1.5 {
+        let mut value = self.min / 1.5;
+        while value < self.max * 1.5 {
             // The next round number of its unit, or the next unit.
             let (size, _) = self.said_in(value);
             let power = size * libm::exp10(libm::log10(value / size).floor());

@@ -12,11 +12,11 @@ const SCREEN_DPI: f64 = 96.0;
 const PRINT_DPI: f64 = 300.0;
 /// The size of the smallest text in print: what is aimed at, and what journals still accept.
 const TEXT_POINTS: f64 = 7.0;
-const LEAST_TEXT_POINTS: f64 = 6.0;
+const MIN_TEXT_POINTS: f64 = 6.0;
 /// The longest side that can be asked for, in pixels.
 const LONGEST_SIDE: f64 = 10_000.0;
 /// Drawing and encoding a PNG takes 8 bytes for each pixel.
-pub(super) const MOST_PIXELS: f64 = 50e6;
+pub(super) const MAX_PIXELS: f64 = 50e6;
 
 static CHOSEN: OnceLock<Size> = OnceLock::new();
 
@@ -87,20 +87,20 @@ impl Size {
         let pixels = width.unwrap_or(default).pixels(dpi);
         let height = height.map(|height| height.pixels(dpi));
         let is_too_long = pixels.max(height.unwrap_or(0.0)) > LONGEST_SIDE;
-        if is_too_long || pixels * height.unwrap_or(0.0) > MOST_PIXELS {
+        if is_too_long || pixels * height.unwrap_or(0.0) > MAX_PIXELS {
             return Err(Diagnostic::error("figure-too-large")
                 .value("side", LONGEST_SIDE)
-                .value("pixels", MOST_PIXELS));
+                .value("pixels", MAX_PIXELS));
         }
         let points = pixels / dpi * POINTS_PER_INCH;
-        let min_points = Page::NARROWEST * LEAST_TEXT_POINTS / TEXT_PX;
+        let min_points = Page::NARROWEST * MIN_TEXT_POINTS / TEXT_PX;
         if points < min_points {
             let min_mm = (min_points / POINTS_PER_INCH * MM_PER_INCH).ceil();
             if is_physical {
                 return Err(Diagnostic::error("figure-too-narrow")
                     .value("mm", (points / POINTS_PER_INCH * MM_PER_INCH).floor())
                     .value("dpi", dpi)
-                    .value("points", LEAST_TEXT_POINTS)
+                    .value("points", MIN_TEXT_POINTS)
                     .value("least_mm", min_mm));
             }
         }

@@ -226,7 +226,7 @@ fn draw_curves(scene: &mut Scene, axis: &TimeAxis, panel: &Panel, area: Area) {
 
 /// The steps as a line of horizontal and vertical pieces, without steps too small to see.
 fn staircase(axis: &TimeAxis, steps: &[(f64, f64)], area: Area) -> Vec<Point> {
-    const LEAST_STEP: f64 = 0.5;
+    const MIN_STEP: f64 = 0.5;
     let Some((_, first)) = steps.first() else {
         return Vec::new();
     };
@@ -235,7 +235,7 @@ fn staircase(axis: &TimeAxis, steps: &[(f64, f64)], area: Area) -> Vec<Point> {
     for (i, (seconds, share)) in steps.iter().enumerate().skip(1) {
         let x = axis.x(*seconds);
         let next = steps.get(i + 1).map(|(s, _)| axis.x(*s));
-        let crowded = next.is_some_and(|next| next - last_x < LEAST_STEP);
+        let crowded = next.is_some_and(|next| next - last_x < MIN_STEP);
         let new_y = area.y(*share);
         if crowded || new_y == y {
             continue;
