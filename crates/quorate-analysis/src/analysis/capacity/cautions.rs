@@ -2,7 +2,7 @@
 
 use super::cluster::{Cluster, peak_per_s};
 use super::designs::{Designs, Lever};
-use super::ranges::known;
+use super::ranges::if_finite;
 use super::result::{CapacityPlan, ExpansionKind, RetryStorm};
 use super::schedule::Step;
 use crate::analysis::capacity::trend::{DAYS_PER_YEAR, Trend};
@@ -27,7 +27,7 @@ pub(super) fn retry_storms(healthy: &Cluster, after: &Cluster, trend: &Trend) ->
             amplification: retry.amplification(1.0),
             recovers_below_per_s: whole * peak_per_s,
             recovers_after_loss_below_per_s: reduced.map(|capacity| capacity * peak_per_s),
-            from_days: known(trend.exceeds(reduced.map_or(whole, |rate| rate.min(whole)))),
+            from_days: if_finite(trend.exceeds(reduced.map_or(whole, |rate| rate.min(whole)))),
         })
     };
     let streams = (0..healthy.workload.streams.len()).filter(|stream| healthy.can_storm(*stream));

@@ -31,7 +31,7 @@ pub(super) enum Limit {
 
 /// Where a limit is first reached.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Room {
+pub(super) struct Ceiling {
     pub capacity: f64,
     /// The index of the worst loss.
     pub case: usize,
@@ -79,12 +79,12 @@ impl Cluster {
     }
 
     /// `None` if no demand reaches the limit.
-    pub fn room(&self, limit: Limit) -> Option<Room> {
+    pub fn ceiling(&self, limit: Limit) -> Option<Ceiling> {
         match limit {
             Limit::Group(group) => {
-                self.room_of(|_| self.scenario.groups[group].members.clone(), self.limit)
+                self.ceiling_of(|_| self.scenario.groups[group].members.clone(), self.limit)
             }
-            Limit::Latency(stream) => self.latency_room(stream),
+            Limit::Latency(stream) => self.latency_ceiling(stream),
         }
     }
 
@@ -92,37 +92,39 @@ impl Cluster {
     pub fn capacity(&self, limit: Limit) -> f64 {
         match self.outage() {
             Some(_) => 0.0,
-            None => self.room(limit).map_or(f64::INFINITY, |room| room.capacity),
+            None => self
+                .ceiling(limit)
+                .map_or(f64::INFINITY, |ceiling| ceiling.capacity),
         }
     }
 
     /// The limits that a demand can reach, the tightest first.
-    pub fn rooms(&self) -> Vec<(Limit, Room)> {
-        let room = |limit| Some((limit, self.room(limit)?));
-        let mut rooms = Vec::from_iter(self.limits().into_iter().filter_map(room));
-        rooms.order_by(|a, b| a.1.capacity.total_cmp(&b.1.capacity));
-        rooms
+    pub fn ceilings(&self) -> Vec<(Limit, Ceiling)> {
+        let ceiling = |limit| Some((limit, self.ceiling(limit)?));
+        let mut ceilings = Vec::from_iter(self.limits().into_iter().filter_map(ceiling));
+        ceilings.order_by(|a, b| a.1.capacity.total_cmp(&b.1.capacity));
+        ceilings
     }
 
     /// Where the nodes of one tier first reach the utilisation limit.
-    pub fn tier_room(&self, stage: &Stage) -> Option<Room> {
-        self.room_of(|case| nodes_of(stage, case).collect(), self.limit)
+    pub fn tier_ceiling(&self, stage: &Stage) -> Option<Ceiling> {
+        self.ceiling_of(|case| nodes_of(stage, case).collect(), self.limit)
     }
 
-    fn room_of(&self, nodes: impl Fn(&Case) -> Vec<usize>, level: f64) -> Option<Room> {
+    fn ceiling_of(&self, nodes: impl Fn(&Case) -> Vec<usize>, level: f64) -> Option<Ceiling> {
         let cases = self.losses.cases.iter().enumerate();
-        let rooms = cases.flat_map(|(index, case)| {
+        let ceilings = cases.flat_map(|(index, case)| {
             let both =
                 move |node| [Resource::Cpu, Resource::Memory].map(|kind| (index, node, kind));
             nodes(case).into_iter().flat_map(both)
         });
-        tightest(rooms.filter_map(|(case, node, resource)| self.at(case, node, resource, level)))
+        tightest(ceilings.filter_map(|(case, node, resource)| self.at(case, node, resource, level)))
     }
 
-    fn at(&self, case: usize, node: usize, resource: Resource, level: f64) -> Option<Room> {
+    fn at(&self, case: usize, node: usize, resource: Resource, level: f64) -> Option<Ceiling> {
         let burden = &self.burdens[case];
         let work = burden.demand[node].of(resource) * self.workload.settings.peak_factor();
-        (work > 0.0).then(|| Room {
+        (work > 0.0).then(|| Ceiling {
             capacity: (level - burden.base[node].of(resource)).max(0.0) / work,
             case,
             node,
@@ -130,9 +132,9 @@ impl Cluster {
         })
     }
 
-    pub fn utilisation(&self, room: &Room, demand: f64) -> f64 {
+    pub fn utilisation(&self, ceiling: &Ceiling, demand: f64) -> f64 {
         let factor = demand * self.workload.settings.peak_factor();
-        self.burdens[room.case].utilisation(room.node, room.resource, factor)
+        self.burdens[ceiling.case].utilisation(ceiling.node, ceiling.resource, factor)
     }
 
     /// What the latency of a demand depends on after one loss.
@@ -145,7 +147,7 @@ impl Cluster {
 
     /// Bisects below the saturation of the busiest node, for those losses that are worse than all
     /// before.
-    fn latency_room(&self, stream: usize) -> Option<Room> {
+    fn latency_ceiling(&self, stream: usize) -> Option<Ceiling> {
         let spec = &self.workload.streams[stream];
         let objective = spec.clients.latency?;
         let saturation = |(index, case): (usize, &Case)| {
@@ -153,14 +155,14 @@ impl Cluster {
             tightest(nodes.filter_map(|node| self.at(index, node, Resource::Cpu, 1.0)))
         };
         let cases = self.losses.cases.iter().enumerate();
-        let mut saturations: Vec<Room> = cases.filter_map(saturation).collect();
+        let mut saturations: Vec<Ceiling> = cases.filter_map(saturation).collect();
         saturations.order_by(|a, b| a.capacity.total_cmp(&b.capacity));
         let mut worst = *saturations.first()?;
         // Most losses leave the same queues as another.
         let mut cache = BTreeMap::new();
-        for room in saturations {
+        for ceiling in saturations {
             let mut is_met = |demand: f64| {
-                let route = self.route(room.case, stream, demand);
+                let route = self.route(ceiling.case, stream, demand);
                 let missing = || route.latency().share_missing(objective.under_s);
                 *cache.entry(digest(&route)).or_insert_with(missing) <= 1.0 - objective.share
             };
@@ -175,9 +177,9 @@ impl Cluster {
                     *(if is_met(middle) { &mut low } else { &mut high }) = middle;
                 }
             }
-            worst = Room {
+            worst = Ceiling {
                 capacity: low,
-                ..room
+                ..ceiling
             };
         }
         Some(worst)
@@ -209,8 +211,8 @@ impl Cluster {
     }
 
     /// The demand and tier that make most of the work at a bottleneck.
-    pub fn main_tier(&self, limit: Limit, room: &Room) -> (usize, usize) {
-        let members = &self.losses.cases[room.case].members;
+    pub fn main_tier(&self, limit: Limit, ceiling: &Ceiling) -> (usize, usize) {
+        let members = &self.losses.cases[ceiling.case].members;
         let (mut alone, mut main) = (self.workload.clone(), (-1.0, (0, 0)));
         for (index, stream) in self.workload.streams.iter().enumerate() {
             if matches!(limit, Limit::Latency(limited) if limited != index) {
@@ -219,7 +221,8 @@ impl Cluster {
             for (tier, stage) in stream.stages.iter().enumerate() {
                 alone.streams = vec![stream.clone()];
                 alone.streams[0].stages = vec![stage.clone()];
-                let work = Burden::at_rest(&alone, members).demand[room.node].of(room.resource);
+                let work =
+                    Burden::at_rest(&alone, members).demand[ceiling.node].of(ceiling.resource);
                 if work > main.0 {
                     main = (work, (index, tier));
                 }
@@ -228,16 +231,16 @@ impl Cluster {
         main.1
     }
 
-    pub fn bottleneck(&self, limit: Limit, room: &Room) -> Bottleneck {
-        let (stream, tier) = self.main_tier(limit, room);
+    pub fn bottleneck(&self, limit: Limit, ceiling: &Ceiling) -> Bottleneck {
+        let (stream, tier) = self.main_tier(limit, ceiling);
         Bottleneck {
             resource: match limit {
                 Limit::Latency(_) => LimitedResource::Latency,
-                Limit::Group(_) => limited(room.resource),
+                Limit::Group(_) => limited(ceiling.resource),
             },
             service: self.service(stream),
-            tier: self.tier_name(&self.workload.streams[stream].stages[tier], room.node),
-            node: self.scenario.nodes[room.node].name.clone(),
+            tier: self.tier_name(&self.workload.streams[stream].stages[tier], ceiling.node),
+            node: self.scenario.nodes[ceiling.node].name.clone(),
         }
     }
 
@@ -293,6 +296,6 @@ fn nodes_of<'a>(stage: &Stage, case: &'a Case) -> impl Iterator<Item = usize> + 
     case.members[stage.on].iter().chain(each).copied()
 }
 
-fn tightest(rooms: impl Iterator<Item = Room>) -> Option<Room> {
-    rooms.min_by(|a, b| a.capacity.total_cmp(&b.capacity))
+fn tightest(ceilings: impl Iterator<Item = Ceiling>) -> Option<Ceiling> {
+    ceilings.min_by(|a, b| a.capacity.total_cmp(&b.capacity))
 }

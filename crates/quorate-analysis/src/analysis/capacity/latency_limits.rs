@@ -38,10 +38,10 @@ pub fn add_latency_limits(
         let cluster = designs.cluster(&designs.layout_today(), Lost::Nodes(row.lost))?;
         for (stream, service) in row.services.iter_mut().enumerate() {
             if let Some(objective) = &mut service.latency_objective
-                && let Some(room) = cluster.room(Limit::Latency(stream))
+                && let Some(ceiling) = cluster.ceiling(Limit::Latency(stream))
             {
-                let is_just_met = objective.holds && room.capacity > 1.0 - RESOLUTION;
-                objective.factor = Some(room.capacity.max(if is_just_met { 1.0 } else { 0.0 }));
+                let is_just_met = objective.holds && ceiling.capacity > 1.0 - RESOLUTION;
+                objective.factor = Some(ceiling.capacity.max(if is_just_met { 1.0 } else { 0.0 }));
             }
         }
     }

@@ -24,7 +24,7 @@ use crate::scenario::advice::{Costs, Variant};
 use crate::sort::sort_numbers;
 use cluster::{Cluster, Limit, limited, peak_per_s};
 use designs::{Designs, Layout, Lever};
-use ranges::{Spread, day_range, known};
+use ranges::{Spread, day_range, if_finite};
 use result::{
     CapacityPlan, Headroom, LatencyHeadroom, LimitedResource, Purchase, RatePoint, ShortfallReason,
     TierHeadroom,
@@ -70,7 +70,7 @@ pub fn plan(
     };
     let designs = Designs::new(design, scenario, trial, question.limit)?;
     let healthy = designs.cluster(&designs.layout_today(), Lost::Nodes(0))?;
-    if healthy.outage().is_none() && healthy.rooms().is_empty() {
+    if healthy.outage().is_none() && healthy.ceilings().is_empty() {
         return Err(AnalysisError::Refused(Diagnostic::error(
             "capacity-no-work",
         )));
@@ -288,37 +288,39 @@ impl Planning<'_> {
             row.shortfall_days = Some(0.0);
             return Ok(row);
         }
-        let (rooms, today) = (cluster.rooms(), self.trend.at(0.0));
-        if let Some((limit, room)) = rooms.first() {
-            row.lost_nodes = cluster.names(&cluster.losses.cases[room.case].lost);
-            row.headroom = Some(room.capacity / today - 1.0);
-            row.capacity_per_s = Some(room.capacity * self.peak_per_s);
-            row.bottleneck = Some(cluster.bottleneck(*limit, room));
-            row.shortfall_days = known(self.trend.exceeds(room.capacity));
+        let (ceilings, today) = (cluster.ceilings(), self.trend.at(0.0));
+        if let Some((limit, ceiling)) = ceilings.first() {
+            row.lost_nodes = cluster.names(&cluster.losses.cases[ceiling.case].lost);
+            row.headroom = Some(ceiling.capacity / today - 1.0);
+            row.capacity_per_s = Some(ceiling.capacity * self.peak_per_s);
+            row.bottleneck = Some(cluster.bottleneck(*limit, ceiling));
+            row.shortfall_days = if_finite(self.trend.exceeds(ceiling.capacity));
         }
         for (index, stream) in cluster.workload.streams.iter().enumerate() {
             row.tiers.extend(stream.stages.iter().filter_map(|stage| {
-                let room = cluster.tier_room(stage)?;
+                let ceiling = cluster.tier_ceiling(stage)?;
                 Some(TierHeadroom {
                     service: cluster.service(index),
-                    tier: cluster.tier_name(stage, room.node),
-                    node: cluster.scenario.nodes[room.node].name.clone(),
-                    resource: limited(room.resource),
-                    utilisation: cluster.utilisation(&room, today),
-                    headroom: room.capacity / today - 1.0,
-                    shortfall_days: known(self.trend.exceeds(room.capacity)),
+                    tier: cluster.tier_name(stage, ceiling.node),
+                    node: cluster.scenario.nodes[ceiling.node].name.clone(),
+                    resource: limited(ceiling.resource),
+                    utilisation: cluster.utilisation(&ceiling, today),
+                    headroom: ceiling.capacity / today - 1.0,
+                    shortfall_days: if_finite(self.trend.exceeds(ceiling.capacity)),
                 })
             }));
-            let room = rooms.iter().find(|entry| entry.0 == Limit::Latency(index));
-            if let Some(((_, room), objective)) = room.zip(stream.clients.latency) {
-                let latency = cluster.route(room.case, index, today).latency();
+            let ceiling = ceilings
+                .iter()
+                .find(|entry| entry.0 == Limit::Latency(index));
+            if let Some(((_, ceiling), objective)) = ceiling.zip(stream.clients.latency) {
+                let latency = cluster.route(ceiling.case, index, today).latency();
                 row.latency.push(LatencyHeadroom {
                     service: cluster.service(index),
                     share: objective.share,
                     under_s: objective.under_s,
-                    latency_s: known(latency.percentile(objective.share)),
-                    headroom: room.capacity / today - 1.0,
-                    shortfall_days: known(self.trend.exceeds(room.capacity)),
+                    latency_s: if_finite(latency.percentile(objective.share)),
+                    headroom: ceiling.capacity / today - 1.0,
+                    shortfall_days: if_finite(self.trend.exceeds(ceiling.capacity)),
                 });
             }
         }

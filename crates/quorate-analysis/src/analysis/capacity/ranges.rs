@@ -33,7 +33,7 @@ const HEAD: usize = 2;
 const PER_SURGE: usize = 4;
 
 /// One set of values of the inputs.
-pub(super) struct Plausible {
+pub(super) struct PlausibleCase {
     pub trend: Trend,
     /// The demand of today's busiest hour.
     pub peak_per_s: f64,
@@ -43,7 +43,7 @@ pub(super) struct Plausible {
 
 /// The plausible cases for the layouts of a schedule.
 pub(super) struct Spread {
-    pub cases: Vec<Plausible>,
+    pub cases: Vec<PlausibleCase>,
     pub inputs: Vec<ShortfallInput>,
     limits: Vec<Limit>,
 }
@@ -101,7 +101,7 @@ impl Spread {
             for (input, knots) in responses.iter().enumerate() {
                 add_effect(&mut sum, knots, score(input));
             }
-            Plausible::of(&sum, peaks)
+            PlausibleCase::of(&sum, peaks)
         };
         let mut spread = Spread {
             cases: (0..CASES)
@@ -113,8 +113,8 @@ impl Spread {
         for (index, (range, _)) in drawn.iter().enumerate() {
             let ends = [-UPPER_SCORE, UPPER_SCORE];
             let cases = ends.map(|end| at(&|input| if input == index { end } else { 0.0 }));
-            let day = |case: Plausible| case.trend.exceeds(spread.capacity(&case, 0, |_| true));
-            let shortfall_days = cases.map(day).map(known);
+            let day = |case: PlausibleCase| case.trend.exceeds(spread.capacity(&case, 0, |_| true));
+            let shortfall_days = cases.map(day).map(if_finite);
             spread.inputs.push(ShortfallInput {
                 input: range.label(),
                 between: ends.map(|score| range.text(score)),
@@ -130,7 +130,12 @@ impl Spread {
     }
 
     /// The capacity of a layout under the limits that count.
-    pub fn capacity(&self, case: &Plausible, layout: usize, counts: impl Fn(Limit) -> bool) -> f64 {
+    pub fn capacity(
+        &self,
+        case: &PlausibleCase,
+        layout: usize,
+        counts: impl Fn(Limit) -> bool,
+    ) -> f64 {
         let capacities = &case.capacities[layout * self.limits.len()..];
         let both = self.limits.iter().zip(capacities);
         let counted = both.filter(|(limit, _)| counts(**limit));
@@ -139,19 +144,19 @@ impl Spread {
 
     /// For each case, the day on which demand exceeds that capacity.
     pub fn shortfalls(&self, layout: usize, counts: impl Fn(Limit) -> bool) -> Vec<f64> {
-        let day = |case: &Plausible| case.trend.exceeds(self.capacity(case, layout, &counts));
+        let day = |case: &PlausibleCase| case.trend.exceeds(self.capacity(case, layout, &counts));
         self.cases.iter().map(day).collect()
     }
 
     /// The 5th and 95th percentile of a quantity.
-    pub fn band(&self, quantity: impl Fn(&Plausible) -> f64) -> [f64; 2] {
+    pub fn band(&self, quantity: impl Fn(&PlausibleCase) -> f64) -> [f64; 2] {
         let [low, _, high] = percentiles(self.cases.iter().map(quantity).collect());
         [low, high]
     }
 }
 
-impl Plausible {
-    fn of(logarithms: &[f64], peaks: usize) -> Plausible {
+impl PlausibleCase {
+    fn of(logarithms: &[f64], peaks: usize) -> PlausibleCase {
         let value = |logarithm: &f64| Some(libm::exp(*logarithm)).filter(|v| *v > 2.0 / EXTREME);
         let values = Vec::from_iter(logarithms.iter().map(|log| value(log).unwrap_or(0.0)));
         let (surges, capacities) = values[HEAD..].split_at(PER_SURGE * peaks);
@@ -162,7 +167,7 @@ impl Plausible {
             every: fields[3],
         };
         let surges = Vec::from_iter(surges.chunks(PER_SURGE).map(surge));
-        Plausible {
+        PlausibleCase {
             trend: Trend::new(values[0], &surges),
             peak_per_s: values[1],
             capacities: capacities.to_vec(),
@@ -171,13 +176,13 @@ impl Plausible {
 }
 
 /// A day, unless it never comes.
-pub(super) fn known(day: f64) -> Option<f64> {
+pub(super) fn if_finite(day: f64) -> Option<f64> {
     day.is_finite().then_some(day)
 }
 
 /// The percentiles of dates, moved back by `earlier` days.
 pub(super) fn day_range(days: Vec<f64>, earlier: f64) -> DayRange {
-    let [low, median, high] = percentiles(days).map(|day| known(day - earlier));
+    let [low, median, high] = percentiles(days).map(|day| if_finite(day - earlier));
     DayRange { low, median, high }
 }
 

@@ -3,7 +3,7 @@
 //! Each candidate is the scenario, resized and simulated again, so the search needs no knowledge of
 //! which systems scale with more nodes.
 
-use super::cluster::{Cluster, Limit, Room};
+use super::cluster::{Ceiling, Cluster, Limit};
 use super::designs::{Designs, Layout, Lever, MAX_ENLARGEMENT};
 use super::result::Bottleneck;
 use crate::analysis::capacity::trend::{Trend, fits};
@@ -67,13 +67,14 @@ impl Planner<'_> {
         }
         loop {
             let cluster = self.cluster(&layout)?;
-            let rooms = cluster.rooms().into_iter();
-            let dated = rooms.map(|(limit, room)| (self.trend.exceeds(room.capacity), limit, room));
+            let ceilings = cluster.ceilings().into_iter();
+            let dated = ceilings
+                .map(|(limit, ceiling)| (self.trend.exceeds(ceiling.capacity), limit, ceiling));
             // On the same day, what relieves a busy node may also restore the latency.
             let order =
-                |entry: &(f64, Limit, Room)| (entry.0, matches!(entry.1, Limit::Latency(_)));
+                |entry: &(f64, Limit, Ceiling)| (entry.0, matches!(entry.1, Limit::Latency(_)));
             let first = dated.reduce(|a, b| if order(&b) < order(&a) { b } else { a });
-            let Some((day, limit, room)) = first.filter(|entry| entry.0 <= self.horizon_days)
+            let Some((day, limit, ceiling)) = first.filter(|entry| entry.0 <= self.horizon_days)
             else {
                 return Ok(schedule);
             };
@@ -83,8 +84,8 @@ impl Planner<'_> {
                 return Ok(schedule);
             }
             let target = self.trend.highest(day, self.cover_days);
-            let target = target.max(room.capacity * (1.0 + MIN_STEP));
-            let bottleneck = cluster.bottleneck(limit, &room);
+            let target = target.max(ceiling.capacity * (1.0 + MIN_STEP));
+            let bottleneck = cluster.bottleneck(limit, &ceiling);
             let (next, otherwise) = match limit {
                 Limit::Group(group) if self.designs.hosts_of(group).is_some() => (
                     self.relieve(&layout, group, target)?,
@@ -165,10 +166,10 @@ impl Planner<'_> {
     /// Brings the nodes of a group within the utilisation limit.
     fn relieve(&self, from: &Layout, group: usize, to: f64) -> Result<Option<Layout>, RunError> {
         let (cluster, limit) = (self.cluster(from)?, Limit::Group(group));
-        let Some(room) = cluster.room(limit) else {
+        let Some(ceiling) = cluster.ceiling(limit) else {
             return Ok(None);
         };
-        let (stream, tier) = cluster.main_tier(limit, &room);
+        let (stream, tier) = cluster.main_tier(limit, &ceiling);
         let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages[tier..=tier]);
         groups.order_by_key(|other| *other != group);
         let mut levers = autoscaled(&cluster, stream);
