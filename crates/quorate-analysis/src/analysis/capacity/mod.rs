@@ -23,7 +23,7 @@ use crate::scenario::Scenario;
 use crate::scenario::advice::{Costs, Variant};
 use crate::sort::sort_numbers;
 use cluster::{Cluster, Limit, limited, peak_per_s};
-use designs::{Designs, Layout, Lever};
+use designs::{Designs, Knob, Layout};
 use ranges::{Spread, day_range, if_finite};
 use result::{
     CapacityPlan, Headroom, LatencyHeadroom, LimitedResource, Purchase, RatePoint, ShortfallReason,
@@ -263,7 +263,7 @@ impl Planning<'_> {
         // A demand that is exactly at the limit fits today, although it grows.
         let needs = self.schedule(lost, &self.trend.without_growth(), 0.0, 0.0)?;
         let expansion =
-            |step: &Step| (self.designs).expansion(step.lever, &step.before, &step.after);
+            |step: &Step| (self.designs).expansion(step.knob, &step.before, &step.after);
         let steps = needs.steps.iter().map(expansion);
         let mut row = Headroom {
             lost,
@@ -335,9 +335,9 @@ impl Planning<'_> {
     ) -> Result<Vec<Purchase>, RunError> {
         let (mut purchases, mut cumulative_cost) = (Vec::new(), 0.0);
         for (index, step) in steps.iter().enumerate() {
-            let group = self.designs.group(step.lever)?;
-            let lead_time_days = match step.lever {
-                Lever::Autoscale(..) => 0.0,
+            let group = self.designs.group(step.knob)?;
+            let lead_time_days = match step.knob {
+                Knob::Autoscale(..) => 0.0,
                 _ => self.question.lead_times_days[group],
             };
             let price = self.price(step);
@@ -354,7 +354,7 @@ impl Planning<'_> {
                 None => vec![0.0],
             });
             purchases.push(Purchase {
-                expansion: (self.designs).expansion(step.lever, &step.before, &step.after)?,
+                expansion: (self.designs).expansion(step.knob, &step.before, &step.after)?,
                 bottleneck: step.cause.as_ref().map(|cause| cause.1.clone()),
                 needed_days: step.day,
                 needed_range_days: days.clone().map(|days| day_range(days, 0.0)),
@@ -372,15 +372,15 @@ impl Planning<'_> {
 
     /// The purchase price and the additional running costs, in proportion to the size of a server.
     fn price(&self, step: &Step) -> Option<(f64, f64)> {
-        let (Lever::Nodes(group) | Lever::Size(group)) = step.lever else {
+        let (Knob::Nodes(group) | Knob::Size(group)) = step.knob else {
             return None;
         };
         let mut prices = self.question.costs.prices.iter();
         let (_, price) = prices.find(|(name, _)| *name == self.items[group])?;
-        let servers = |all: &Layout| all.level(Lever::Nodes(group)) * all.level(Lever::Size(group));
+        let servers = |all: &Layout| all.level(Knob::Nodes(group)) * all.level(Knob::Size(group));
         let added = (servers(&step.after) - servers(&step.before)) as f64;
-        let bought = match step.lever {
-            Lever::Size(_) => servers(&step.after) as f64,
+        let bought = match step.knob {
+            Knob::Size(_) => servers(&step.after) as f64,
             _ => added,
         };
         Some((bought * price.once, added * price.per_year))

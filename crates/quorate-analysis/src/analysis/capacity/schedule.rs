@@ -4,7 +4,7 @@
 //! which systems scale with more nodes.
 
 use super::cluster::{Ceiling, Cluster, Limit};
-use super::designs::{Designs, Layout, Lever, MAX_ENLARGEMENT};
+use super::designs::{Designs, Knob, Layout, MAX_ENLARGEMENT};
 use super::result::Bottleneck;
 use crate::analysis::capacity::trend::{Trend, fits};
 use crate::diagnostic::Diagnostic;
@@ -27,10 +27,10 @@ const MAX_STEPS: usize = 200;
 /// Combinations of group sizes whose losses are simulated.
 const MAX_EFFORT: usize = 1000;
 
-/// One change of one lever.
+/// One change of one knob.
 pub(super) struct Step {
     pub day: f64,
-    pub lever: Lever,
+    pub knob: Knob,
     pub before: Layout,
     pub after: Layout,
     /// What requires it; `None` if it keeps a service up.
@@ -124,19 +124,19 @@ impl Planner<'_> {
         groups.dedup();
         let (mut layout, mut ladders) = (today.clone(), Vec::new());
         for group in groups {
-            let (lever, mut levels) = (Lever::Nodes(group), Vec::new());
+            let (knob, mut levels) = (Knob::Nodes(group), Vec::new());
             // A majority needs two more nodes for each that is lost.
             let enough = match self.lost {
-                Lost::Nodes(count) => today.level(lever) + 2 * count as u64,
-                _ => 2 * today.level(lever) + self.plateau(),
+                Lost::Nodes(count) => today.level(knob) + 2 * count as u64,
+                _ => 2 * today.level(knob) + self.plateau(),
             };
-            levels.push(today.level(lever));
-            levels.extend(self.designs.levels(today, lever)?);
+            levels.push(today.level(knob));
+            levels.extend(self.designs.levels(today, knob)?);
             levels.truncate(levels.partition_point(|level| *level < enough) + 1);
-            let larger = layout.with(lever, levels[levels.len() - 1]);
+            let larger = layout.with(knob, levels[levels.len() - 1]);
             if self.designs.resized(&larger).is_ok() {
                 layout = larger;
-                ladders.push((lever, levels));
+                ladders.push((knob, levels));
             }
         }
         let is_up = |layout: &Layout| {
@@ -145,11 +145,11 @@ impl Planner<'_> {
         if !is_up(&layout)? {
             return Ok(None);
         }
-        for (lever, levels) in ladders {
+        for (knob, levels) in ladders {
             let lowest = first_of(0, levels.len() - 1, |i| {
-                is_up(&layout.with(lever, levels[i]))
+                is_up(&layout.with(knob, levels[i]))
             })?;
-            layout = layout.with(lever, levels[lowest]);
+            layout = layout.with(knob, levels[lowest]);
         }
         Ok(Some(layout))
     }
@@ -172,11 +172,11 @@ impl Planner<'_> {
         let (stream, tier) = cluster.main_tier(limit, &ceiling);
         let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages[tier..=tier]);
         groups.order_by_key(|other| *other != group);
-        let mut levers = autoscaled(&cluster, stream);
-        levers.retain(|lever| *lever == Lever::Autoscale(stream, tier));
-        levers.extend(groups.into_iter().map(Lever::Nodes));
-        match self.cheapest(from, &levers, limit, to)? {
-            None => self.raise(from, Lever::Size(group), limit, to),
+        let mut knobs = autoscaled(&cluster, stream);
+        knobs.retain(|knob| *knob == Knob::Autoscale(stream, tier));
+        knobs.extend(groups.into_iter().map(Knob::Nodes));
+        match self.cheapest(from, &knobs, limit, to)? {
+            None => self.raise(from, Knob::Size(group), limit, to),
             cheapest => Ok(cheapest),
         }
     }
@@ -188,12 +188,12 @@ impl Planner<'_> {
         let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages);
         let capacity = |group: &usize| cluster.capacity(Limit::Group(*group));
         groups.order_by(|a, b| capacity(a).total_cmp(&capacity(b)));
-        let mut levers = autoscaled(&cluster, stream);
-        levers.extend(groups.iter().copied().map(Lever::Nodes));
-        if let Some(cheapest) = self.cheapest(from, &levers, limit, to)? {
+        let mut knobs = autoscaled(&cluster, stream);
+        knobs.extend(groups.iter().copied().map(Knob::Nodes));
+        if let Some(cheapest) = self.cheapest(from, &knobs, limit, to)? {
             return Ok(Some(cheapest));
         }
-        let largest = |all: Layout, group: &usize| all.with(Lever::Size(*group), MAX_ENLARGEMENT);
+        let largest = |all: Layout, group: &usize| all.with(Knob::Size(*group), MAX_ENLARGEMENT);
         let largest = groups.iter().fold(from.clone(), largest);
         if self.cluster(&largest)?.capacity(limit) == 0.0 {
             return Ok(None);
@@ -201,7 +201,7 @@ impl Planner<'_> {
         for _ in 0..MAX_NOTCHES {
             let mut best: Option<(f64, usize)> = None;
             for &group in &groups {
-                let doubled = layout.with(Lever::Size(group), 2 * layout.level(Lever::Size(group)));
+                let doubled = layout.with(Knob::Size(group), 2 * layout.level(Knob::Size(group)));
                 let capacity = self.cluster(&doubled)?.capacity(limit);
                 if best.is_none_or(|(max, _)| capacity > max) {
                     best = Some((capacity, group));
@@ -222,34 +222,34 @@ impl Planner<'_> {
         Ok(None)
     }
 
-    /// Raises the lever that lifts a limit at the lowest cost per added capacity; the first wins a
+    /// Raises the knob that lifts a limit at the lowest cost per added capacity; the first wins a
     /// tie. Capacity beyond the demand at the end of the horizon does not count.
     fn cheapest(
         &self,
         from: &Layout,
-        levers: &[Lever],
+        knobs: &[Knob],
         limit: Limit,
         target: f64,
     ) -> Result<Option<Layout>, RunError> {
         let before = self.cluster(from)?.capacity(limit);
         let useful = target.max(self.trend.at(self.horizon_days));
         let gain = |after: f64| (after.min(useful) - before).max(f64::EPSILON);
-        let price = |lever: Lever| match lever {
-            Lever::Nodes(group) => self.prices[group] * from.level(Lever::Size(group)) as f64,
+        let price = |knob: Knob| match knob {
+            Knob::Nodes(group) => self.prices[group] * from.level(Knob::Size(group)) as f64,
             _ => 0.0,
         };
         let mut best: Option<(f64, Layout)> = None;
-        for &lever in levers.iter().take(MAX_CANDIDATES) {
+        for &knob in knobs.iter().take(MAX_CANDIDATES) {
             let is_cheaper = |cost: f64| {
                 best.as_ref()
                     .is_none_or(|(lowest, _)| cost < *lowest * (1.0 - MIN_SAVING))
             };
-            if !is_cheaper(price(lever) / gain(useful)) {
+            if !is_cheaper(price(knob) / gain(useful)) {
                 continue;
             }
-            if let Some(layout) = self.raise(from, lever, limit, target)? {
+            if let Some(layout) = self.raise(from, knob, limit, target)? {
                 let added =
-                    |lever: Lever| price(lever) * (layout.level(lever) - from.level(lever)) as f64;
+                    |knob: Knob| price(knob) * (layout.level(knob) - from.level(knob)) as f64;
                 let cost: f64 = from.changes(&layout).into_iter().map(added).sum();
                 let cost = cost / gain(self.cluster(&layout)?.capacity(limit));
                 if is_cheaper(cost) {
@@ -260,24 +260,24 @@ impl Planner<'_> {
         Ok(best.map(|(_, layout)| layout))
     }
 
-    /// The lowest level of one lever that lifts a limit to `target`, by exponential search. `None`
+    /// The lowest level of one knob that lifts a limit to `target`, by exponential search. `None`
     /// if there is none, or if the servers that it takes bring too little.
     fn raise(
         &self,
         from: &Layout,
-        lever: Lever,
+        knob: Knob,
         limit: Limit,
         target: f64,
     ) -> Result<Option<Layout>, RunError> {
-        let levels = self.designs.levels(from, lever)?;
-        let (now, before) = (from.level(lever), self.cluster(from)?.capacity(limit));
+        let levels = self.designs.levels(from, knob)?;
+        let (now, before) = (from.level(knob), self.cluster(from)?.capacity(limit));
         let capacity = |index: usize| -> Result<Option<f64>, RunError> {
-            let layout = self.with_hosts(from, lever, levels[index])?;
+            let layout = self.with_hosts(from, knob, levels[index])?;
             (layout.map(|layout| Ok(self.cluster(&layout)?.capacity(limit)))).transpose()
         };
         let helps = |index: usize, after: f64| {
             let needed = MIN_GAIN * before * (levels[index] - now) as f64 / now as f64;
-            matches!(lever, Lever::Size(_)) || after - before > needed
+            matches!(knob, Knob::Size(_)) || after - before > needed
         };
         let Some(last) = levels.len().checked_sub(1) else {
             return Ok(None);
@@ -293,22 +293,22 @@ impl Planner<'_> {
         let ends = |index| Ok(capacity(index)?.is_none_or(|after| fits(target, after)));
         let index = first_of(low, high, ends)?;
         match capacity(index)?.is_some_and(|after| helps(index, after)) {
-            true => self.with_hosts(from, lever, levels[index]),
+            true => self.with_hosts(from, knob, levels[index]),
             false => Ok(None),
         }
     }
 
-    /// A layout with one lever at this level, and with the fewest hosts that its VMs need. `None`
+    /// A layout with one knob at this level, and with the fewest hosts that its VMs need. `None`
     /// if it is not valid.
     fn with_hosts(
         &self,
         from: &Layout,
-        lever: Lever,
+        knob: Knob,
         level: u64,
     ) -> Result<Option<Layout>, RunError> {
-        let layout = from.with(lever, level);
-        let hosts = match lever {
-            Lever::Nodes(group) => self.designs.hosts_of(group).map(Lever::Nodes),
+        let layout = from.with(knob, level);
+        let hosts = match knob {
+            Knob::Nodes(group) => self.designs.hosts_of(group).map(Knob::Nodes),
             _ => None,
         };
         let Some(hosts) = hosts else {
@@ -318,7 +318,7 @@ impl Planner<'_> {
         let fits = |count: usize| self.designs.has_room(&with(count), self.lost);
         // No added VM needs more than a host of its own, and one more may be the spare.
         let now = from.level(hosts) as usize;
-        let max = now + (level - from.level(lever)) as usize + 1;
+        let max = now + (level - from.level(knob)) as usize + 1;
         let (mut low, mut high) = (now, now);
         while !fits(high) {
             if high == max {
@@ -331,7 +331,7 @@ impl Planner<'_> {
 }
 
 impl Schedule {
-    /// Moves `layout` to `next`. Changes of one lever on the same day become one step.
+    /// Moves `layout` to `next`. Changes of one knob on the same day become one step.
     fn add(
         &mut self,
         day: f64,
@@ -339,14 +339,14 @@ impl Schedule {
         next: Layout,
         cause: Option<(Limit, Bottleneck)>,
     ) {
-        for lever in layout.changes(&next) {
-            let (level, before) = (next.level(lever), layout.clone());
-            *layout = layout.with(lever, level);
-            let is_same = |step: &Step| step.day == day && step.lever == lever;
+        for knob in layout.changes(&next) {
+            let (level, before) = (next.level(knob), layout.clone());
+            *layout = layout.with(knob, level);
+            let is_same = |step: &Step| step.day == day && step.knob == knob;
             let Some(first) = self.steps.iter().position(is_same) else {
                 self.steps.push(Step {
                     day,
-                    lever,
+                    knob,
                     before,
                     after: layout.clone(),
                     cause: cause.clone(),
@@ -354,19 +354,19 @@ impl Schedule {
                 continue;
             };
             for (later, step) in self.steps[first..].iter_mut().enumerate() {
-                step.after = step.after.with(lever, level);
+                step.after = step.after.with(knob, level);
                 if later > 0 {
-                    step.before = step.before.with(lever, level);
+                    step.before = step.before.with(knob, level);
                 }
             }
         }
     }
 }
 
-fn autoscaled(cluster: &Cluster, stream: usize) -> Vec<Lever> {
+fn autoscaled(cluster: &Cluster, stream: usize) -> Vec<Knob> {
     let stages = cluster.workload.streams[stream].stages.iter().enumerate();
     let stages = stages.filter(|(_, stage)| stage.serving.autoscale.is_some());
-    (stages.map(|(tier, _)| Lever::Autoscale(stream, tier))).collect()
+    (stages.map(|(tier, _)| Knob::Autoscale(stream, tier))).collect()
 }
 
 /// The first index from `low` for which a monotone condition holds, as it does for `high`.
