@@ -30,7 +30,7 @@ impl Judge<'_> {
         }
         for index in self.measured_designs(case, compared) {
             let warnings = self.designs[index].scenario.diagnostics.iter();
-            self.plays.warnings.extend(
+            self.replays.warnings.extend(
                 warnings
                     .filter(|warning| super::is_missing_rule(warning))
                     .cloned(),
@@ -283,7 +283,7 @@ impl Judge<'_> {
                 replications: 1,
                 change: None,
             }
-            .smallest_failing_loss(&mut self.plays);
+            .smallest_failing_loss(&mut self.replays);
         }
         let mut measures = Vec::new();
         compared.left.measures(&mut measures);

@@ -2,11 +2,11 @@
 //! modelled.
 
 use super::Judge;
-use super::asks::Dependencies;
 use super::changes::Change;
+use super::dependencies::Dependencies;
 use super::finding::{Judged, Nearest, Verdict};
 use super::partial_failure::PartialFailure;
-use super::surroundings::Perturbation;
+use super::robustness::Perturbation;
 use crate::diagnostic::{Diagnostic, Severity};
 use crate::runner::RunError;
 use crate::scenario::CLIENTS;
@@ -46,9 +46,9 @@ impl Judge<'_> {
         for change in self.gray_changes(claim) {
             let clause = change.clause();
             let words = clause.as_ref().map(ToString::to_string).unwrap_or_default();
-            self.plays.warnings.clear();
+            self.replays.warnings.clear();
             match self.attempt(claim, Perturbation::once(change))? {
-                None if self.plays.warnings.iter().any(is_missing_rule) => {
+                None if self.replays.warnings.iter().any(is_missing_rule) => {
                     evidence.unknown.push(words)
                 }
                 None => {}

@@ -85,7 +85,7 @@ pub fn test(
     how: LossOrder,
     choices: &[Vec<String>],
 ) -> Result<Option<Fact>, RunError> {
-    let results = question.play(cache, how, choices)?;
+    let results = question.replay(cache, how, choices)?;
     if results.is_empty() {
         return Ok(None);
     }
@@ -156,7 +156,7 @@ impl Question<'_> {
             && (!has_deadline || node_loss::is_in_time(&self.design.1.scenario, Some(outage)))
     }
 
-    fn play(
+    fn replay(
         &self,
         cache: &mut ReplayCache<'_>,
         how: LossOrder,

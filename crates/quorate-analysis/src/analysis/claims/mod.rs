@@ -7,17 +7,17 @@
 //! Reference: G. Agha and K. Palmskog, "A Survey of Statistical Model Checking", ACM TOMACS 28,
 //! 2018.
 
-mod asks;
 mod changes;
 mod check;
 mod compare;
+mod dependencies;
 mod evidence;
 mod finding;
 mod gray;
 mod losses;
 mod pairing;
 mod partial_failure;
-mod surroundings;
+mod robustness;
 mod values;
 
 use crate::experiment::choices::binomial;
@@ -40,10 +40,10 @@ pub use finding::{
 pub use gray::GrayEvidence;
 pub(crate) use gray::is_missing_rule;
 use losses::Question;
+use robustness::{Perturbation, Robustness};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use surroundings::{Perturbation, Robustness};
 
 /// Sample sizes and the seed.
 #[derive(Clone, Copy, Debug)]
@@ -155,7 +155,7 @@ impl<'b> Task<'_, 'b> {
         for claim in &claims {
             judge.check(claim)?;
         }
-        let degraded = surroundings::degraded(self.designs);
+        let degraded = robustness::degraded(self.designs);
         let mut robustness = Robustness::new(self, &degraded, &read, progress);
         for (done, claim) in claims.iter().enumerate() {
             if progress.stop().load(Ordering::Relaxed) {
@@ -163,7 +163,7 @@ impl<'b> Task<'_, 'b> {
             }
             let mut gray = GrayEvidence::default();
             let judged = judge.claim(claim).and_then(|judged| {
-                gray.warnings = std::mem::take(&mut judge.plays.warnings);
+                gray.warnings = std::mem::take(&mut judge.replays.warnings);
                 let mut judged = robustness.stress(&mut judge, claim, judged)?;
                 judge.try_gray_failures(claim, &mut judged, &mut gray)?;
                 Ok(judged)
@@ -228,8 +228,8 @@ impl<'b> Task<'_, 'b> {
             scripts: self.scripts,
             settings: self.settings,
             evidence: Evidence::new(self.settings, read.to_vec(), progress),
-            plays: ReplayCache::new(progress.stop()),
-            known: HashMap::new(),
+            replays: ReplayCache::new(progress.stop()),
+            unperturbed: HashMap::new(),
             perturbation: None,
         }
     }
@@ -241,9 +241,9 @@ struct Judge<'a> {
     scripts: &'a Scripts,
     settings: Settings,
     evidence: Evidence<'a>,
-    plays: ReplayCache<'a>,
+    replays: ReplayCache<'a>,
     /// The unperturbed result of each test of the current claim, keyed by the statement's address.
-    known: HashMap<usize, Truth>,
+    unperturbed: HashMap<usize, Truth>,
     /// The perturbation being tried, if any.
     perturbation: Option<Perturbation>,
 }
@@ -256,8 +256,8 @@ struct Replayed {
 
 impl Judge<'_> {
     fn claim(&mut self, claim: &ClaimSpec) -> Result<Judged, RunError> {
-        self.known.clear();
-        self.plays.warnings.clear();
+        self.unperturbed.clear();
+        self.replays.warnings.clear();
         let Binding::Holds(cases) = &claim.binding else {
             return Ok(Judged {
                 verdict: Verdict::Unbound,
@@ -297,14 +297,14 @@ impl Judge<'_> {
         if let Some(truth) = self.cached_truth(statement) {
             return Ok(truth);
         }
-        let (first_fact, first_warning) = (facts.len(), self.plays.warnings.len());
+        let (first_fact, first_warning) = (facts.len(), self.replays.warnings.len());
         let mut truth = self.test(case, statement, facts)?;
         let is_compound = matches!(
             statement,
             Statement::And(_) | Statement::Or(_) | Statement::Not(_)
         );
         if !is_compound
-            && self.plays.warnings[first_warning..]
+            && self.replays.warnings[first_warning..]
                 .iter()
                 .any(is_missing_rule)
         {
@@ -314,7 +314,7 @@ impl Judge<'_> {
                 .for_each(|fact| fact.truth = truth);
         }
         if self.perturbation.is_none() {
-            self.known.insert(address, truth);
+            self.unperturbed.insert(address, truth);
         }
         Ok(truth)
     }
@@ -405,7 +405,7 @@ impl Judge<'_> {
         };
         let mut truths = Vec::new();
         for how in ways {
-            if let Some(mut fact) = losses::test(&question, &mut self.plays, *how, &choices)? {
+            if let Some(mut fact) = losses::test(&question, &mut self.replays, *how, &choices)? {
                 if is_sample && fact.truth == Truth::Yes {
                     fact.truth = Truth::Unknown;
                 }
@@ -472,7 +472,7 @@ impl Judge<'_> {
             RunError::Scenario(case.wrong(&condition.span, error.message, None))
         })?;
         let observed = Observed::Condition(&parsed, case.place(&condition.span));
-        self.play(index, &observed, script)
+        self.replay(index, &observed, script)
     }
 
     /// Replays a script and observes the service or condition that a time refers to.
@@ -490,12 +490,12 @@ impl Judge<'_> {
             }
             CourseTime::Recovery | CourseTime::Interruption => {
                 let service = self.service(case, index, subject)?;
-                self.play(index, &Observed::Service(service), script)
+                self.replay(index, &Observed::Service(service), script)
             }
         }
     }
 
-    fn play(
+    fn replay(
         &mut self,
         index: usize,
         observed: &Observed<'_>,
@@ -515,16 +515,16 @@ impl Judge<'_> {
         };
         let mut replications = self.settings.plays;
         if let Some(perturbation) = &mut self.perturbation
-            && (changed.is_some() || perturbation.elsewhere())
+            && (changed.is_some() || perturbation.changes_designs())
         {
             perturbation.matters = true;
-            replications = perturbation.plays;
+            replications = perturbation.replications;
         }
         let seed = self.seed(index);
         let scripts = [(text.as_str(), script)];
-        let replayed = self
-            .plays
-            .play((index, design), observed, &scripts, seed, replications)?;
+        let replayed =
+            self.replays
+                .play((index, design), observed, &scripts, seed, replications)?;
         Ok(Replayed {
             courses: replayed.into_iter().next().unwrap_or_default(),
             script: text.clone(),
@@ -535,7 +535,7 @@ impl Judge<'_> {
         let perturbation = self
             .perturbation
             .as_ref()
-            .map(|perturbation| perturbation.plays);
+            .map(|perturbation| perturbation.replications);
         perturbation.unwrap_or(self.settings.plays)
     }
 

@@ -4,8 +4,8 @@
 //! `docs/reference/claims.md` defines which perturbations are ordinary. Reference: A. Saltelli et al.,
 //! *Global Sensitivity Analysis: The Primer*, 2008 (one-at-a-time designs and their limits).
 
-use super::asks::{Dependencies, causes};
 use super::changes::{Change, Moment};
+use super::dependencies::{Dependencies, causes};
 use super::finding::{Fact, Judged, Nearest, Truth, Verdict};
 use super::{Design, Elsewhere, Judge, Settings, Task};
 use crate::automaton::Nanos;
@@ -37,7 +37,7 @@ pub struct Perturbation {
     change: Change,
     setting: Setting,
     /// Replications of each script.
-    pub plays: u64,
+    pub replications: u64,
     /// Whether it has affected any test of the claim.
     pub matters: bool,
 }
@@ -46,9 +46,9 @@ pub struct Perturbation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Setting {
     /// Unchanged.
-    Own,
+    Original,
     /// With the latent fault of this index.
-    Elsewhere(usize),
+    LatentFault(usize),
     /// With nodes that fail more often.
     Degraded,
 }
@@ -58,8 +58,8 @@ impl Perturbation {
     pub(super) fn once(change: Change) -> Perturbation {
         Perturbation {
             change,
-            setting: Setting::Own,
-            plays: REPLICATIONS[1],
+            setting: Setting::Original,
+            replications: REPLICATIONS[1],
             matters: false,
         }
     }
@@ -70,8 +70,8 @@ impl Perturbation {
     }
 
     /// Whether the designs themselves are changed.
-    pub fn elsewhere(&self) -> bool {
-        self.setting != Setting::Own
+    pub fn changes_designs(&self) -> bool {
+        self.setting != Setting::Original
     }
 
     /// The ways of losing nodes in which it is tried, where the claim names none.
@@ -164,7 +164,12 @@ impl Judge<'_> {
     pub(super) fn cached_truth(&self, statement: &Statement) -> Option<Truth> {
         let perturbation = self.perturbation.as_ref()?;
         let address = std::ptr::from_ref(statement) as usize;
-        let cached = || self.known.get(&address).copied().unwrap_or(Truth::Yes);
+        let cached = || {
+            self.unperturbed
+                .get(&address)
+                .copied()
+                .unwrap_or(Truth::Yes)
+        };
         (!perturbation.affects(statement)).then(cached)
     }
 
@@ -289,8 +294,8 @@ impl Candidate {
     /// None for a latent fault, whose words come from its catalogue.
     fn clause(&self) -> Option<Diagnostic> {
         match self.setting {
-            Setting::Own => self.change.clause(),
-            Setting::Elsewhere(_) => None,
+            Setting::Original => self.change.clause(),
+            Setting::LatentFault(_) => None,
             Setting::Degraded => Some(message("evidence-if-more-failures")),
         }
     }
@@ -336,17 +341,20 @@ impl<'a> Robustness<'a> {
             let perturbation = Perturbation {
                 change: candidate.change.clone(),
                 setting: candidate.setting,
-                plays: REPLICATIONS[usize::from(!candidate.ordinary)].min(judge.settings.plays),
+                replications: REPLICATIONS[usize::from(!candidate.ordinary)]
+                    .min(judge.settings.plays),
                 matters: false,
             };
             let result = match candidate.setting {
-                Setting::Own => judge.attempt(claim, perturbation)?,
-                Setting::Elsewhere(index) => {
-                    self.judges[index].known.clone_from(&judge.known);
+                Setting::Original => judge.attempt(claim, perturbation)?,
+                Setting::LatentFault(index) => {
+                    self.judges[index]
+                        .unperturbed
+                        .clone_from(&judge.unperturbed);
                     self.judges[index].attempt(claim, perturbation)?
                 }
                 Setting::Degraded => {
-                    self.degraded.known.clone_from(&judge.known);
+                    self.degraded.unperturbed.clone_from(&judge.unperturbed);
                     self.degraded.attempt(claim, perturbation)?
                 }
             };
@@ -368,7 +376,7 @@ impl<'a> Robustness<'a> {
 
     fn words(&self, candidate: &Candidate) -> String {
         match candidate.setting {
-            Setting::Elsewhere(index) => self.elsewhere[index].words.clone(),
+            Setting::LatentFault(index) => self.elsewhere[index].words.clone(),
             _ => candidate
                 .clause()
                 .map_or(String::new(), |clause| clause.to_string()),
@@ -388,8 +396,8 @@ impl<'a> Robustness<'a> {
             .position(|design| design.name == fact.design);
         let design = design.unwrap_or(0);
         let (elsewhere, set) = match candidate.setting {
-            Setting::Own => (None, Vec::new()),
-            Setting::Elsewhere(index) => (Some(index), self.elsewhere[index].set[design].clone()),
+            Setting::Original => (None, Vec::new()),
+            Setting::LatentFault(index) => (Some(index), self.elsewhere[index].set[design].clone()),
             Setting::Degraded => (None, degraded_overrides(&judge.designs[design].scenario)),
         };
         Nearest {
@@ -423,7 +431,7 @@ impl<'a> Robustness<'a> {
         };
         if dependencies.scripts {
             let crash = often && covers(Circumstance::Crash);
-            add(Change::Crash, Setting::Own, crash);
+            add(Change::Crash, Setting::Original, crash);
             for (index, elsewhere) in self.elsewhere.iter().enumerate() {
                 if dependencies
                     .designs
@@ -433,32 +441,32 @@ impl<'a> Robustness<'a> {
                     continue;
                 }
                 let power = often && covers(Circumstance::Power);
-                add(Change::PowerOff, Setting::Own, power);
+                add(Change::PowerOff, Setting::Original, power);
                 let helper = covers(Circumstance::Helper);
-                add(Change::None, Setting::Elsewhere(index), helper);
+                add(Change::None, Setting::LatentFault(index), helper);
             }
             let second = covers(Circumstance::SecondCause);
             for (change, cause) in causes(scenario) {
                 let joint = dependencies.joint_per_year(scenario, cause);
-                add(change, Setting::Own, second && joint * years >= 1.0);
+                add(change, Setting::Original, second && joint * years >= 1.0);
             }
-            add(Change::NoOperator, Setting::Own, false);
+            add(Change::NoOperator, Setting::Original, false);
         }
         if dependencies.scripts || dependencies.load {
             let others = dependencies.others(scenario);
             for node in &others {
                 let later = Change::Another(node.clone(), Moment::Later);
-                add(later, Setting::Own, false);
+                add(later, Setting::Original, false);
             }
             for node in others.iter().take(EARLY_LOSSES) {
                 let soon = Change::Another(node.clone(), Moment::Soon);
-                add(soon, Setting::Own, false);
+                add(soon, Setting::Original, false);
             }
         }
         if dependencies.scripts {
-            add(Change::CutOff, Setting::Own, false);
+            add(Change::CutOff, Setting::Original, false);
             if dependencies.units_only {
-                add(Change::Freeze, Setting::Own, false);
+                add(Change::Freeze, Setting::Original, false);
             }
         }
         if dependencies.runs {
