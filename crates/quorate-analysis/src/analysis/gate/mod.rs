@@ -108,7 +108,7 @@ pub fn run(
                 ..*config
             },
             observer: progress,
-            known: Default::default(),
+            cache: Default::default(),
         },
         rule: Rule {
             tolerance: question.tolerance,
@@ -120,7 +120,7 @@ pub fn run(
         checks,
         runs: 0,
         events: 0,
-        remarks: diagnostics,
+        diagnostics,
     };
     let year = YearLoad::of((scenario, design.1), config.seed, progress.stop());
     let interrupted = match search.decide() {
@@ -130,7 +130,7 @@ pub fn run(
     if let Some(year) = year {
         let options = (question, config.confidence);
         let outgrown = checks::add_planning_year(&mut search.checks, scenario, year, options);
-        search.remarks.splice(0..0, outgrown);
+        search.diagnostics.splice(0..0, outgrown);
     }
     let recover = |side: Design<'_>| disaster::of((side.0, side.1), config.seed, progress.stop());
     let is_judged = baseline.is_some() || scenario.has_recovery_targets();
@@ -140,10 +140,12 @@ pub fn run(
         (search.checks).extend(checks::of_recovery(recovery, config.confidence));
     }
     search
-        .remarks
+        .diagnostics
         .extend(checks::less_protected(&now, &earlier));
-    search.remarks.extend(disaster::scope_warning(scenario));
-    search.remarks.extend(disaster::cautions(scenario, &now));
+    search.diagnostics.extend(disaster::scope_warning(scenario));
+    search
+        .diagnostics
+        .extend(disaster::cautions(scenario, &now));
     let verdicts = search.checks.iter().map(|check| check.verdict);
     let labels = before.into_iter().chain([scenario]);
     let mut report = GateReport {
@@ -171,7 +173,7 @@ pub fn run(
         assumed: Assumed::of(scenario, Basis::Forecast),
         labels: labels.flat_map(|design| design.labels.clone()).collect(),
     };
-    report.diagnose(search.remarks);
+    report.diagnose(search.diagnostics);
     Ok(report)
 }
 
@@ -212,16 +214,16 @@ struct Search<'a> {
     checks: Vec<GateCheck>,
     runs: u64,
     events: u64,
-    remarks: Vec<Diagnostic>,
+    diagnostics: Vec<Diagnostic>,
 }
 
 /// For each design, the latest estimate of an engine other than plain simulation.
-type Known = [Option<(Estimate, GateMethod)>; 2];
+type Estimates = [Option<(Estimate, GateMethod)>; 2];
 
 /// A check that needs simulation.
-struct Open {
+struct PendingCheck {
     index: usize,
-    known: Known,
+    estimates: Estimates,
 }
 
 impl<'a> Search<'a> {
@@ -231,10 +233,7 @@ impl<'a> Search<'a> {
             let mut check = self.checks[index].clone();
             let estimates = self.without_sampling(&mut check)?;
             self.checks[index] = check;
-            open.extend(estimates.map(|estimates| Open {
-                index,
-                known: estimates,
-            }));
+            open.extend(estimates.map(|estimates| PendingCheck { index, estimates }));
         }
         if open.is_empty() {
             return Ok(());
@@ -257,8 +256,9 @@ impl<'a> Search<'a> {
                 }
             }
             self.consult_incidents(&open, &mut incidents)?;
-            let is_open =
-                |pending: &Open| self.checks[pending.index].verdict == GateVerdict::Undecided;
+            let is_open = |pending: &PendingCheck| {
+                self.checks[pending.index].verdict == GateVerdict::Undecided
+            };
             // The next analysis costs as much as all before it.
             if self.has_failed() || !open.iter().any(is_open) || !self.affords(self.events - before)
             {
@@ -281,7 +281,7 @@ impl<'a> Search<'a> {
     }
 
     /// Tries everything but paired simulation. If that is still needed, returns what is known.
-    fn without_sampling(&mut self, check: &mut GateCheck) -> Result<Option<Known>, RunError> {
+    fn without_sampling(&mut self, check: &mut GateCheck) -> Result<Option<Estimates>, RunError> {
         let designs = self.records.designs;
         if check.kind == GateCheckKind::Presence {
             return Ok(None);
@@ -404,7 +404,7 @@ impl<'a> Search<'a> {
     /// One interim analysis of one check.
     fn analyse(
         &mut self,
-        open: &mut Open,
+        open: &mut PendingCheck,
         runs: &[Series],
         analysis: usize,
     ) -> Result<(), RunError> {
@@ -428,11 +428,13 @@ impl<'a> Search<'a> {
             return Ok(());
         }
         for (side, series) in sides.iter().enumerate() {
-            let is_solved = matches!(open.known[side], Some((_, GateMethod::Solve)));
+            let is_solved = matches!(open.estimates[side], Some((_, GateMethod::Solve)));
             // Every second analysis halves the error of a record.
             let is_due = analysis.is_multiple_of(2) && !self.records.designs.needs_load(&check);
             if !is_solved && is_due && is_rare(series) && !self.has_failed() {
-                open.known[side] = self.expected(side, &check, self.runs)?.or(open.known[side]);
+                open.estimates[side] = self
+                    .expected(side, &check, self.runs)?
+                    .or(open.estimates[side]);
             }
         }
         let best = |(side, other): (&Series, &Option<(Estimate, GateMethod)>)| {
@@ -443,7 +445,8 @@ impl<'a> Search<'a> {
                 other.map(|pair| pair.1),
             )
         };
-        let (means, methods): (Vec<_>, Vec<_>) = sides.iter().zip(&open.known).map(best).unzip();
+        let (means, methods): (Vec<_>, Vec<_>) =
+            sides.iter().zip(&open.estimates).map(best).unzip();
         // An exact side is not what limits the answer.
         let methods = methods.into_iter().flatten();
         let Some(method) = methods.min_by_key(|method| *method == GateMethod::Solve) else {
@@ -476,7 +479,7 @@ impl<'a> Search<'a> {
     /// their verdict counts only if the estimate of plain simulation lies on the same side.
     fn consult_incidents(
         &mut self,
-        open: &[Open],
+        open: &[PendingCheck],
         sample: &mut Option<IncidentSample<'a>>,
     ) -> Result<(), RunError> {
         let mut indices = Vec::from_iter(open.iter().map(|pending| pending.index));
@@ -534,8 +537,9 @@ impl<'a> Search<'a> {
             let error = Diagnostic::error("gate-cases-invalid");
             return Err(AnalysisError::Refused(with_values(error)));
         }
-        self.remarks.retain(|note| !note.is("gate-cases-left-out"));
-        (self.remarks).push(with_values(Diagnostic::warning("gate-cases-left-out")));
+        self.diagnostics
+            .retain(|note| !note.is("gate-cases-left-out"));
+        (self.diagnostics).push(with_values(Diagnostic::warning("gate-cases-left-out")));
         Ok(())
     }
 }

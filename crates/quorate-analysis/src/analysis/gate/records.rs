@@ -20,13 +20,13 @@ pub(super) struct Records<'a> {
     /// With the confidence level of a single interval.
     pub config: RunConfig,
     pub observer: &'a dyn ProgressObserver,
-    pub known: BTreeMap<(usize, u64), RunOutcome>,
+    pub cache: BTreeMap<(usize, u64), RunOutcome>,
 }
 
 impl Records<'_> {
     /// The record with the work of this many replications, and the events that were spent on it now.
     fn record(&mut self, side: usize, replications: u64) -> Result<(&RunOutcome, u64), RunError> {
-        let entry = match self.known.entry((side, replications)) {
+        let entry = match self.cache.entry((side, replications)) {
             Entry::Occupied(cached) => return Ok((cached.into_mut(), 0)),
             Entry::Vacant(entry) => entry,
         };
