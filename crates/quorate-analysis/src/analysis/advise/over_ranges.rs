@@ -84,7 +84,7 @@ pub(super) fn forecast(
     let Some(before) = DesignForecast::in_record(&advice.baseline, forecaster.service) else {
         return Ok(OverRanges::default());
     };
-    let chosen = that_matter(advice, forecaster.service, changed);
+    let chosen = leading_changes(advice, forecaster.service, changed);
     let shares = Shares::new(progress, 0, chosen.len());
     let changes = unless_interrupted(parallel::try_map(&chosen, |(tried, changed)| {
         let share = shares.begin(&format!("{}, forecast", tried.id));
@@ -111,7 +111,7 @@ pub(super) fn forecast(
 
 /// The changes that help significantly at the central values, then the others with the largest
 /// effect: at other values those may help.
-fn that_matter<'a>(
+fn leading_changes<'a>(
     advice: &'a Advice,
     service: &str,
     changed: &'a [Option<&'a Scenario>],
@@ -149,7 +149,7 @@ impl ChangeForecast {
         let helps = match probability {
             p if p > 1.0 - EXCEPTIONS => Helps::Always,
             p if p < EXCEPTIONS => Helps::Never,
-            _ if cuts_both_ways(before, after) => Helps::Depends,
+            _ if helps_and_harms(before, after) => Helps::Depends,
             _ => Helps::Unclear,
         };
         let saved = |before, after| MINUTES * (before - after);
@@ -174,7 +174,7 @@ impl ChangeForecast {
 }
 
 /// Whether a change helps in some cases and harms in others, each by more than sampling error.
-fn cuts_both_ways(before: &Forecast, after: &Forecast) -> bool {
+fn helps_and_harms(before: &Forecast, after: &Forecast) -> bool {
     let tiny = f64::MIN_POSITIVE;
     let gain = |before: f64, after: f64| libm::log((before + tiny) / (after + tiny));
     let [worst, best] = percentiles(before, after, gain, [EXCEPTIONS, 1.0 - EXCEPTIONS]);

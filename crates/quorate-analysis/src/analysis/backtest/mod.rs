@@ -126,7 +126,7 @@ pub fn run(
         shown: question.services.to_vec(),
         period_s: (history.from_s, history.to_s),
     };
-    add_remarks(&mut result, history, placement);
+    add_diagnostics(&mut result, history, placement);
     if let Some(fitted) = &question.fitted {
         let request = Request {
             seed: Some(question.seed),
@@ -147,7 +147,7 @@ pub fn run(
 }
 
 /// Adds a diagnostic for each way in which the replayed outages differ from the record.
-fn add_remarks(result: &mut Backtest, history: &History, placement: &Placement) {
+fn add_diagnostics(result: &mut Backtest, history: &History, placement: &Placement) {
     let unpinned = (result.nodes.iter()).filter(|node| node.source != NodeSource::Recorded);
     let unpinned: Vec<&str> = unpinned.map(|node| node.name.as_str()).collect();
     let diagnostics = &mut result.diagnostics;

@@ -151,7 +151,7 @@ impl<'a> Replayer<'a> {
                 let mut engine = self.engine();
                 let runs = chunk
                     .iter()
-                    .map(|run| self.one(engine.as_mut(), groups, *run));
+                    .map(|run| self.run_group(engine.as_mut(), groups, *run));
                 runs.collect::<Result<Vec<Run>, RunError>>()
             });
             if self.progress.stop().load(Ordering::Relaxed) {
@@ -167,7 +167,7 @@ impl<'a> Replayer<'a> {
         Ok(runs)
     }
 
-    fn one(
+    fn run_group(
         &self,
         engine: &mut dyn OutagePlayer,
         groups: &Groups,

@@ -64,7 +64,7 @@ pub struct Choice {
 
 /// How far a value lies from one neighbour to the next, on a linear and on a logarithmic scale.
 #[derive(Clone, Copy)]
-pub(super) struct Way {
+pub(super) struct Position {
     pub linear: f64,
     pub logarithmic: f64,
 }
@@ -117,7 +117,7 @@ impl Candidate {
     }
 
     /// Interpolates. That is exact for prices and targets, and for figures that follow a power law.
-    pub(super) fn towards(&self, next: &Candidate, position: Way) -> Candidate {
+    pub(super) fn interpolate(&self, next: &Candidate, position: Position) -> Candidate {
         let linear = |from: f64, to: f64| from + position.linear * (to - from);
         let geometric = |from: f64, to: f64| match from > 0.0 && to > 0.0 {
             true => from * libm::pow(to / from, position.logarithmic),

@@ -1,6 +1,6 @@
 //! The recommended size at every combination of a sweep's other inputs, and between them.
 
-use super::candidate::{Candidate, Choice, Way, choose};
+use super::candidate::{Candidate, Choice, Position, choose};
 use crate::scenario::safety::DataRisk;
 use crate::scenario::study::axis;
 use crate::sort::Sort;
@@ -92,7 +92,7 @@ impl Input {
 
     /// The value at or below a coordinate and, if it lies between two, the next one and its
     /// position.
-    fn locate(&self, coordinate: f64) -> (usize, Option<(usize, Way)>) {
+    fn locate(&self, coordinate: f64) -> (usize, Option<(usize, Position)>) {
         let at = if self.is_continuous {
             coordinate
         } else {
@@ -121,7 +121,7 @@ impl Input {
             };
             (
                 *above,
-                Way {
+                Position {
                     linear,
                     logarithmic,
                 },
@@ -343,7 +343,7 @@ impl Survey {
         let (from, to) = (at_value(below)?, at_value(above)?);
         let between = |(size, from): (usize, Candidate)| {
             let (_, to) = to.iter().find(|(other, _)| *other == size)?;
-            Some((size, from.towards(to, position)))
+            Some((size, from.interpolate(to, position)))
         };
         Some(from.into_iter().filter_map(between).collect())
     }

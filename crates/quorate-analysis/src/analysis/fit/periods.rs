@@ -15,9 +15,9 @@ pub(super) const DRIFT: f64 = 0.55;
 /// The drift of the share of failures that are correlated, which is far less stable.
 pub(super) const CORRELATION_DRIFT: f64 = 2.0;
 /// The weight of the variation between the record's quarters, which has three degrees of freedom.
-const OWN_WEIGHT: f64 = 1.0 / 3.0;
+const RECORD_WEIGHT: f64 = 1.0 / 3.0;
 /// The maximum that this variation adds to the variance of the logarithm of downtime.
-const MAX_OWN_VARIANCE: f64 = 1.0;
+const MAX_RECORD_VARIANCE: f64 = 1.0;
 /// Fewer events than this say nothing about changes over time.
 const MIN_EVENTS: usize = 20;
 
@@ -90,7 +90,7 @@ pub(super) fn drifts(history: &History, outages: &[&Outage], all: &Sample) -> Dr
             |(x, noise): (f64, f64)| (x - mean) * (x - mean) / (count - 1.0) - noise / count;
         values().map(beyond).sum::<f64>().max(1e-9)
     });
-    let more = (OWN_WEIGHT * (downtime - 2.0 * DRIFT * DRIFT)).clamp(0.0, MAX_OWN_VARIANCE);
+    let more = (RECORD_WEIGHT * (downtime - 2.0 * DRIFT * DRIFT)).clamp(0.0, MAX_RECORD_VARIANCE);
     let with = |variance: f64| (DRIFT * DRIFT + more * variance / (rate + repair)).sqrt();
     Drifts {
         rate: with(rate),

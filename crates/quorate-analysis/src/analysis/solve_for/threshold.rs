@@ -80,7 +80,7 @@ mod tests {
     use super::*;
     use crate::estimate::Estimate;
 
-    fn found(grows: Option<bool>, fails: impl Fn(f64) -> Option<bool>) -> Option<f64> {
+    fn threshold(grows: Option<bool>, fails: impl Fn(f64) -> Option<bool>) -> Option<f64> {
         let down = |fails| Estimate::exact(if fails { 1.0 } else { 1e-6 }, 0.95);
         let bracket = search(1e-3, grows, &mut |at| Ok(fails(at).map(down)));
         bracket.expect("an answer").map(|bracket| bracket.met)
@@ -89,17 +89,17 @@ mod tests {
     #[test]
     fn a_cliff_is_found_on_its_safe_side() {
         for cliff in [0.013, 0.7, 1.3, 300.0] {
-            let highest = found(Some(true), |at| Some(at > cliff)).expect("a factor");
+            let highest = threshold(Some(true), |at| Some(at > cliff)).expect("a factor");
             assert!((0.99 * cliff..=cliff).contains(&highest), "{highest}");
-            let lowest = found(None, |at| Some(at < cliff)).expect("a factor");
+            let lowest = threshold(None, |at| Some(at < cliff)).expect("a factor");
             assert!((cliff..=1.01 * cliff).contains(&lowest), "{lowest}");
         }
-        assert_eq!(found(None, |_| Some(true)), None);
+        assert_eq!(threshold(None, |_| Some(true)), None);
     }
 
     #[test]
     fn a_cliff_just_before_rejected_values_is_found() {
-        let highest = found(Some(true), |at| (at < 9.0).then_some(at > 8.2));
+        let highest = threshold(Some(true), |at| (at < 9.0).then_some(at > 8.2));
         assert!(
             highest.is_some_and(|at| (8.1..=8.2).contains(&at)),
             "{highest:?}"

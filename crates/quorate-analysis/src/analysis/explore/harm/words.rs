@@ -17,12 +17,12 @@ fn translated(text: impl Fn(Language) -> String) -> Text {
     }
 }
 
-fn said(sentence: &Diagnostic) -> Text {
+fn localised(sentence: &Diagnostic) -> Text {
     translated(|language| sentence.text(Wording::neutral(language)))
 }
 
 pub(super) fn kind(kind: FaultKind) -> Text {
-    said(&message(match kind {
+    localised(&message(match kind {
         FaultKind::Crash => "harm-kind-crash",
         FaultKind::Path => "harm-kind-path",
         FaultKind::ClientPath => "harm-kind-client-path",
@@ -44,7 +44,7 @@ pub(super) fn kind(kind: FaultKind) -> Text {
 fn fault(step: &Step) -> Text {
     if let Action::Partition(groups) = &step.action {
         let nodes = groups.iter().flatten().map(|(name, _)| name);
-        return said(&message("harm-isolate").value("nodes", Vec::from_iter(nodes)));
+        return localised(&message("harm-isolate").value("nodes", Vec::from_iter(nodes)));
     }
     let words = FaultWords::of(&step.action);
     Text {
@@ -58,7 +58,7 @@ pub(super) fn faults(trial: &Trial) -> Text {
     for pair in trial.steps.windows(2) {
         let (gap_s, text) = (pair[1].at.since(pair[0].at).seconds(), fault(&pair[1]));
         parts.push(match gap_s > 0.0 {
-            true => said(
+            true => localised(
                 &message("harm-later")
                     .value("gap", gap_s)
                     .value("fault", text),
@@ -69,7 +69,7 @@ pub(super) fn faults(trial: &Trial) -> Text {
     parts.extend(
         trial
             .is_repaired
-            .then(|| said(&message("harm-then-repair"))),
+            .then(|| localised(&message("harm-then-repair"))),
     );
     translated(|language| Vec::from_iter(parts.iter().map(|part| part.get(language))).join(", "))
 }
@@ -86,7 +86,7 @@ pub(super) fn reason(timeline: &Timeline, (harm, subject): &Harm) -> Text {
         HarmKind::LostWrites => incidents(IncidentKind::LostWrites)
             .reduce(|max, next| if next.lost_s > max.lost_s { next } else { max }),
     };
-    incident.map_or_else(|| Text::same("-"), |event| said(&event.sentence))
+    incident.map_or_else(|| Text::same("-"), |event| localised(&event.sentence))
 }
 
 pub(super) fn reason_for_outage(timeline: &Timeline, service: &str) -> Text {
@@ -94,6 +94,6 @@ pub(super) fn reason_for_outage(timeline: &Timeline, service: &str) -> Text {
     let at_end = timeline.rules(&services).find(|rule| rule.at_end);
     match at_end.or_else(|| timeline.rules(&services).next()) {
         Some(rule) => translated(|language| rule.with_nodes(language)),
-        None => said(&message("harm-outage-without-rule")),
+        None => localised(&message("harm-outage-without-rule")),
     }
 }
