@@ -26,7 +26,7 @@ const REQUESTS: &str = "request_availability";
 #[derive(Clone, Copy)]
 pub struct Sample {
     point: u32,
-    found: [f32; 3],
+    interval: [f32; 3],
     /// What lines and dots show: the forecast if there is one, else `interval`.
     band: [f32; 3],
 }
@@ -60,7 +60,7 @@ fn is_nines(measure: &str) -> bool {
 
 /// A measure of a row; not a number if it is a percentile of a handful of failovers. Rows do not
 /// count failovers, but a small sample shows: its interval is wide, and ends at its largest value.
-fn found(row: &Row, measure: &str) -> Estimate {
+fn estimate_of(row: &Row, measure: &str) -> Estimate {
     let value = row.headline(measure);
     let largest = match measure {
         "request_availability" => return value.complement(),
@@ -82,7 +82,7 @@ impl Sample {
 
     /// The estimate of the measure; for an availability, of its complement.
     pub fn estimate(&self) -> Estimate {
-        let [estimate, low, high] = self.found.map(f64::from);
+        let [estimate, low, high] = self.interval.map(f64::from);
         Estimate {
             estimate,
             low,
@@ -109,7 +109,7 @@ impl Sample {
         let [y, low, high] = self.band.map(f64::from);
         // A forecast may be wide without being a bound.
         let is_bound =
-            self.band == self.found && high.is_finite() && digits::is_bound(&self.estimate());
+            self.band == self.interval && high.is_finite() && digits::is_bound(&self.estimate());
         // An end that is not known is open.
         let (low, high) = (low.max(0.0), high.min(f64::INFINITY));
         if !is_nines(measure) {
@@ -173,7 +173,7 @@ impl<'a> Samples<'a> {
             self.services.len() - 1
         });
         for (measure, samples) in self.measures.iter().zip(&mut self.services[index].1) {
-            let value = found(&row, measure);
+            let value = estimate_of(&row, measure);
             let ends = match *measure {
                 "downtime_s_per_year" if row.is_among_forecasts() => {
                     let year = Nanos::SECONDS_PER_YEAR;
@@ -185,7 +185,7 @@ impl<'a> Samples<'a> {
             let interval = [value.estimate, value.low, value.high].map(|number| number as f32);
             samples.push(Sample {
                 point: point as u32,
-                found: interval,
+                interval,
                 band: [ends.estimate, ends.low, ends.high].map(|number| number as f32),
             });
         }
@@ -198,7 +198,7 @@ impl<'a> Samples<'a> {
             self.services
                 .iter()
                 .flat_map(|(_, samples)| &samples[self.index_of(name)])
-                .all(|sample| sample.found[0].is_nan())
+                .all(|sample| sample.interval[0].is_nan())
         };
         self.measures
             .iter()
@@ -227,7 +227,7 @@ impl<'a> Samples<'a> {
     /// For each service its first row, and its best points by the worse end of the deciding measure.
     pub fn best(&self, count: usize) -> impl Iterator<Item = (&Row, Vec<Sample>)> {
         let measure = self.deciding(self.measures[0]);
-        let score = move |sample: &Sample| match sample.found {
+        let score = move |sample: &Sample| match sample.interval {
             [_, low, _] if measure == "up_at_end" => low,
             [.., high] => -high.min(f32::INFINITY),
         };
@@ -255,7 +255,7 @@ impl<'a> Samples<'a> {
         let is_at = |sample: &Sample| {
             spec.at
                 .iter()
-                .all(|(path, value)| self.place(sample, Some(*path)) == *value as usize)
+                .all(|(path, value)| self.level(sample, Some(*path)) == *value as usize)
         };
         let mut figures = Vec::new();
         for (first, samples) in &self.services {
@@ -286,7 +286,7 @@ impl<'a> Samples<'a> {
     }
 
     /// The index of the value that a path has at a sample; without a path all are one group.
-    fn place(&self, sample: &Sample, path: Option<usize>) -> usize {
+    fn level(&self, sample: &Sample, path: Option<usize>) -> usize {
         path.map_or(0, |path| self.study.places(sample.point())[path] as usize)
     }
 

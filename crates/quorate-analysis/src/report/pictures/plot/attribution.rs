@@ -220,7 +220,7 @@ impl Attribution {
             let name = Label::new(name, page.right(), top - above).bold();
             scene.text(name.anchor(Anchor::End));
         }
-        for slot in &rows.places {
+        for slot in &rows.slots {
             let (y, basis) = (top + slot.middle, &bases[slot.index]);
             let half = (0.43 * rows.pitch).min(12.0);
             if slot.row.total() > 0.0 {

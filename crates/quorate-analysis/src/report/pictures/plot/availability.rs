@@ -10,7 +10,7 @@ use super::frame::Page;
 use super::key::{Key, Picture};
 use super::nines::{self, NinesAxis};
 use super::palette::{AXIS, FAINT_INK, GRID, INK, tint};
-use super::rows::{Place, Row, Rows};
+use super::rows::{Row, Rows, Slot};
 use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
 use super::style::Style;
 use crate::diagnostic::Language;
@@ -188,7 +188,7 @@ impl Availability {
         let key_top = layout.draw_axis(&mut scene, page);
         // Bars come first, so that they hide no claim.
         let forecast = |row: usize| meanings[row].forecast.filter(|range| range.high > 0.0);
-        for slot in &layout.rows.places {
+        for slot in &layout.rows.slots {
             if let Some(range) = forecast(slot.index) {
                 layout.draw_range(&mut scene, slot, range);
             }
@@ -197,7 +197,7 @@ impl Availability {
             layout.draw_claim(&mut scene, claim);
         }
         layout.rows.draw_services(&mut scene, layout.rows_top);
-        for (slot, cells) in layout.rows.places.iter().zip(&layout.cells) {
+        for (slot, cells) in layout.rows.slots.iter().zip(&layout.cells) {
             if let Some(claim) = meanings[slot.index].claim {
                 layout.draw_own_claim(&mut scene, slot, claim);
             }
@@ -243,7 +243,7 @@ impl Availability {
             };
         let rows = Rows::arrange(&self.rows, page, designs);
         let cells: Vec<[String; 2]> = rows
-            .places
+            .slots
             .iter()
             .map(|slot| slot.row.cells(meanings[slot.index], page.language))
             .collect();
@@ -402,12 +402,12 @@ impl Layout<'_> {
         scene.text(label.bold());
     }
 
-    fn draw_own_claim(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>, claim: f64) {
+    fn draw_own_claim(&self, scene: &mut Scene, slot: &Slot<AvailabilityRow>, claim: f64) {
         let (y, half) = (self.rows_top + slot.middle, self.rows.pitch / 2.0);
         scene.dashed_vertical(self.axis.x(claim), y - half, y + half, INK);
     }
 
-    fn draw_row(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>) {
+    fn draw_row(&self, scene: &mut Scene, slot: &Slot<AvailabilityRow>) {
         let row = slot.row;
         if !row.is_estimate() {
             return;
@@ -428,7 +428,7 @@ impl Layout<'_> {
         style.filled(scene, (self.axis.x(row.unavailability), y));
     }
 
-    fn draw_range(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>, range: Spread) {
+    fn draw_range(&self, scene: &mut Scene, slot: &Slot<AvailabilityRow>, range: Spread) {
         let (colour, y) = (slot.style.colour, self.rows_top + slot.middle - RAISED);
         let (from, to) = (self.axis.x(range.high), self.axis.x(range.low));
         scene.rectangle((from, y - 5.5), (to, y + 5.5), tint(colour));
@@ -438,7 +438,7 @@ impl Layout<'_> {
     }
 
     /// The mean on its bar, and below it the estimate at the central values.
-    fn draw_forecast(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>, mean: f64) {
+    fn draw_forecast(&self, scene: &mut Scene, slot: &Slot<AvailabilityRow>, mean: f64) {
         let (row, style, x) = (slot.row, slot.style, |share| self.axis.x(share));
         let y = self.rows_top + slot.middle - RAISED;
         style.filled(scene, (x(mean), y));
@@ -463,7 +463,7 @@ impl Layout<'_> {
         scene.path(vec![(to, y - CAP), (to, y + CAP)], 2.0, style.colour);
     }
 
-    fn draw_cells(&self, scene: &mut Scene, slot: &Place<AvailabilityRow>, cells: &[String; 2]) {
+    fn draw_cells(&self, scene: &mut Scene, slot: &Slot<AvailabilityRow>, cells: &[String; 2]) {
         let baseline = self.rows_top + slot.middle + 5.0;
         for (column, x) in &self.columns {
             scene.text(Label::new(&cells[*column], *x, baseline).anchor(Anchor::End));

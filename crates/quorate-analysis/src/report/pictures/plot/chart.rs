@@ -138,8 +138,8 @@ impl Chart {
             svg: dir.join(format!("{stem}.svg")),
             png: dir.join(format!("{stem}.png")),
         };
-        put(&written.svg, svg.as_bytes())?;
-        put(&written.png, &png)?;
+        write_file(&written.svg, svg.as_bytes())?;
+        write_file(&written.png, &png)?;
         let named = warnings.into_iter().map(|note| note.value("figure", stem));
         Ok((written, named.collect()))
     }
@@ -196,7 +196,7 @@ fn png_beside(scene: &Scene, size: Size, svg: &str) -> Result<Vec<u8>, PlotError
     raster::png(&noted, size)
 }
 
-fn put(path: &Path, bytes: &[u8]) -> Result<(), PlotError> {
+fn write_file(path: &Path, bytes: &[u8]) -> Result<(), PlotError> {
     replace(path, bytes).map_err(|source| {
         let path = path.to_owned();
         PlotError::Io { path, source }

@@ -34,7 +34,7 @@ impl Winner {
         matches!(self, Winner::Close(_))
     }
 
-    fn without_doubt(self) -> Winner {
+    fn as_clear(self) -> Winner {
         match self {
             Winner::Close(design) => Winner::Clear(design),
             other => other,
@@ -78,7 +78,7 @@ impl MapPanel {
         MapPanel {
             title,
             own_point: [0, 1].map(|axis| Some(axes[axis].position(own_point[axis]?, (0.0, 1.0)))),
-            choices: verdicts.merged(Winner::without_doubt),
+            choices: verdicts.merged(Winner::as_clear),
             verdicts,
         }
     }

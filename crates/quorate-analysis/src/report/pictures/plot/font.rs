@@ -59,9 +59,9 @@ pub(super) fn width(text: &str, px: f64, bold: bool) -> f64 {
     const MAX_CACHED: usize = 10_000;
     thread_local! {
         // Layout measures the same texts again and again, and shaping takes most of its time.
-        static KNOWN: RefCell<HashMap<(String, bool), f64>> = RefCell::default();
+        static WIDTHS: RefCell<HashMap<(String, bool), f64>> = RefCell::default();
     }
-    KNOWN.with_borrow_mut(|cache| {
+    WIDTHS.with_borrow_mut(|cache| {
         if cache.len() >= MAX_CACHED {
             cache.clear();
         }

@@ -88,7 +88,7 @@ pub struct Lines {
 /// A point with its horizontal position in pixels.
 struct Placed {
     x: f64,
-    found: LinePoint,
+    point: LinePoint,
 }
 
 impl Lines {
@@ -138,7 +138,7 @@ impl Lines {
             let points = self
                 .placed(line, area)
                 .into_iter()
-                .map(|placed| placed.found);
+                .map(|placed| placed.point);
             points
                 .filter(|point| !point.is_bound())
                 .map(|point| [numbers[point.value], share(point.low), share(point.high)])
@@ -169,13 +169,13 @@ impl Lines {
     fn runs<'a>(&self, points: &'a [Placed]) -> Vec<&'a [Placed]> {
         let continuous = self.swept.is_continuous();
         let joined =
-            |a: &Placed, b: &Placed| continuous && !a.found.is_bound() && !b.found.is_bound();
+            |a: &Placed, b: &Placed| continuous && !a.point.is_bound() && !b.point.is_bound();
         points.chunk_by(joined).collect()
     }
 
     /// The points of a line, offset sideways so that equal services do not hide each other.
     fn placed(&self, line: usize, area: &Area) -> Vec<Placed> {
-        let xs = self.swept.places(area.left, area.right);
+        let xs = self.swept.positions(area.left, area.right);
         let room = 0.7 * (area.right - area.left) / xs.len().max(1) as f64;
         let max_step = match self.swept.is_continuous() {
             true => 8.0,
@@ -189,7 +189,7 @@ impl Lines {
             .filter(|point| point.is_sound() && point.value < xs.len())
             .map(|point| Placed {
                 x: xs[point.value] + offset,
-                found: *point,
+                point: *point,
             })
             .collect();
         placed.order_by(|a, b| a.x.total_cmp(&b.x));
@@ -197,7 +197,7 @@ impl Lines {
     }
 
     fn draw_values(&self, scene: &mut Scene, area: &Area) {
-        let xs = self.swept.places(area.left, area.right);
+        let xs = self.swept.positions(area.left, area.right);
         scene.path(
             vec![(area.left, area.bottom), (area.right, area.bottom)],
             1.0,
@@ -294,20 +294,20 @@ fn draw_band(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) 
     if run.len() == 1 {
         return draw_bars(scene, axis, run, style);
     }
-    let upper = run.iter().map(|at| (at.x, axis.x(at.found.low)));
-    let lower = run.iter().rev().map(|at| (at.x, axis.x(at.found.high)));
-    scene.veil(upper.chain(lower).collect(), style.colour);
+    let upper = run.iter().map(|at| (at.x, axis.x(at.point.low)));
+    let lower = run.iter().rev().map(|at| (at.x, axis.x(at.point.high)));
+    scene.translucent(upper.chain(lower).collect(), style.colour);
 }
 
 fn draw_bars(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
-    for Placed { x, found } in run.iter().filter(|placed| !placed.found.is_bound()) {
-        let ends = vec![(*x, axis.x(found.low)), (*x, axis.x(found.high))];
+    for Placed { x, point } in run.iter().filter(|placed| !placed.point.is_bound()) {
+        let ends = vec![(*x, axis.x(point.low)), (*x, axis.x(point.high))];
         scene.path(ends, if run.len() > 1 { 1.25 } else { 2.0 }, style.colour);
     }
 }
 
 fn draw_line(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
-    let at = |placed: &Placed| -> Point { (placed.x, axis.x(placed.found.marked())) };
+    let at = |placed: &Placed| -> Point { (placed.x, axis.x(placed.point.marked())) };
     for pair in run.windows(2) {
         scene.slanted(at(&pair[0]), at(&pair[1]), LINE, style.colour);
     }
@@ -315,13 +315,13 @@ fn draw_line(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) 
 
 fn draw_markers(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
     let mut last = f64::NEG_INFINITY;
-    for Placed { x, found } in run {
+    for Placed { x, point } in run {
         if x - last < MARKER_PITCH {
             continue;
         }
         last = *x;
-        let at = (*x, axis.x(found.marked()));
-        if found.is_bound() {
+        let at = (*x, axis.x(point.marked()));
+        if point.is_bound() {
             scene.arrow_up(at, ARROW, style.colour);
             style.open(scene, at);
         } else {

@@ -201,7 +201,7 @@ fn draw_band(scene: &mut Scene, area: &Area, rates: &[Rate], colour: Colour) -> 
     };
     let is_wide = edge(0).zip(edge(1)).any(|(low, high)| low.1 - high.1 > 1.0);
     if is_wide {
-        scene.veil(edge(1).chain(edge(0).rev()).collect(), colour);
+        scene.translucent(edge(1).chain(edge(0).rev()).collect(), colour);
     }
     is_wide
 }

@@ -193,7 +193,7 @@ impl Panels {
             let upper = run.iter().map(|dot| self.at(window, dot.x, dot.high));
             let lower = run.iter().map(|dot| self.at(window, dot.x, dot.low));
             match intervals {
-                Intervals::Bands if run.len() > 1 => scene.veil(
+                Intervals::Bands if run.len() > 1 => scene.translucent(
                     window.polygon(upper.chain(lower.rev()).collect()),
                     style.colour,
                 ),

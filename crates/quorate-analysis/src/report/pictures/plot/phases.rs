@@ -92,7 +92,7 @@ impl Phases {
                     .bold()
                     .anchor(Anchor::End),
             );
-            for slot in &rows.places {
+            for slot in &rows.slots {
                 let cell = slot.row.cells()[column];
                 width = width.max(font::width(cell, TEXT_PX, false));
                 if !cell.is_empty() {
@@ -112,7 +112,7 @@ impl Phases {
         scene.text(title.anchor(Anchor::Middle));
         rows.draw_services(&mut scene, top);
         let x = |seconds: f64| scale.place(seconds, across);
-        for slot in &rows.places {
+        for slot in &rows.slots {
             let (y, half) = (top + slot.middle, (0.43 * rows.pitch).min(12.0));
             if slot.row.total() == 0.0 {
                 scene.text(Label::new(&slot.row.times, x(0.0) + 6.0, y + 5.0).colour(FAINT_INK));

@@ -127,7 +127,7 @@ impl Planned {
             let label = Label::new(text!(code, page.language), x, top - 10.0).bold();
             scene.text(label.anchor(Anchor::End));
         }
-        for slot in &rows.places {
+        for slot in &rows.slots {
             let y = top + slot.middle;
             let marks = slot.row.both().into_iter().zip(styles()).zip(columns);
             for ((downtime, style), x) in marks {

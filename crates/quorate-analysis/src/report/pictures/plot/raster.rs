@@ -6,7 +6,7 @@ use tiny_skia::{
 
 use super::error::PlotError;
 use super::palette::{Colour, PAPER};
-use super::scene::{Mark, Point, Scene, VEIL_OPACITY};
+use super::scene::{BAND_OPACITY, Mark, Point, Scene};
 use super::size::Size;
 use super::text;
 
@@ -60,9 +60,9 @@ fn filled_shape(mark: &Mark, scale: f64) -> (Color, Option<Path>) {
     match mark {
         Mark::Rectangle(from, to, colour) => (opaque(*colour), rectangle(at(from), at(to))),
         Mark::Polygon(corners, colour) => (opaque(*colour), polyline(corners.iter().map(at))),
-        Mark::Veil(corners, colour) => {
+        Mark::Translucent(corners, colour) => {
             let mut colour = opaque(*colour);
-            colour.set_alpha(VEIL_OPACITY as f32);
+            colour.set_alpha(BAND_OPACITY as f32);
             (colour, polyline(corners.iter().map(at)))
         }
         Mark::Disc(centre, radius, colour) => {

@@ -30,7 +30,7 @@ pub(super) trait Row {
 }
 
 /// Where one row is drawn.
-pub(super) struct Place<'a, T> {
+pub(super) struct Slot<'a, T> {
     pub(super) row: &'a T,
     /// Its position among the rows that were given.
     pub(super) index: usize,
@@ -42,7 +42,7 @@ pub(super) struct Place<'a, T> {
 
 /// All rows with their vertical positions.
 pub(super) struct Rows<'a, T> {
-    pub(super) places: Vec<Place<'a, T>>,
+    pub(super) slots: Vec<Slot<'a, T>>,
     /// Services with the position of their names.
     groups: Vec<(&'a str, f64)>,
     /// Distance between the middles of neighbouring rows in pixels.
@@ -68,7 +68,7 @@ impl<'a, T: Row> Rows<'a, T> {
             members
                 .order_by_key(|(_, row)| order.iter().position(|design| *design == row.design()));
             for (index, row) in members {
-                slots.push(Place {
+                slots.push(Slot {
                     row,
                     index,
                     style: designs.style(row.design()),
@@ -80,7 +80,7 @@ impl<'a, T: Row> Rows<'a, T> {
         }
         let height = y - GROUP_GAP / 2.0;
         Rows {
-            places: slots,
+            slots,
             groups,
             pitch,
             height,
@@ -90,8 +90,8 @@ impl<'a, T: Row> Rows<'a, T> {
 
     /// Where the data area begins: right of the longest name.
     pub(super) fn data_left(&self) -> f64 {
-        let design = |slot: &Place<T>| font::width(slot.row.design(), TEXT_PX, false);
-        let widest = self.places.iter().map(design).fold(0.0, f64::max);
+        let design = |slot: &Slot<T>| font::width(slot.row.design(), TEXT_PX, false);
+        let widest = self.slots.iter().map(design).fold(0.0, f64::max);
         MARGIN + INDENT + widest.min(self.name_room()) + 18.0
     }
 
@@ -102,9 +102,9 @@ impl<'a, T: Row> Rows<'a, T> {
     /// Writes design names, with each design's marker if `marked`, and shades every second row as
     /// a guide for the eye.
     pub(super) fn draw_names(&self, scene: &mut Scene, top: f64, marked: bool) {
-        let designs = Vec::from_iter(self.places.iter().map(|slot| slot.row.design()));
+        let designs = Vec::from_iter(self.slots.iter().map(|slot| slot.row.design()));
         let designs = names::clip(scene, &designs, TEXT_PX, false, self.name_room());
-        for (i, slot) in self.places.iter().enumerate() {
+        for (i, slot) in self.slots.iter().enumerate() {
             let middle = top + slot.middle;
             if i % 2 == 0 {
                 let half = self.pitch / 2.0;

@@ -187,7 +187,7 @@ impl Scale {
     }
 
     /// The size and the suffix of the unit in which a value is displayed.
-    fn said_in(&self, value: f64) -> (f64, &'static str) {
+    fn display_unit(&self, value: f64) -> (f64, &'static str) {
         match self.unit {
             Unit::Seconds => *TIMES
                 .iter()
@@ -203,7 +203,7 @@ impl Scale {
     }
 
     fn multiples(&self) -> Vec<(f64, String)> {
-        let (size, suffix) = self.said_in(match self.unit {
+        let (size, suffix) = self.display_unit(match self.unit {
             Unit::Number => self.max,
             _ => self.max / 2.0,
         });
@@ -231,7 +231,7 @@ impl Scale {
         let mut value = self.min / 1.5;
         while value < self.max * 1.5 {
             // The next round number of its unit, or the next unit.
-            let (size, _) = self.said_in(value);
+            let (size, _) = self.display_unit(value);
             let power = size * libm::exp10(libm::log10(value / size).floor());
             value = power
                 * if decades < 3.0 && value <= 3.0 * power {
@@ -239,11 +239,11 @@ impl Scale {
                 } else {
                     10.0
                 };
-            let (larger, _) = self.said_in(value * 2.1);
+            let (larger, _) = self.display_unit(value * 2.1);
             if larger > size {
                 value = larger;
             }
-            let (size, suffix) = self.said_in(value);
+            let (size, suffix) = self.display_unit(value);
             ticks.push((value, written(value / size, value / size) + suffix));
             value *= 1.5 * libm::exp10((decades / 9.0).floor());
         }

@@ -19,8 +19,8 @@ pub(super) const TEXT_PX: f64 = 14.0;
 /// Distance in pixels between the lines of a wrapped title.
 pub(super) const TEXT_LINE: f64 = 18.0;
 
-/// The opacity of a [`Mark::Veil`].
-pub(super) const VEIL_OPACITY: f64 = 0.22;
+/// The opacity of a [`Mark::Translucent`].
+pub(super) const BAND_OPACITY: f64 = 0.22;
 
 /// Which part of a text lies at its x position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,7 +99,7 @@ pub(super) enum Mark {
     /// A filled polygon.
     Polygon(Vec<Point>, Colour),
     /// A translucent polygon.
-    Veil(Vec<Point>, Colour),
+    Translucent(Vec<Point>, Colour),
     /// A filled disc of the given radius.
     Disc(Point, f64, Colour),
     /// A line of the given width.
@@ -272,9 +272,9 @@ impl Scene {
         self.marks.push(Mark::Polygon(corners, colour));
     }
 
-    pub(super) fn veil(&mut self, corners: Vec<Point>, colour: Colour) {
+    pub(super) fn translucent(&mut self, corners: Vec<Point>, colour: Colour) {
         if !corners.is_empty() {
-            self.marks.push(Mark::Veil(corners, colour));
+            self.marks.push(Mark::Translucent(corners, colour));
         }
     }
 

@@ -10,7 +10,7 @@ use plotters::style::{Color, FontDesc, FontFamily, FontStyle, RGBColor, ShapeSty
 use super::error::PlotError;
 use super::font;
 use super::palette::{Colour, PAPER};
-use super::scene::{Anchor, Label, Mark, Point, Scene, VEIL_OPACITY};
+use super::scene::{Anchor, BAND_OPACITY, Label, Mark, Point, Scene};
 use super::size::Size;
 
 /// SVG user units per scene pixel: plotters draws at integer coordinates only.
@@ -83,8 +83,8 @@ fn paint_mark(mark: &Mark, area: &Area<'_>) -> Drawn {
         Mark::Polygon(corners, colour) => {
             area.draw(&Polygon::new(all(corners), rgb(*colour).filled()))
         }
-        Mark::Veil(corners, colour) => {
-            let style = rgb(*colour).mix(VEIL_OPACITY).filled();
+        Mark::Translucent(corners, colour) => {
+            let style = rgb(*colour).mix(BAND_OPACITY).filled();
             area.draw(&Polygon::new(all(corners), style))
         }
         Mark::Disc(centre, radius, colour) => {

@@ -59,7 +59,7 @@ impl Swept {
     }
 
     /// Horizontal position of every value between `left` and `right`.
-    pub(super) fn places(&self, left: f64, right: f64) -> Vec<f64> {
+    pub(super) fn positions(&self, left: f64, right: f64) -> Vec<f64> {
         let scaled: Vec<f64> = match &self.numbers {
             Some(numbers) if self.is_logarithmic() => {
                 numbers.iter().map(|n| libm::log(*n)).collect()
@@ -132,13 +132,16 @@ mod tests {
 
     #[test]
     fn numbers_stand_in_proportion_and_names_evenly() {
-        assert_eq!(swept(None).places(0.0, 1200.0), [200.0, 600.0, 1000.0]);
+        assert_eq!(swept(None).positions(0.0, 1200.0), [200.0, 600.0, 1000.0]);
         let even = [INSET, 500.0, 1000.0 - INSET];
-        assert_eq!(swept(Some(vec![2.0, 4.0, 6.0])).places(0.0, 1000.0), even);
+        assert_eq!(
+            swept(Some(vec![2.0, 4.0, 6.0])).positions(0.0, 1000.0),
+            even
+        );
         let wide = swept(Some(vec![1.0, 10.0, 100.0]));
-        assert!((wide.places(0.0, 1000.0)[1] - 500.0).abs() < 1e-9);
+        assert!((wide.positions(0.0, 1000.0)[1] - 500.0).abs() < 1e-9);
         assert!(wide.title(Language::English).ends_with("(log scale)"));
-        assert_eq!(swept(Some(vec![3.0; 3])).places(0.0, 10.0), [5.0; 3]);
+        assert_eq!(swept(Some(vec![3.0; 3])).positions(0.0, 10.0), [5.0; 3]);
     }
 
     #[test]

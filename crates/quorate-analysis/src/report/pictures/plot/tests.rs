@@ -186,7 +186,7 @@ fn planned(designs: usize, services: usize) -> Planned {
     }
 }
 
-fn found(value: usize, unavailability: f64) -> LinePoint {
+fn point(value: usize, unavailability: f64) -> LinePoint {
     LinePoint {
         value,
         unavailability,
@@ -208,8 +208,8 @@ fn axis(name: &str, labels: &[String], numbers: bool) -> Swept {
 
 fn lines(labels: &[String], numbers: bool, services: usize) -> Lines {
     let point = |s: usize, v: usize| match (s, v) {
-        (0, 3) => found(v, 0.0),
-        _ => found(v, 10_f64.powf(-2.0 - s as f64 - 0.6 * noise(9 * s + v))),
+        (0, 3) => point(v, 0.0),
+        _ => point(v, 10_f64.powf(-2.0 - s as f64 - 0.6 * noise(9 * s + v))),
     };
     Lines {
         caption: caption("Availability by galera.evs.suspect_timeout"),
@@ -226,8 +226,8 @@ fn lines(labels: &[String], numbers: bool, services: usize) -> Lines {
 
 fn heat(rows: &[String], columns: &[String], done: usize) -> Heat {
     let cell = |value: usize| match value {
-        2 => found(value, 0.0),
-        _ => found(value, 10_f64.powf(-2.0 - 4.0 * noise(value))),
+        2 => point(value, 0.0),
+        _ => point(value, 10_f64.powf(-2.0 - 4.0 * noise(value))),
     };
     Heat {
         caption: caption("Nines of the portal"),
@@ -355,7 +355,7 @@ fn sweeps() -> Vec<(&'static str, Option<Chart>)> {
     let names = DESIGNS.map(str::to_owned);
     let long = [1, 2].map(|n| format!("{n}: {}", "a value as long as a sentence ".repeat(4)));
     let mut good = lines(&counted(2), true, 1);
-    good.lines[0].points = vec![found(0, 3e-13), found(1, 2e-2)];
+    good.lines[0].points = vec![point(0, 3e-13), point(1, 2e-2)];
     vec![
         ("lines", lines(&counted(6), true, 3).chart()),
         ("lines-names", lines(&names, false, 4).chart()),

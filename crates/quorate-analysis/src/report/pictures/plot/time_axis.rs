@@ -12,7 +12,7 @@ const DAY: f64 = 86_400.0;
 
 /// Candidate ticks of a logarithmic time axis, in seconds, with their priority: 0 is a whole unit,
 /// 1 an order of magnitude, 2 and 3 are steps between.
-const PLACES: [(f64, u8); 53] = [
+const TICKS: [(f64, u8); 53] = [
     (1e-6, 0),
     (1e-5, 1),
     (1e-4, 1),
@@ -93,10 +93,10 @@ impl TimeAxis {
     pub(super) fn logarithmic(seconds: impl Iterator<Item = f64>, left: f64, right: f64) -> Self {
         let (min, max) = positive_range(seconds).unwrap_or((1.0, DAY));
         let min = min.max(1e-8 * max);
-        let (low, high) = enclosing_places(min, max, 1);
+        let (low, high) = enclosing_ticks(min, max, 1);
         // Where whole orders of magnitude would leave most of the axis empty, cut closer.
         let (low, high) = match high / low > 12.0 * (max / min) {
-            true => enclosing_places(min, max, 3),
+            true => enclosing_ticks(min, max, 3),
             false => (low, high),
         };
         TimeAxis {
@@ -155,7 +155,7 @@ impl TimeAxis {
     pub(super) fn ticks(&self, language: Language) -> Vec<TimeTick> {
         let mut taken: Vec<(f64, f64)> = Vec::new();
         let mut ticks = Vec::new();
-        for seconds in self.places() {
+        for seconds in self.tick_times() {
             let label = language.times(&duration::text(seconds));
             let x = self.x(seconds);
             let half = font::width(&label, TEXT_PX, false) / 2.0 + 8.0;
@@ -172,14 +172,14 @@ impl TimeAxis {
     }
 
     /// The times that may get a label, by priority.
-    fn places(&self) -> Vec<f64> {
+    fn tick_times(&self) -> Vec<f64> {
         if !self.logarithmic {
             let step = linear_step(self.high);
             let count = (self.high / step).round() as u32;
             return (0..=count).map(|i| f64::from(i) * step).collect();
         }
         let inside = |(at, _): &(f64, u8)| (self.low..=self.high).contains(at);
-        let mut times: Vec<(f64, u8)> = PLACES.into_iter().filter(inside).collect();
+        let mut times: Vec<(f64, u8)> = TICKS.into_iter().filter(inside).collect();
         times.order_by_key(|(_, rank)| *rank);
         // Steps between only where orders of magnitude alone would leave too few labels.
         let coarse = times.iter().filter(|(_, rank)| *rank <= 1).count();
@@ -198,8 +198,8 @@ fn positive_range(seconds: impl Iterator<Item = f64>) -> Option<(f64, f64)> {
 }
 
 /// The nearest ticks of at most `rank` below and above, always two different ones.
-fn enclosing_places(min: f64, max: f64, rank: u8) -> (f64, f64) {
-    let times: Vec<f64> = PLACES
+fn enclosing_ticks(min: f64, max: f64, rank: u8) -> (f64, f64) {
+    let times: Vec<f64> = TICKS
         .iter()
         .filter(|(_, r)| *r <= rank)
         .map(|(at, _)| *at)

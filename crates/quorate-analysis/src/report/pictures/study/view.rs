@@ -128,7 +128,7 @@ impl View<'_> {
         let (mut xs, mut ys) = (Vec::new(), Vec::new());
         for sample in &self.shown {
             let dot = sample.dot(spec.measure, x(sample));
-            filled[all.place(sample, panels)].1[all.place(sample, spec.by)].push(dot);
+            filled[all.level(sample, panels)].1[all.level(sample, spec.by)].push(dot);
             xs.push(dot.x);
             ys.push(dot.y);
             if joined && has_forecast {
@@ -164,7 +164,7 @@ impl View<'_> {
 
     pub fn lines(&self, x: usize, panels: Option<usize>) -> Option<Chart> {
         let (all, (amounts, unit)) = (self.all, self.all.axis(x));
-        let at = |sample: &Sample| amounts[all.place(sample, Some(x))];
+        let at = |sample: &Sample| amounts[all.level(sample, Some(x))];
         let name = settings::with_unit(
             all.path(x),
             ("", axis::unit_of(&all.values[x][0])),
@@ -212,7 +212,7 @@ impl View<'_> {
         for sample in &front {
             let paths = 0..self.all.values.len();
             let values: Vec<String> = paths
-                .map(|path| self.all.named(path, self.all.place(sample, Some(path))))
+                .map(|path| self.all.named(path, self.all.level(sample, Some(path))))
                 .collect();
             panels.front.push((
                 dot(sample),
@@ -282,7 +282,7 @@ impl View<'_> {
     /// None where the path has one value only.
     fn swing(&self, path: usize) -> Option<Swing> {
         let (all, (amounts, unit)) = (self.all, self.all.axis(path));
-        let index = |sample: &Sample| all.place(sample, Some(path));
+        let index = |sample: &Sample| all.level(sample, Some(path));
         let mut order: Vec<usize> = (0..amounts.len()).collect();
         order.order_by(|a, b| amounts[*a].total_cmp(&amounts[*b]));
         let count = match order.len() <= FEW || matches!(unit, Unit::Names(_)) {
@@ -329,13 +329,13 @@ impl View<'_> {
         let mut maps: Vec<ServiceLine> = all.groups(self.spec.by).into_iter().map(blank).collect();
         for sample in &self.shown {
             let value =
-                all.place(sample, Some(y)) * all.values[x].len() + all.place(sample, Some(x));
+                all.level(sample, Some(y)) * all.values[x].len() + all.level(sample, Some(x));
             let estimate = if unit == Unit::Nines {
                 resolved(sample.estimate())
             } else {
                 sample.estimate()
             };
-            maps[all.place(sample, self.spec.by)]
+            maps[all.level(sample, self.spec.by)]
                 .points
                 .push(LinePoint {
                     value,

@@ -103,7 +103,7 @@ pub(super) fn charts() -> Vec<(&'static str, Option<Chart>)> {
     limited.y = limited.y.within([0.0, 4e4]);
     let mut times = heat(&counted(4), &counted(5), 19);
     for cell in &mut times.cells {
-        *cell = found(cell.value, 40.0 * cell.value as f64);
+        *cell = point(cell.value, 40.0 * cell.value as f64);
     }
     times.scale = (0.0, 720.0);
     vec![
@@ -162,7 +162,9 @@ fn bands_lie_under_all_lines_unless_they_would_hide_each_other() {
             .iter()
             .take_while(|mark| !matches!(mark, Mark::Path(_, 2.5, _)));
         assert_eq!(
-            under.filter(|mark| matches!(mark, Mark::Veil(..))).count(),
+            under
+                .filter(|mark| matches!(mark, Mark::Translucent(..)))
+                .count(),
             expected
         );
         assert_eq!(
