@@ -316,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn a_power_is_found_with_its_interval() {
+    fn a_power_law_is_solved_with_an_interval() {
         // Pairs of failures: twice the repair time is four times the downtime.
         let solved = solve(1e-6, |at| Some(1e-4 * at * at));
         let result = solved.at.expect("a factor");
@@ -334,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn what_makes_it_better_when_it_is_larger_is_found_too() {
+    fn a_setting_that_lowers_downtime_as_it_grows_is_solved() {
         // An MTBF, plus a constant share of downtime from other causes.
         let result = solve(1e-5, |at| Some(2e-6 + 1e-4 / at));
         let factor = result.at.expect("a factor").estimate;
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn what_leaves_a_rest_does_not_reach_everything() {
+    fn a_target_below_the_residual_downtime_has_no_solution() {
         let result = solve(1e-6, |at| Some(2e-6 + 1e-4 * at));
         assert_eq!(result.at, None);
         assert_eq!(result.grows, Some(true));
@@ -351,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn a_target_that_is_passed_says_how_much_worse_it_may_be() {
+    fn a_target_that_is_already_met_gives_the_margin() {
         let result = solve(1e-2, |at| Some(1e-6 + 1e-7 * at));
         assert_eq!(
             result.at, None,

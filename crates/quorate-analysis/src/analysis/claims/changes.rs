@@ -343,7 +343,7 @@ mod tests {
     "#;
 
     #[test]
-    fn another_manner_keeps_who_is_lost_and_when() {
+    fn changing_the_failure_mode_keeps_nodes_and_times() {
         let text = changed(&Change::Crash, ORDERLY).expect("changed");
         assert!(text.contains("do = \"crash\"") && text.contains("do = \"start\""));
         let text = changed(&Change::Freeze, ORDERLY).expect("changed");
@@ -356,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn a_process_that_crashes_stays_away_as_one_that_is_stopped() {
+    fn a_stop_turned_into_a_crash_still_prevents_the_restart() {
         let process = ORDERLY.replace("nodes =", "process = \"web\"\nnodes =");
         let text = changed(&Change::Crash, &process).expect("changed");
         let (kill, stop) = (text.find("\"kill\""), text.find("\"stop\""));

@@ -318,7 +318,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_false_stays_false_whatever_is_unknown() {
+    fn false_and_unknown_is_false() {
         assert_eq!(Truth::No.and(Truth::Unknown), Truth::No);
         assert_eq!(Truth::Yes.or(Truth::Unknown), Truth::Yes);
         assert_eq!(Truth::Yes.and(Truth::Depends), Truth::Depends);

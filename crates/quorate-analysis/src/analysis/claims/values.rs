@@ -390,7 +390,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn eight_nines_lack_ten_to_the_minus_eight() {
+    fn the_complement_of_eight_nines_is_exact() {
         let eight = Number {
             value: 99.999999 / 100.0,
             dimension: Dimension::Plain,
@@ -400,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ratio_by_what_may_be_nothing_is_unknown() {
+    fn division_by_an_interval_containing_zero_is_unbounded() {
         let open = ratio(&about(1.0, 2.0), &about(-1.0, 1.0));
         assert!(open.low.is_infinite() && open.high.is_infinite());
     }

@@ -291,7 +291,7 @@ mod tests {
         }
 
         #[test]
-        fn dearer_downtime_never_buys_more_of_it(offers in any_offers(), price in 0.0..300.0) {
+        fn a_higher_downtime_price_never_selects_more_downtime(offers in any_offers(), price in 0.0..300.0) {
             let share = |price: f64| offers[Rule::TotalCost(price / MINUTE).choose(&offers).unwrap()].share;
             prop_assert!(share(2.0 * price) <= share(price));
         }

@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn failovers_are_in_time_where_enough_of_them_were() {
+    fn a_p99_target_is_met_only_with_enough_failovers() {
         assert_eq!(p99_within(&lengths(1000, 7.0), 5.0, 0.95), Verdict::Missed);
         assert_eq!(p99_within(&lengths(1000, 4.0), 5.0, 0.95), Verdict::Met);
         assert_eq!(p99_within(&[], 5.0, 0.95), Verdict::Missed);

@@ -328,7 +328,7 @@ mod tests {
     }
 
     #[test]
-    fn nonsense_counts_as_no_downtime() {
+    fn invalid_downtime_counts_as_zero() {
         let row = row(&[("a", f64::NAN), ("b", -1.0), ("c", f64::INFINITY)]);
         assert_eq!(row.total(), 0.0);
         assert_eq!(row.share("a"), 0.0);

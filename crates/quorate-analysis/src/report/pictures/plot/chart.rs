@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn a_picture_says_where_letters_are_that_it_lacks() {
+    fn a_png_with_missing_glyphs_refers_to_the_svg() {
         let mut lacking = chart();
         lacking.scene.text(Label::new("서버\u{efff0}", 2.0, 12.0));
         let height = |png: &[u8]| u32::from_be_bytes(png[20..24].try_into().unwrap());

@@ -105,14 +105,14 @@ mod tests {
     }
 
     #[test]
-    fn never_counts_but_has_no_step() {
+    fn an_infinite_time_counts_but_has_no_step() {
         let d = Distribution::from_samples([1.0, f64::INFINITY]).unwrap();
         assert_eq!(d.steps(), [(1.0, 0.5)]);
         assert_eq!((d.quantile(0.5), d.quantile(0.99)), (1.0, f64::INFINITY));
     }
 
     #[test]
-    fn nothing_or_nonsense_is_no_distribution() {
+    fn empty_or_invalid_samples_give_no_distribution() {
         assert!(Distribution::from_samples([]).is_none());
         assert!(Distribution::from_counts([(1.0, 0)]).is_none());
         assert!(Distribution::from_samples([1.0, f64::NAN]).is_none());

@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_differs_is_kept() {
+    fn shortened_names_keep_the_words_that_differ() {
         let scene = &mut Scene::new(0.0, 0.0);
         let names = [(2, 1000), (2, 2000), (3, 1000)]
             .map(|(nodes, peak)| format!("nodes={nodes}, service.site.demand.peak={peak}/s"));
