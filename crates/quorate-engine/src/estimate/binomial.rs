@@ -7,10 +7,10 @@
 
 use super::distribution::normal_upper;
 
-/// Sums longer than this are not worth their time: the normal expansion is exact enough by then.
+/// Above this count, tails are not summed: the normal expansion is accurate enough, and faster.
 const LARGE_COUNT: u64 = 1_000_000;
 
-/// A term this small against the sum so far no longer changes it.
+/// A term below this fraction of the sum no longer changes it, since `f64` rounds at 1.1e-16.
 const NEGLIGIBLE: f64 = 1e-17;
 
 /// Clopper & Pearson (1934) lower bound: the `p` at which `successes` or more have probability

@@ -1,4 +1,4 @@
-//! Notices when a mean hides its variance: when few replications carry the whole sum.
+//! Detects an unreliable mean: one whose sum comes from a few replications.
 
 use super::Moments;
 use crate::diagnostic::Diagnostic;
@@ -9,8 +9,8 @@ use std::collections::BinaryHeap;
 /// then above a third.
 const ENOUGH_EVENTS: f64 = 30.0;
 
-/// The largest totals that [`Totals`] keeps: half of the downtime hardly ever comes from more of
-/// them where a warning is due.
+/// Number of largest totals that [`Totals`] keeps. If a warning is due, half of the downtime hardly
+/// ever comes from more replications than this.
 const KEPT: usize = 4096;
 
 /// How unevenly a total is spread over the replications.
@@ -92,11 +92,11 @@ fn diagnostic(
     })
 }
 
-/// The totals of replications one after the other, in constant space.
+/// Streaming summary of the totals of replications, in constant space.
 #[derive(Clone, Debug, Default)]
 pub struct Totals {
     all: Moments,
-    /// The largest ones above zero, as bits: those of positive numbers have the same order.
+    /// The largest positive totals as `f64` bits, which sort in the same order.
     largest: BinaryHeap<Reverse<u64>>,
 }
 
@@ -112,13 +112,13 @@ impl Totals {
         }
     }
 
-    /// The moments of them.
+    /// The moments of the totals.
     #[must_use]
     pub fn moments(&self) -> &Moments {
         &self.all
     }
 
-    /// What [`Concentration::warning`] says of them.
+    /// The [`Concentration::warning`] for these totals.
     #[must_use]
     pub fn warning(&self) -> Option<String> {
         self.diagnostic().map(|warning| warning.to_string())

@@ -23,10 +23,10 @@ impl Controls {
             if column.len() < PER_CONTROL * (controls.basis.len() + 1) {
                 break;
             }
-            let (rest, mean) = controls.residuals(&column);
-            let length = dot(&rest, &rest).sqrt();
+            let (residuals, mean) = controls.residuals(&column);
+            let length = dot(&residuals, &residuals).sqrt();
             if length > DEPENDENT * dot(&column, &column).max(1.0).sqrt() {
-                let unit = rest.iter().map(|value| value / length).collect();
+                let unit = residuals.iter().map(|value| value / length).collect();
                 controls.basis.push((unit, mean / length));
             }
         }
@@ -36,24 +36,25 @@ impl Controls {
     /// The residuals and the intercept of a regression on the controls.
     fn residuals(&self, values: &[f64]) -> (Vec<f64>, f64) {
         let mut mean = values.iter().sum::<f64>() / values.len() as f64;
-        let mut rest: Vec<f64> = values.iter().map(|value| value - mean).collect();
+        let mut residuals: Vec<f64> = values.iter().map(|value| value - mean).collect();
         for (unit, offset) in &self.basis {
-            let slope = dot(&rest, unit);
-            (rest.iter_mut().zip(unit)).for_each(|(value, unit)| *value -= slope * unit);
+            let slope = dot(&residuals, unit);
+            (residuals.iter_mut().zip(unit)).for_each(|(value, unit)| *value -= slope * unit);
             mean -= slope * offset;
         }
-        (rest, mean)
+        (residuals, mean)
     }
 
     /// The mean of at least two values that are not negative.
     pub fn mean(&self, values: &[f64], confidence: f64) -> Estimate {
-        let (rest, mean) = self.residuals(values);
+        let (residuals, mean) = self.residuals(values);
         if mean <= 0.0 && !self.basis.is_empty() {
             return Controls { basis: Vec::new() }.mean(values, confidence);
         }
         let freedom = (values.len() - self.basis.len() - 1) as f64;
         let leverage: f64 = self.basis.iter().map(|(_, mean)| mean * mean).sum();
-        let variance = dot(&rest, &rest) / freedom * (1.0 / values.len() as f64 + leverage);
+        let variance =
+            dot(&residuals, &residuals) / freedom * (1.0 / values.len() as f64 + leverage);
         interval(mean, variance, freedom, confidence)
     }
 }
@@ -64,9 +65,9 @@ pub fn stratified_mean(values: &[f64], strata: usize, confidence: f64) -> Estima
     let count = values.len() as f64;
     let mut squares = 0.0;
     for stratum in 0..strata {
-        let own = || values[stratum..].iter().step_by(strata);
-        let mean = own().sum::<f64>() * strata as f64 / count;
-        squares += own().map(|x| (x - mean) * (x - mean)).sum::<f64>();
+        let sample = || values[stratum..].iter().step_by(strata);
+        let mean = sample().sum::<f64>() * strata as f64 / count;
+        squares += sample().map(|x| (x - mean) * (x - mean)).sum::<f64>();
     }
     let freedom = count - strata as f64;
     let mean = values.iter().sum::<f64>() / count;

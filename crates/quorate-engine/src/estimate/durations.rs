@@ -1,4 +1,4 @@
-//! How long things last: quantiles of outage and failover durations.
+//! Quantiles of outage and failover durations.
 
 use crate::sort::Sort;
 use hdrhistogram::Histogram;
@@ -8,8 +8,8 @@ use super::distribution::{student_upper, tail_of};
 use super::exact_sums::ExactSums;
 use super::rank::enclosing_ranks;
 
-/// So many durations are kept as they are; more go into a histogram. Most replications see few
-/// outages, and a histogram over all durations from a microsecond to centuries takes 360 kB.
+/// Up to this many durations (8 kB) are stored exactly; more go into a histogram. Most replications
+/// see few outages, and a histogram from a microsecond to centuries takes 360 kB.
 const KEPT_EXACTLY: usize = 1024;
 
 /// Smallest difference that the histogram tells apart, in ns: one microsecond.
@@ -80,8 +80,8 @@ pub struct QuantileIntervals {
 }
 
 impl Quantiles {
-    /// Were there enough durations for the upper end of the interval of `p99` to hold as often as
-    /// the confidence level says? At 95% that takes 368.
+    /// Whether there are enough durations for the upper bound of `p99` to reach the confidence
+    /// level. At 95% that takes 368.
     ///
     /// # Panics
     /// If `confidence` is not strictly between 0 and 1.
@@ -120,7 +120,7 @@ impl Durations {
         self.record_all(&[ns]);
     }
 
-    /// Adds many.
+    /// Adds several durations in nanoseconds.
     pub fn record_all(&mut self, all_ns: &[u64]) {
         let (mut sums, mut min, mut max) = (self.sums, self.min, self.max);
         for &ns in all_ns {
@@ -306,13 +306,13 @@ impl Store {
     }
 }
 
-/// Equal ones in a row, such as times that a protocol fixes, are counted at once.
+/// Adds durations to a histogram. A run of equal ones, such as fixed timeouts, takes one update.
 fn bin(histogram: &mut Histogram<u64>, all_ns: &[u64]) {
     let mut first = 0;
-    for (place, &ns) in all_ns.iter().enumerate() {
-        if all_ns.get(place + 1) != Some(&ns) {
-            histogram.saturating_record_n(ns, (place + 1 - first) as u64);
-            first = place + 1;
+    for (index, &ns) in all_ns.iter().enumerate() {
+        if all_ns.get(index + 1) != Some(&ns) {
+            histogram.saturating_record_n(ns, (index + 1 - first) as u64);
+            first = index + 1;
         }
     }
 }

@@ -4,12 +4,12 @@ use super::binomial::{clopper_pearson_lower, clopper_pearson_upper};
 use super::distribution::{gamma_quantile, normal_upper, student_upper, tail_of};
 use super::{Estimate, Moments};
 
-/// The largest of a few events is longer than their mean by about this factor: so long an event
-/// is no surprise where [`open_total`] is told how long they are on average.
+/// Size of the unobserved event that [`open_total`] allows for, as a multiple of the mean size. The
+/// largest of a few events is about this large: of two exponential ones, 1.5 means on average.
 const NO_SURPRISE: f64 = 1.5;
 
-/// From this effective number of events on, skewness no longer matters and the Student interval
-/// takes over.
+/// From this effective number of events on, the Student interval takes over: the skewness of the
+/// gamma distribution, `2 / sqrt(events)`, is then at most 0.02.
 const MANY_EVENTS: f64 = 1e4;
 
 /// Interval for the mean per replication of a non-negative, skewed, possibly rare quantity, such
@@ -48,13 +48,13 @@ pub fn rare_total(per_replication: &Moments, assumed_largest: f64, confidence: f
     total(per_replication, assumed_largest, 0.0, confidence)
 }
 
-/// [`rare_total`] for a sum in which large events may be missing, because `usual` is known: what
-/// a single event may bring on average, such as the mean repair time where outages are summed.
+/// [`rare_total`] with an allowance for large events that the sample may lack. `usual` is the mean
+/// size of such an event, such as the mean repair time in a sum of outages.
 ///
-/// The upper bound counts one more event than was seen (w above), and that one is at least 1.5
-/// times `usual`, however small those were that were seen. So a thousand outages of seconds do not
-/// hide the one that lasts for hours and comes once in ten thousand years: its share of the bound
-/// is about 5 `usual`/n, and vanishes as replications are added.
+/// The upper bound counts one more event than was seen (w above), of at least 1.5 times `usual`,
+/// however small the observed ones are. So a thousand outages of seconds do not hide one that lasts
+/// hours and comes once in ten thousand years. Its share of the bound is about 5 `usual`/n, and
+/// vanishes as replications are added.
 ///
 /// The tests hold its coverage against exponentially distributed sizes of mean `usual`, beside any
 /// number of small events.
@@ -102,12 +102,12 @@ pub fn weighted_total(per_replication: &Moments, largest: f64, confidence: f64) 
     }
 }
 
-/// How far [`open_total`] of so many replications reaches beyond a sum of small events.
+/// The allowance that [`open_total`] adds to the upper bound of a sum of small events.
 pub fn unseen_share(usual: f64, replications: usize, confidence: f64) -> f64 {
     -tail_of(confidence).ln() * NO_SURPRISE * usual / replications as f64
 }
 
-/// Both of them; one event more than was seen is at least `unseen`.
+/// Implements [`rare_total`] and [`open_total`]. `unseen` is the minimum size of the extra event.
 fn total(
     per_replication: &Moments,
     assumed_largest: f64,
@@ -127,8 +127,8 @@ fn total(
         return within(0.0, f64::INFINITY);
     }
     if y <= 0.0 {
-        let known = assumed_largest > 0.0;
-        let bound = if known {
+        let is_bounded = assumed_largest > 0.0;
+        let bound = if is_bounded {
             -tail.ln() * assumed_largest / n
         } else {
             f64::INFINITY
@@ -169,7 +169,7 @@ fn lower(y: f64, v: f64, tail: f64) -> f64 {
     v / y * gamma_quantile(y * y / v, tail)
 }
 
-/// Their upper bound, where the largest part is `w`.
+/// Fay & Feuer's upper bound of a sum whose largest term is `w`.
 fn upper(y: f64, v: f64, w: f64, tail: f64) -> f64 {
     let (more, spread) = (y + w, v + w * w);
     spread / more * gamma_quantile(more * more / spread, 1.0 - tail)
@@ -211,13 +211,12 @@ pub fn difference(paired: &Moments, confidence: f64) -> Estimate {
     mean(paired, confidence)
 }
 
-/// [`difference`] of quantities in which large events may be missing, as [`open_total`] is for a
-/// sum: `usual` is what one of them may bring on average, to one side as well as to the other.
+/// [`difference`] with the allowance of [`open_total`] for unobserved large events. `usual` is the
+/// mean size of such an event, in either design.
 ///
-/// What the first design has more and what it has less are sums of rare events, each with its own
-/// interval, and those are put together as variances are. So a change that saved seconds a thousand times is not said to help for
-/// certain where one long outage that it causes need not have shown; and four outages more in one
-/// design than in the other are not taken for many.
+/// The positive and the negative differences are each a sum of rare events with its own interval,
+/// and the two are combined in quadrature. So saving seconds a thousand times is not significant if
+/// one unobserved long outage could outweigh it, and four extra outages count as a small sample.
 ///
 /// # Panics
 /// If `confidence` is not strictly between 0 and 1.
@@ -233,8 +232,8 @@ pub fn open_difference(paired: impl Iterator<Item = f64>, usual: f64, confidence
     let less = open_total(&less, usual, confidence);
     // A replication has one of them at most, which makes their covariance negative.
     let z = normal_upper(tail_of(confidence));
-    let apart = 2.0 * z * z * more.estimate * less.estimate / n;
-    let half = |a: f64, b: f64| (a * a + b * b + apart).sqrt();
+    let covariance = 2.0 * z * z * more.estimate * less.estimate / n;
+    let half = |a: f64, b: f64| (a * a + b * b + covariance).sqrt();
     let estimate = more.estimate - less.estimate;
     Estimate {
         estimate,
@@ -244,7 +243,7 @@ pub fn open_difference(paired: impl Iterator<Item = f64>, usual: f64, confidence
     }
 }
 
-/// The difference of two estimates that know nothing of each other: errors add by their squares.
+/// The difference of two independent estimates, whose errors add in quadrature.
 #[must_use]
 pub fn independent_difference(a: &Estimate, b: &Estimate) -> Estimate {
     let estimate = a.estimate - b.estimate;
@@ -441,13 +440,13 @@ mod tests {
                 let rate = expected / f64::from(n);
                 let truth = rate + small;
                 let covered = (0..rounds).filter(|_| {
-                    let one = |_| match random.random::<f64>() < rate {
+                    let draw = |_| match random.random::<f64>() < rate {
                         true => small - (1.0 - random.random::<f64>()).ln(),
                         false => small,
                     };
-                    let seen: Moments = (0..n).map(one).collect();
-                    let found = open_total(&seen, 1.0, 0.95);
-                    found.low <= truth && truth <= found.high
+                    let seen: Moments = (0..n).map(draw).collect();
+                    let result = open_total(&seen, 1.0, 0.95);
+                    result.low <= truth && truth <= result.high
                 });
                 let share = covered.count() as f64 / f64::from(rounds);
                 assert!(share >= 0.93, "{expected} beside {small}: {share}");
@@ -465,8 +464,8 @@ mod tests {
         let large = rare(20, 1000, 2.0);
         assert_eq!(open_total(&large, 1.0, 0.95), rare_total(&large, 1.0, 0.95));
         let even: Moments = std::iter::repeat_n(5.0, 40).collect();
-        let found = open_total(&even, 1.0, 0.95);
-        assert!(found.low == 5.0 && found.high > 5.05, "{found:?}");
+        let result = open_total(&even, 1.0, 0.95);
+        assert!(result.low == 5.0 && result.high > 5.05, "{result:?}");
     }
 
     #[test]
@@ -488,8 +487,11 @@ mod tests {
             1e-10,
         );
         assert_eq!(e.estimate, 5.5);
-        let one = mean(&[2.0].into_iter().collect(), 0.95);
-        assert_eq!((one.low, one.high), (f64::NEG_INFINITY, f64::INFINITY));
+        let single = mean(&[2.0].into_iter().collect(), 0.95);
+        assert_eq!(
+            (single.low, single.high),
+            (f64::NEG_INFINITY, f64::INFINITY)
+        );
     }
 
     #[test]
@@ -526,14 +528,14 @@ mod tests {
 
     #[test]
     fn independent_differences_add_by_squares() {
-        let one = |estimate: f64, below: f64, above: f64| Estimate {
+        let bounded = |estimate: f64, below: f64, above: f64| Estimate {
             estimate,
             low: estimate - below,
             high: estimate + above,
             confidence: 0.95,
         };
-        let found = independent_difference(&one(10.0, 3.0, 6.0), &one(4.0, 8.0, 4.0));
-        assert_eq!((found.estimate, found.low, found.high), (6.0, 1.0, 16.0));
+        let result = independent_difference(&bounded(10.0, 3.0, 6.0), &bounded(4.0, 8.0, 4.0));
+        assert_eq!((result.estimate, result.low, result.high), (6.0, 1.0, 16.0));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Several numbers per replication together, and smooth functions of their means.
+//! Joint moments of several numbers per replication, and intervals for functions of their means.
 
 use super::Estimate;
 use super::distribution::{student_upper, tail_of};
@@ -48,8 +48,8 @@ impl<const N: usize> Joint<N> {
         self.means
     }
 
-    /// A function of the means: its value and its gradient there give a Student t interval by
-    /// linearisation. One replication bounds nothing.
+    /// Student t interval for a function of the means by the delta method, given its `value` and
+    /// `gradient` there. It is unbounded with one replication.
     ///
     /// # Panics
     /// If `confidence` is not strictly between 0 and 1.
@@ -111,25 +111,25 @@ mod tests {
             joint.push([value]);
             moments.push(value);
         }
-        let found = joint.smooth(joint.means()[0], [1.0], 0.95);
+        let result = joint.smooth(joint.means()[0], [1.0], 0.95);
         let plain = mean(&moments, 0.95);
-        assert!((found.low - plain.low).abs() < 1e-12 && (found.high - plain.high).abs() < 1e-12);
+        assert!((result.low - plain.low).abs() < 1e-12 && (result.high - plain.high).abs() < 1e-12);
     }
 
-    /// What is in proportion in every replication is a ratio without doubt.
+    /// Values that are proportional in every replication give an exact ratio.
     #[test]
     fn a_fixed_ratio_has_no_width() {
         let mut joint = Joint::<2>::default();
         for value in [1.0, 4.0, 2.0, 8.0] {
             joint.push([3.0 * value, value]);
         }
-        let found = joint.ratio(0, 1, 0.95);
-        assert!((found.estimate - 3.0).abs() < 1e-12 && found.half_width() < 1e-6);
+        let result = joint.ratio(0, 1, 0.95);
+        assert!((result.estimate - 3.0).abs() < 1e-12 && result.half_width() < 1e-6);
     }
 
     #[test]
     fn a_ratio_covers_as_often_as_it_says() {
-        // A small congruential generator: this room knows no other.
+        // A small linear congruential generator.
         let mut state = 1u64;
         let mut uniform = || {
             state = state
@@ -145,8 +145,8 @@ mod tests {
                     let below = 0.5 + uniform();
                     joint.push([below * (0.5 + uniform()), below]);
                 }
-                let found = joint.ratio(0, 1, 0.9);
-                (found.low..=found.high).contains(&1.0)
+                let result = joint.ratio(0, 1, 0.9);
+                (result.low..=result.high).contains(&1.0)
             })
             .count();
         let share = hits as f64 / f64::from(trials);

@@ -8,9 +8,9 @@
 use std::f64::consts::PI;
 use std::ops::{Add, AddAssign, Div, Mul, Sub};
 
-/// The `M` of the algorithm.
+/// The `M` of the algorithm. Weights grow as `10^(M/3)`, so 12 loses four digits to rounding.
 const M: usize = 12;
-/// Points at which a transform is asked for.
+/// Number of points at which a transform is evaluated.
 pub const POINTS: usize = 2 * M + 1;
 
 /// A complex number.
@@ -147,15 +147,15 @@ mod tests {
 
     #[test]
     fn an_exponential_and_an_erlang_come_back() {
-        let one = Complex::real(1.0);
+        let unit = Complex::real(1.0);
         for time in [0.1, 1.0, 7.0] {
-            let found = invert(time, |s| one / (s + one));
-            assert!((found - (-time).exp()).abs() < 1e-7, "{found}");
-            let found = invert(time, |s| {
-                let stage = one / (s + one);
+            let value = invert(time, |s| unit / (s + unit));
+            assert!((value - (-time).exp()).abs() < 1e-7, "{value}");
+            let value = invert(time, |s| {
+                let stage = unit / (s + unit);
                 stage * stage
             });
-            assert!((found - time * (-time).exp()).abs() < 1e-7, "{found}");
+            assert!((value - time * (-time).exp()).abs() < 1e-7, "{value}");
         }
     }
 
@@ -163,8 +163,8 @@ mod tests {
     fn a_turn_comes_back() {
         // exp(i t) has the transform 1 / (s - i).
         let i = Complex { re: 0.0, im: 1.0 };
-        let found = invert_complex(2.0, |s| Complex::real(1.0) / (s - i));
-        assert!((found.re - 2f64.cos()).abs() < 1e-6, "{found:?}");
-        assert!((found.im - 2f64.sin()).abs() < 1e-6, "{found:?}");
+        let value = invert_complex(2.0, |s| Complex::real(1.0) / (s - i));
+        assert!((value.re - 2f64.cos()).abs() < 1e-6, "{value:?}");
+        assert!((value.im - 2f64.sin()).abs() < 1e-6, "{value:?}");
     }
 }

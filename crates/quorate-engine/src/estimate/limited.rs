@@ -1,37 +1,36 @@
-//! Stages for lives that are watched for a limited time.
+//! Phase-type fits of lifetimes over a finite horizon.
 //!
-//! Moments say little of lives that mostly outlast what is asked about. Of those the mean is
-//! kept, and how many end within the horizon: by two exponential lives, a short and a long
-//! one, or by equal stages where few end early. A coarse fit is one that is as far from the
-//! better one as that is from the distribution, in how many have ended by any time and in
-//! the mean of that: so what changes with it is what the better one may be off.
+//! Moments say little about lifetimes that mostly exceed the horizon. These fits preserve the mean
+//! and the probability of failure within the horizon: with a two-phase hyperexponential, or with an
+//! Erlang mixture if early failures are rare. The CDF of a coarse fit is at least as far from that
+//! of the fine fit as the fine fit is from the true one. So the change in a result between the two
+//! fits estimates its approximation error.
 
 use super::stages::{Aim, Kept, PhaseType, by_moments, by_other_moments, mixed_erlang};
 use crate::automaton::Distribution;
 
-/// A horizon of more than so many means is long: moments tell more.
+/// From this horizon on, in means, moments are fitted: at least 90% of lifetimes end within it.
 const LONG: f64 = 10.0;
-/// A horizon of more than so many means is endless.
+/// Beyond this horizon, in means, the horizon is ignored: at most 2% of lifetimes exceed it.
 const ENDLESS: f64 = 50.0;
-/// Times at which a fit is held against its distribution, evenly up to the horizon.
+/// Equidistant times at which CDFs are compared. A multiple of 4, to include a quarter horizon.
 const TIMES: usize = 16;
-/// Two exponential lives fit if they are off by no more than this part early on.
+/// Largest relative error of a hyperexponential fit's CDF at a quarter of the horizon.
 const FITS: f64 = 0.1;
-/// A coarse fit differs by this part of those that end within the horizon at least.
+/// Smallest distance of a coarse fit, relative to the probability of failure within the horizon.
 const LEAST: f64 = 0.02;
-/// Long lives that are tried, and shares of them.
+/// Grid sizes of the search for the long phase's mean and probability.
 const LIVES: u32 = 48;
 const SHARES: u32 = 24;
 
-/// The share of lives that have ended, at even times up to the horizon.
+/// A cumulative distribution function at equidistant times up to the horizon.
 type Course = [f64; TIMES];
 
 fn course(ended_by: impl Fn(f64) -> f64, horizon_s: f64) -> Course {
     std::array::from_fn(|i| ended_by(horizon_s * (i + 1) as f64 / TIMES as f64))
 }
 
-/// The fit of a distribution with these moments, where the horizon is short enough to
-/// matter.
+/// Fits a distribution with these moments; `None` if the horizon is too long to matter.
 pub(super) fn fit(
     distribution: &Distribution,
     moments: &[f64; 3],
@@ -53,7 +52,7 @@ pub(super) fn fit(
     if !aim.coarse {
         return Some(fine);
     }
-    let others = [
+    let candidates = [
         by_moments(moments, aim.max_stages),
         by_other_moments(moments, aim.max_stages),
         PhaseType::exponential(mean),
@@ -63,43 +62,43 @@ pub(super) fn fit(
         PhaseType::balanced(mean, 5.0),
     ];
     Some((
-        other_than(&fine.0, &exact, others, horizon_s),
+        other_than(&fine.0, &exact, candidates, horizon_s),
         Kept::Moments,
     ))
 }
 
-/// The nearest of some fits that is as far from the better one as that is from the truth.
+/// The nearest candidate that is as far from `fine` as that is from `exact`, or else the farthest.
 fn other_than(
     fine: &PhaseType,
     exact: &Course,
-    others: [PhaseType; 7],
+    candidates: [PhaseType; 7],
     horizon_s: f64,
 ) -> PhaseType {
-    let of = |phases: &PhaseType| course(|time_s| phases.share_within(time_s), horizon_s);
-    let fine = of(fine);
-    let mut wrong = apart(&fine, exact);
-    wrong[0] = wrong[0].max(LEAST * exact[TIMES - 1]);
-    let far = others.map(|phases| {
-        let apart = apart(&fine, &of(&phases));
-        let times = apart.iter().zip(wrong);
-        let times = times.map(|(other, own)| {
-            if own > 0.0 {
-                other / own
+    let cdf_of = |phases: &PhaseType| course(|time_s| phases.share_within(time_s), horizon_s);
+    let fine = cdf_of(fine);
+    let mut errors = apart(&fine, exact);
+    errors[0] = errors[0].max(LEAST * exact[TIMES - 1]);
+    let scored = candidates.map(|phases| {
+        let apart = apart(&fine, &cdf_of(&phases));
+        let ratios = apart.iter().zip(errors);
+        let ratios = ratios.map(|(other, error)| {
+            if error > 0.0 {
+                other / error
             } else {
                 f64::INFINITY
             }
         });
-        (times.fold(f64::INFINITY, f64::min), apart[0], phases)
+        (ratios.fold(f64::INFINITY, f64::min), apart[0], phases)
     });
-    let enough = far.iter().filter(|(times, ..)| *times >= 1.0);
+    let enough = scored.iter().filter(|(ratio, ..)| *ratio >= 1.0);
     let nearest = enough.min_by(|a, b| a.1.total_cmp(&b.1));
-    let farthest = far.iter().max_by(|a, b| a.0.total_cmp(&b.0));
+    let farthest = scored.iter().max_by(|a, b| a.0.total_cmp(&b.0));
     let (.., phases) = nearest.or(farthest).expect("there are others");
     phases.clone()
 }
 
-/// How far two courses are apart: at most, in their mean, and in that of their squares,
-/// which is what two of a kind make of it.
+/// Distances between two CDFs: the maximum, that of their means, and that of their mean squares.
+/// The square is the CDF of a redundant pair.
 fn apart(a: &Course, b: &Course) -> [f64; 3] {
     let mut apart = [0.0f64; 3];
     for (a, b) in a.iter().zip(b) {
@@ -110,58 +109,59 @@ fn apart(a: &Course, b: &Course) -> [f64; 3] {
     apart.map(f64::abs)
 }
 
-/// This mean, and as many ended within the horizon.
+/// Fits the mean and the probability of failure within the horizon.
 fn by_share(mean: f64, exact: &Course, aim: &Aim) -> Option<PhaseType> {
     let horizon_s = aim.horizon_s;
     let (ended, early) = (exact[TIMES - 1], exact[TIMES / 4 - 1]);
     let two = two_lives(mean, horizon_s, ended, early);
-    if let Some((wrong, phases)) = &two
-        && *wrong <= FITS * early
+    if let Some((error, phases)) = &two
+        && *error <= FITS * early
     {
         return Some(phases.clone());
     }
     if horizon_s >= mean {
         return None;
     }
-    let off = |phases: &PhaseType| phases.share_within(horizon_s) - ended;
-    if off(&PhaseType::exponential(mean)) <= 0.0 {
+    let excess = |phases: &PhaseType| phases.share_within(horizon_s) - ended;
+    if excess(&PhaseType::exponential(mean)) <= 0.0 {
         return two.map(|(_, phases)| phases);
     }
     let narrowest = 1.0 / aim.max_stages.max(1) as f64;
-    let spread = zero(narrowest, 1.0, |c2| off(&mixed_erlang(mean, c2)));
+    let spread = zero(narrowest, 1.0, |c2| excess(&mixed_erlang(mean, c2)));
     Some(mixed_erlang(mean, spread.unwrap_or(narrowest)))
 }
 
-/// A short and a long exponential life with this mean, of which so many end within the
-/// horizon, and as nearly as can be so many within a quarter of it; and how nearly.
+/// Fits two exponential phases to the mean and to the CDF `ended` at the horizon, as close as
+/// possible to the CDF `early` at a quarter of it. Returns that error with the fit.
 fn two_lives(mean: f64, horizon_s: f64, ended: f64, early: f64) -> Option<(f64, PhaseType)> {
     let longest = (16.0 * horizon_s.max(mean) / mean).ln();
     let mut best: Option<(f64, PhaseType)> = None;
     for life in 0..LIVES {
         let long_s = 1.0001 * mean * (longest * f64::from(life) / f64::from(LIVES - 1)).exp();
-        let most = mean / long_s * (1.0 - 1e-6);
-        let of = |share: f64| {
+        let max_share = mean / long_s * (1.0 - 1e-6);
+        let mixture = |share: f64| {
             let short_s = (mean - share * long_s) / (1.0 - share);
             PhaseType::hyperexponential(&[(share, long_s), (1.0 - share, short_s)])
         };
-        let off = |share: f64| of(share).share_within(horizon_s) - ended;
+        let excess = |share: f64| mixture(share).share_within(horizon_s) - ended;
         for step in 0..SHARES {
-            let at = |step: u32| most * f64::from(step) / f64::from(SHARES);
+            let at = |step: u32| max_share * f64::from(step) / f64::from(SHARES);
             let (from, to) = (at(step), at(step + 1));
-            let Some(share) = zero(from, to, off).or_else(|| zero(from, to, |p| -off(p))) else {
+            let Some(share) = zero(from, to, excess).or_else(|| zero(from, to, |p| -excess(p)))
+            else {
                 continue;
             };
-            let phases = of(share);
-            let wrong = (phases.share_within(0.25 * horizon_s) - early).abs();
-            if share > 0.0 && best.as_ref().is_none_or(|(least, _)| wrong < *least) {
-                best = Some((wrong, phases));
+            let phases = mixture(share);
+            let error = (phases.share_within(0.25 * horizon_s) - early).abs();
+            if share > 0.0 && best.as_ref().is_none_or(|(min, _)| error < *min) {
+                best = Some((error, phases));
             }
         }
     }
     best
 }
 
-/// The share of times that are over by `time_s`.
+/// The CDF at `time_s`, by bisection of the quantile function.
 fn ended_by(distribution: &Distribution, time_s: f64) -> f64 {
     let (mut below, mut above) = (0.0, 1.0);
     for _ in 0..50 {
@@ -174,7 +174,7 @@ fn ended_by(distribution: &Distribution, time_s: f64) -> f64 {
     below
 }
 
-/// Where a function that goes from below zero to above is zero.
+/// A root of a function that rises through zero between `low` and `high`.
 fn zero(low: f64, high: f64, function: impl Fn(f64) -> f64) -> Option<f64> {
     if function(low) > 0.0 || function(high) < 0.0 {
         return None;
@@ -194,8 +194,8 @@ fn zero(low: f64, high: f64, function: impl Fn(f64) -> f64) -> Option<f64> {
 mod tests {
     use super::*;
 
-    /// Two fits, and what one and two of a kind make of them: the truth is as near to the
-    /// better one as twice the other.
+    /// For one unit and for a pair, the error of the fine fit is at most twice its distance from
+    /// the coarse fit.
     #[test]
     fn the_truth_is_within_twice_the_difference() {
         let mean = 1000.0;

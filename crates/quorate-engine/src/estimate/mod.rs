@@ -1,26 +1,26 @@
-//! From observations to numbers with error bars. Pure: no files, threads, clocks or randomness.
+//! Estimators and confidence intervals. Pure: no files, threads, clocks or randomness.
 //!
-//! | question | where |
+//! | purpose | item |
 //! | --- | --- |
-//! | what was seen, replication by replication | [`Moments`] |
+//! | running mean and variance over replications | [`Moments`] |
 //! | the mean of something rare and skewed, such as downtime | [`rare_total`] |
-//! | the same where large events may not have been seen | [`open_total`] |
+//! | such a mean, allowing for unobserved large events | [`open_total`] |
 //! | the mean of something well behaved | [`mean`] |
 //! | design A against design B on the same random numbers | [`difference`] |
-//! | the same where large events may not have been seen | [`open_difference`] |
-//! | two estimates that know nothing of each other | [`independent_difference`] |
+//! | such a difference, allowing for unobserved large events | [`open_difference`] |
+//! | the difference of independent estimates | [`independent_difference`] |
 //! | a share of trials, a rate over an exposure | [`proportion`], [`poisson_rate`] |
 //! | how long outages last | [`Durations`] |
 //! | a ratio, or another smooth function of several means | [`Joint`] |
-//! | may this mean be believed at all | [`Concentration`] |
-//! | what was not seen, and may matter | [`Unseen`] |
-//! | do two samples come from one distribution | [`kolmogorov_smirnov_two_sample`] |
+//! | whether a few replications dominate a mean | [`Concentration`] |
+//! | a bound on unobserved long events | [`Unseen`] |
+//! | whether two samples have one distribution | [`kolmogorov_smirnov_two_sample`] |
 //! | a distribution that is known by its Laplace transform | [`laplace`] |
 //! | how long requests wait at a busy server | [`queueing`] |
 //!
-//! Nothing seen is an upper bound, never a zero: every interval here stays honest at zero events.
-//! Unavailability is estimated as unavailability, and availability is its
-//! [`complement`](Estimate::complement): `1 - 0.99...` would lose what matters.
+//! A sample without events gives an upper bound, never an exact zero. Unavailability is estimated
+//! directly, and availability is its [`complement`](Estimate::complement), because `1 - 0.99...`
+//! would lose significant digits.
 //!
 //! A confidence level is a number strictly between 0 and 1 (0.95, not 95), and intervals are
 //! two-sided with equal tails.
@@ -66,7 +66,7 @@ pub use significance::{
 };
 pub use unseen::Unseen;
 
-/// A number together with what is known about its error.
+/// A point estimate with its confidence interval.
 ///
 /// Serialises as `{"estimate", "low", "high", "confidence"}`; a bound that is not finite ("no
 /// data, no bound") becomes `null` in JSON.
@@ -126,8 +126,7 @@ impl Estimate {
         }
     }
 
-    /// The same quantity in another unit: estimate and bounds times `factor`, which may be
-    /// negative.
+    /// Multiplies the estimate and its bounds by `factor`, which may be negative.
     #[must_use]
     pub fn scaled(self, factor: f64) -> Self {
         let (a, b) = (self.low * factor, self.high * factor);
@@ -139,8 +138,7 @@ impl Estimate {
         }
     }
 
-    /// The same estimate where only values in `floor..=ceiling` are possible, for example 0..=1
-    /// for an unavailability.
+    /// Clamps the estimate and its bounds, for example to 0..=1 for an unavailability.
     ///
     /// # Panics
     /// If `floor > ceiling` or either is NaN.
@@ -175,7 +173,7 @@ impl Estimate {
     /// Whether the two intervals share a point.
     ///
     /// Two intervals that do not overlap differ; two that do may still differ, and
-    /// [`difference`] is the sharper question.
+    /// [`difference`] is the more powerful test.
     #[must_use]
     pub fn overlaps(&self, other: &Self) -> bool {
         self.low <= other.high && other.low <= self.high

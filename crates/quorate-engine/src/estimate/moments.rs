@@ -185,9 +185,9 @@ mod tests {
     fn empty_and_single() {
         let empty = Moments::new();
         assert!(empty.mean().is_nan() && empty.variance().is_nan());
-        let one: Moments = [3.0].into_iter().collect();
-        assert_eq!(one.mean(), 3.0);
-        assert!(one.variance().is_nan() && one.standard_error().is_nan());
+        let single: Moments = [3.0].into_iter().collect();
+        assert_eq!(single.mean(), 3.0);
+        assert!(single.variance().is_nan() && single.standard_error().is_nan());
     }
 
     proptest! {

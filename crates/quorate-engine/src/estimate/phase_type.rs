@@ -1,12 +1,11 @@
-//! Distributions as chains of memoryless stages, for engines that know only rates.
+//! Phase-type fits of distributions, for engines that need rates. The code calls phases *stages*.
 //!
-//! What is memoryless already, or a sum or a choice of such, is taken as it is. Other
-//! distributions become one with the same first moments: narrower than exponential,
-//! a mixture of two Erlang distributions with a common rate (mean and variance; Tijms,
-//! *A First Course in Stochastic Models*, 2003, appendix B); wider, two exponential
-//! ones of which chance takes one (three moments where such a pair exists, otherwise
-//! mean and variance with balanced means). Where a distribution is narrower than
-//! the allowed number of stages can be, its mean alone is kept.
+//! Exponential, Erlang and hyperexponential distributions are represented exactly, and others by
+//! matching moments. One narrower than exponential becomes a mixture of two Erlang distributions
+//! with a common rate (mean and variance; Tijms, *A First Course in Stochastic Models*, 2003,
+//! appendix B). A wider one becomes a two-phase hyperexponential (three moments if possible,
+//! otherwise mean and variance with balanced means). If the allowed number of phases cannot reach
+//! so low a variance, only the mean is preserved.
 //!
 //! Lifetimes that mostly exceed the horizon are fitted in `super::limited`.
 
@@ -15,12 +14,11 @@ pub use super::stages::{Aim, Kept, PhaseType, Stage};
 use super::stages::{by_moments, by_other_moments};
 use crate::automaton::Distribution;
 
-/// Stages that a sum of exponential stages may have in any case.
+/// An Erlang distribution of up to this many phases is represented exactly, whatever `max_stages`.
 const MAX_EXACT_STAGES: f64 = 64.0;
 
-/// The stages that stand for a distribution with a finite mean above zero, at most
-/// `max_stages` where it is not a sum of stages by itself; and whether they are the
-/// distribution itself.
+/// Fits a distribution with a finite, positive mean, and returns whether the fit is exact. An
+/// approximation has at most `max_stages` phases.
 pub fn fit(distribution: &Distribution, max_stages: usize) -> (PhaseType, bool) {
     let aim = Aim {
         max_stages,
@@ -31,15 +29,13 @@ pub fn fit(distribution: &Distribution, max_stages: usize) -> (PhaseType, bool) 
     (phases, kept == Kept::Everything)
 }
 
-/// The stages that stand for a distribution with a finite mean above zero where it is
-/// used for this.
+/// Like [`fit`], with the settings `aim`. Also returns what the fit preserves.
 pub fn fit_for(distribution: &Distribution, aim: &Aim) -> (PhaseType, Kept) {
     if let Some(phases) = itself(distribution) {
         return (phases, Kept::Everything);
     }
     if let Distribution::Residual(rest) = distribution {
-        // By its own moments the first failures would come too late: no failure is as likely at
-        // once as it is later.
+        // Matching the residual's own moments would make the first failures come too late.
         let (whole, kept) = fit_for(rest.life(), aim);
         return (whole.in_the_middle(), kept);
     }
@@ -54,7 +50,7 @@ pub fn fit_for(distribution: &Distribution, aim: &Aim) -> (PhaseType, Kept) {
     (phases, Kept::Moments)
 }
 
-/// The stages of a distribution that has some.
+/// The exact representation of a distribution that is phase-type.
 fn itself(distribution: &Distribution) -> Option<PhaseType> {
     match distribution {
         Distribution::Exponential { mean } => Some(PhaseType::exponential(*mean)),
@@ -80,7 +76,7 @@ fn itself(distribution: &Distribution) -> Option<PhaseType> {
     }
 }
 
-/// The same for a fixed time of `shift_s` seconds followed by a distribution.
+/// Fits the moments of a fixed time of `shift_s` seconds followed by a distribution.
 pub fn fit_shifted(shift_s: f64, distribution: &Distribution, aim: &Aim) -> PhaseType {
     let [a, b, c] = moments(distribution);
     let s = shift_s;
@@ -176,11 +172,11 @@ mod tests {
             Distribution::lognormal_with_mean(10.0, 1.0),
         ] {
             let (phases, _) = fit(&distribution, 10);
-            let found = moments_of(&phases);
-            for (order, moment) in found.iter().enumerate() {
+            let fitted = moments_of(&phases);
+            for (order, moment) in fitted.iter().enumerate() {
                 assert!(
                     close(*moment, distribution.raw_moment(order as u8 + 1)),
-                    "{distribution:?}: {found:?}"
+                    "{distribution:?}: {fitted:?}"
                 );
             }
         }
@@ -222,7 +218,7 @@ mod tests {
             Distribution::lognormal_with_mean(7.0, 0.832),
             Distribution::lognormal_with_mean(7.0, 8.0),
         ] {
-            let found = [false, true].map(|coarse| {
+            let fitted = [false, true].map(|coarse| {
                 let aim = Aim {
                     max_stages: 16,
                     horizon_s: f64::INFINITY,
@@ -230,11 +226,11 @@ mod tests {
                 };
                 moments_of(&fit_for(&distribution, &aim).0)
             });
-            for moments in &found {
+            for moments in &fitted {
                 assert!((moments[0] / 7.0 - 1.0).abs() < 1e-6, "{distribution:?}");
             }
-            let differ = (found[0][1] / found[1][1] - 1.0).abs();
-            assert!(differ > 0.02, "{distribution:?}: {found:?}");
+            let differ = (fitted[0][1] / fitted[1][1] - 1.0).abs();
+            assert!(differ > 0.02, "{distribution:?}: {fitted:?}");
         }
     }
 

@@ -4,11 +4,11 @@
 //! stand side by side. The offered load is in erlangs: arrivals per second times mean service
 //! time. Waiting times count from the arrival to the start of the service.
 //!
-//! | queue | who waits | formula |
+//! | queue | admission | formula |
 //! | --- | --- | --- |
-//! | M/M/c | everybody, as long as it takes | Erlang C (Erlang 1917) |
-//! | M/M/c/c+K | who finds no free place leaves at once | truncated birth and death chain |
-//! | M/M/c+D | who has waited so long leaves | Barrer 1957, Operations Research 5:644 |
+//! | M/M/c | every request waits until it is served | Erlang C (Erlang 1917) |
+//! | M/M/c/c+K | a full queue rejects requests | truncated birth and death chain |
+//! | M/M/c+D | a request leaves after a timeout | Barrer 1957, Operations Research 5:644 |
 //!
 //! Under processor sharing the number of requests at a station with exponential service times
 //! has the same distribution as under first come first served, so the mean delay is the same
@@ -45,7 +45,7 @@ pub fn erlang_c(servers: u32, offered: f64) -> f64 {
 pub struct Waiting {
     /// Share of the requests that are never served, 0 to 1.
     pub lost: f64,
-    /// Share of the requests that are served after a wait longer than was asked about.
+    /// Share of the requests that are served after a wait longer than the threshold.
     pub late: f64,
     /// Mean wait of those that are served, in seconds; infinite in overload without a limit.
     pub mean_s: f64,
@@ -74,8 +74,7 @@ impl Station {
         f64::from(self.servers) / self.service_s
     }
 
-    /// M/M/c: everybody waits as long as it takes. `late` are those who wait longer than
-    /// `threshold_s`.
+    /// M/M/c: an unbounded queue. `late` counts the waits longer than `threshold_s`.
     #[must_use]
     pub fn without_limit(&self, threshold_s: f64) -> Waiting {
         let spare = f64::from(self.servers) - self.offered;
@@ -94,8 +93,7 @@ impl Station {
         }
     }
 
-    /// M/M/c+D: who is not being served after `patience_s` leaves and is lost. Holds in overload
-    /// as well.
+    /// M/M/c+D: a request still waiting after `patience_s` is lost. Also valid in overload.
     #[must_use]
     pub fn with_patience(&self, patience_s: f64, threshold_s: f64) -> Waiting {
         if self.offered <= 0.0 {
@@ -131,8 +129,8 @@ impl Station {
         }
     }
 
-    /// M/M/c/c+K: who finds all servers busy and all `places` taken is lost. Holds in overload
-    /// as well. The cost grows with the places.
+    /// M/M/c/c+K: a request that finds all servers busy and all `places` of the queue taken is
+    /// lost. Also valid in overload. The cost is linear in `places`.
     #[must_use]
     pub fn with_places(&self, places: u32, threshold_s: f64) -> Waiting {
         let rho = self.utilisation();
@@ -161,9 +159,9 @@ impl Station {
                 log_term += departures.ln() - f64::from(waiting).ln();
             }
             few_departures += log_term.exp();
-            let found = weight(waiting);
-            wait += found * f64::from(waiting + 1);
-            late += found * f64::min(few_departures, 1.0);
+            let mass = weight(waiting);
+            wait += mass * f64::from(waiting + 1);
+            late += mass * f64::min(few_departures, 1.0);
             all += weight(waiting + 1);
         }
         let lost = if self.offered > 0.0 {

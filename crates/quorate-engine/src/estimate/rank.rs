@@ -1,4 +1,4 @@
-//! Which order statistics enclose a quantile: a distribution-free confidence interval.
+//! Distribution-free confidence intervals for quantiles, from order statistics.
 
 use super::Estimate;
 use super::binomial::{ln_at_least, ln_at_most};
@@ -115,9 +115,9 @@ mod tests {
 
     #[test]
     fn a_higher_percentile_needs_more_values() {
-        let least = |quantile| (0..).find(|count| supports(*count, quantile));
+        let min_count = |quantile| (0..).find(|count| supports(*count, quantile));
         assert_eq!(
-            [0.5, 0.9, 0.95, 0.99].map(least),
+            [0.5, 0.9, 0.95, 0.99].map(min_count),
             [20, 36, 72, 368].map(Some)
         );
     }

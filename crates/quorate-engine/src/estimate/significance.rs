@@ -1,4 +1,4 @@
-//! Kolmogorov-Smirnov tests: do durations of the model and of the real system agree?
+//! Kolmogorov-Smirnov tests, which compare simulated durations with measured ones.
 
 use crate::sort::sort_numbers;
 use std::f64::consts::PI;
@@ -13,7 +13,7 @@ pub struct KolmogorovSmirnov {
     pub p_value: f64,
 }
 
-/// Do two samples come from one distribution? `None` when a sample is empty or holds a NaN.
+/// Tests whether two samples have one distribution. `None` when a sample is empty or holds a NaN.
 ///
 /// Tied values, within a sample and across both, are handled as one step.
 #[must_use]
@@ -31,7 +31,7 @@ pub fn kolmogorov_smirnov_two_sample(a: &[f64], b: &[f64]) -> Option<KolmogorovS
     Some(judged(statistic, n * m / (n + m)))
 }
 
-/// Does a sample come from the continuous distribution with the distribution function `cdf`?
+/// Tests whether a sample comes from the continuous distribution function `cdf`.
 /// `None` when the sample is empty or holds a NaN.
 ///
 /// `cdf` must not have been fitted to the sample: the p-value would be far too large.
@@ -149,8 +149,8 @@ mod tests {
             })
             .count();
         assert!((25..=70).contains(&rejected), "{rejected} of 1000 at 5%");
-        let one = kolmogorov_smirnov_one_sample(&sample(500, 0.0), |x| x).expect("valid");
-        assert!(one.p_value > 0.01);
+        let uniform = kolmogorov_smirnov_one_sample(&sample(500, 0.0), |x| x).expect("valid");
+        assert!(uniform.p_value > 0.01);
         let shifted = kolmogorov_smirnov_two_sample(&sample(500, 0.0), &sample(500, 0.2));
         assert!(shifted.expect("valid").p_value < 1e-4);
     }

@@ -1,18 +1,18 @@
-//! Chains of memoryless stages with given moments.
+//! Phase-type distributions, and their construction from moments. A *stage* is a phase.
 
-/// One memoryless stage.
+/// One exponential phase.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Stage {
-    /// How many times per second it ends, in the mean.
+    /// Its exit rate, per second.
     pub rate_per_s: f64,
-    /// The stage that follows; without one, all is over.
+    /// The next phase; `None` for absorption.
     pub next: Option<u16>,
 }
 
-/// A chain of stages, begun at one of some stages.
+/// A phase-type distribution in which each phase has at most one successor.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PhaseType {
-    /// Where it begins, each with its probability; they sum to 1.
+    /// The initial phases, with probabilities that sum to 1.
     pub initial: Vec<(f64, u16)>,
     /// The stages.
     pub stages: Vec<Stage>,
@@ -33,12 +33,11 @@ impl PhaseType {
         }
     }
 
-    /// Two exponential distributions with this mean and variation, each of which has half
-    /// of the mean.
+    /// A two-phase hyperexponential with balanced means: each phase contributes half the mean.
     pub(super) fn balanced(mean: f64, squared_variation: f64) -> PhaseType {
         let tilt = ((squared_variation - 1.0) / (squared_variation + 1.0)).sqrt();
         let share = 0.5 * (1.0 + tilt);
-        // A spread that no number can tell from infinite says nothing.
+        // Fall back if the variation is that of an exponential, or too large to represent.
         if tilt == 0.0 || 1.0 - share < 1e-9 {
             return PhaseType::exponential(mean);
         }
@@ -48,29 +47,29 @@ impl PhaseType {
         ])
     }
 
-    /// The share of times that are over within `time_s`.
+    /// The cumulative distribution function at `time_s`.
     pub fn share_within(&self, time_s: f64) -> f64 {
         let from = |start: u16| {
             let stage = self.stages[usize::from(start)];
             let expected = stage.rate_per_s * time_s;
             // All stages that follow each other have one rate: a Poisson process counts them.
             let mut weight = (-expected).exp();
-            let mut not_over = 0.0;
+            let mut survival = 0.0;
             let (mut at, mut passed) = (Some(start), 0.0);
             while let Some(stage) = at {
-                not_over += weight;
+                survival += weight;
                 passed += 1.0;
                 weight *= expected / passed;
                 at = self.stages[usize::from(stage)].next;
             }
-            1.0 - not_over
+            1.0 - survival
         };
-        let begun = self.initial.iter();
-        begun.map(|(p, start)| p * from(*start)).sum()
+        let initial = self.initial.iter();
+        initial.map(|(p, start)| p * from(*start)).sum()
     }
 
-    /// The same lives, met long after the first one began: each stage as likely as it takes
-    /// time. Such lives end at one rate from the first moment on.
+    /// The equilibrium residual lifetime: it starts in each phase in proportion to the time spent
+    /// there. A renewal process that starts with it has a constant rate.
     pub fn in_the_middle(&self) -> PhaseType {
         let mut times = vec![0.0; self.stages.len()];
         for (p, start) in &self.initial {
@@ -82,14 +81,14 @@ impl PhaseType {
             }
         }
         let mean: f64 = times.iter().sum();
-        let met = times.iter().enumerate().filter(|(_, time)| **time > 0.0);
+        let visited = times.iter().enumerate().filter(|(_, time)| **time > 0.0);
         PhaseType {
-            initial: met.map(|(i, time)| (time / mean, i as u16)).collect(),
+            initial: visited.map(|(i, time)| (time / mean, i as u16)).collect(),
             stages: self.stages.clone(),
         }
     }
 
-    /// One of several exponential ones: probability and mean in seconds.
+    /// A mixture of exponential distributions, each given by probability and mean in seconds.
     pub(super) fn hyperexponential(parts: &[(f64, f64)]) -> PhaseType {
         PhaseType {
             initial: parts
@@ -117,26 +116,25 @@ fn chain(stages: u16, rate_per_s: f64) -> Vec<Stage> {
         .collect()
 }
 
-/// What an approximation is for.
+/// Settings of a phase-type fit.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Aim {
-    /// Stages at most, where a distribution is not a sum of stages by itself.
+    /// Maximum number of phases, unless the distribution is phase-type itself.
     pub max_stages: usize,
-    /// The time that is asked about, in seconds.
+    /// The horizon of the analysis, in seconds.
     pub horizon_s: f64,
-    /// Something worse and otherwise wrong: what differs then is what an approximation
-    /// may be off.
+    /// Whether to make a deliberately worse fit, whose effect estimates the approximation error.
     pub coarse: bool,
 }
 
-/// What stages have in common with the distribution that they stand for.
+/// The properties of a distribution that its fit preserves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kept {
-    /// All.
+    /// The fit is exact.
     Everything,
     /// Up to three moments.
     Moments,
-    /// The mean, and how many times are over within the horizon.
+    /// The mean, and the probability of ending within the horizon.
     Share,
 }
 
@@ -157,8 +155,8 @@ pub(super) fn by_moments(moments: &[f64; 3], max_stages: usize) -> PhaseType {
         .unwrap_or_else(|| PhaseType::balanced(mean, squared_variation))
 }
 
-/// The same mean with another spread: a quarter more where it is narrow, half of what is beyond
-/// exponential where it is wide, and twice as much where it is that of the stages alone.
+/// A coarse fit with the same mean and another variance: a quarter more for a narrow distribution,
+/// half the excess over exponential for a wide one, and double if `max_stages` limits it.
 pub(super) fn by_other_moments(moments: &[f64; 3], max_stages: usize) -> PhaseType {
     let [mean, second, _] = *moments;
     let squared_variation = second / (mean * mean) - 1.0;
@@ -203,6 +201,6 @@ fn three_moments(mean: f64, second: f64, third: f64) -> Option<PhaseType> {
     let short = product / long;
     let share = (a - short) / (long - short);
     let kept = share * long + (1.0 - share) * short;
-    let sound = long > short && (0.0..=1.0).contains(&share) && (kept / a - 1.0).abs() < 1e-9;
-    sound.then(|| PhaseType::hyperexponential(&[(share, long), (1.0 - share, short)]))
+    let is_valid = long > short && (0.0..=1.0).contains(&share) && (kept / a - 1.0).abs() < 1e-9;
+    is_valid.then(|| PhaseType::hyperexponential(&[(share, long), (1.0 - share, short)]))
 }

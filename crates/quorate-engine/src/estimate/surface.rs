@@ -15,24 +15,25 @@ mod regression;
 use calibration::Calibration;
 use regression::{Design, Fit, ScoreTest, Term};
 
-/// Number of bootstrap replicates.
+/// Number of bootstrap replicates. It is even, because they come in opposite pairs.
 pub const REPLICATES: usize = 64;
 /// A part that is positive at fewer points is pooled with the rest.
 const MIN_POINTS: usize = 10;
-/// So is one whose mean share of a point is smaller.
+/// A part whose mean share of the response is smaller is also pooled with the rest.
 const MIN_SHARE: f64 = 0.005;
-/// A rest with a smaller mean share follows the other parts.
+/// A pooled rest with a smaller mean share is not fitted; the other parts are scaled up instead.
 const SMALL_REST: f64 = 0.02;
 /// Where a response may bend, in standard deviations of an input.
 const KNOTS: [f64; 9] = [-2.0, -1.5, -1.0, -0.5, 0.0, 0.5, 1.0, 1.5, 2.0];
 /// A curved term in a noisy response needs this squared t statistic, and this robust one: a single
 /// outlier passes the first but not the second.
 const CURVED_THRESHOLDS: (f64, f64) = (10.0, 6.0);
-/// A term in a response without noise needs this squared t statistic.
+/// A term in a response without noise needs this squared t statistic: two standard errors.
 const EXACT_THRESHOLD: f64 = 4.0;
 /// A residual variance below this needs no further term: about 0.1% of error.
 const NEGLIGIBLE_DISPERSION: f64 = 1e-6;
-/// A slope that only the ranks of the residuals show needs this squared z statistic.
+/// A slope that only the residuals' ranks show needs this squared z statistic: four standard
+/// errors.
 const RANK_THRESHOLD: f64 = 16.0;
 const MAX_TERMS: usize = 40;
 /// Each slope of a noisy part after the first needs this many positive values. More slopes could
@@ -140,13 +141,14 @@ impl Surface {
 
     /// The expected response at these scores.
     pub fn value(&self, scores: &[f64]) -> f64 {
-        self.sum(|p| p.value(&p.coefficients, scores))
+        self.sum(|part| part.value(&part.coefficients, scores))
     }
 
-    /// The same in one bootstrap replicate.
+    /// The expected response in one bootstrap replicate.
     pub fn replicate(&self, replicate: usize, scores: &[f64]) -> f64 {
-        self.sum(|p| {
-            p.levels.get(replicate).unwrap_or(&1.0) * p.value(&p.replicates[replicate], scores)
+        self.sum(|part| {
+            part.levels.get(replicate).unwrap_or(&1.0)
+                * part.value(&part.replicates[replicate], scores)
         })
     }
 
@@ -212,11 +214,11 @@ fn select_terms(design: &Design<'_>, shape: Shape) -> Fit {
 
 /// The most terms that these values can support, with the constant.
 fn max_terms(values: &[f64], is_exact: bool) -> usize {
-    let most = MAX_TERMS.min(values.len() / 2);
+    let max = MAX_TERMS.min(values.len() / 2);
     let positive = values.iter().filter(|value| **value > 0.0).count();
     match is_exact {
-        true => most,
-        false => most.min(2 + positive / POSITIVE_PER_TERM),
+        true => max,
+        false => max.min(2 + positive / POSITIVE_PER_TERM),
     }
 }
 
@@ -264,10 +266,10 @@ fn candidates(fit: &Fit, inputs: &[usize]) -> impl Iterator<Item = Term> {
     let active: Vec<usize> = inputs().filter(is_active).collect();
     let mut all: Vec<Term> = inputs().map(Term::Linear).collect();
     all.extend(inputs().map(|input| Term::Product(input, input)));
-    for (place, &input) in active.iter().enumerate() {
+    for (index, &input) in active.iter().enumerate() {
         all.extend(KNOTS.map(|knot| Term::Hinge(input, knot)));
         all.extend(
-            active[..place]
+            active[..index]
                 .iter()
                 .map(|other| Term::Product(*other, input)),
         );
@@ -380,12 +382,12 @@ mod tests {
         values.iter_mut().step_by(3).for_each(|value| *value = 0.0);
         let outlier = points.iter().position(|z| (0.0..0.4).contains(&z[3]));
         values[outlier.unwrap()] = values.iter().sum();
-        let found = slopes(&values, &points, &[1.0; 8]);
+        let fitted = slopes(&values, &points, &[1.0; 8]);
         assert!(
-            found
+            fitted
                 .iter()
                 .any(|(input, slope)| *input == 3 && *slope > 0.5),
-            "{found:?}"
+            "{fitted:?}"
         );
     }
 

@@ -1,28 +1,27 @@
-//! What was not seen, and would matter.
+//! A bound on long events that a sample may have missed.
 //!
-//! The spread between replications tells of the events that were seen. One that is a
-//! thousand times as long and comes once in three thousand replications is missing from
-//! the mean and from its interval, and nothing in the numbers hints at it.
+//! The variance between replications reflects only observed events. One that is a thousand times as
+//! long and comes once in three thousand replications is missing from both the mean and its
+//! interval, with no sign of it in the data.
 
-/// Events that are shorter than the possible ones by this factor are of another kind.
+/// A possible event counts as unobserved if it exceeds the longest observed one by this factor.
 const OTHER_KIND: f64 = 10.0;
-/// What cannot be excluded is worth a word from this part of the total on.
+/// Unobserved events are reported if they could add more than this share of the total.
 const MATTERS: f64 = 0.1;
 
 /// Events much longer than any that was seen.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Unseen {
-    /// If they come less often than once in so many replications, none need be seen.
+    /// Events rarer than once in this many replications may have been missed.
     pub once_in: f64,
     /// What they may then add to the total of all replications, in its unit.
     pub may_add: f64,
 }
 
 impl Unseen {
-    /// Of `replications` with a `total`, the `longest` event of which is known, where one
-    /// of the length `possible` is no surprise. The confidence level is that of intervals;
-    /// the bound is the one of [`rare_total`](super::rare_total) where nothing was seen.
-    /// `None` where such events were seen, or would not matter.
+    /// Bounds events of length `possible`, given the `total` and the `longest` event of all
+    /// `replications`. The bound is that of [`rare_total`](super::rare_total) for zero events.
+    /// Returns `None` if such events were observed, or would not matter.
     #[must_use]
     pub fn of(
         replications: u64,

@@ -76,7 +76,7 @@ impl Call {
             return;
         };
         let part = (limited_s / wait.mean_s()).min(1.0);
-        self.waits.iter_mut().for_each(|one| one.0 *= 1.0 - part);
+        self.waits.iter_mut().for_each(|wait| wait.0 *= 1.0 - part);
         // The number of other calls beyond the workers is geometric.
         let (busy, mean) = (wait.above(0.0), wait.mean_s() / queue.service_s);
         let workers = f64::from(queue.pooled().workers);
@@ -111,7 +111,7 @@ impl Call {
         let queued =
             |(weight, wait): &(f64, Survival)| weight * self.service.sum_above(wait, seconds);
         let queued: f64 = self.waits.iter().map(queued).sum();
-        let shared: f64 = self.sharing.iter().map(|one| one.above(seconds)).sum();
+        let shared: f64 = self.sharing.iter().map(|class| class.above(seconds)).sum();
         (queued + shared).clamp(0.0, 1.0)
     }
 }

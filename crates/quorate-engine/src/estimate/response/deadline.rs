@@ -6,13 +6,14 @@
 use crate::estimate::queueing::{Station, erlang_b};
 use libm::{exp, expm1, log};
 
-/// A share of `exp(-x)` is rounding error from this `x` on.
+/// A share of `exp(-x)` is rounding error from this `x` on: `exp(-36)` is about `f64::EPSILON`.
 const NEGLIGIBLE: f64 = 36.0;
-/// The trapezoidal rule takes this many steps to each side, on a logistic scale that resolves both ends.
+/// Steps of the trapezoidal rule to each side, on a logistic scale that resolves both ends. With
+/// [`STEP`] they reach log-odds of 24, within 4e-11 of each end.
 const STEPS: i32 = 96;
 const STEP: f64 = 0.25;
 
-/// Of the calls that would be served if the deadline covered only waiting, the share that it aborts.
+/// The share that the deadline aborts in service, among calls that a limit on waiting would serve.
 pub(super) fn overrun(servers: u32, offered: f64, deadline: f64) -> f64 {
     let decay = (offered - f64::from(servers)).abs().min(1.0);
     if deadline.is_infinite() || decay * (deadline - log(f64::from(servers))) > NEGLIGIBLE {
@@ -43,9 +44,7 @@ fn aborted(servers: u32, offered: f64, deadline: f64) -> f64 {
         (left, log_density + log(STEP * waited * left / deadline))
     }));
     // All are divided by the largest, so that none overflows.
-    let scale = points
-        .iter()
-        .fold(0.0, |most, (_, weight)| weight.max(most));
+    let scale = points.iter().fold(0.0, |max, (_, weight)| weight.max(max));
     let waiting: f64 = points.iter().map(|(_, weight)| exp(weight - scale)).sum();
     let late = if excess > 0.0 {
         // Integration by parts, because an overload has a peak that may be narrower than a step.

@@ -28,12 +28,17 @@ impl Pool {
     pub fn new(calls: f64, deadline_s: Option<f64>, queues: &[(f64, Queue<'_>)]) -> Pool {
         let total: f64 = queues.iter().map(|(served, _)| served).sum();
         let time = &NO_TIME;
-        let own = |(served, queue): &(f64, Queue<'_>)| (served / total, queue.with_time(time));
+        let normalise =
+            |(served, queue): &(f64, Queue<'_>)| (served / total, queue.with_time(time));
         Pool {
             calls,
             deadline_s,
-            time: queues.first().map_or(time, |one| one.1.time).clone(),
-            queues: queues.iter().filter(|one| one.0 > 0.0).map(own).collect(),
+            time: queues.first().map_or(time, |entry| entry.1.time).clone(),
+            queues: queues
+                .iter()
+                .filter(|entry| entry.0 > 0.0)
+                .map(normalise)
+                .collect(),
         }
     }
 
@@ -58,16 +63,16 @@ impl Pool {
 
     /// The time that a request spends in all its calls.
     fn all_calls(&self) -> Survival {
-        let one = self.one_call().table();
+        let call = self.one_call().table();
         let (whole, part) = (self.calls as u32, self.calls.fract());
-        let correlation = self.correlation(&one).sqrt();
+        let correlation = self.correlation(&call).sqrt();
         // The sum of equally correlated gamma variates, as one of independent ones.
         let sum = |count: u32| match count {
             0 => Survival::constant(0.0),
-            1 => one.clone(),
+            1 => call.clone(),
             _ => {
-                let common = one.times(1.0 + f64::from(count - 1) * correlation);
-                common.plus(&one.repeated(count - 1).times(1.0 - correlation))
+                let common = call.times(1.0 + f64::from(count - 1) * correlation);
+                common.plus(&call.repeated(count - 1).times(1.0 - correlation))
             }
         };
         if part == 0.0 {
@@ -119,7 +124,7 @@ struct Mixture(Vec<(f64, Call, f64)>);
 
 impl Mixture {
     fn mean(&self, of: impl Fn(&Call, f64) -> f64) -> f64 {
-        let total: f64 = self.0.iter().map(|one| one.0).sum();
+        let total: f64 = self.0.iter().map(|entry| entry.0).sum();
         let parts = self
             .0
             .iter()
@@ -143,7 +148,7 @@ impl Mixture {
 /// Requests that first spend a uniformly distributed time in failed attempts and backoff.
 #[derive(Clone, Copy, Debug)]
 pub struct Retried {
-    /// Of the served requests.
+    /// Their share of the served requests.
     pub share: f64,
     pub between_s: [f64; 2],
 }
@@ -158,11 +163,11 @@ enum Attempt {
 #[derive(Clone, Debug)]
 pub struct Response {
     attempt: Attempt,
-    /// With a table of the last attempt.
+    /// The classes of retried requests, and the survival function of their last attempt.
     retried: Option<(Vec<Retried>, Survival)>,
     /// The share that misses the deadline, and is left out.
     late: f64,
-    /// A time of its order of magnitude, in seconds.
+    /// A typical response time in seconds, which sets the scale of searches and tables.
     pub usual_s: f64,
 }
 
@@ -196,7 +201,7 @@ impl Response {
         response
     }
 
-    /// Of the redispatched requests, keeps those that are answered within a deadline.
+    /// Conditions the distribution of redispatched requests on an answer within the deadline.
     pub(crate) fn within(mut self, deadline_s: Option<f64>) -> Response {
         self.late = deadline_s.map_or(0.0, |seconds| self.above(seconds));
         self
@@ -211,13 +216,13 @@ impl Response {
         let Some((retried, last)) = &self.retried else {
             return attempt;
         };
-        let more = |one: &Retried| {
-            let [from, to] = one.between_s.map(|spent| seconds - spent);
+        let more = |class: &Retried| {
+            let [from, to] = class.between_s.map(|spent| seconds - spent);
             let above = match from > to {
                 true => last.integral(to, from) / (from - to),
                 false => last.above(from),
             };
-            one.share * (above - attempt)
+            class.share * (above - attempt)
         };
         let above = attempt + retried.iter().map(more).sum::<f64>();
         ((above - self.late) / (1.0 - self.late)).clamp(0.0, 1.0)

@@ -3,8 +3,8 @@
 
 /// A calibration must cut the cross-validated squared error to this fraction. On noise it raises it.
 const MAX_ERROR_RATIO: f64 = 0.25;
-/// Or else one of this many groups of neighbours must be off by this much on the log scale, plus
-/// three standard errors.
+/// Number of groups of neighbours, and the log error of a group (a factor of 1.5) that also
+/// justifies a calibration, if it is exceeded by three standard errors.
 const GROUPS: (usize, f64) = (8, 0.4);
 /// Where many observations are zero, a mean needs this many others.
 const MIN_POSITIVE: usize = 6;
@@ -78,7 +78,7 @@ impl Calibration {
     }
 
     pub fn apply(&self, mean: f64) -> f64 {
-        let above = self.0.partition_point(|(known, _)| *known < mean);
+        let above = self.0.partition_point(|(fitted, _)| *fitted < mean);
         match (1..self.0.len()).contains(&above) {
             true => between(self.0[above - 1], self.0[above], mean),
             false => self.0[above.saturating_sub(1)].1,

@@ -6,6 +6,7 @@ use super::{MIN_SHARE, Observations, Part, REPLICATES, Surface, mean_share, sign
 /// Causes without a significant difference are dropped if the others outweigh this multiple of their variance.
 const NOISE_MARGIN: f64 = 4.0;
 
+/// Whether a sum is more than two standard errors from zero.
 fn is_significant(sum: f64, variance: f64) -> bool {
     sum * sum > 4.0 * variance
 }

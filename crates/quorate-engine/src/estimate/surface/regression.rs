@@ -6,11 +6,12 @@
 
 use crate::sort::sort_numbers;
 
-/// Curved terms are constant beyond this score, where there are no observations.
+/// Curved terms are constant beyond this score, for lack of observations: 99% of normal scores lie
+/// within it.
 const EDGE: f64 = 2.6;
 /// The prior scale of an elasticity.
 const ELASTICITY: f64 = 2.0;
-/// The logarithm of a mean stays within this bound, so that nothing overflows.
+/// Bound on the logarithm of a mean. Even its square stays below the overflow of `exp`, at 709.
 const MAX_LOG: f64 = 200.0;
 const MAX_ITERATIONS: usize = 50;
 const TOLERANCE: f64 = 1e-6;
@@ -41,7 +42,7 @@ impl Term {
     pub fn reads(self, input: usize) -> bool {
         match self {
             Term::Constant => false,
-            Term::Linear(own) | Term::Hinge(own, _) => own == input,
+            Term::Linear(index) | Term::Hinge(index, _) => index == input,
             Term::Product(first, second) => first == input || second == input,
             Term::Triple(a, b, c) => [a, b, c].contains(&input),
         }
@@ -102,7 +103,7 @@ impl<'a> Design<'a> {
     }
 
     fn contributions(&self, terms: &[Term], coefficients: &[f64]) -> Vec<Contribution> {
-        let one = |(point, value): (&Vec<f64>, &f64)| {
+        let at_point = |(point, value): (&Vec<f64>, &f64)| {
             let mean = mean(terms, coefficients, point);
             if self.has_constant_error {
                 let ratio = value / mean;
@@ -121,7 +122,7 @@ impl<'a> Design<'a> {
                 weight: root,
             }
         };
-        self.points.iter().zip(&self.values).map(one).collect()
+        self.points.iter().zip(&self.values).map(at_point).collect()
     }
 
     /// The squared z statistic of the correlation between a term and these centred ranks.
@@ -259,8 +260,8 @@ impl Fit {
         let weighted = times(&column, &weights);
         let explained = self.information.solve(products(&self.columns, &weighted));
         let mut residual = column.clone();
-        for (known, coefficient) in self.columns.iter().zip(explained) {
-            residual = added(&residual, -coefficient, known);
+        for (basis, coefficient) in self.columns.iter().zip(explained) {
+            residual = added(&residual, -coefficient, basis);
         }
         let information = dot(&times(&residual, &residual), &weights);
         let scores = times(&residual, &self.scores());
@@ -321,8 +322,8 @@ impl Cholesky {
         for index in 0..rows.len() {
             let (above, rest) = rows.split_at_mut(index);
             let row = &mut rest[0];
-            for (place, other) in above.iter().enumerate() {
-                row[place] = (row[place] - dot(&row[..place], other)) / other[place];
+            for (j, other) in above.iter().enumerate() {
+                row[j] = (row[j] - dot(&row[..j], other)) / other[j];
             }
             let pivot = row[index] - dot(&row[..index], &row[..index]);
             row[index] = pivot.max(1e-12 * row[index]).max(f64::MIN_POSITIVE).sqrt();
@@ -336,9 +337,9 @@ impl Cholesky {
         }
         for (index, row) in self.0.iter().enumerate().rev() {
             vector[index] /= row[index];
-            let known = vector[index];
+            let solved = vector[index];
             for (value, factor) in vector[..index].iter_mut().zip(row) {
-                *value -= known * factor;
+                *value -= solved * factor;
             }
         }
         vector
