@@ -18,19 +18,20 @@ const MAX_UNSEEN_WORK: f64 = 0.5;
 const LEAST_VARIANCE: (f64, f64) = (0.03, 0.3);
 /// A stratum gets at most this multiple of its count where its exposure is unusually large.
 const MAX_MULTIPLE: f64 = 16.0;
-/// The share of the work that is spread evenly over the strata.
+/// The share of the work that is spread evenly over the strata, so that a stratum is still sampled
+/// if the pilot underestimated it.
 const EVEN_SHARE: f64 = 0.15;
 /// The weight of the number of lost-write events, beside that of a service's downtime.
 const LOSS_WEIGHT: f64 = 0.1;
-/// Rare losses get at most this much work for each unit that the downtime gets.
+/// Rare losses get at most this much work per unit that the downtime gets: under a quarter of all.
 const MAX_LOSS_WORK: f64 = 0.3;
-/// Deviations need enough different usual courses to start from.
+/// Maximum deviations per sampled usual course, so that they start from enough different courses.
 const DEVIATIONS_PER_COURSE: f64 = 8.0;
 
 /// How the variance of a stratum is estimated.
 #[derive(Clone, Copy)]
 enum Variance {
-    /// Plus this share of the second moment.
+    /// The sample variance, plus this share of the second moment.
     BetweenReplications(f64),
     /// The second moment alone, for replications with different inputs.
     PerExposure,
@@ -41,14 +42,14 @@ enum Variance {
 pub struct Allocation {
     /// By the name of the stratum.
     counts: BTreeMap<String, f64>,
-    /// For a stratum that the pilot did not have.
+    /// The count for a stratum that the pilot did not have.
     otherwise: f64,
-    /// Where counts follow the inputs: the exposure for which each holds.
+    /// If counts scale with the inputs, the exposure at which each count applies.
     exposures: BTreeMap<String, f64>,
 }
 
 impl Allocation {
-    /// The same number for all strata.
+    /// Gives every stratum `count` incidents.
     pub fn even(count: u32) -> Allocation {
         Allocation {
             counts: BTreeMap::new(),
@@ -57,7 +58,7 @@ impl Allocation {
         }
     }
 
-    /// Divides this many events of a replication, from the replications of a pilot.
+    /// Divides a budget of `events` per replication among the strata, based on a pilot run.
     pub fn neyman(pilot: &[IncidentTotals], events: f64) -> Allocation {
         Allocation::of(
             pilot,
@@ -66,8 +67,8 @@ impl Allocation {
         )
     }
 
-    /// The same for a small replication that must show every cause. It gains less from stratified
-    /// durations.
+    /// Like [`Self::neyman`], for a small replication that must show every cause. It gains less
+    /// from stratified durations.
     pub fn small(pilot: &[IncidentTotals], events: f64) -> Allocation {
         Allocation::of(
             pilot,
@@ -77,7 +78,7 @@ impl Allocation {
         .at_least_one()
     }
 
-    /// The same for inputs that are drawn from their ranges, from weighted replications at such
+    /// Like [`Self::neyman`], for inputs drawn from their ranges, with a weighted pilot at such
     /// inputs. Each usual course is simulated at least once: other inputs may make it an outage.
     pub fn over_ranges(pilot: &[IncidentTotals], events: f64) -> Allocation {
         let mut allocation = Allocation::of(pilot, events, Variance::PerExposure);
@@ -92,7 +93,7 @@ impl Allocation {
         allocation
     }
 
-    /// For drawn inputs with this likelihood ratio.
+    /// Adapts the allocation to drawn inputs with the likelihood ratio `weight`.
     #[must_use]
     pub fn weighted(&self, weight: f64) -> Allocation {
         let mut weighted = self.clone();
@@ -111,10 +112,10 @@ impl Allocation {
 
     fn of(pilot: &[IncidentTotals], events: f64, variance: Variance) -> Allocation {
         let mut strata: BTreeMap<&str, Vec<&StratumTotals>> = BTreeMap::new();
-        for one in pilot.iter().flat_map(|totals| &totals.strata) {
-            strata.entry(&one.name).or_default().push(one);
+        for totals in pilot.iter().flat_map(|totals| &totals.strata) {
+            strata.entry(&totals.name).or_default().push(totals);
         }
-        strata.retain(|_, samples| samples.iter().any(|one| one.samples > 0));
+        strata.retain(|_, samples| samples.iter().any(|totals| totals.samples > 0));
         let scales = Scales::of(pilot);
         let strata = Vec::from_iter(strata.values().map(|all| Pilot::of(all, &scales, variance)));
         let work = |variance: fn(&Pilot<'_>) -> f64| -> f64 {
@@ -123,42 +124,43 @@ impl Allocation {
                 .map(|pilot| (variance(pilot) * pilot.cost).sqrt())
                 .sum()
         };
-        let limited = |variance, most: f64| {
-            let ratio = most * work(|pilot| pilot.variance) / work(variance);
+        let limited = |variance, max_ratio: f64| {
+            let ratio = max_ratio * work(|pilot| pilot.variance) / work(variance);
             if ratio > 0.0 {
                 (ratio * ratio).min(1.0)
             } else {
                 1.0
             }
         };
-        let of_unseen = limited(|pilot| pilot.unseen, MAX_UNSEEN_WORK);
-        let of_losses = limited(|pilot| pilot.losses, MAX_LOSS_WORK);
+        let unseen_weight = limited(|pilot| pilot.unseen, MAX_UNSEEN_WORK);
+        let loss_weight = limited(|pilot| pilot.losses, MAX_LOSS_WORK);
         let effort = |pilot: &Pilot<'_>| {
-            ((pilot.variance + of_unseen * pilot.unseen + of_losses * pilot.losses) * pilot.cost)
+            ((pilot.variance + unseen_weight * pilot.unseen + loss_weight * pilot.losses)
+                * pilot.cost)
                 .sqrt()
         };
         let total: f64 = strata.iter().map(effort).sum();
         let even = 1.0 / strata.len() as f64;
-        let wanted = |one: &Pilot<'_>| {
+        let wanted = |pilot: &Pilot<'_>| {
             let share = if total > 0.0 {
-                effort(one) / total
+                effort(pilot) / total
             } else {
                 even
             };
-            (EVEN_SHARE * even + (1.0 - EVEN_SHARE) * share) * events / one.cost
+            (EVEN_SHARE * even + (1.0 - EVEN_SHARE) * share) * events / pilot.cost
         };
         let mut deviations = BTreeMap::new();
-        for one in strata.iter().filter(|one| !one.is_usual()) {
-            *deviations.entry(one.first.stratum.initiator).or_default() += wanted(one);
+        for pilot in strata.iter().filter(|pilot| !pilot.is_usual()) {
+            *deviations.entry(pilot.first.stratum.initiator).or_default() += wanted(pilot);
         }
-        let counts = strata.iter().map(|one| {
-            let deviations = deviations.get(&one.first.stratum.initiator);
-            let least = deviations
-                .filter(|_| one.is_usual())
+        let counts = strata.iter().map(|pilot| {
+            let deviations = deviations.get(&pilot.first.stratum.initiator);
+            let min = deviations
+                .filter(|_| pilot.is_usual())
                 .map_or(0.0, |count: &f64| {
                     (count / DEVIATIONS_PER_COURSE).max(count.min(1.0))
                 });
-            (one.first.name.clone(), rounded(wanted(one).max(least)))
+            (pilot.first.name.clone(), rounded(wanted(pilot).max(min)))
         });
         let counts = BTreeMap::from_iter(counts);
         let mut sorted = Vec::from_iter(counts.values().copied());
@@ -170,11 +172,11 @@ impl Allocation {
         }
     }
 
-    /// A power of two. Below one it is the probability of a single incident.
+    /// Incidents of a stratum: a power of two. Below 1, the probability of a single incident.
     pub(super) fn count(&self, stratum: &str, exposure: f64) -> f64 {
         let count = *self.counts.get(stratum).unwrap_or(&self.otherwise);
         self.exposures.get(stratum).map_or(count, |usual| {
-            // Half the work follows the exposure, as the mean asks. Percentiles need the other half.
+            // Half the work scales with the exposure, for the mean. Percentiles need the rest.
             let multiple = (0.5 + 0.5 * exposure / usual).min(MAX_MULTIPLE);
             rounded(count * multiple).max(count.min(1.0))
         })
@@ -205,14 +207,14 @@ impl Scales {
         pilot
             .iter()
             .for_each(|totals| all.add(totals, 1.0 / pilot.len() as f64));
-        let services = strata().next().map_or(0, |one| one.services.len());
+        let services = strata().next().map_or(0, |totals| totals.services.len());
         let healthy_s =
             std::iter::repeat_n(&0.0, services).chain(all.healthy_requests_s.as_flattened());
         Scales {
             replications: pilot.len(),
             failed_s: healthy_s
                 .enumerate()
-                .map(|(at, healthy_s)| healthy_s + mean(&|totals| totals.measure(at).sum))
+                .map(|(index, healthy_s)| healthy_s + mean(&|totals| totals.measure(index).sum))
                 .collect(),
             losses: mean(&losses),
         }
@@ -220,15 +222,15 @@ impl Scales {
 }
 
 fn losses(totals: &StratumTotals) -> f64 {
-    totals.losses.iter().map(|one| one.events).sum()
+    totals.losses.iter().map(|system| system.events).sum()
 }
 
-/// What the pilot has shown of one stratum.
+/// The pilot's estimates for one stratum.
 struct Pilot<'a> {
     first: &'a StratumTotals,
     /// The relative variance that the stratum would add with one incident per replication.
     variance: f64,
-    /// The same for the outages that the pilot may have missed, and for lost writes.
+    /// Relative variances of the outages that the pilot may have missed, and of lost writes.
     unseen: f64,
     losses: f64,
     /// Events per incident.
@@ -237,9 +239,10 @@ struct Pilot<'a> {
 
 impl<'a> Pilot<'a> {
     fn of(all: &[&'a StratumTotals], scales: &Scales, method: Variance) -> Pilot<'a> {
-        let sum =
-            |value: &dyn Fn(&StratumTotals) -> f64| all.iter().map(|one| value(one)).sum::<f64>();
-        let samples: f64 = sum(&|one| f64::from(one.samples));
+        let sum = |value: &dyn Fn(&StratumTotals) -> f64| {
+            all.iter().map(|totals| value(totals)).sum::<f64>()
+        };
+        let samples: f64 = sum(&|totals| f64::from(totals.samples));
         let (each, replications) = (samples / all.len() as f64, scales.replications as f64);
         let second_moment = |squares: &dyn Fn(&StratumTotals) -> f64| match method {
             Variance::BetweenReplications(_) => each * sum(squares) / replications,
@@ -251,32 +254,35 @@ impl<'a> Pilot<'a> {
             }
         };
         let variance = |value: &dyn Fn(&StratumTotals) -> f64, second_moment: f64| {
-            let Variance::BetweenReplications(least) = method else {
+            let Variance::BetweenReplications(floor) = method else {
                 return second_moment;
             };
             let absent = (all.len()..scales.replications).map(|_| 0.0);
-            let totals = Moments::from_iter(all.iter().map(|one| value(one)).chain(absent));
-            each * totals.variance() + least * second_moment
+            let totals = Moments::from_iter(all.iter().map(|totals| value(totals)).chain(absent));
+            each * totals.variance() + floor * second_moment
         };
         let unseen = match all[0].stratum.course {
             Course::Usual => UNSEEN.0,
             _ => UNSEEN.1,
         };
-        let of_long_outages = second_moment(&|totals| totals.unseen.squares);
-        let unseen = unseen * of_long_outages;
-        let (mut total, mut total_unseen, mut of_losses) = (0.0, 0.0, 0.0);
-        for (at, scale) in (scales.failed_s.iter().enumerate()).filter(|(_, one)| **one > 0.0) {
+        let long_moment = second_moment(&|totals| totals.unseen.squares);
+        let unseen = unseen * long_moment;
+        let (mut total, mut total_unseen, mut loss_variance) = (0.0, 0.0, 0.0);
+        for (index, scale) in
+            (scales.failed_s.iter().enumerate()).filter(|(_, scale)| **scale > 0.0)
+        {
             let seen = variance(
-                &|one| one.measure(at).sum,
-                second_moment(&|one| one.measure(at).squares),
+                &|totals| totals.measure(index).sum,
+                second_moment(&|totals| totals.measure(index).squares),
             );
-            // Over wide ranges a few points hold most of the variance, and may have had no outage. All
-            // points tell how much of a long outage an incident has.
+            // Over wide ranges a few points hold most of the variance, and may have had no outage.
+            // So the severity, as a fraction of a long outage, is averaged over all points.
             let severity = sum(&|totals| {
-                (totals.measure(at).squares / totals.unseen.squares.max(f64::MIN_POSITIVE)).min(1.0)
+                (totals.measure(index).squares / totals.unseen.squares.max(f64::MIN_POSITIVE))
+                    .min(1.0)
             });
             let seen = match method {
-                Variance::PerExposure => seen.max(of_long_outages * severity / all.len() as f64),
+                Variance::PerExposure => seen.max(long_moment * severity / all.len() as f64),
                 Variance::BetweenReplications(_) => seen,
             };
             total += seen / (scale * scale);
@@ -285,15 +291,15 @@ impl<'a> Pilot<'a> {
         if scales.failed_s.iter().all(|scale| *scale <= 0.0) {
             total_unseen = unseen;
         } else if scales.losses > 0.0 {
-            let seen = variance(&losses, second_moment(&|one| one.lost_events.squares));
-            of_losses = LOSS_WEIGHT * seen / (scales.losses * scales.losses);
+            let seen = variance(&losses, second_moment(&|totals| totals.lost_events.squares));
+            loss_variance = LOSS_WEIGHT * seen / (scales.losses * scales.losses);
         }
         Pilot {
             first: all[0],
             variance: total,
             unseen: total_unseen,
-            losses: of_losses,
-            cost: sum(&|one| one.work as f64) / samples,
+            losses: loss_variance,
+            cost: sum(&|totals| totals.work as f64) / samples,
         }
     }
 

@@ -1,4 +1,4 @@
-//! Tells background timers, which run in a healthy cluster, from those of an incident.
+//! Separates background timers, which run in a healthy cluster, from those of an incident.
 //!
 //! Any rule gives an unbiased estimate. A poor one only makes incidents too long or too short.
 
@@ -8,17 +8,17 @@ use crate::engine::delays::{Delays, pick};
 use crate::model::{Cause, Model};
 use crate::sort::Sort;
 
-/// A timer that alternates between a life and a repair is in a life if its mean is at least this
-/// fraction of the shortest initial one.
+/// A timer that alternates between failure and repair counts as a time to failure if its mean is at
+/// least this fraction of the shortest initial one.
 const SHORTEST_LIFE: f64 = 0.1;
-/// A random timer that does not run at the start is a life from this mean on: 30 days.
+/// Smallest mean at which a random timer that is unarmed at the start is a time to failure.
 const LONG_S: f64 = 30.0 * 86_400.0;
 
 pub(super) struct Background {
     pub delays: Delays,
     /// For each timer, the mean delay from which it counts as background.
     least_mean_s: Vec<f64>,
-    /// For the timer of a node, the stream of its lives. Its repairs may be just as long.
+    /// For a node's timer, the stream of its times to failure. Its repairs may be just as long.
     lives: Vec<Option<StreamId>>,
     /// The random timers, ordered by source.
     pub random: Vec<RandomTimer>,
@@ -76,11 +76,12 @@ impl Background {
             source: sources.source_of(timer),
             kind: sources.kind(timer),
         };
-        let mut random = Vec::from_iter(timers().filter(|one| is_random(*one)).map(with_source));
-        random.order_by_key(|one| one.source);
+        let mut random =
+            Vec::from_iter(timers().filter(|timer| is_random(*timer)).map(with_source));
+        random.order_by_key(|entry| entry.source);
         let mut slots = vec![None; blueprint.timer_count()];
-        for (slot, one) in (0..).zip(&random) {
-            slots[one.timer.0 as usize] = Some(slot);
+        for (slot, entry) in (0..).zip(&random) {
+            slots[entry.timer.0 as usize] = Some(slot);
         }
         Background {
             least_mean_s: least_mean_s.collect(),
@@ -97,9 +98,9 @@ impl Background {
 
     #[inline]
     pub fn includes(&self, timer: Timer, delay: Delay, stream: StreamId) -> bool {
-        let least_s = self.least_mean_s[timer.0 as usize];
-        least_s.is_finite()
-            && self.delays.mean_s(delay) >= least_s
+        let min_s = self.least_mean_s[timer.0 as usize];
+        min_s.is_finite()
+            && self.delays.mean_s(delay) >= min_s
             && self.lives[timer.0 as usize].is_none_or(|lives| lives == stream)
     }
 
@@ -111,8 +112,8 @@ impl Background {
 
     /// The slots of one source's random timers.
     pub fn slots_of(&self, source: u32) -> std::ops::Range<usize> {
-        let from = self.random.partition_point(|one| one.source < source);
-        from..self.random.partition_point(|one| one.source <= source)
+        let from = self.random.partition_point(|entry| entry.source < source);
+        from..self.random.partition_point(|entry| entry.source <= source)
     }
 }
 

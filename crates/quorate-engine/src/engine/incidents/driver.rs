@@ -11,7 +11,7 @@ use crate::engine::delays::pick;
 use crate::engine::memo::Scheduler;
 use crate::engine::streams::Streams;
 
-/// A mishap is always the unlikely branch of its choice. Any other is up to this probability.
+/// A branch is unlikely up to this probability. A mishap counts as unlikely at any probability.
 const UNLIKELY: f64 = 0.01;
 
 /// How a trajectory samples.
@@ -46,7 +46,7 @@ enum Choice {
 pub(super) struct Sampling {
     pub streams: Streams,
     variates: Variates,
-    /// For each stream that is not a timer's.
+    /// The kind of choice of each stream that does not belong to a timer.
     choices: Vec<Choice>,
     victims: Victims,
     pub mode: Mode,
@@ -56,7 +56,7 @@ pub(super) struct Sampling {
     pub emphasis: f64,
     /// Whether the next recovery time is drawn with more weight on its tail.
     favours_long: bool,
-    /// Whether that outlasts the event. The recovery from a bad release begins once it is noticed.
+    /// Whether `favours_long` outlasts the event: recovery from a bad release begins on detection.
     awaits_recovery: bool,
     pub branches: Vec<Branch>,
     /// The index in `branches` at which to deviate, and the random numbers from there on.

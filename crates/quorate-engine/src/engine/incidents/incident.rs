@@ -51,7 +51,7 @@ pub(super) struct IncidentSimulator<'m, const W: usize> {
     pub trajectory: Trajectory<'m, W>,
     warm_up: Nanos,
     end: Nanos,
-    /// Those of the last incident, after its last deviation.
+    /// The windows of the last incident, after its last deviation.
     pub windows: Vec<Window>,
     began: Nanos,
     observation: Observation,
@@ -118,9 +118,9 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         if let Some(tracer) = &mut self.tracer {
             tracer.resume(Origin::START);
         }
-        let ledgers = trajectory.current.ledgers.iter();
+        let trackers = trajectory.current.ledgers.iter();
         self.losses.clear();
-        (self.losses).extend(ledgers.map(|ledger| Losses::until(ledger, Nanos::ZERO)));
+        (self.losses).extend(trackers.map(|tracker| Losses::until(tracker, Nanos::ZERO)));
     }
 
     /// Simulates the incident with these deviations, each with the random numbers that follow it.
@@ -167,10 +167,10 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         // Rare sources tend to do more harm, so each is chosen by the square root of its rate.
         self.weights.clear();
         let is_same = |a: &RandomTimer, b: &RandomTimer| a.source == b.source;
-        for same in background.random.chunk_by(is_same) {
-            let hazards = &self.hazards[self.weights.len()..][..same.len()];
+        for timers in background.random.chunk_by(is_same) {
+            let hazards = &self.hazards[self.weights.len()..][..timers.len()];
             let root = hazards.iter().sum::<f64>().sqrt().max(f64::MIN_POSITIVE);
-            let preference = if same[0].kind == Kind::Node {
+            let preference = if timers[0].kind == Kind::Node {
                 NODE_PREFERENCE
             } else {
                 1.0
@@ -188,10 +188,10 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             .timers
             .end_of_recoveries(background)
             .since(period.from);
-        let to_come = hazard * remaining.seconds() / period.seconds();
-        let natural = to_come / (1.0 + to_come);
-        for (weight, own) in self.weights.iter_mut().zip(&self.hazards) {
-            *weight += natural * (total * own / hazard - *weight);
+        let expected = hazard * remaining.seconds() / period.seconds();
+        let natural = expected / (1.0 + expected);
+        for (weight, slot_hazard) in self.weights.iter_mut().zip(&self.hazards) {
+            *weight += natural * (total * slot_hazard / hazard - *weight);
         }
         let slot = pick(&self.weights, point.decide(Decision::Timer));
         (current.timers).force(background, slot, period, point.decide(Decision::Time));
@@ -287,8 +287,8 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
                 tracer.begin(0);
             }
         }
-        for (losses, ledger) in self.losses.iter_mut().zip(&current.ledgers) {
-            *losses = Losses::until(ledger, at).since(*losses);
+        for (losses, tracker) in self.losses.iter_mut().zip(&current.ledgers) {
+            *losses = Losses::until(tracker, at).since(*losses);
         }
         Ending {
             duration: at.since(self.began),

@@ -14,7 +14,7 @@ use std::rc::Rc;
 /// A fault during a reaction of a second can do more harm than any during a repair of hours. So this
 /// share of a course's faults goes by the fourth root of the lengths of its windows.
 const SHORT_SHARE: f64 = 0.3;
-/// A course of a thinly sampled stratum has a large weight, so it is split as if there were this many.
+/// Lower bound on the sample count used for splitting: courses of a thin stratum weigh heavily.
 const FEWEST_SAMPLES: f64 = 8.0;
 
 /// Where the courses of one stratum could meet a further fault.
@@ -28,22 +28,22 @@ pub(super) struct FaultWindows {
     pub discarded: u32,
 }
 
-/// What a replication has shown so far.
+/// Running estimates of a replication, which bound the downtime that a further fault could add.
 pub(super) struct Stakes {
     pub faults_per_s: f64,
     pub slowest_repair: Nanos,
-    /// The mean length of an outage that nobody ends, or zero if there is none.
+    /// The mean length of an outage that lasts to the horizon, or zero if none can.
     pub permanent_s: f64,
-    /// That of the most available service.
+    /// The downtime of the most available service.
     pub downtime_s: f64,
 }
 
 impl Stakes {
     /// The share of the downtime that these windows would hold if any fault in them were an outage.
     fn share(&self, group: &[Opportunity]) -> f64 {
-        let downtime_s = group.iter().map(|place| match place.deviation {
+        let downtime_s = group.iter().map(|candidate| match candidate.deviation {
             Deviation::Fault(period) => {
-                place.weight
+                candidate.weight
                     * unseen_outage_s(period.to.since(period.from), self.slowest_repair)
                         .max(self.permanent_s)
             }
@@ -101,7 +101,7 @@ impl FaultWindows {
         let groups = std::mem::take(&mut self.groups);
         let samples = f64::from(stratum.samples);
         let all: f64 = groups.values().map(|group| total_weight(group)).sum();
-        let by_chance = f64::max(
+        let natural = f64::max(
             stakes.faults_per_s * samples / stratum.incidents,
             f64::from(std::mem::take(&mut self.discarded)) / all,
         );
@@ -110,7 +110,7 @@ impl FaultWindows {
             let weight = total_weight(&group);
             let density = self.densities.entry(open_faults);
             let density = density.or_insert_with(|| samples * stakes.share(&group) / weight);
-            let count = (weight * density.max(by_chance)).min(2.0 * samples);
+            let count = (weight * density.max(natural)).min(2.0 * samples);
             (open_faults, group, rounded(count))
         };
         groups.into_iter().map(with_count).collect()

@@ -12,7 +12,7 @@ use crate::world::load::Load;
 #[derive(Clone, Copy)]
 pub enum BadRequests {
     Failed,
-    /// They fail or miss the latency objective. None are counted without an objective.
+    /// Failed or slower than the latency objective. None are counted without an objective.
     Missed,
 }
 
@@ -26,12 +26,12 @@ pub(super) struct RequestCounter<'m, const W: usize> {
     /// For each demand: the recorder's counts at the start of the period, and the sum of the periods.
     before: Vec<[f64; 2]>,
     counted: Vec<[f64; 2]>,
-    /// The mean time between its requests, once a plain simulation has finished.
+    /// The mean time between the requests of each demand, once a plain simulation has finished.
     seconds_each: Vec<f64>,
 }
 
 impl<'m, const W: usize> RequestCounter<'m, W> {
-    /// None without a demand.
+    /// Returns `None` if the model has no demand.
     pub fn new(model: &'m Model<W>, warm_up: Nanos) -> Option<Self> {
         let load = model.load()?;
         Some(RequestCounter {
@@ -51,7 +51,7 @@ impl<'m, const W: usize> RequestCounter<'m, W> {
         self.recorder.save(checkpoint);
     }
 
-    /// Starts again with nothing counted. It must then follow the state at that time.
+    /// Resets the counts to zero at a checkpoint. The caller must then pass in its state.
     pub fn restore(&mut self, checkpoint: &Checkpoint) {
         self.counted.fill([0.0; 2]);
         self.recorder.resume(checkpoint);

@@ -29,10 +29,10 @@ const MIN_HEALTHY: f64 = 0.4;
 /// A course with later faults is likely from this fraction of the mean weight in its stratum.
 const LIKELY: f64 = 0.1;
 
-/// The emphasis of hundreds of unlikely victims would overflow.
+/// Cap on the emphasis, which would overflow with hundreds of unlikely victims.
 const MAX_EMPHASIS: f64 = 1e30;
 
-/// The places at which usual courses could take another course.
+/// A deviating course, and the opportunities at which usual courses could switch to it.
 type Deviations = (Course, Vec<Opportunity>);
 
 /// Simulates replications of one model in sequence.
@@ -83,8 +83,8 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         self
     }
 
-    /// Tells whether enough faults stop a service until the horizon. Later faults then matter although
-    /// they are very rare.
+    /// Sets whether enough faults stop a service until the horizon. Later faults then matter
+    /// although they are very rare.
     #[must_use]
     pub fn staying_down(mut self, may_stay_down: bool) -> Self {
         self.may_stay_down = may_stay_down;
@@ -141,10 +141,10 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         for (initiator, starts) in std::mem::take(&mut self.starts.by_initiator) {
             let (usual, deviations) = self.usual(initiator, &starts, allocation, seed)?;
             totals.strata.push(usual);
-            for (course, places) in deviations {
+            for (course, candidates) in deviations {
                 let mut sums = self.empty(
                     Stratum { initiator, course },
-                    total_weight(&places),
+                    total_weight(&candidates),
                     allocation,
                 );
                 let (size, mut windows) = (
@@ -152,7 +152,7 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
                     FaultWindows::default(),
                 );
                 (sums.samples, sums.incidents) =
-                    self.deviate(&places, size, &mut sums, &mut windows)?;
+                    self.deviate(&candidates, size, &mut sums, &mut windows)?;
                 later.push((totals.strata.len(), windows));
                 totals.strata.push(sums);
             }
@@ -167,9 +167,9 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             };
             for (index, windows) in &mut later {
                 let sums = &mut totals.strata[*index];
-                for (open_faults, places, count) in windows.take(sums, &stakes) {
+                for (open_faults, candidates, count) in windows.take(sums, &stakes) {
                     let seed = seed_of(seed ^ (depth << 8 | open_faults) as u64, &sums.name);
-                    self.deviate(&places, (count, seed), sums, windows)?;
+                    self.deviate(&candidates, (count, seed), sums, windows)?;
                 }
             }
         }
@@ -227,9 +227,9 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
                 .iter()
                 .enumerate()
             {
-                let of_stream = branches.entry(branch.stream.place());
-                let (_, same) = of_stream.or_insert((branch.stream, Vec::new()));
-                same.push(Opportunity {
+                let entry = branches.entry(branch.stream.place());
+                let (_, opportunities) = entry.or_insert((branch.stream, Vec::new()));
+                opportunities.push(Opportunity {
                     path: path.clone(),
                     deviation: Deviation::Branch(index),
                     weight: selection.each * branch.probability,
@@ -245,24 +245,32 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         Ok((sums, branches.chain(faults).collect()))
     }
 
-    /// Forces `count` deviations at these places. Returns the samples, and the incidents that they
-    /// stand for.
+    /// Forces `count` deviations among `candidates`. Returns the number of samples, and of the
+    /// incidents that they represent.
     fn deviate(
         &mut self,
-        places: &[Opportunity],
+        candidates: &[Opportunity],
         (count, seed): (f64, u64),
         sums: &mut StratumTotals,
         windows: &mut FaultWindows,
     ) -> Result<(u32, f64), SimulationError> {
-        let selection = Selection::of(places.iter().map(|place| place.weight), count, seed);
+        let selection = Selection::of(
+            candidates.iter().map(|candidate| candidate.weight),
+            count,
+            seed,
+        );
         let mut incidents = 0.0;
         for &(index, point) in &selection.chosen {
-            let place = &places[index];
-            let mut path = Path::clone(&place.path);
-            path.deviations.push((place.deviation, point));
-            path.emphasis = place.emphasis;
-            incidents +=
-                self.simulate(&Rc::new(path), selection.each / place.guide, sums, windows)?;
+            let candidate = &candidates[index];
+            let mut path = Path::clone(&candidate.path);
+            path.deviations.push((candidate.deviation, point));
+            path.emphasis = candidate.emphasis;
+            incidents += self.simulate(
+                &Rc::new(path),
+                selection.each / candidate.guide,
+                sums,
+                windows,
+            )?;
         }
         Ok((selection.chosen.len() as u32, incidents))
     }

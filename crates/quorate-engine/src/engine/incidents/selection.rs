@@ -22,19 +22,19 @@ pub(super) struct Opportunity {
     /// The weight by which it is selected, and the part of that which only guides the selection.
     pub weight: f64,
     pub guide: f64,
-    /// That of the path with this deviation.
+    /// The [`Path::emphasis`] after this deviation.
     pub emphasis: f64,
 }
 
 pub(super) fn total_weight(opportunities: &[Opportunity]) -> f64 {
-    opportunities.iter().map(|place| place.weight).sum()
+    opportunities.iter().map(|candidate| candidate.weight).sum()
 }
 
-/// Some of a list of items, selected in proportion to their weights.
+/// A sample of items, drawn in proportion to their weights.
 pub(super) struct Selection {
-    /// The index of each, with its random numbers.
+    /// The index of each sampled item, with its random numbers.
     pub chosen: Vec<(usize, Point)>,
-    /// The weight that each stands for.
+    /// The weight that each sample represents.
     pub each: f64,
 }
 

@@ -11,7 +11,7 @@ use rand::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use std::collections::BTreeMap;
 
-/// Equidistant times at which the state is saved for random faults.
+/// Equidistant times at which the state is saved for random faults: every three days of a year.
 const GRID: u64 = 128;
 /// States that are saved for the scheduled events of each source.
 const RESERVOIR: usize = 32;
@@ -77,8 +77,8 @@ impl<'m, const W: usize> Starts<'m, W> {
                     };
                     let seen = scheduled.entry(initiator).or_default();
                     *seen += 1;
-                    let place = (generator.next_u64() % *seen) as usize;
-                    self.add_scheduled(trajectory, initiator, place);
+                    let slot = (generator.next_u64() % *seen) as usize;
+                    self.add_scheduled(trajectory, initiator, slot);
                 }
                 if let Some(requests) = &mut trajectory.requests {
                     requests.start_period(period.from);
@@ -106,12 +106,14 @@ impl<'m, const W: usize> Starts<'m, W> {
         let snapshot = self.save(trajectory);
         let (timers, background) = (&trajectory.current.timers, &trajectory.background);
         let mut slots = 0..;
-        for same in background.random.chunk_by(|a, b| a.source == b.source) {
-            let slots = slots.by_ref().take(same.len());
-            let hazard: f64 = slots.map(|at| timers.hazard(background, at, period)).sum();
+        for group in background.random.chunk_by(|a, b| a.source == b.source) {
+            let slots = slots.by_ref().take(group.len());
+            let hazard: f64 = slots
+                .map(|slot| timers.hazard(background, slot, period))
+                .sum();
             if hazard > 0.0 {
                 let initiator = Initiator {
-                    source: same[0].source,
+                    source: group[0].source,
                     is_scheduled: false,
                 };
                 self.by_initiator.entry(initiator).or_default().push(Start {
@@ -122,16 +124,16 @@ impl<'m, const W: usize> Starts<'m, W> {
         }
     }
 
-    /// Reservoir sampling: `place` is uniform over the events of this initiator so far.
-    fn add_scheduled(&mut self, trajectory: &Trajectory<'m, W>, of: Initiator, place: usize) {
-        let kept = self.by_initiator.entry(of).or_default();
+    /// Reservoir sampling: `slot` is uniform over the events of this initiator so far.
+    fn add_scheduled(&mut self, trajectory: &Trajectory<'m, W>, initiator: Initiator, slot: usize) {
+        let kept = self.by_initiator.entry(initiator).or_default();
         if kept.len() < RESERVOIR {
             let start = Start {
                 snapshot: self.save(trajectory),
                 incidents: 1.0,
             };
-            self.by_initiator.entry(of).or_default().push(start);
-        } else if let Some(replaced) = kept.get(place) {
+            self.by_initiator.entry(initiator).or_default().push(start);
+        } else if let Some(replaced) = kept.get(slot) {
             trajectory.save(&mut self.snapshots[replaced.snapshot]);
         }
     }

@@ -65,15 +65,15 @@ impl Timers {
     #[inline]
     pub fn start(
         &mut self,
-        of: &Background,
+        background: &Background,
         timer: Timer,
         (delay, stream): (Delay, StreamId),
         drawn: Nanos,
     ) -> bool {
-        self.forget(of, timer);
-        let is_background = of.includes(timer, delay, stream);
-        let slot = of.slot(timer);
-        if let Some(slot) = slot.filter(|_| is_background && of.delays.has_hazard(delay)) {
+        self.forget(background, timer);
+        let is_background = background.includes(timer, delay, stream);
+        let slot = background.slot(timer);
+        if let Some(slot) = slot.filter(|_| is_background && background.delays.has_hazard(delay)) {
             // A life that outlasts the clock has a hazard too, so it must stay in the queue.
             let drawn = drawn.min(Nanos(Nanos::NEVER.0 - 1).since(self.queue.now()));
             self.lifetimes[slot] = Some(Lifetime { delay, drawn });
@@ -90,10 +90,10 @@ impl Timers {
 
     /// Takes note that a timer has expired or was cancelled.
     #[inline]
-    pub fn forget(&mut self, of: &Background, timer: Timer) {
+    pub fn forget(&mut self, background: &Background, timer: Timer) {
         let ended = usize::from(std::mem::take(&mut self.is_pending[timer.0 as usize]));
         self.pending -= ended;
-        if let Some(slot) = of.slot(timer) {
+        if let Some(slot) = background.slot(timer) {
             self.recoveries -= ended;
             self.lifetimes[slot] = None;
         }
@@ -101,20 +101,21 @@ impl Timers {
 
     /// Whether a timer is a random fault: a running time to failure with a hazard function.
     #[inline]
-    pub fn is_fault(&self, of: &Background, timer: Timer) -> bool {
-        (of.slot(timer)).is_some_and(|slot| self.lifetimes[slot].is_some())
+    pub fn is_fault(&self, background: &Background, timer: Timer) -> bool {
+        (background.slot(timer)).is_some_and(|slot| self.lifetimes[slot].is_some())
     }
 
-    /// Whether it is one of those that are forced during an incident.
+    /// Whether a timer is a fault of the kind that is forced during an incident.
     #[inline]
-    pub fn is_further_fault(&self, of: &Background, timer: Timer) -> bool {
-        (of.slot(timer))
-            .is_some_and(|slot| self.lifetimes[slot].is_some() && !of.random[slot].is_routine())
+    pub fn is_further_fault(&self, background: &Background, timer: Timer) -> bool {
+        (background.slot(timer)).is_some_and(|slot| {
+            self.lifetimes[slot].is_some() && !background.random[slot].is_routine()
+        })
     }
 
     /// When the last running recovery ends; now if there is none.
-    pub fn end_of_recoveries(&self, of: &Background) -> Nanos {
-        let pending = of
+    pub fn end_of_recoveries(&self, background: &Background) -> Nanos {
+        let pending = background
             .random
             .iter()
             .filter(|random| self.is_pending[random.timer.0 as usize]);
@@ -134,30 +135,31 @@ impl Timers {
 
     /// The cumulative hazard of a random timer over a period that begins now.
     #[inline]
-    pub fn hazard(&self, of: &Background, slot: usize, period: Period) -> f64 {
-        self.age(of, slot).map_or(0.0, |(delay, age_s, pace)| {
-            let life = of.delays.distribution(delay);
-            (life.hazard(age_s + pace * period.seconds()) - life.hazard(age_s)).max(0.0)
-        })
+    pub fn hazard(&self, background: &Background, slot: usize, period: Period) -> f64 {
+        self.age(background, slot)
+            .map_or(0.0, |(delay, age_s, pace)| {
+                let life = background.delays.distribution(delay);
+                (life.hazard(age_s + pace * period.seconds()) - life.hazard(age_s)).max(0.0)
+            })
     }
 
     /// Makes a timer with a positive hazard the next to expire, at the point of the period where
     /// this `fraction` of its hazard has accumulated.
-    pub fn force(&mut self, of: &Background, slot: usize, period: Period, fraction: f64) {
-        let hazard = self.hazard(of, slot, period);
-        let (delay, age_s, pace) = self.age(of, slot).expect("it has a hazard");
-        let life = of.delays.distribution(delay);
+    pub fn force(&mut self, background: &Background, slot: usize, period: Period, fraction: f64) {
+        let hazard = self.hazard(background, slot, period);
+        let (delay, age_s, pace) = self.age(background, slot).expect("it has a hazard");
+        let life = background.delays.distribution(delay);
         let wait_s = (life.age_at(life.hazard(age_s) + fraction * hazard) - age_s) / pace;
         let latest = period.to.since(period.from).since(Nanos(1));
         let wait = Nanos::from_seconds(wait_s).min(latest);
-        self.queue.arm(of.random[slot].timer, wait);
+        self.queue.arm(background.random[slot].timer, wait);
     }
 
     /// The delay of a running lifetime, its age in seconds and its rate multiplier.
     #[inline]
-    fn age(&self, of: &Background, slot: usize) -> Option<(Delay, f64, f64)> {
+    fn age(&self, background: &Background, slot: usize) -> Option<(Delay, f64, f64)> {
         let life = self.lifetimes[slot]?;
-        let (rest, pace) = self.queue.rest(of.random[slot].timer)?;
+        let (rest, pace) = self.queue.rest(background.random[slot].timer)?;
         Some((life.delay, life.drawn.since(rest).seconds(), pace))
     }
 }

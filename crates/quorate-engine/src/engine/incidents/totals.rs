@@ -69,8 +69,8 @@ pub struct Losses {
 }
 
 impl Losses {
-    pub(super) fn until<const W: usize>(ledger: &LagTracker<'_, W>, now: Nanos) -> Losses {
-        let running = ledger.running_loss();
+    pub(super) fn until<const W: usize>(tracker: &LagTracker<'_, W>, now: Nanos) -> Losses {
+        let running = tracker.running_loss();
         Losses {
             events: running.count as f64,
             seconds: running.lost.seconds() + running.rate * now.since(running.since).seconds(),
@@ -121,7 +121,7 @@ pub struct StratumTotals {
     pub name: String,
     /// The expected number of incidents. That of a usual course includes its deviations.
     pub incidents: f64,
-    /// The total weight of the places among which they were selected, and the allocated count.
+    /// The total weight of the candidates for selection, and the allocated count.
     pub(super) exposure: f64,
     pub(super) count: f64,
     /// The most incidents that one sample stands for.
@@ -253,8 +253,8 @@ impl IncidentTotals {
         for (spread, service) in all.failed.iter_mut().zip(&all.services) {
             spread.add(service.down_s);
         }
-        for (sum, ledger) in all.losses.iter_mut().zip(&record.ledgers) {
-            for seconds in ledger.losses.iter().map(|loss| loss.lost.seconds()) {
+        for (sum, tracker) in all.losses.iter_mut().zip(&record.ledgers) {
+            for seconds in tracker.losses.iter().map(|loss| loss.lost.seconds()) {
                 sum.add(
                     Losses {
                         events: 1.0,
@@ -314,11 +314,11 @@ impl IncidentTotals {
             *sum += weight * part;
         }
         for added in &other.strata {
-            let known = self
+            let existing = self
                 .strata
                 .iter()
-                .position(|own| own.stratum == added.stratum);
-            let index = known.unwrap_or_else(|| {
+                .position(|totals| totals.stratum == added.stratum);
+            let index = existing.unwrap_or_else(|| {
                 let services = vec![ServiceTotals::default(); added.services.len()];
                 let (stratum, name) = (added.stratum.clone(), added.name.clone());
                 self.strata.push(StratumTotals::zero(
@@ -347,7 +347,7 @@ impl IncidentTotals {
             .any(|totals| totals.stratum == Stratum::UNDIVIDED)
     }
 
-    /// About the downtime if every overlap of two faults were a long outage.
+    /// Approximates the downtime if every overlap of two faults were a long outage.
     pub fn overlap_s(&self) -> f64 {
         let overlaps = self.strata.iter().filter(|totals| {
             totals.stratum.course == Course::SecondFault && !totals.stratum.initiator.is_scheduled
@@ -378,6 +378,8 @@ impl IncidentTotals {
     /// The sum of one measure of a service over all strata.
     pub fn sum(&self, service: usize, measure: impl Fn(&ServiceTotals) -> f64) -> f64 {
         let strata = self.strata.iter();
-        strata.map(|one| measure(&one.services[service])).sum()
+        strata
+            .map(|totals| measure(&totals.services[service]))
+            .sum()
     }
 }

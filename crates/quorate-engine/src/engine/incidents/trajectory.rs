@@ -102,8 +102,8 @@ impl<'m, const W: usize> Trajectory<'m, W> {
             self.follow_queues()?;
             self.schedule_queues();
         }
-        for ledger in &mut self.current.ledgers {
-            ledger.begin(&self.current.state);
+        for tracker in &mut self.current.ledgers {
+            tracker.begin(&self.current.state);
         }
         self.restore_requests(&Checkpoint::default());
         self.checked(step).map(drop)
@@ -170,7 +170,7 @@ impl<'m, const W: usize> Trajectory<'m, W> {
             .is_further_fault(&self.background, timer)
     }
 
-    /// About how many faults await their repair. A node that waits for a crew has no timer.
+    /// Estimates the number of unrepaired faults. A node that waits for a crew has no timer.
     pub fn open_faults(&self) -> usize {
         let up = self.current.state.set(self.model.node_up()).len();
         (self.model.blueprint().nodes() - up).max(self.current.timers.recoveries)
@@ -242,9 +242,9 @@ impl<'m, const W: usize> Trajectory<'m, W> {
                 step.join(self.follow_queues()?);
             }
         }
-        for ledger in &mut self.current.ledgers {
-            if step.measures & ledger.bit != 0 {
-                ledger.follow(&self.current.state, time);
+        for tracker in &mut self.current.ledgers {
+            if step.measures & tracker.bit != 0 {
+                tracker.follow(&self.current.state, time);
             }
         }
         if step.measures & self.model.load_bit() != 0 {

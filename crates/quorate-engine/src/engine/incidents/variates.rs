@@ -11,9 +11,9 @@ use crate::automaton::{Blueprint, Node, StreamId};
 use crate::engine::streams::split_mix;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The length of a Sobol sequence.
+/// The longest sequence that `sobol_burley` supports.
 pub(super) const MAX_SAMPLES: u32 = 1 << 16;
-/// The resolution of its numbers.
+/// The spacing of its `f32` samples, which have 23 bits. A hash supplies the lower bits.
 const RESOLUTION: f64 = 1.0 / (1 << 23) as f64;
 
 /// One incident among the samples of a stratum in a replication.
@@ -60,14 +60,14 @@ impl Variates {
     pub fn new<const W: usize>(blueprint: &Blueprint<W>) -> Variates {
         let nodes = (0..blueprint.nodes()).map(|node| blueprint.node_name(Node(node as u16)));
         let nodes = BTreeSet::from_iter(nodes);
-        let (mut keys, mut known) = (Vec::new(), BTreeMap::new());
+        let (mut keys, mut indices) = (Vec::new(), BTreeMap::new());
         let [of_timers, of_others] =
             [blueprint.timer_streams(), blueprint.extra_streams()].map(|streams| {
                 let purposes = streams.iter().map(|stream| {
-                    let component = Some(&*stream.component).filter(|one| !nodes.contains(one));
+                    let component = Some(&*stream.component).filter(|name| !nodes.contains(name));
                     let name = [component.unwrap_or(""), " ", &stream.purpose];
                     let key = fnv1a(name.into_iter().flat_map(str::bytes));
-                    *known.entry(key).or_insert_with(|| {
+                    *indices.entry(key).or_insert_with(|| {
                         keys.push(key);
                         keys.len() - 1
                     })

@@ -48,7 +48,7 @@ mod tests {
     #[test]
     fn every_number_of_victims_has_its_binomial_probability() {
         let mut random = rand_xoshiro::Xoshiro256PlusPlus::seed_from_u64(1);
-        let mut found = [0.0; 5];
+        let mut masses = [0.0; 5];
         for _ in 0..40_000 {
             let (mut victims, mut spared, mut weight) = (Victims::NONE, 0, 1.0);
             for _ in 0..4 {
@@ -56,13 +56,13 @@ mod tests {
                 (spared, weight) = (spared + branch, weight * ratio);
             }
             assert!(weight <= 2.0);
-            found[spared] += weight / 40_000.0;
+            masses[spared] += weight / 40_000.0;
         }
-        for (found, truth) in found
+        for (mass, truth) in masses
             .into_iter()
             .zip([1e-8, 3.96e-6, 5.88e-4, 0.0388, 0.9606])
         {
-            assert!((found / truth - 1.0).abs() < 0.05, "{found} for {truth}");
+            assert!((mass / truth - 1.0).abs() < 0.05, "{mass} for {truth}");
         }
     }
 }
