@@ -84,7 +84,10 @@ impl Chart {
     ) -> Chart {
         let network = Network::new(load.workload(), members, readings, regime);
         let (factors, levels) = load.settings.distinct_factors();
-        let solved: Vec<Steady<'_>> = factors.iter().map(|one| network.solve(*one)).collect();
+        let solved: Vec<Steady<'_>> = factors
+            .iter()
+            .map(|factor| network.solve(*factor))
+            .collect();
         let day: Vec<&Steady<'_>> = levels.iter().map(|level| &solved[*level]).collect();
         let demand = |(index, reading): (usize, &Reading)| DemandChart {
             reading: Reading {

@@ -40,7 +40,7 @@ impl From<SavedPercentiles> for Percentiles {
 }
 
 impl Percentiles {
-    /// The larger of each.
+    /// The element-wise maximum.
     #[doc(hidden)]
     pub fn max(self, other: Percentiles) -> Percentiles {
         Percentiles {
@@ -86,9 +86,9 @@ impl Route {
             let times = tier
                 .groups
                 .iter()
-                .map(|one| one.share * one.queue.service_s);
+                .map(|group| group.share * group.queue.service_s);
             service_s += calls * times.sum::<f64>();
-            let queues: Vec<_> = groups().map(|one| (served(one), one.queue)).collect();
+            let queues: Vec<_> = groups().map(|group| (served(group), group.queue)).collect();
             Pool::new(calls, demand.stream.timeout_s, &queues)
         };
         let pools = demand.tiers.iter().map(pool).collect();
@@ -102,7 +102,8 @@ impl Route {
             .iter()
             .copied()
             .fold(retried, with_redispatch);
-        let spent_s = |one: &Retried| 0.5 * one.share * (one.between_s[0] + one.between_s[1]);
+        let spent_s =
+            |class: &Retried| 0.5 * class.share * (class.between_s[0] + class.between_s[1]);
         Route {
             pools,
             deadline_s,
@@ -193,7 +194,11 @@ fn timed_out(demand: &SteadyDemand<'_>) -> f64 {
                 (group.waiting.lost - group.queue.waiting(0.0).lost).max(0.0)
             }
         };
-        let late: f64 = tier.groups.iter().map(|one| one.share * late(one)).sum();
+        let late: f64 = tier
+            .groups
+            .iter()
+            .map(|group| group.share * late(group))
+            .sum();
         1.0 - in_any_call(late, tier.stage.serving.calls)
     };
     let admitted = (demand.admissible / demand.attempts).min(1.0);
@@ -252,6 +257,6 @@ fn retried(demand: &SteadyDemand<'_>) -> Vec<Retried> {
             });
         }
     }
-    all.retain(|one| one.share >= NEGLIGIBLE);
+    all.retain(|class| class.share >= NEGLIGIBLE);
     all
 }

@@ -30,9 +30,9 @@ pub struct DemandRecord {
     pub troubles: Vec<Disruption>,
     /// Requests that failed, by the month in which they arrived.
     pub failed_by_month: Vec<f64>,
-    /// Requests that missed the latency objective, failed ones included; without one, only those.
+    /// Requests that failed or missed the latency objective, if there is one.
     pub missed: f64,
-    /// Likewise by month; empty without an objective.
+    /// `missed` by month; empty without an objective.
     pub missed_by_month: Vec<f64>,
     /// The response times of the served requests.
     pub served: Served,

@@ -81,7 +81,7 @@ impl<const W: usize> LoadRecorder<W> {
     /// A recorder that counts from `warm_up` on.
     pub fn new(load: &Load<W>, warm_up: Nanos) -> Self {
         let columns = chart::columns(load);
-        let log = |stream: &Stream| ServedLog::new(stream.clients.latency.map(|one| one.under_s));
+        let log = |stream: &Stream| ServedLog::new(stream.clients.latency.map(|slo| slo.under_s));
         LoadRecorder {
             from: warm_up,
             charts: Vec::new(),
@@ -427,7 +427,7 @@ impl<const W: usize> LoadRecorder<W> {
         if std::mem::take(&mut backlog.for_return) && backlog.requests > 0.0 {
             // The first has waited longest, and the last waits for all the others.
             let waits_s =
-                [backlog.arrivals_per_s, flow.capacity_per_s].map(|r| backlog.requests / r);
+                [backlog.arrivals_per_s, flow.capacity_per_s].map(|rate| backlog.requests / rate);
             log.wait(index, hour, backlog.requests, waits_s);
             // Arrivals were uniform, so the mean wait is half the longest.
             sums[2] += backlog.requests;

@@ -14,10 +14,10 @@ pub struct Recovery {
 
 /// The demand below which the system recovers from any backlog without help.
 ///
-/// All servers that can stall have, and every look-aside cache is empty. A server works off its
-/// queue if its utilisation with the retries of that state is below 1, which lowers the retries for
-/// the others. So the demand must be below the least at which some set of servers keeps itself
-/// stalled, and below the capacity.
+/// Assumes that every server that can stall has stalled, and every look-aside cache is empty. A
+/// server drains its queue if its utilisation with the retries of that state is below 1, which
+/// lowers the retries for the others. So the demand must be below the capacity, and below the
+/// lowest level at which some set of servers keeps itself stalled.
 pub fn recovers_below(workload: &Workload, members: &Members, readings: &[Reading]) -> Recovery {
     let mut regime = workload.at_rest();
     let at_rest = Network::new(workload, members, readings, &regime);
@@ -25,7 +25,7 @@ pub fn recovers_below(workload: &Workload, members: &Members, readings: &[Readin
     let first_attempts = vec![1.0; readings.len()];
     let full = nodes().map(|node| full_at(&at_rest, node, &first_attempts));
     let capacity = full.fold(f64::INFINITY, f64::min);
-    let mut least = capacity;
+    let mut factor = capacity;
     let mut stalled: Vec<usize> = nodes().filter(|node| can_stall(&at_rest, *node)).collect();
     for (stream, regime) in workload.streams.iter().zip(&mut regime.streams) {
         for (stage, regime) in stream.stages.iter().zip(&mut regime.stages) {
@@ -40,11 +40,11 @@ pub fn recovers_below(workload: &Workload, members: &Members, readings: &[Readin
         let needs = |node: usize| full_at(&network, node, &attempts);
         let sustained = stalled.iter().map(|node| needs(*node)).fold(0.0, f64::max);
         stalled.retain(|node| needs(*node) < sustained);
-        least = least.min(sustained);
+        factor = factor.min(sustained);
     }
     Recovery {
-        factor: least,
-        is_metastable: least < capacity,
+        factor,
+        is_metastable: factor < capacity,
     }
 }
 
@@ -65,8 +65,8 @@ fn storm_attempts(network: &Network<'_>, index: usize, stalled: &[usize]) -> f64
     for (stage, servers) in stream.stages.iter().zip(&network.servers[index]) {
         let hit = servers
             .iter()
-            .filter(|one| stalled.binary_search(&one.node).is_ok());
-        success *= 1.0 - in_any_call(hit.map(|one| one.share).sum(), stage.serving.calls);
+            .filter(|server| stalled.binary_search(&server.node).is_ok());
+        success *= 1.0 - in_any_call(hit.map(|server| server.share).sum(), stage.serving.calls);
     }
     stream.clients.retry.amplification(1.0 - success)
 }

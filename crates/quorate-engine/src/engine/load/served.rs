@@ -14,7 +14,8 @@ pub(super) const HOUR: Nanos = Nanos(3_600_000_000_000);
 
 /// The table of profiles is cleared between two runs once it has this many.
 const MAX_PROFILES: usize = 2048;
-/// Waits are kept in classes that differ in these leading bits of a number: 64 for each doubling.
+/// Waits are binned by their leading `f64` bits. This shift keeps 6 of the mantissa's 52: 64
+/// classes per doubling, each at most 1.6% wide.
 const CLASS_SHIFT: u32 = 46;
 /// A shorter stay in a profile evaluates only its own hours.
 const FEW_HOURS: u64 = 6;
@@ -31,7 +32,7 @@ pub struct Profile {
 
 #[derive(Debug)]
 pub struct Level {
-    /// Of the requests that stay out of a growing backlog.
+    /// The route of the requests that stay out of a growing backlog.
     pub route: Route,
     served_per_s: f64,
     /// The share of served requests that join a growing backlog.
@@ -60,7 +61,7 @@ impl Profile {
             }
         };
         let levels: Vec<Level> = solved.iter().map(level).collect();
-        let key = |one: &Level| (digest(&one.route), one.served_per_s.to_bits());
+        let key = |level: &Level| (digest(&level.route), level.served_per_s.to_bits());
         Profile {
             id: digest(&levels.iter().map(key).collect::<Vec<_>>()),
             levels,
@@ -80,13 +81,13 @@ pub struct Waits {
     /// By ascending class: the sums of `slope` and of `slope * at`.
     hinges: Vec<(u64, [f64; 2])>,
     pub requests: f64,
-    /// Those of them that wait in a backlog that never drains.
+    /// The requests that wait in a backlog that never drains.
     pub unbounded: f64,
 }
 
 impl Waits {
     fn add_hinge(&mut self, class: u64, [slope, moment]: [f64; 2]) {
-        match self.hinges.binary_search_by_key(&class, |one| one.0) {
+        match self.hinges.binary_search_by_key(&class, |hinge| hinge.0) {
             Ok(at) => {
                 self.hinges[at].1[0] += slope;
                 self.hinges[at].1[1] += moment;
@@ -120,7 +121,11 @@ impl Waits {
     pub fn above(&self, seconds: f64) -> f64 {
         let from_class = |class: u64| {
             let start = f64::from_bits(class << CLASS_SHIFT);
-            let later = self.hinges.iter().rev().take_while(|one| one.0 >= class);
+            let later = self
+                .hinges
+                .iter()
+                .rev()
+                .take_while(|hinge| hinge.0 >= class);
             let sum: f64 = later
                 .map(|(_, [slope, moment])| moment - slope * start)
                 .sum();
@@ -135,10 +140,10 @@ impl Waits {
 /// The requests of one demand that one simulation run served.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Served {
-    /// With the requests at each of its levels.
+    /// Each visited profile, with the requests at each of its levels.
     #[doc(hidden)]
     pub steady: Vec<(Arc<Profile>, Vec<f64>)>,
-    /// Those that waited out an outage or a backlog.
+    /// The requests that waited out an outage or a backlog.
     #[doc(hidden)]
     pub waits: Waits,
 }
@@ -150,7 +155,7 @@ struct Visit {
     is_visited: bool,
     /// For each level, once it is needed: requests per second that miss the objective.
     slow_per_s: Vec<Option<f64>>,
-    /// Their number before each hour, once it is needed.
+    /// Prefix sums of those requests over the hours, computed on demand.
     slow_before: Vec<f64>,
 }
 
@@ -317,6 +322,7 @@ impl ServedLog {
         let profile = &self.visits[index].profile;
         let service_s = profile.levels[profile.level(hour)].route.service_s;
         let [a, b] = waits_s.map(|wait_s| service_s + wait_s.max(0.0));
+        // Keep the interval non-empty, because the density divides by its width.
         let (from_s, to_s) = (a.min(b), a.max(b).max(1.001 * a.min(b) + 1e-9));
         self.pending.add_between(requests, [from_s, to_s]);
         if let Some(under_s) = self.under_s {
@@ -337,7 +343,7 @@ impl ServedLog {
         profile.levels[profile.level(hour)].backlogged
     }
 
-    /// Ends the current backlog, of which so many requests fail.
+    /// Ends the current backlog, of which `failed` requests fail.
     pub fn end_backlog(&mut self, failed: f64) {
         if self.pending.requests > 0.0 {
             let served = (1.0 - failed / self.pending.requests).max(0.0);

@@ -38,7 +38,7 @@ pub struct Steady<'a> {
 /// One demand at one level.
 pub struct SteadyDemand<'a> {
     pub stream: &'a Stream,
-    /// In requests, after all their attempts. Of the requests that `success` lets through.
+    /// The outcome after all attempts, for the requests that `success` lets through.
     pub flow: Flow,
     /// The `success` share of its service, or 1 if retries have put it into `flow`.
     pub success: f64,
@@ -124,11 +124,11 @@ impl<'a> Network<'a> {
         steady
     }
 
-    /// The queues if each request makes so many attempts.
+    /// Solves the queues for given attempts per request.
     fn at(&self, attempts: &[f64], factor: f64, is_filling: bool) -> Steady<'a> {
         let all = 0..attempts.len();
         let admissible: Vec<f64> = all
-            .map(|one| self.admissible(one, attempts, factor))
+            .map(|index| self.admissible(index, attempts, factor))
             .collect();
         let mut burden = Burden {
             base: self.base.clone(),
@@ -165,7 +165,7 @@ impl<'a> Network<'a> {
         let clients = &self.workload.streams[index].clients;
         let is_shedding = self.regime.streams[index].is_shedding;
         let by_operator = clients.operator.filter(|_| is_shedding);
-        let levels = by_operator.map(|one| one.sheds_to).into_iter();
+        let levels = by_operator.map(|operator| operator.sheds_to).into_iter();
         levels.chain(clients.shed).reduce(f64::min)
     }
 
@@ -242,7 +242,7 @@ impl<'a> Network<'a> {
     }
 }
 
-/// The probability that at least one of so many calls on average meets an event.
+/// The probability that an event hits at least one call of a request with a mean of `calls`.
 pub(crate) fn in_any_call(probability: f64, calls: f64) -> f64 {
     match calls > 1.0 {
         true => 1.0 - libm::pow(1.0 - probability.min(1.0), calls),
@@ -289,9 +289,9 @@ fn servers(workload: &Workload, members: &Members, regime: &Regime) -> Vec<Vec<V
     // For each node: the workers, calls per second and service time of each tier on it.
     let mut calls: Vec<Vec<(u32, f64, f64)>> = vec![Vec::new(); workload.sizes.len()];
     let mut all: Vec<Vec<Vec<Server>>> = Vec::new();
-    for (stream, own) in workload.streams.iter().zip(&regime.streams) {
+    for (stream, current) in workload.streams.iter().zip(&regime.streams) {
         let mut tiers = Vec::new();
-        for (stage, state) in stream.stages.iter().zip(&own.stages) {
+        for (stage, state) in stream.stages.iter().zip(&current.stages) {
             let weight = |node: &usize| stage.weight(workload.sizes[*node]);
             let weights: f64 = members[stage.on].iter().map(weight).sum();
             let pool = weights + f64::from(stage.added(members, state, regime));
@@ -309,7 +309,7 @@ fn servers(workload: &Workload, members: &Members, regime: &Regime) -> Vec<Vec<V
                     workers: (workers.round() as u32).max(1),
                     service_s,
                     mixed_s: 0.0,
-                    is_stalled: own.stalled.binary_search(&node).is_ok(),
+                    is_stalled: current.stalled.binary_search(&node).is_ok(),
                 };
                 if service_s > 0.0 {
                     let rate = stream.rate_per_s * stage.serving.calls / server.peers;
@@ -334,7 +334,7 @@ fn servers(workload: &Workload, members: &Members, regime: &Regime) -> Vec<Vec<V
         let sharing = || {
             calls[server.node]
                 .iter()
-                .filter(|one| one.0 == server.workers)
+                .filter(|tier| tier.0 == server.workers)
         };
         let rate: f64 = sharing().map(|(_, rate, _)| rate).sum();
         if rate > 0.0 {

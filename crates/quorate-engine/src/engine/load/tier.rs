@@ -8,8 +8,8 @@ use crate::scenario::load::LoadSettings;
 use crate::world::load::{Burden, Resource};
 use crate::world::workload::{Members, Stage, Stream};
 
-/// A queue that is not stalled yet is treated as one whose delay exceeds the timeout with the
-/// probability `exp(-2 x)` at most, where `x` is this.
+/// Caps the utilisation of a queue that has not stalled yet, so that its delay exceeds the timeout
+/// with a probability of at most `exp(-2 * UNSTALLED_MARGIN)`, about 2%.
 const UNSTALLED_MARGIN: f64 = 2.0;
 
 /// Steady-state results for the requests of one demand.
@@ -112,7 +112,7 @@ pub struct Group<'a> {
 #[derive(Clone, Debug)]
 pub struct SteadyTier<'a> {
     pub stage: &'a Stage,
-    /// In attempts of the demand, whatever the calls for each.
+    /// Counted in attempts of the demand, however many calls each makes.
     pub flow: Flow,
     pub groups: Vec<Group<'a>>,
     /// Whether a server that cancels nothing gets more than it can do, and so will stall.

@@ -1,4 +1,4 @@
-//! Values by fingerprint. Clones share them, so that a saved state of the queues stays small.
+//! A cache keyed by fingerprint. Clones share it, so that a saved state of the queues stays small.
 
 use crate::engine::memo::Fingerprint;
 use std::collections::BTreeMap;

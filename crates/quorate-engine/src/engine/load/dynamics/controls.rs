@@ -1,9 +1,9 @@
-//! What changes the work or the capacity of a tier over minutes: cold caches and autoscaling.
+//! Cold caches and autoscaling, which change the work or the capacity of a tier over minutes.
 
 use crate::automaton::Nanos;
 use crate::world::workload::{COLD_STEPS, Stage, StageRegime};
 
-/// Rounding must not leave a sliver of a step.
+/// Keeps a rounding error from counting as one more step of cache warming.
 const SLIVER: f64 = 1e-9;
 
 /// The caches and the autoscaler of one tier.
@@ -14,7 +14,7 @@ pub(super) struct Controls<'m> {
     missing: Vec<f64>,
     /// The share of a cache that is filled per second.
     pub warming: f64,
-    /// When autoscaling will have added so many servers.
+    /// The pending scaling action: its time, and the number of added servers after it.
     scaling: Option<(Nanos, u32)>,
     /// The added servers by their time of arrival: how many, and their backlog in seconds.
     cohorts: Vec<(u32, f64)>,
@@ -110,9 +110,9 @@ impl<'m> Controls<'m> {
         if self.stage.serving.autoscale.is_none() {
             return false;
         }
-        let is_own = |(node, _): &&(usize, f64)| members[self.stage.on].contains(node);
+        let is_in_tier = |(node, _): &&(usize, f64)| members[self.stage.on].contains(node);
         let was_stalled =
-            std::mem::replace(&mut self.like, stalled.iter().find(is_own).copied()).is_some();
+            std::mem::replace(&mut self.like, stalled.iter().find(is_in_tier).copied()).is_some();
         let stall_s = self.like.map_or(0.0, |(_, stall_s)| stall_s);
         if !was_stalled || self.like.is_none() {
             self.cohorts = vec![(regime.added, stall_s)];

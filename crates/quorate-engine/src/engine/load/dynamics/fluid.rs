@@ -21,7 +21,7 @@ use std::sync::Arc;
 
 /// A threshold is overshot by this share, so that rounding cannot stop just short of it.
 const OVERSHOOT: f64 = 1e-9;
-/// A node answers health checks again at this share of the delay at which it stopped.
+/// Hysteresis: a node answers health checks again at this share of the delay at which it stopped.
 const RESPONSIVE: f64 = 0.5;
 /// Enough for autoscaling to reach any size at the start.
 const MAX_ROUNDS: usize = 2048;
@@ -35,7 +35,7 @@ struct Demand<'m> {
     /// The attempts for each new request, until `due`.
     attempts: f64,
     hazard: f64,
-    /// The cumulative hazard that remains until chance starts a storm.
+    /// The cumulative hazard that remains until a random retry storm.
     endurance: f64,
     /// When the operator acts.
     paged: Option<Nanos>,
@@ -99,7 +99,7 @@ impl<'m> Fluid<'m> {
         let demand = |stream: &'m Stream| Demand {
             stream,
             retries: Retries::new(stream),
-            tiers: (stream.stages.iter().map(|one| Controls::new(one, nodes))).collect(),
+            tiers: (stream.stages.iter().map(|tier| Controls::new(tier, nodes))).collect(),
             attempts: 1.0,
             hazard: 0.0,
             endurance: 0.0,
@@ -153,7 +153,7 @@ impl<'m> Fluid<'m> {
                 .regime
                 .streams
                 .iter_mut()
-                .flat_map(|one| &mut one.stages);
+                .flat_map(|stream| &mut stream.stages);
             let mut is_short = false;
             for (tier, wanted) in tiers.zip(wanted) {
                 is_short |= *wanted > tier.added;
@@ -204,12 +204,12 @@ impl<'m> Fluid<'m> {
         let (old, new) = (self.outlook.at(before), self.outlook.at(self.now));
         let is_new_verdict = old.factor != new.factor && old.verdict != new.verdict;
         let old_factor = old.factor;
-        let has_tipped = self.tip();
+        let has_storm = self.tip();
         let is_new_signal = self.update();
         let has_risen = self.outlook.at(self.now).factor > old_factor;
         // A peak that meets a lost server is blamed on that loss.
         let is_intact = self.placement.stopped.is_empty();
-        self.follows_demand |= was_empty && is_intact && (has_tipped || has_risen);
+        self.follows_demand |= was_empty && is_intact && (has_storm || has_risen);
         is_new_verdict || is_new_signal || self.fingerprint != fingerprint
     }
 
@@ -275,9 +275,14 @@ impl<'m> Fluid<'m> {
             let left = before.members[set].iter().filter(has_left);
             (left.filter(move |node| !(is_pool && unresponsive.contains(node)))).chain(&now.stopped)
         };
-        let stages = || self.workload.streams.iter().flat_map(|one| &one.stages);
-        let serves = |node: &usize| stages().any(|one| now.members[one.on].contains(node));
-        let tiers = self.demands.iter_mut().flat_map(|one| &mut one.tiers);
+        let stages = || {
+            self.workload
+                .streams
+                .iter()
+                .flat_map(|stream| &stream.stages)
+        };
+        let serves = |node: &usize| stages().any(|tier| now.members[tier.on].contains(node));
+        let tiers = self.demands.iter_mut().flat_map(|demand| &mut demand.tiers);
         for (stage, tier) in stages().zip(tiers) {
             departed(stage.caching(), stage.cache.is_none()).for_each(|node| tier.flush(*node));
             for node in departed(stage.on, true) {
@@ -310,14 +315,14 @@ impl<'m> Fluid<'m> {
         has_reopened
     }
 
-    /// Starts the storms that chance has caused; returns whether there was one.
+    /// Starts the random retry storms that are due; returns whether there was one.
     fn tip(&mut self) -> bool {
-        let mut has_tipped = false;
+        let mut has_storm = false;
         for (demand, stalls) in self.demands.iter_mut().zip(&self.outlook.stalls) {
             if demand.endurance > 0.0 {
                 continue;
             }
-            has_tipped = true;
+            has_storm = true;
             demand.endurance = endurance(&mut self.random);
             demand.retries.reset(1.0);
             let hour = self.outlook.at(self.now);
@@ -326,7 +331,7 @@ impl<'m> Fluid<'m> {
                 self.backlogs_s[*node] = self.backlogs_s[*node].max(long);
             }
         }
-        has_tipped
+        has_storm
     }
 
     /// Finds the outlook of the placement and the regime.
@@ -360,7 +365,7 @@ impl<'m> Fluid<'m> {
             .workload
             .peaks
             .iter()
-            .filter(|one| one.phase(self.now).0);
+            .filter(|peak| peak.phase(self.now).0);
         let surge = peaks.map(|peak| peak.factor).product::<f64>().to_bits();
         let mut is_new = std::mem::replace(&mut self.regime.surge, surge) != surge;
         for (index, regime) in self.regime.streams.iter_mut().enumerate() {
@@ -392,9 +397,11 @@ impl<'m> Fluid<'m> {
             let is_down = self.placement.readings[index].is_down();
             let is_alarming = verdict.fails[index] || (is_down && !self.unresponsive.is_empty());
             if demand.paged.take_if(|at| *at <= now).is_some() {
-                let own = self.outlook.loads[index].iter().enumerate();
-                let own = own.filter(|(_, load)| **load > 0.0).map(|(node, _)| node);
-                for node in own.chain(self.unresponsive.iter().copied()) {
+                let servers = self.outlook.loads[index].iter().enumerate();
+                let servers = servers
+                    .filter(|(_, load)| **load > 0.0)
+                    .map(|(node, _)| node);
+                for node in servers.chain(self.unresponsive.iter().copied()) {
                     self.backlogs_s[node] = 0.0;
                 }
                 (regime.is_shedding, is_new) = (true, true);
@@ -448,7 +455,7 @@ impl<'m> Fluid<'m> {
             .flatten();
         self.set_rates(leap.is_some());
         due = due.min(leap.unwrap_or(next_hour));
-        for demand in self.demands.iter().filter(|one| one.hazard > 0.0) {
+        for demand in self.demands.iter().filter(|demand| demand.hazard > 0.0) {
             due = due.min(after(now, demand.endurance / demand.hazard));
         }
         self.due = due.min(after(now, self.next_threshold_s()));
@@ -475,11 +482,18 @@ impl<'m> Fluid<'m> {
     /// threshold in any of them.
     fn leap(&self) -> Option<Nanos> {
         let period_s = self.workload.settings.day.len() as f64 * HOUR.seconds();
-        let timeouts = self.workload.streams.iter().filter_map(|one| one.timeout_s);
+        let timeouts = self
+            .workload
+            .streams
+            .iter()
+            .filter_map(|stream| stream.timeout_s);
         let top_s = timeouts
             .chain(self.workload.unresponsive_s)
             .fold(0.0, f64::max);
-        let is_any_down = self.demands.iter().any(|one| one.down_since.is_some());
+        let is_any_down = self
+            .demands
+            .iter()
+            .any(|demand| demand.down_since.is_some());
         let mut nodes = self.backlogs_s.iter().zip(&self.outlook.nodes);
         let stays = nodes.all(|(backlog, node)| match *backlog == 0.0 {
             true => node.highest <= 1.0 || node.limit_s == 0.0,
@@ -529,7 +543,8 @@ impl<'m> Fluid<'m> {
                 false => f64::INFINITY,
             };
         let stalls = self.outlook.stalls.iter().flatten();
-        let mut soonest = (stalls.map(|(node, s)| until(*node, *s))).fold(f64::INFINITY, f64::min);
+        let mut soonest =
+            (stalls.map(|(node, stall_s)| until(*node, *stall_s))).fold(f64::INFINITY, f64::min);
         let tiers = self.demands.iter().flat_map(|demand| &demand.tiers);
         soonest = (tiers.map(|tier| tier.next_stall_s(&self.drifts))).fold(soonest, f64::min);
         let checks = self.workload.unresponsive_s.map(|s| [s, RESPONSIVE * s]);
@@ -538,7 +553,9 @@ impl<'m> Fluid<'m> {
                 let full = (self.drifts[node] > 0.0).then_some(outlook.limit_s);
                 let empty = (self.drifts[node] < 0.0).then_some(0.0);
                 let thresholds = checks.into_iter().flatten().chain(full).chain(empty);
-                soonest = thresholds.map(|s| until(node, s)).fold(soonest, f64::min);
+                soonest = thresholds
+                    .map(|level| until(node, level))
+                    .fold(soonest, f64::min);
             }
         }
         soonest

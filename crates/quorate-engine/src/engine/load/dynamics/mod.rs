@@ -36,7 +36,7 @@ use crate::world::load::Load;
 use cache::SharedCache;
 use std::sync::Arc;
 
-/// What the load reads of a state.
+/// The part of a cluster state that the load depends on.
 #[derive(Debug, Default)]
 pub(crate) struct Placement {
     pub members: Vec<Vec<usize>>,
@@ -136,7 +136,7 @@ impl<'m, const W: usize> Dynamics<'m, W> {
         (self.fluid.follows_demand()).then_some(self.followed.feedback.demand)
     }
 
-    /// Whether a timer is one of its own.
+    /// Whether a timer stands for the queues or the demand.
     pub fn owns(&self, timer: Timer) -> bool {
         [self.followed.feedback.demand, self.followed.feedback.queues].contains(&timer)
     }

@@ -1,4 +1,4 @@
-//! What one placement and regime mean for the queues, in each hour of the day or week.
+//! Steady states of the queues for one placement and regime, in each hour of the day or week.
 
 use super::Placement;
 use crate::automaton::Nanos;
@@ -20,9 +20,9 @@ const FITS: f64 = 0.95;
 pub(crate) struct Verdict {
     /// The nodes above each level of utilisation.
     pub levels: Vec<Vec<usize>>,
-    /// For each demand: does overload fail most of its requests?
+    /// For each demand, whether overload fails most of its requests.
     pub fails: Vec<bool>,
-    /// For each demand whose load the operator sheds: would all its requests fit?
+    /// For each demand whose load the operator sheds, whether all its requests would fit.
     pub(super) fits: Vec<bool>,
     /// For each demand and tier: the added servers that autoscaling wants.
     pub(super) wanted: Vec<Vec<u32>>,
@@ -35,7 +35,7 @@ pub(super) struct Pressure {
     /// The share of requests that overload does not fail.
     pub success: f64,
     pub admissible: f64,
-    /// How often per second chance alone starts a retry storm.
+    /// Rate of random retry storms, per second.
     pub hazard: f64,
 }
 
@@ -49,7 +49,7 @@ pub(super) struct Hour {
 }
 
 impl Hour {
-    /// Whether a node is busy enough to be part of a storm that chance starts.
+    /// Whether a node is busy enough to be part of a random retry storm.
     pub fn may_tip(&self, node: usize) -> bool {
         let busiest = self.utilisation.iter().copied().fold(0.0, f64::max);
         self.utilisation[node] >= 0.9 * busiest.min(1.0)
@@ -92,8 +92,12 @@ impl Outlook {
         let network = Network::new(workload, &placement.members, &placement.readings, regime);
         let (factors, hours) = workload.settings.distinct_factors();
         let levels: Vec<Hour> = factors.iter().map(|f| hour(&network, *f)).collect();
-        let mean = |of: &dyn Fn(&Hour) -> f64| {
-            hours.iter().map(|level| of(&levels[*level])).sum::<f64>() / hours.len() as f64
+        let mean = |value: &dyn Fn(&Hour) -> f64| {
+            hours
+                .iter()
+                .map(|level| value(&levels[*level]))
+                .sum::<f64>()
+                / hours.len() as f64
         };
         let limits_s = limits_s(&network, placement);
         let node = |node: usize| {
@@ -112,7 +116,7 @@ impl Outlook {
             nodes: (0..workload.sizes.len()).map(node).collect(),
             loads: demands().map(cpu).collect(),
             stalls: demands().map(|demand| stalls(&network, demand)).collect(),
-            hazards: (demands().map(|one| mean(&|hour| hour.demands[one].hazard))).collect(),
+            hazards: (demands().map(|index| mean(&|hour| hour.demands[index].hazard))).collect(),
             is_uniform: levels.iter().all(|hour| hour.verdict == levels[0].verdict),
             is_harmless: levels.iter().all(|hour| is_harmless(&network, hour)),
             levels,
@@ -168,11 +172,11 @@ fn verdict(network: &Network<'_>, steady: &Steady<'_>) -> Verdict {
         let Some(operator) = network.workload.streams[index].clients.operator else {
             return false;
         };
-        let mut own = nodes().filter(|node| network.loads[index][*node].cpu > 0.0);
+        let mut servers = nodes().filter(|node| network.loads[index][*node].cpu > 0.0);
         network.regime.streams[index].is_shedding
             && !network.readings[index].is_down()
             && network.servers[index].iter().all(|tier| !tier.is_empty())
-            && own.all(|node| first_attempts(node) <= FITS.max(operator.sheds_to))
+            && servers.all(|node| first_attempts(node) <= FITS.max(operator.sheds_to))
     };
     let demands = || 0..steady.demands.len();
     let levels = network.workload.settings.levels.iter();
@@ -180,7 +184,9 @@ fn verdict(network: &Network<'_>, steady: &Steady<'_>) -> Verdict {
         levels: levels.map(|level| above(level.utilisation)).collect(),
         fails: demands().map(fails).collect(),
         fits: demands().map(fits).collect(),
-        wanted: demands().map(|one| wanted(network, steady, one)).collect(),
+        wanted: demands()
+            .map(|index| wanted(network, steady, index))
+            .collect(),
     }
 }
 
@@ -202,8 +208,8 @@ fn wanted(network: &Network<'_>, steady: &Steady<'_>, index: usize) -> Vec<u32> 
             busy += server.share * if server.is_stalled { 1.0 } else { cpu.min(1.0) };
         }
         let needed = (size + f64::from(state.added)) * busy / autoscale.target;
-        let most = autoscale.max.saturating_sub(nodes.len() as u32);
-        ((needed - size - 1e-9).ceil() as u32).min(most)
+        let max_added = autoscale.max.saturating_sub(nodes.len() as u32);
+        ((needed - size - 1e-9).ceil() as u32).min(max_added)
     });
     wanted.collect()
 }
@@ -216,7 +222,7 @@ fn hazard(demand: &SteadyDemand<'_>, success: f64) -> f64 {
     let first_retry = retry.intervals(stream.timeout_s.unwrap_or(0.0)).next();
     let lag_s = first_retry.map_or(0.0, |[shortest, longest]| 0.5 * (shortest + longest));
     let calm_attempts = retry.amplification(1.0 - success);
-    let of_group = |tier: &SteadyTier<'_>, group: &Group<'_>| {
+    let group_rate = |tier: &SteadyTier<'_>, group: &Group<'_>| {
         let server = &group.server;
         let stall_s = server.stall_s(stream, tier.stage)?;
         let mut queue = group.queue;
@@ -228,29 +234,34 @@ fn hazard(demand: &SteadyDemand<'_>, success: f64) -> f64 {
         let attempts = retry.amplification(failure.max(demand.attempt_failure));
         let rise = attempts.min(demand.admissible) / admitted;
         let sustains = tier.is_unstable || group.utilisation * rise >= 1.0;
-        // In a clear overload the queue fills sooner than chance takes it there.
+        // In a clear overload, drift fills the queue sooner than a random excursion does.
         let is_left_to_chance = -spare * stall_s < queue.work_variance();
         // The queue must stay too long until the retries of that time refill it.
         let margin_s = server.peers * spare.max(0.0).powi(2) * lag_s / queue.utilisation;
         (sustains && is_left_to_chance && !server.is_stalled)
             .then(|| group.count as f64 * queue.overflow_rate(stall_s + margin_s))
     };
-    let of_tier = |tier: &SteadyTier<'_>| -> f64 {
+    let tier_rate = |tier: &SteadyTier<'_>| -> f64 {
         tier.groups
             .iter()
-            .filter_map(|one| of_group(tier, one))
+            .filter_map(|group| group_rate(tier, group))
             .sum()
     };
-    demand.tiers.iter().map(of_tier).sum()
+    demand.tiers.iter().map(tier_rate).sum()
 }
 
 fn is_harmless(network: &Network<'_>, hour: &Hour) -> bool {
     let streams = network.workload.streams.iter().zip(&hour.demands);
-    let most =
-        streams.map(|(stream, one)| stream.clients.retry.amplification(1.0).min(one.admissible));
-    let most: Vec<f64> = most.collect();
+    let max_attempts = streams.map(|(stream, demand)| {
+        stream
+            .clients
+            .retry
+            .amplification(1.0)
+            .min(demand.admissible)
+    });
+    let max_attempts: Vec<f64> = max_attempts.collect();
     (0..network.base.len()).all(|node| {
-        let loads = network.loads.iter().zip(&most);
+        let loads = network.loads.iter().zip(&max_attempts);
         let work: f64 = loads
             .map(|(load, attempts)| load[node].cpu * attempts)
             .sum();
@@ -262,7 +273,7 @@ fn stalls(network: &Network<'_>, index: usize) -> Vec<(usize, f64)> {
     let stream = &network.workload.streams[index];
     let mut stalls: Vec<(usize, f64)> = Vec::new();
     for (stage, servers) in stream.stages.iter().zip(&network.servers[index]) {
-        let stall = |one: &Server| Some((one.node, one.stall_s(stream, stage)?));
+        let stall = |server: &Server| Some((server.node, server.stall_s(stream, stage)?));
         stalls.extend(servers.iter().filter_map(stall));
     }
     stalls.sort_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
@@ -277,11 +288,11 @@ fn limits_s(network: &Network<'_>, placement: &Placement) -> Vec<f64> {
         let patience_s = stream.timeout_s.filter(|_| !stream.clients.wastes_work);
         for (stage, servers) in stream.stages.iter().zip(tiers) {
             for server in servers {
-                let own = server
+                let delay_s = server
                     .full_s(stage)
                     .min(patience_s.unwrap_or(f64::INFINITY));
                 let limit = &mut limits[server.node];
-                *limit = Some(limit.map_or(own, |other| other.max(own)));
+                *limit = Some(limit.map_or(delay_s, |other| other.max(delay_s)));
             }
         }
     }

@@ -9,7 +9,7 @@ use crate::engine::memo::{Fingerprint, digest};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// Samples at regular times.
+/// Number of equidistant samples in a replay.
 const REGULAR: u64 = 200;
 /// The most samples at the ends of steps; later steps get only the regular ones.
 const MAX_AT_STEPS: usize = 1000;
@@ -31,7 +31,7 @@ pub struct Sample {
     pub utilisation: f64,
     /// Attempts that wait at a node or for the service.
     pub queue: f64,
-    /// Of the requests that succeed; `None` if none does.
+    /// Latency of the requests that succeed; `None` if none does.
     pub latency_s: Option<Percentiles>,
 }
 
@@ -62,7 +62,9 @@ impl Fluid<'_> {
             sampler.at_steps = 0;
         }
         self.integrate(until);
-        self.sampler.take().map_or(Vec::new(), |one| one.samples)
+        self.sampler
+            .take()
+            .map_or(Vec::new(), |sampler| sampler.samples)
     }
 
     /// Samples the step from now to `to`.
@@ -90,9 +92,9 @@ impl Fluid<'_> {
             let steady = network.solve(day[hour(same_hour[0], to) % day.len()]);
             for (index, samples) in sampler.samples.iter_mut().enumerate() {
                 let route = Route::of(&steady, index);
-                let known = sampler.known.entry(digest(&(index, &route)));
+                let entry = sampler.known.entry(digest(&(index, &route)));
                 let latency = (
-                    *known.or_insert_with(|| route.latency().percentiles()),
+                    *entry.or_insert_with(|| route.latency().percentiles()),
                     route.service_s,
                 );
                 for at in same_hour {
@@ -124,14 +126,14 @@ impl Fluid<'_> {
             });
             network.base[node].cpu + steady.factor * work.sum::<f64>()
         };
-        let own = (0..network.base.len()).filter(|node| network.loads[index][*node].cpu > 0.0);
+        let servers = (0..network.base.len()).filter(|node| network.loads[index][*node].cpu > 0.0);
         let (backlog, delay_s) = self.backlog(network, index, at);
         let mut sample = Sample {
             t_s: at.seconds(),
             requests_per_s,
             attempts_per_s: requests_per_s * attempts(index),
             goodput_per_s: 0.0,
-            utilisation: own.map(utilisation).fold(0.0, f64::max),
+            utilisation: servers.map(utilisation).fold(0.0, f64::max),
             queue: backlog,
             latency_s: None,
         };
