@@ -83,7 +83,6 @@ struct Search<'b, 'm, const W: usize> {
     down: &'b dyn Fn(&State<W>) -> bool,
     stop: &'b AtomicBool,
     events: Vec<Event>,
-    /// Stored timed states.
     known: Vec<TimedState<W>>,
     limits: CutLimits,
     tries: usize,
@@ -126,7 +125,7 @@ pub fn cuts<const W: usize>(
         Err(Overflow::Stopped) => Vec::new(),
         start => start?,
     };
-    let down_at_start = start.iter().any(|at| search.is_down(*at));
+    let down_at_start = start.iter().any(|index| search.is_down(*index));
     let complete_to = if down_at_start || start.is_empty() {
         0
     } else {
@@ -161,7 +160,10 @@ impl<const W: usize> Search<'_, '_, W> {
         }
         self.events
             .sort_by(|a, b| (a.mean_s.total_cmp(&b.mean_s)).then(a.timer.cmp(&b.timer)));
-        Ok(quiescent.into_iter().map(|s| self.store(s)).collect())
+        Ok(quiescent
+            .into_iter()
+            .map(|state| self.store(state))
+            .collect())
     }
 
     fn events_in(&self, situation: &TimedState<W>) -> Vec<Event> {
@@ -188,8 +190,8 @@ impl<const W: usize> Search<'_, '_, W> {
         self.known.len() - 1
     }
 
-    fn is_down(&self, at: usize) -> bool {
-        (self.down)(&self.known[at].state)
+    fn is_down(&self, index: usize) -> bool {
+        (self.down)(&self.known[index].state)
     }
 
     /// Tries sets of growing size. Returns the size up to which the search is complete.
@@ -213,7 +215,7 @@ impl<const W: usize> Search<'_, '_, W> {
                     }
                     match self.attempt(&parent, event) {
                         Err(Overflow::Stopped) => return Ok(order - 1),
-                        cut_sets => next.extend(cut_sets?),
+                        child => next.extend(child?),
                     }
                 }
             }
@@ -233,7 +235,7 @@ impl<const W: usize> Search<'_, '_, W> {
     ) -> Result<Option<SearchNode>, Overflow> {
         let mut set = parent.set.clone();
         set.push(event);
-        let contains = |cut: &Vec<usize>| cut.iter().all(|one| set.contains(one));
+        let contains = |cut: &Vec<usize>| cut.iter().all(|event| set.contains(event));
         if self.cut_sets.iter().any(contains) {
             return Ok(None);
         }
@@ -245,14 +247,14 @@ impl<const W: usize> Search<'_, '_, W> {
             return Ok(None);
         }
         let mut quiescent = Vec::new();
-        for at in &parent.quiescent {
-            for situation in self.fire(*at, event)? {
+        for index in &parent.quiescent {
+            for situation in self.fire(*index, event)? {
                 quiescent.extend(self.stabilise(situation)?);
             }
         }
         let mut at_once = Vec::new();
-        for at in &parent.at_once {
-            at_once.extend(self.fire(*at, event)?);
+        for index in &parent.at_once {
+            at_once.extend(self.fire(*index, event)?);
         }
         at_once.truncate(MAX_ALTERNATIVES);
         let mut ends = quiescent.clone();
@@ -271,14 +273,17 @@ impl<const W: usize> Search<'_, '_, W> {
         quiescent.truncate(MAX_ALTERNATIVES);
         Ok(Some(SearchNode {
             set,
-            quiescent: quiescent.into_iter().map(|s| self.store(s)).collect(),
-            at_once: at_once.into_iter().map(|s| self.store(s)).collect(),
+            quiescent: quiescent
+                .into_iter()
+                .map(|state| self.store(state))
+                .collect(),
+            at_once: at_once.into_iter().map(|state| self.store(state)).collect(),
         }))
     }
 
     /// Immediate successors of an event; empty if it is not enabled.
-    fn fire(&mut self, at: usize, event: usize) -> Result<Vec<TimedState<W>>, Overflow> {
-        let from = &self.known[at];
+    fn fire(&mut self, index: usize, event: usize) -> Result<Vec<TimedState<W>>, Overflow> {
+        let from = &self.known[index];
         let Event { timer, mean_s } = self.events[event];
         let possible = (from.pending.iter())
             .any(|pending| pending.timer == timer && self.mean_of(pending.wait) == Some(mean_s));
@@ -297,7 +302,7 @@ impl<const W: usize> Search<'_, '_, W> {
         let mut successors = self.generator.fire(from, timer)?;
         successors.sort_by(|a, b| b.probability.total_cmp(&a.probability));
         successors.truncate(MAX_ALTERNATIVES);
-        Ok(successors.into_iter().map(|s| s.situation).collect())
+        Ok(successors.into_iter().map(|next| next.situation).collect())
     }
 
     /// Runs the clocks of every alternative until the state is quiescent.
@@ -313,11 +318,11 @@ impl<const W: usize> Search<'_, '_, W> {
                 Some(left) if passed + left <= MAX_REACTION_TIME && clocks < MAX_CLOCKS => {
                     let mut next = self.generator.run_clock(&situation)?;
                     next.sort_by(|a, b| a.probability.total_cmp(&b.probability));
-                    let room = MAX_ALTERNATIVES.saturating_sub(open.len() + quiescent.len());
-                    let skip = next.len().saturating_sub(room.max(1));
+                    let capacity = MAX_ALTERNATIVES.saturating_sub(open.len() + quiescent.len());
+                    let skip = next.len().saturating_sub(capacity.max(1));
                     open.extend(
                         (next.into_iter().skip(skip))
-                            .map(|s| (s.situation, passed + left, clocks + 1)),
+                            .map(|next| (next.situation, passed + left, clocks + 1)),
                     );
                 }
                 _ if quiescent.contains(&situation) => {}

@@ -39,7 +39,7 @@ impl Distance {
             ..Distance::default()
         };
         for cut in cuts {
-            let index = |d: &Distance, event: &Event| d.bit_indices[event.timer.0 as usize];
+            let index = |table: &Distance, event: &Event| table.bit_indices[event.timer.0 as usize];
             let new = cut
                 .iter()
                 .filter(|event| index(&distance, event) == NO_BIT)

@@ -15,7 +15,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Maximum number of choice combinations in one step.
 const MAX_ALTERNATIVES: usize = 100_000;
-/// Number of combinations after which their total is estimated.
+/// Number of combinations after which their total is estimated. By then the estimate adds under 1%
+/// to the steps already taken.
 const ESTIMATE_AFTER: usize = 1000;
 /// Number of random paths used for that estimate.
 const ESTIMATE_PATHS: u64 = 8;
@@ -127,7 +128,7 @@ struct ArmedSet(Vec<u64>);
 impl ArmedSet {
     fn set_to(&mut self, pending: &[Pending]) {
         self.0.fill(0);
-        pending.iter().for_each(|one| self.insert(one.timer));
+        pending.iter().for_each(|armed| self.insert(armed.timer));
     }
 
     #[inline(always)]
@@ -142,11 +143,11 @@ impl ArmedSet {
     /// Removes a timer and returns whether it was armed.
     #[inline(always)]
     fn remove(&mut self, timer: Timer) -> bool {
-        let ran = self.contains(timer);
-        if ran {
+        let was_armed = self.contains(timer);
+        if was_armed {
             self.0[timer.0 as usize / 64] &= !(1 << (timer.0 % 64));
         }
-        ran
+        was_armed
     }
 
     #[inline(always)]
@@ -173,13 +174,13 @@ impl ChoiceTape {
         if self.at == self.answers.len() {
             let total: f64 = weights.iter().sum();
             let mut below = self.draws.as_mut().map_or(0.0, uniform) * total;
-            let likely = weights.iter().position(|weight| {
+            let drawn = weights.iter().position(|weight| {
                 below -= weight;
                 *weight > 0.0 && below < 0.0
             });
             // Rounding may leave a remainder beyond the last weight.
             let possible = || weights.iter().position(|w| *w > 0.0);
-            let first = likely.or_else(possible).unwrap_or(0);
+            let first = drawn.or_else(possible).unwrap_or(0);
             let shares = weights.iter().map(|w| w / total).collect();
             self.answers.push((first, shares));
         }
@@ -295,7 +296,7 @@ impl<const W: usize> Driver for StepDriver<'_, '_, W> {
 
     fn cancel(&mut self, timer: Timer) {
         if self.running.remove(timer)
-            && let Some(index) = self.pending.iter().position(|one| one.timer == timer)
+            && let Some(index) = self.pending.iter().position(|armed| armed.timer == timer)
         {
             self.pending.remove(index);
         }
@@ -509,7 +510,7 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
         } else {
             next.interruptions = 0;
         }
-        let pending = next.pending.iter_mut().find(|p| p.timer == timer);
+        let pending = next.pending.iter_mut().find(|armed| armed.timer == timer);
         if let Some(pending) = pending
             && let Wait::Stage(fit, stage) = pending.wait
             && let Some(after) = self.waiting.fit(fit).phases.stages[usize::from(stage)].next
@@ -533,7 +534,11 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
             .iter()
             .map(|(probability, stage)| {
                 let mut situation = from.clone();
-                for pending in situation.pending.iter_mut().filter(|p| p.timer == timer) {
+                for pending in situation
+                    .pending
+                    .iter_mut()
+                    .filter(|armed| armed.timer == timer)
+                {
                     pending.wait = Wait::Stage(*goes_as, *stage);
                 }
                 situation.normalise();

@@ -84,7 +84,7 @@ impl Numbers {
     pub fn find(&self, hash: u64, is: impl Fn(u32) -> bool) -> Option<u32> {
         let result = self
             .0
-            .find(hash, |(known, number)| *known == hash && is(*number));
+            .find(hash, |(stored, number)| *stored == hash && is(*number));
         result.map(|(_, number)| *number)
     }
 

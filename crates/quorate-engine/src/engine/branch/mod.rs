@@ -1,9 +1,9 @@
 //! State-space generation, shared by `solve`, `explore` and `rare`.
 //!
-//! A timed state ([`TimedState`]) is a model state together with its armed timers, which is all
-//! that determines the future. The successor generator ([`SuccessorGenerator`]) runs the transition
-//! function for every combination of random choices and returns each successor with its
-//! probability.
+//! A timed state ([`TimedState`], a `situation` in the code) is a model state together with its
+//! armed timers, which is all that determines the future. The successor generator
+//! ([`SuccessorGenerator`]) runs the transition function for every combination of random choices
+//! and returns each successor with its probability.
 //!
 //! Delays take one of two forms ([`waiting`]). Long ones, such as failures and repairs, are
 //! phase-type distributions; the code calls their phases *stages*. Short ones, such as timeouts,

@@ -28,25 +28,25 @@ impl<const W: usize> SuccessorSet<W> {
     /// Adds a successor, or adds its probability to an equal one.
     pub fn add(&mut self, successor: Successor<W>) {
         let next = self.list.len();
-        let known = if next < LINEAR_SEARCH_MAX {
+        let existing = if next < LINEAR_SEARCH_MAX {
             let mut list = self.list.iter();
-            list.position(|known| known.situation == successor.situation)
+            list.position(|other| other.situation == successor.situation)
         } else {
             if self.index_by_hash.is_empty() {
-                for (index, known) in self.list.iter().enumerate() {
+                for (index, other) in self.list.iter().enumerate() {
                     self.index_by_hash
-                        .insert(hash_of(&known.situation), index as u32);
+                        .insert(hash_of(&other.situation), index as u32);
                 }
             }
             let hash = hash_of(&successor.situation);
-            let is = |index: u32| self.list[index as usize].situation == successor.situation;
-            let known = self.index_by_hash.find(hash, is);
-            if known.is_none() {
+            let is_equal = |index: u32| self.list[index as usize].situation == successor.situation;
+            let existing = self.index_by_hash.find(hash, is_equal);
+            if existing.is_none() {
                 self.index_by_hash.insert(hash, next as u32);
             }
-            known.map(|index| index as usize)
+            existing.map(|index| index as usize)
         };
-        match known {
+        match existing {
             Some(index) => self.list[index].probability += successor.probability,
             None => {
                 self.bytes += successor.situation.bytes();

@@ -78,8 +78,8 @@ impl<const W: usize> Symmetry<W> {
             queues,
             ..
         } = &self.alike;
-        let of_sets = sets.len().div_ceil(64);
-        let each = of_sets + 2 * timers.len() + queues.len();
+        let set_words = sets.len().div_ceil(64);
+        let each = set_words + 2 * timers.len() + queues.len();
         let mut signatures = Signatures {
             words: vec![0; self.class_of.len() * each],
             each,
@@ -92,14 +92,14 @@ impl<const W: usize> Symmetry<W> {
         for (index, pending) in situation.pending.iter().enumerate() {
             if let Some((row, node)) = owner(timers, pending.timer) {
                 let [wait, pace] = words(pending, index);
-                signatures.put(node, of_sets + 2 * row, wait);
-                signatures.put(node, of_sets + 2 * row + 1, pace);
+                signatures.put(node, set_words + 2 * row, wait);
+                signatures.put(node, set_words + 2 * row + 1, pace);
             }
         }
-        for (queue, (length, places)) in queues.iter().enumerate() {
+        for (queue, (length, slots)) in queues.iter().enumerate() {
             for index in 0..situation.state.counter(*length) {
-                let node = situation.state.counter(places.nth(index as usize));
-                let word = of_sets + 2 * timers.len() + queue;
+                let node = situation.state.counter(slots.nth(index as usize));
+                let word = set_words + 2 * timers.len() + queue;
                 signatures.put(Node(node as u16), word, index + 1);
             }
         }
@@ -109,7 +109,7 @@ impl<const W: usize> Symmetry<W> {
     /// Permutes the nodes of a timed state into canonical order.
     pub fn settle(&self, situation: &mut TimedState<W>) {
         let signatures = self.signatures(situation);
-        let mut now = self.nodes();
+        let mut renamed = self.nodes();
         let mut moved = false;
         for class in &self.classes {
             if class.is_sorted_by(|a, b| signatures.of(*a) <= signatures.of(*b)) {
@@ -119,7 +119,7 @@ impl<const W: usize> Symmetry<W> {
             let mut order = class.clone();
             order.sort_by(|a, b| signatures.of(*a).cmp(signatures.of(*b)));
             for (index, node) in class.iter().zip(order) {
-                now[node.index()] = *index;
+                renamed[node.index()] = *index;
             }
         }
         if !moved {
@@ -127,20 +127,20 @@ impl<const W: usize> Symmetry<W> {
         }
         for id in &self.alike.sets {
             let members = situation.state.set(*id);
-            let moved = members.iter().map(|node| now[node.index()]);
+            let moved = members.iter().map(|node| renamed[node.index()]);
             situation
                 .state
                 .replace_set(*id, moved.collect::<NodeSet<W>>());
         }
-        for (length, places) in &self.alike.queues {
+        for (length, slots) in &self.alike.queues {
             for index in 0..situation.state.counter(*length) as usize {
-                let node = situation.state.counter(places.nth(index)) as usize;
-                (situation.state).replace_counter(places.nth(index), u64::from(now[node].0));
+                let node = situation.state.counter(slots.nth(index)) as usize;
+                (situation.state).replace_counter(slots.nth(index), u64::from(renamed[node].0));
             }
         }
         for pending in &mut situation.pending {
             if let Some((row, node)) = owner(&self.alike.timers, pending.timer) {
-                pending.timer = self.alike.timers[row].at(now[node.index()]);
+                pending.timer = self.alike.timers[row].at(renamed[node.index()]);
             }
         }
         situation.normalise();
@@ -166,7 +166,7 @@ impl<const W: usize> Symmetry<W> {
             match joined
                 .iter_mut()
                 .rev()
-                .find(|(known, _)| *known == representative)
+                .find(|(other, _)| *other == representative)
             {
                 Some((_, sum)) if representative != timer => *sum += rate,
                 _ => joined.push((timer, rate)),

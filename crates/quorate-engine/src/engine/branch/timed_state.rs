@@ -71,12 +71,12 @@ impl Pending {
     /// Encodes the timer for hashing.
     #[inline]
     fn words(&self) -> [u64; 3] {
-        let (nature, left) = match self.wait {
+        let (kind, left) = match self.wait {
             Wait::Clock(left) => (0, left.0),
             Wait::ClockThenStage(left, fit) => (1 + u64::from(fit), left.0),
             Wait::Stage(fit, stage) => (u64::from(fit), u64::from(stage) | 1 << 63),
         };
-        [u64::from(self.timer.0) << 32 | nature, left, self.pace]
+        [u64::from(self.timer.0) << 32 | kind, left, self.pace]
     }
 
     /// Rate multiplier; 0 means suspended.
@@ -134,7 +134,10 @@ impl<const W: usize> StepSource<'_, W> {
             ),
         };
         pending.clone_from(&from.pending);
-        if let Some(index) = pending.iter().position(|one| Some(one.timer) == self.fired) {
+        if let Some(index) = pending
+            .iter()
+            .position(|armed| Some(armed.timer) == self.fired)
+        {
             pending.remove(index);
         }
         if self.passed > Nanos::ZERO {
@@ -152,8 +155,8 @@ impl<const W: usize> Hash for TimedState<W> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.state.hash(hasher);
         for pending in &self.pending {
-            let [what, left, pace] = pending.words();
-            hasher.write_u64(mix(mix(what, left), pace));
+            let [tag, left, pace] = pending.words();
+            hasher.write_u64(mix(mix(tag, left), pace));
         }
         hasher.write_u8(self.interruptions);
     }
@@ -171,7 +174,7 @@ impl<const W: usize> TimedState<W> {
                 last = rank;
                 continue;
             }
-            let to = self.pending[..index].partition_point(|one| one.rank() <= rank);
+            let to = self.pending[..index].partition_point(|armed| armed.rank() <= rank);
             self.pending[to..=index].rotate_right(1);
         }
         if self.next_clock().is_none() {

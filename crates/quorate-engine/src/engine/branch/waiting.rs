@@ -162,8 +162,8 @@ impl Waiting {
     pub fn treat(&mut self, delay: Delay, class: TimerClass) -> Treatment {
         let reaction = class == TimerClass::Reaction;
         let key = (key(delay), reaction);
-        if let Some(known) = self.known.get(&key) {
-            return known.clone();
+        if let Some(cached) = self.known.get(&key) {
+            return cached.clone();
         }
         let treatment = self.decide(delay, reaction);
         self.known.insert(key, treatment.clone());
@@ -215,7 +215,7 @@ impl Waiting {
     }
 
     fn points(&self, delay: Delay) -> Vec<Nanos> {
-        let of = |id: crate::automaton::DistributionId| {
+        let drawn = |id: crate::automaton::DistributionId| {
             self.points_of(&self.distributions[id.0 as usize])
         };
         match delay {
@@ -224,8 +224,8 @@ impl Waiting {
                 low: low.seconds(),
                 high: high.seconds(),
             }),
-            Delay::Drawn(id) => of(id),
-            Delay::FixedThenDrawn(time, id) => of(id).into_iter().map(|t| t + time).collect(),
+            Delay::Drawn(id) => drawn(id),
+            Delay::FixedThenDrawn(time, id) => drawn(id).into_iter().map(|t| t + time).collect(),
         }
     }
 

@@ -102,10 +102,10 @@ pub fn search_further<const W: usize>(
     };
     let begin = explorer.work();
     let sequence_search = SequenceSearch::new(explorer, start, cuts, known);
-    sequence_search.run(order, |cuts, explorer, to_come| {
+    sequence_search.run(order, |cuts, explorer, upcoming| {
         let spent = explorer.work() - begin;
-        let each = spent as f64 / cuts.tries.max(1) as f64;
-        spent as f64 + each * to_come as f64 > work as f64
+        let per_try = spent as f64 / cuts.tries.max(1) as f64;
+        spent as f64 + per_try * upcoming as f64 > work as f64
     })
 }
 
@@ -156,8 +156,9 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
         for total in 1..=order {
             let mut next = Vec::new();
             let ways = |(before, shorter): (usize, &Vec<SearchNode<W>>)| -> usize {
-                let each = shorter.iter();
-                each.map(|node| binomial(self.possible(node).len(), total - before))
+                let parents = shorter.iter();
+                parents
+                    .map(|node| binomial(self.possible(node).len(), total - before))
                     .sum()
             };
             if total > 1
@@ -237,8 +238,8 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
             });
         }
         // If the stage changed nothing, its extensions are not minimal.
-        let goes_on = survives && !states.are_among(&node.states);
-        Ok(goes_on.then_some(SearchNode {
+        let is_extensible = survives && !states.are_among(&node.states);
+        Ok(is_extensible.then_some(SearchNode {
             stages,
             after,
             states,
@@ -249,7 +250,7 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
     fn possible(&self, node: &SearchNode<W>) -> Vec<usize> {
         let faults = self.cuts.faults.iter().map(|fault| {
             let mut states = node.states.list.iter();
-            states.any(|rest| waiting_for(&rest.situation, fault.timer) == Some(fault.wait))
+            states.any(|state| waiting_for(&state.situation, fault.timer) == Some(fault.wait))
         });
         (faults.enumerate())
             .filter_map(|(number, possible)| possible.then_some(number))
@@ -300,8 +301,8 @@ fn faults<const W: usize>(
 ) -> Result<Vec<Fault>, ExploreError> {
     let mut faults: Vec<Fault> = Vec::new();
     let mut tried: Vec<Fault> = Vec::new();
-    for rest in &start.list {
-        for pending in &rest.situation.pending {
+    for state in &start.list {
+        for pending in &state.situation.pending {
             let info = explorer.model().blueprint().timer_info(pending.timer);
             let fault = Fault {
                 timer: pending.timer,

@@ -89,7 +89,7 @@ impl<const W: usize> Graph<W> {
                 for successor in successors {
                     graph.flags.add(&successor.disturbance);
                     let state = graph.number(&mut numbers, generator, successor.situation, after);
-                    match row.iter_mut().find(|(known, _)| *known == state) {
+                    match row.iter_mut().find(|(target, _)| *target == state) {
                         Some((_, sum)) => *sum += successor.probability,
                         None => row.push((state, successor.probability)),
                     }
@@ -110,10 +110,10 @@ impl<const W: usize> Graph<W> {
         after: Nanos,
     ) -> u32 {
         let hash = hash_of(&situation);
-        let known = numbers.find(hash, |state| self.situations[state as usize] == situation);
-        if let Some(state) = known {
-            let known = &mut self.after[state as usize];
-            *known = (*known).max(after);
+        let existing = numbers.find(hash, |state| self.situations[state as usize] == situation);
+        if let Some(state) = existing {
+            let latest = &mut self.after[state as usize];
+            *latest = (*latest).max(after);
             generator.recycle(situation);
             return state;
         }

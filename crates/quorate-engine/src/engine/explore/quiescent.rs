@@ -129,11 +129,11 @@ impl<const W: usize> QuiescentStates<W> {
     /// Whether each of these states matches one of `others` on the `visible` sets. Internal
     /// variables may differ.
     pub fn look_like(&self, others: &QuiescentStates<W>, visible: &[SetId]) -> bool {
-        let alike = |a: &QuiescentState<W>, b: &QuiescentState<W>| {
+        let matches = |a: &QuiescentState<W>, b: &QuiescentState<W>| {
             let (a, b) = (&a.situation.state, &b.situation.state);
             visible.iter().all(|id| a.set(*id) == b.set(*id))
         };
-        self.each_has(others, alike)
+        self.each_has(others, matches)
     }
 
     fn each_has(
@@ -141,11 +141,11 @@ impl<const W: usize> QuiescentStates<W> {
         others: &QuiescentStates<W>,
         same: impl Fn(&QuiescentState<W>, &QuiescentState<W>) -> bool,
     ) -> bool {
-        let known = |state: &QuiescentState<W>| {
+        let has_match = |state: &QuiescentState<W>| {
             let mut others = others.list.iter();
             others.any(|other| other.seen == state.seen && same(state, other))
         };
-        self.list.iter().all(known)
+        self.list.iter().all(has_match)
     }
 }
 
@@ -239,7 +239,7 @@ impl<'m, const W: usize> Explorer<'m, W> {
             let after_event = generator.begin()?;
             let situations = after_event
                 .into_iter()
-                .map(|s| (s.probability, s.situation));
+                .map(|next| (next.probability, next.situation));
             Ok((situations.collect(), EventFlags::default()))
         })
     }
@@ -458,10 +458,10 @@ impl<const W: usize> Collector<W> {
         self.after = self.after.max(end.after);
         let situation = end.situations[0];
         let probability = end.probability * share;
-        if let Some(&known) = self.numbers.get(situation)
-            && self.list[known].seen == seen
+        if let Some(&index) = self.numbers.get(situation)
+            && self.list[index].seen == seen
         {
-            self.list[known].probability += probability;
+            self.list[index].probability += probability;
             return;
         }
         self.numbers.insert(situation.clone(), self.list.len());
@@ -515,9 +515,9 @@ fn thin<const W: usize>(list: Vec<QuiescentState<W>>, limit: usize) -> Vec<Quies
         }
     }
     kept.order();
-    let mass = |of: &dyn Fn(usize) -> bool, seen: &[QuiescentConditions]| -> f64 {
+    let mass = |includes: &dyn Fn(usize) -> bool, seen: &[QuiescentConditions]| -> f64 {
         (0..list.len())
-            .filter(|i| of(*i) && list[*i].seen == seen)
+            .filter(|i| includes(*i) && list[*i].seen == seen)
             .map(|i| list[i].probability)
             .sum()
     };
@@ -525,9 +525,9 @@ fn thin<const W: usize>(list: Vec<QuiescentState<W>>, limit: usize) -> Vec<Quies
         .map(|&index| {
             let state = &list[index];
             let all = mass(&|_| true, &state.seen);
-            let own = mass(&|i| kept.contains(&i), &state.seen);
+            let kept_mass = mass(&|i| kept.contains(&i), &state.seen);
             QuiescentState {
-                probability: state.probability * all / own,
+                probability: state.probability * all / kept_mass,
                 ..state.clone()
             }
         })

@@ -38,32 +38,32 @@ pub fn may_work<const W: usize>(states: &QuiescentStates<W>, index: usize) -> bo
 }
 
 /// For each service, whether the scenario's repairs and operators can restore it without further
-/// failures. `well` is the healthy cluster.
+/// failures. `healthy` is the cluster before any failure.
 pub fn recovers<const W: usize>(
     explorer: &mut Explorer<'_, W>,
-    well: &QuiescentStates<W>,
+    healthy: &QuiescentStates<W>,
     from: &QuiescentStates<W>,
 ) -> Result<Vec<bool>, ExploreError> {
     let mut recovered = vec![false; explorer.services().len()];
-    mended(explorer, well, from, |states| {
-        for (index, yes) in recovered.iter_mut().enumerate() {
-            *yes |= may_work(states, index);
+    mended(explorer, healthy, from, |states| {
+        for (index, done) in recovered.iter_mut().enumerate() {
+            *done |= may_work(states, index);
         }
-        recovered.iter().all(|yes| *yes)
+        recovered.iter().all(|done| *done)
     })?;
     Ok(recovered)
 }
 
 /// Applies the scenario's repairs and operator actions one at a time, until none helps or `enough`
-/// holds. Random timers that are also armed in the healthy cluster `well` count as failures and are
+/// holds. Random timers that are also armed in the `healthy` cluster count as failures and are
 /// skipped, except for periodic checks by operators.
 pub fn mended<const W: usize>(
     explorer: &mut Explorer<'_, W>,
-    well: &QuiescentStates<W>,
+    healthy: &QuiescentStates<W>,
     from: &QuiescentStates<W>,
     mut enough: impl FnMut(&QuiescentStates<W>) -> bool,
 ) -> Result<QuiescentStates<W>, ExploreError> {
-    let usual = waits(well);
+    let usual = waits(healthy);
     let mut useless: Vec<(Timer, Wait)> = Vec::new();
     // Visited states: an operator's unsuccessful retry returns to one of them.
     let mut before: Vec<QuiescentStates<W>> = Vec::new();
@@ -74,7 +74,7 @@ pub fn mended<const W: usize>(
             break;
         }
         let mut next = None;
-        // In turns, so that an operator whose actions do not help keeps no other from acting.
+        // Round robin, so that an operator whose actions do not help cannot starve the others.
         let mut pending = waits(&now);
         pending.order_by_key(|(timer, _)| Some(*timer) <= last);
         for (timer, wait) in pending {
@@ -85,10 +85,10 @@ pub fn mended<const W: usize>(
                 continue;
             }
             let after = explorer.after(&now, &[Act::Happen(timer, wait)])?;
-            let known = after.are_among(&now) || before.iter().any(|b| after.are_among(b));
+            let is_visited = after.are_among(&now) || before.iter().any(|old| after.are_among(old));
             // An operator who responds to the incident may have to stop a hung process.
             let breaks = after.breaks && (usual || !is_operator);
-            if breaks || after.planned || known {
+            if breaks || after.planned || is_visited {
                 useless.push((timer, wait));
                 continue;
             }

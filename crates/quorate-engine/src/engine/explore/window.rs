@@ -54,9 +54,9 @@ pub fn longest_until<const W: usize>(
         event_loop.failure().map(|()| !stopped())
     };
     let mut event_loop = EventLoop::new(model, false, MAX_EVENTS).remembering();
-    let mut stops = |apart: Nanos| -> Result<bool, SimulationError> {
+    let mut stops = |gap: Nanos| -> Result<bool, SimulationError> {
         event_loop.begin(seed, replication)?;
-        let at = FIRST_LOSS + apart;
+        let at = FIRST_LOSS + gap;
         for (node, at) in [(first, FIRST_LOSS), (second, at)] {
             if !run_until(&mut event_loop, at)? {
                 return Ok(false);
@@ -67,19 +67,19 @@ pub fn longest_until<const W: usize>(
         let reading = model.services()[service].read(event_loop.state());
         Ok(reading.condition > Condition::Degraded)
     };
-    let (mut yes, mut no) = (Nanos::ZERO, rest);
-    if !stops(yes)? || stops(no)? {
+    let (mut low, mut high) = (Nanos::ZERO, rest);
+    if !stops(low)? || stops(high)? {
         return Ok(None);
     }
-    while no.since(yes) > PRECISION && !stopped() {
-        let middle = Nanos(yes.0 + (no.0 - yes.0) / 2);
+    while high.since(low) > PRECISION && !stopped() {
+        let middle = Nanos(low.0 + (high.0 - low.0) / 2);
         if stops(middle)? {
-            yes = middle;
+            low = middle;
         } else {
-            no = middle;
+            high = middle;
         }
     }
-    Ok((!stopped()).then_some(yes))
+    Ok((!stopped()).then_some(low))
 }
 
 fn power_off<const W: usize>(node: Node) -> Command<W> {

@@ -24,7 +24,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Total probability given to failures in a state that also has repairs.
+/// Total probability given to failures in a state that also has repairs. At 0.5, a repair at most
+/// doubles the likelihood ratio.
 const FAILURE_BIAS: f64 = 0.5;
 /// Maximum number of stored states.
 const MAX_STATES: usize = 1_000_000;
@@ -148,7 +149,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
     pub fn new(model: &'m Model<W>, service: usize, seed: u64) -> Result<Self, NotBiased> {
         let distributions = model.blueprint().distributions();
         let waiting = Waiting::timed(distributions, Nanos::ZERO, 1, 1);
-        let mut biaser = ImportanceSampler {
+        let mut sampler = ImportanceSampler {
             generator: SuccessorGenerator::new(model, waiting, 0),
             service,
             variates: Variates::new(&[]),
@@ -160,25 +161,27 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
             fits_checked: 0,
             stop: None,
         };
-        biaser.generator.set_phases(Phases::Every, MAX_ALTERNATIVES);
+        sampler
+            .generator
+            .set_phases(Phases::Every, MAX_ALTERNATIVES);
         let mut first: Vec<(TimedState<W>, f64)> = Vec::new();
-        for successor in biaser.generator.begin()? {
-            biaser.skip_vanishing(successor.situation, successor.probability, &mut first)?;
+        for successor in sampler.generator.begin()? {
+            sampler.skip_vanishing(successor.situation, successor.probability, &mut first)?;
         }
         let [(start, _)] = &first[..] else {
             return Err(NotBiased::NoRegeneration);
         };
-        biaser.failures = stages(start).map(|(timer, fit, _)| (timer, fit)).collect();
-        biaser.intern(start.clone())?;
-        biaser.expand(0)?;
-        let row = biaser.row(0);
+        sampler.failures = stages(start).map(|(timer, fit, _)| (timer, fit)).collect();
+        sampler.intern(start.clone())?;
+        sampler.expand(0)?;
+        let row = sampler.row(0);
         if row.reading.condition >= Condition::ReadOnly {
             return Err(NotBiased::DownAtStart);
         }
         if row.transitions.is_empty() {
             return Err(NotBiased::NothingFails);
         }
-        Ok(biaser)
+        Ok(sampler)
     }
 
     /// Sets the cancellation flag, which ends a batch with [`NotBiased::Stopped`].
@@ -354,8 +357,8 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
             }
             for (situation, probability) in next {
                 let to = self.intern(situation)?;
-                let known = (transitions.iter_mut()).find(|(t, f, _)| (*t, *f) == (to, failure));
-                match known {
+                let entry = (transitions.iter_mut()).find(|(t, f, _)| (*t, *f) == (to, failure));
+                match entry {
                     Some((_, _, sum)) => *sum += rate * probability,
                     None => transitions.push((to, failure, rate * probability)),
                 }
@@ -386,7 +389,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
         &mut self,
         from: TimedState<W>,
         probability: f64,
-        actual: &mut Vec<(TimedState<W>, f64)>,
+        tangible: &mut Vec<(TimedState<W>, f64)>,
     ) -> Result<(), NotBiased> {
         let mut open = vec![(from, probability)];
         for _ in 0..MAX_AT_ONCE {
@@ -394,9 +397,9 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
                 return self.check_fits();
             };
             match situation.next_clock() {
-                None => match actual.iter_mut().find(|(known, _)| *known == situation) {
+                None => match tangible.iter_mut().find(|(other, _)| *other == situation) {
                     Some((_, sum)) => *sum += probability,
-                    None => actual.push((situation, probability)),
+                    None => tangible.push((situation, probability)),
                 },
                 Some((Nanos::ZERO, _)) => {
                     for next in self.generator.run_clock(&situation)? {
@@ -439,24 +442,26 @@ fn stages<const W: usize>(situation: &TimedState<W>) -> impl Iterator<Item = (Ti
 /// is made less likely, because likelihood ratios would then grow without bound along a path of
 /// many failures.
 fn bias(transitions: &[(u32, bool, f64)], total: f64) -> Vec<Transition> {
-    let of = |expected: bool| {
+    let shares = |expected: bool| {
         let transitions = transitions
             .iter()
             .filter(move |(_, failure, _)| *failure == expected);
         transitions.map(|(_, _, rate)| rate / total)
     };
-    let repairs: f64 = of(false).sum();
+    let repairs: f64 = shares(false).sum();
     let min = match repairs > 0.0 {
-        true if of(true).sum::<f64>() < FAILURE_BIAS => min_failure_probability(of(true).collect()),
+        true if shares(true).sum::<f64>() < FAILURE_BIAS => {
+            min_failure_probability(shares(true).collect())
+        }
         true => 0.0,
         // Only failures are possible: make them equally likely.
         false => 1.0 / transitions.len() as f64,
     };
-    let biased_probability = |own: f64| match repairs > 0.0 {
-        true => own.max(min),
+    let biased_probability = |natural: f64| match repairs > 0.0 {
+        true => natural.max(min),
         false => min,
     };
-    let for_failures: f64 = of(true).map(biased_probability).sum();
+    let for_failures: f64 = shares(true).map(biased_probability).sum();
     (transitions.iter())
         .map(|&(to, failure, rate)| Transition {
             to,
@@ -471,11 +476,11 @@ fn bias(transitions: &[(u32, bool, f64)], total: f64) -> Vec<Transition> {
 }
 
 /// Minimum biased probability of a failure, such that all failures sum to [`FAILURE_BIAS`].
-fn min_failure_probability(mut own: Vec<f64>) -> f64 {
-    own.order_by(|a, b| b.total_cmp(a));
+fn min_failure_probability(mut natural: Vec<f64>) -> f64 {
+    natural.order_by(|a, b| b.total_cmp(a));
     let mut left = FAILURE_BIAS;
-    for (larger, share) in own.iter().enumerate() {
-        let even = left / (own.len() - larger) as f64;
+    for (larger, share) in natural.iter().enumerate() {
+        let even = left / (natural.len() - larger) as f64;
         if *share <= even {
             return even;
         }

@@ -34,9 +34,9 @@ impl Window {
 
     /// Adds a timer to a window of `length_s` seconds.
     pub fn add(&mut self, variates: &Variates, timer: Timer, of: Age, length_s: f64) {
-        let law = variates.delays.distribution(of.delay);
-        let from = law.hazard(of.floor_s);
-        let to = law.hazard(of.age_s + of.pace * length_s);
+        let lifetime = variates.delays.distribution(of.delay);
+        let from = lifetime.hazard(of.floor_s);
+        let to = lifetime.hazard(of.age_s + of.pace * length_s);
         let gain = (to - from).max(0.0);
         if gain > 0.0 {
             self.hazard += gain;
@@ -82,8 +82,8 @@ impl Window {
                 }
                 std::cmp::Ordering::Greater => candidate.from + beyond,
             };
-            let law = variates.delays.distribution(candidate.of.delay);
-            let age_s = law.age_at(hazard).max(candidate.of.floor_s);
+            let lifetime = variates.delays.distribution(candidate.of.delay);
+            let age_s = lifetime.age_at(hazard).max(candidate.of.floor_s);
             timers.run_out_at(candidate.timer, &candidate.of, age_s);
             first = first.min(timers.queue.time_of(candidate.timer).unwrap_or(first));
         }
@@ -113,7 +113,9 @@ pub(super) fn resample(variates: &mut Variates, timers: &mut Timers, timer: Time
     let length_s = until.since(timers.now()).seconds();
     let reached_s = (of.age_s + of.pace * length_s).max(of.floor_s);
     let more = variates.exponential();
-    let law = variates.delays.distribution(of.delay);
-    let age_s = law.age_at(law.hazard(reached_s) + more).max(reached_s);
+    let lifetime = variates.delays.distribution(of.delay);
+    let age_s = lifetime
+        .age_at(lifetime.hazard(reached_s) + more)
+        .max(reached_s);
     timers.run_out_at(timer, &of, age_s);
 }

@@ -18,7 +18,7 @@ const MIN_CLONES_IN_RECOVERY: f64 = 1.0 / 32.0;
 const MAX_CLONES_PER_ARRIVAL: f64 = 20.0;
 /// A level is not split if its mean probability of progress per window exceeds this.
 const UNSPLIT_PROBABILITY: f64 = 0.5;
-/// Length of a window, in mean sojourn times at its level.
+/// Length of a window, in mean sojourn times at its level. 86% of exponential sojourns end in it.
 const WINDOW_SOJOURNS: f64 = 2.0;
 
 /// Splitting parameters of one run. They affect the variance of the estimate but not its mean.
@@ -45,7 +45,11 @@ impl Levels {
     ) -> Levels {
         Levels {
             distance,
-            means_s: blueprint.distributions().iter().map(|d| d.mean()).collect(),
+            means_s: blueprint
+                .distributions()
+                .iter()
+                .map(|delay| delay.mean())
+                .collect(),
             services,
             factors: Vec::new(),
             windows: Vec::new(),
@@ -103,7 +107,9 @@ impl Levels {
     /// on a trajectory's drawn times would bias the estimate.
     #[inline]
     pub(super) fn is_likely(&self, distance: u32) -> bool {
-        self.likely.get(distance as usize).is_some_and(|l| *l)
+        self.likely
+            .get(distance as usize)
+            .is_some_and(|likely| *likely)
     }
 
     /// Tunes the levels from pilot counts. The aim is about one successful clone per arrival at a
@@ -132,8 +138,10 @@ impl Levels {
     /// Splitting factor of each level that is split, farthest first, for reports.
     pub fn describe(&self) -> Vec<(usize, f64)> {
         let factors = self.factors.iter().enumerate().rev();
-        let factors = factors.filter(|(d, factor)| **factor > 0.0 && !self.likely[*d]);
-        factors.map(|(d, factor)| (d, 1.0 / factor)).collect()
+        let factors = factors.filter(|(level, factor)| **factor > 0.0 && !self.likely[*level]);
+        factors
+            .map(|(level, factor)| (level, 1.0 / factor))
+            .collect()
     }
 
     /// Whether there is at least one cut set to guide the splitting.

@@ -176,13 +176,13 @@ impl Timers {
     }
 
     /// Reschedules an armed timer to expire at the age `age_s`.
-    pub fn run_out_at(&mut self, timer: Timer, of: &Age, age_s: f64) {
-        let rest = Nanos::from_seconds(age_s - of.age_s);
+    pub fn run_out_at(&mut self, timer: Timer, age: &Age, age_s: f64) {
+        let rest = Nanos::from_seconds(age_s - age.age_s);
         let index = self.tracked_index(timer).expect("it has an age");
-        self.runs[index].drawn = Nanos::from_seconds(of.age_s) + rest;
+        self.runs[index].drawn = Nanos::from_seconds(age.age_s) + rest;
         self.queue.arm(timer, rest);
-        if of.pace != 1.0 {
-            self.queue.pace(timer, of.pace);
+        if age.pace != 1.0 {
+            self.queue.pace(timer, age.pace);
         }
     }
 

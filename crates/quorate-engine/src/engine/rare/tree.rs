@@ -157,8 +157,8 @@ impl<'m, const W: usize> Splitter<'m, W> {
     ) -> Self {
         let blueprint = model.blueprint();
         let timers = (0..blueprint.timer_count() as u32).map(Timer);
-        let variates = |timer: &Timer| blueprint.timer_info(*timer).class == TimerClass::Chance;
-        let (random_timers, reactions) = timers.partition(variates);
+        let is_random = |timer: &Timer| blueprint.timer_info(*timer).class == TimerClass::Chance;
+        let (random_timers, reactions) = timers.partition(is_random);
         Splitter {
             model,
             levels,

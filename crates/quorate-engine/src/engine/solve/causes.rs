@@ -54,9 +54,9 @@ impl Edge {
         next: &Successor<W>,
     ) -> Edge {
         let (step, after) = (&next.disturbance, &next.situation);
-        let wait = |of: &TimedState<W>, timer: Timer| {
-            let result = of.pending.iter().find(|one| one.timer == timer);
-            result.map(|one| one.wait)
+        let wait = |state: &TimedState<W>, timer: Timer| {
+            let result = state.pending.iter().find(|entry| entry.timer == timer);
+            result.map(|entry| entry.wait)
         };
         let fires = match (wait(from, timer), wait(after, timer)) {
             (Some(Wait::Stage(fit, stage)), Some(Wait::Stage(same, later))) => {
@@ -65,10 +65,10 @@ impl Edge {
             (Some(Wait::ClockThenStage(_, fit)), Some(Wait::Stage(same, _))) => fit != same,
             _ => true,
         };
-        let mut running: Vec<u32> = from.pending.iter().map(|one| one.timer.0).collect();
+        let mut running: Vec<u32> = from.pending.iter().map(|entry| entry.timer.0).collect();
         running.sort_unstable();
-        let timers = after.pending.iter().map(|one| one.timer);
-        let armed = timers.filter(|one| *one == timer || running.binary_search(&one.0).is_err());
+        let timers = after.pending.iter().map(|entry| entry.timer);
+        let armed = timers.filter(|id| *id == timer || running.binary_search(&id.0).is_err());
         let is_changed = from.state != after.state;
         let is_origin = match sources.kind(timer) {
             Kind::Load | Kind::Transition => is_changed,
@@ -197,23 +197,27 @@ impl<const W: usize> Trace<W> {
         let waits = self.waits(&down, &stalled_on, stop)?;
         let mut times = CauseTimes::default();
         fn likely<L: Ord + Copy>(
-            of: &LabelDistributions<L>,
+            table: &LabelDistributions<L>,
             state: usize,
         ) -> impl Iterator<Item = (L, f64)> {
-            let all = of.labels.iter().copied().zip(of.of(state).iter().copied());
+            let all = table
+                .labels
+                .iter()
+                .copied()
+                .zip(table.of(state).iter().copied());
             // Drop the residue of the initial guess.
             all.filter(|(_, share)| *share > 1e3 * PRECISION)
         }
-        for state in (0..down.len()).filter(|s| down[*s] && occupancy.share[*s] > 0.0) {
-            for (root, of_root) in likely(&roots, state) {
-                for (mechanism, of_wait) in likely(&waits, state) {
+        for state in (0..down.len()).filter(|state| down[*state] && occupancy.share[*state] > 0.0) {
+            for (root, root_share) in likely(&roots, state) {
+                for (mechanism, wait_share) in likely(&waits, state) {
                     let mechanism = match mechanism {
                         Mechanism::Unknown => stalled_on[state].unwrap_or(mechanism),
-                        known => known,
+                        other => other,
                     };
                     times.add(
                         (root, mechanism),
-                        occupancy.share[state] * of_root * of_wait,
+                        occupancy.share[state] * root_share * wait_share,
                     );
                 }
             }
@@ -297,17 +301,19 @@ impl<const W: usize> Trace<W> {
         stalled_on: &[Option<Mechanism>],
         stop: &AtomicBool,
     ) -> Result<LabelDistributions<Mechanism>, Stopped> {
-        let states: Vec<usize> = (0..down.len()).rev().filter(|s| down[*s]).collect();
+        let states: Vec<usize> = (0..down.len()).rev().filter(|state| down[*state]).collect();
         let edges = || states.iter().flat_map(|state| &self.edges[*state]);
         let labels = edges().map(|edge| Mechanism::Timer(edge.timer));
         let labels = labels.chain(stalled_on.iter().flatten().copied());
         let mut waits = LabelDistributions::unknown(down.len(), Mechanism::Unknown, labels);
-        let idle: Vec<Vec<Timer>> = (0..down.len()).map(|s| self.idle_polls(s, down)).collect();
+        let idle: Vec<Vec<Timer>> = (0..down.len())
+            .map(|state| self.idle_polls(state, down))
+            .collect();
         waits.sweep(&states, edges().count(), stop, |waits, state, weights| {
             for edge in self.leaving(state) {
-                let own = waits.index(Mechanism::Timer(edge.timer));
+                let label = waits.index(Mechanism::Timer(edge.timer));
                 if !down[edge.to as usize] {
-                    weights[own] += edge.probability;
+                    weights[label] += edge.probability;
                     continue;
                 }
                 let later = waits.of(edge.to as usize).iter().enumerate();
@@ -320,8 +326,8 @@ impl<const W: usize> Trace<W> {
                     };
                     let waited = match (follows, edge.is_accident) {
                         (false, _) => next,
-                        (true, false) => own,
-                        (true, true) => stalled_on[state].map_or(next, |one| waits.index(one)),
+                        (true, false) => label,
+                        (true, true) => stalled_on[state].map_or(next, |stall| waits.index(stall)),
                     };
                     weights[waited] += edge.probability * share;
                 }

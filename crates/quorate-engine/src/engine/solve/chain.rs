@@ -86,13 +86,13 @@ impl Chain {
 
     /// Returns the chain with each timeout replaced by an Erlang distribution of `stages` phases.
     pub fn with_stages(&self, stages: usize) -> Chain {
-        let of = |state: usize| match self.clocks[state] && self.sojourn_s[state] > 0.0 {
+        let phases = |state: usize| match self.clocks[state] && self.sojourn_s[state] > 0.0 {
             true => stages,
             false => 1,
         };
         let mut first = vec![0];
         for state in 0..self.len() {
-            first.push(first[state] + of(state) as u32);
+            first.push(first[state] + phases(state) as u32);
         }
         let moved = |steps: &[(u32, f64)]| -> Vec<(u32, f64)> {
             let steps = steps.iter();
@@ -107,7 +107,7 @@ impl Chain {
             ..Chain::default()
         };
         for (state, begins) in first.iter().enumerate().take(self.len()) {
-            let parts = of(state);
+            let parts = phases(state);
             for part in 1..=parts {
                 let next = match part == parts {
                     true => moved(self.next(state)),

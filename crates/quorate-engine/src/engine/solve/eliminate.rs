@@ -83,8 +83,8 @@ impl Reduction {
             let Some(at) = steps.iter().position(|(to, _)| *to == state) else {
                 continue;
             };
-            let (_, calls) = steps.swap_remove(at);
-            let share = calls / leaves;
+            let (_, inflow) = steps.swap_remove(at);
+            let share = inflow / leaves;
             shares.push((predecessor, share));
             for (index, (to, _)) in steps.iter().enumerate() {
                 self.position[*to as usize] = index as u32;
@@ -126,7 +126,7 @@ impl Reduction {
 /// Rescales the relative visit counts by a power of two before they overflow, as they can when
 /// counted from a very rare state. The smallest then underflow to 0.
 fn keep_in_range(visits: &mut [f64], latest: usize) {
-    /// 2^512.
+    /// 2^512: half the exponent range of `f64`. Dividing by a power of two does not round.
     const LARGE: f64 = f64::from_bits((1023 + 512) << 52);
     if visits[latest] > LARGE {
         visits.iter_mut().for_each(|visits| *visits /= LARGE);

@@ -23,7 +23,8 @@ use std::sync::atomic::AtomicBool;
 
 /// Number of states in the pilot that finds the shortest mean delay of any random event.
 const PILOT_STATES: usize = 500;
-/// Memory granted per state when the state limit is raised, in bytes.
+/// Memory granted per state when the state limit is raised, in bytes: about the ratio of the
+/// default limits, 2 GiB for a million states.
 const BYTES_PER_STATE: usize = 2048;
 /// When engines are compared, one work budget is granted per this many allowed states.
 const STATES_PER_BUDGET: usize = 25_000;
@@ -346,8 +347,8 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
             symmetry.settle(&mut situation);
         }
         let hash = hash_of(&situation);
-        let known = |state: u32| *self.situations[state as usize] == situation;
-        if let Some(state) = self.numbers.find(hash, known) {
+        let is_equal = |state: u32| *self.situations[state as usize] == situation;
+        if let Some(state) = self.numbers.find(hash, is_equal) {
             if weight > self.weights[state as usize] {
                 self.set_weight(state, weight);
                 if self.rows[state as usize].is_none() {
@@ -445,7 +446,8 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         }
         let weight = self.weights[from as usize] * probability;
         let before = &self.situations[from as usize];
-        let edge = (self.trace.as_ref()).map(|t| Edge::new(&t.sources, before, timer, &successor));
+        let edge =
+            (self.trace.as_ref()).map(|trace| Edge::new(&trace.sources, before, timer, &successor));
         let to = self.intern(successor.situation, weight);
         if let (Some(trace), Some(mut edge)) = (&mut self.trace, edge) {
             (edge.to, edge.probability) = (to, probability);
@@ -455,7 +457,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         self.trace.take_if(|trace| trace.is_too_large());
         let index = &mut self.row_positions[to as usize];
         match next.get_mut(*index as usize) {
-            Some((known, sum)) if *known == to => *sum += probability,
+            Some((target, sum)) if *target == to => *sum += probability,
             _ => {
                 *index = next.len() as u32;
                 next.push((to, probability));

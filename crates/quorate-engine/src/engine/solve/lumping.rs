@@ -61,17 +61,17 @@ fn kind(chain: &Chain, state: usize) -> Sojourn {
 /// Key of the initial partition: the sojourn kind and rewards of a state.
 fn rewards(chain: &Chain, state: usize) -> Vec<u64> {
     let beyond = chain.beyond == Some(state as u32);
-    let mut seen = vec![kind(chain, state) as u64, u64::from(beyond)];
+    let mut key = vec![kind(chain, state) as u64, u64::from(beyond)];
     for service in 0..chain.services {
-        let look = chain.look(state, service);
-        seen.extend([
-            look.condition as u64,
-            look.success.to_bits(),
-            u64::from(look.cause),
+        let reading = chain.look(state, service);
+        key.extend([
+            reading.condition as u64,
+            reading.success.to_bits(),
+            u64::from(reading.cause),
         ]);
     }
-    seen.extend((0..chain.tallies).map(|tally| u64::from(chain.level(state, tally))));
-    seen
+    key.extend((0..chain.tallies).map(|tally| u64::from(chain.level(state, tally))));
+    key
 }
 
 /// Partition of the states into blocks.
@@ -394,7 +394,7 @@ mod tests {
     #[test]
     fn a_rare_rate_is_not_lost_behind_a_common_one() {
         // Both states have exit rate 1 up to rounding, but one fails three times as often.
-        let look = |condition| ServiceState {
+        let reading = |condition| ServiceState {
             condition,
             success: 1.0,
             cause: 0,
@@ -406,12 +406,12 @@ mod tests {
         };
         for (home, falls) in [(1, 1e-20), (0, 3e-20)] {
             chain.push_row(1.0, [(home, 0.5), (2, 0.5), (3, falls)]);
-            chain.looks.push(look(Condition::Up));
+            chain.looks.push(reading(Condition::Up));
         }
         chain.push_row(1.0, [(0, 0.5), (1, 0.5)]);
-        chain.looks.push(look(Condition::Degraded));
+        chain.looks.push(reading(Condition::Degraded));
         chain.push_row(1.0, [(0, 1.0)]);
-        chain.looks.push(look(Condition::Down));
+        chain.looks.push(reading(Condition::Down));
         assert_eq!(merged(chain).len(), 4);
     }
 
@@ -423,9 +423,9 @@ mod tests {
         };
         chain.push_row(3.0, [(1, 1.0)]);
         chain.push_row(5.0, [(0, 1.0)]);
-        let one = merged(chain);
-        assert_eq!((one.len(), one.next(0).len()), (1, 0));
-        assert_eq!(one.sojourn_s[0], f64::INFINITY);
+        let lumped = merged(chain);
+        assert_eq!((lumped.len(), lumped.next(0).len()), (1, 0));
+        assert_eq!(lumped.sojourn_s[0], f64::INFINITY);
     }
 
     proptest! {

@@ -109,18 +109,20 @@ fn reliability(
     stop: &AtomicBool,
 ) -> Result<Option<f64>, Stopped> {
     let down = |state: u32| chain.look(state as usize, service).is_down();
-    let up: Vec<u32> = (0..chain.len() as u32).filter(|s| !down(*s)).collect();
-    let over = up.len() as u32;
-    let mut position = vec![over; chain.len()];
+    let up: Vec<u32> = (0..chain.len() as u32)
+        .filter(|state| !down(*state))
+        .collect();
+    let absorbing = up.len() as u32;
+    let mut position = vec![absorbing; chain.len()];
     for (index, state) in up.iter().enumerate() {
         position[*state as usize] = index as u32;
     }
     let into = |steps: &[(u32, f64)]| -> Vec<(u32, f64)> {
-        let goes_on = steps.iter().filter(|(to, _)| !down(*to));
+        let to_up = steps.iter().filter(|(to, _)| !down(*to));
         let ends = steps.iter().filter(|(to, _)| down(*to)).map(|(_, p)| p);
         let ends: f64 = ends.sum();
-        let ends = (ends > 0.0).then_some((over, ends));
-        goes_on
+        let ends = (ends > 0.0).then_some((absorbing, ends));
+        to_up
             .map(|(to, p)| (position[*to as usize], *p))
             .chain(ends)
             .collect()
@@ -168,21 +170,21 @@ fn shares(chain: &Chain, share: &[f64], visits: &[f64], service: usize, causes: 
     let mut states: Vec<usize> = (0..chain.len()).collect();
     states.order_by(|a, b| share[*a].total_cmp(&share[*b]));
     for state in states {
-        let look = chain.look(state, service);
+        let reading = chain.look(state, service);
         let time = share[state];
-        sums.failed += time * (1.0 - look.success);
-        match look.condition {
+        sums.failed += time * (1.0 - reading.success);
+        match reading.condition {
             Condition::Up => {}
             Condition::Degraded => sums.degraded += time,
             Condition::ReadOnly | Condition::Down => {
                 sums.down += time;
-                sums.causes[usize::from(look.cause)] += time;
-                if look.condition == Condition::ReadOnly {
+                sums.causes[usize::from(reading.cause)] += time;
+                if reading.condition == Condition::ReadOnly {
                     sums.read_only += time;
                 }
             }
         }
-        if !look.is_down() {
+        if !reading.is_down() {
             let to_outage = chain.next(state).iter();
             let to_outage = to_outage.filter(|(to, _)| chain.look(*to as usize, service).is_down());
             sums.outages_per_s += visits[state] * to_outage.map(|(_, p)| p).sum::<f64>();
@@ -231,14 +233,14 @@ fn mean_time_to_failure_s(
     for (index, state) in part.iter().enumerate() {
         local[*state as usize] = index as u32;
     }
-    let own = part
+    let class_rows = part
         .iter()
         .map(|state| {
             let row = rows[*state as usize].iter();
             row.map(|(to, p)| (local[*to as usize], *p)).collect()
         })
         .collect();
-    let solved = visits(own, stop)?;
+    let solved = visits(class_rows, stop)?;
     let (mut time_s, mut outages) = (0.0, 0.0);
     for (state, visits) in part.iter().zip(solved.visits) {
         let state = *state as usize;
@@ -292,7 +294,7 @@ fn renewed_row(
     if *to_outage > 0.0 {
         for (to, p) in start {
             let p = *to_outage * p / total;
-            match row.iter_mut().find(|(known, _)| known == to) {
+            match row.iter_mut().find(|(target, _)| target == to) {
                 Some((_, sum)) => *sum += p,
                 None => row.push((*to, p)),
             }

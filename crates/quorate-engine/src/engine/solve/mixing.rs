@@ -29,9 +29,10 @@ pub type Followed = (Vec<f64>, Vec<f64>);
 
 /// Maximum number of states, limited because the restart row is dense.
 const MAX_STATES: usize = 5000;
-/// Largest allowed mixing error, as a fraction of the smallest state probability.
+/// Largest allowed mixing error, as a fraction of the smallest state probability. It is close to
+/// the rounding error of `f64`.
 const MAX_MIXING_ERROR: f64 = 1e-15;
-/// Largest allowed ratio of the sum of absolute terms to their result.
+/// Largest allowed ratio of the sum of absolute terms to their result: two digits may cancel.
 const MAX_CANCELLATION: f64 = 100.0;
 
 /// Precomputed hitting times and mixing bound of a chain.

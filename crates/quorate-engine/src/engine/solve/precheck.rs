@@ -19,7 +19,7 @@ use std::collections::HashSet;
 use std::hash::BuildHasher;
 use std::sync::atomic::AtomicBool;
 
-/// Maximum number of timers examined.
+/// Maximum number of timers examined. Without symmetry, 64 independent ones give 2^64 states.
 const MAX_TIMERS: usize = 64;
 /// Number of random orders in which timers must behave independently.
 const MIN_ORDERS: usize = 8;
@@ -31,7 +31,7 @@ const INTERRUPTION_MARGIN: f64 = 100.0;
 /// about 1e-4).
 const MAX_COLLISIONS: usize = 6;
 /// Expected number of repeated end states if the state space is exactly at the limit. It sets the
-/// sample size.
+/// sample size: `n` draws from `N` states collide about `n^2 / 2N` times.
 const EXPECTED_COLLISIONS: f64 = 25.0;
 
 /// Fails if a quick check shows that there is no exact chain within the limits.
@@ -102,8 +102,8 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
     }
 
     fn count(&mut self) -> Result<bool, ChainError> {
-        let begun = self.generator.begin_drawn(0)?;
-        let Some(start) = self.settle(begun, 1.0)? else {
+        let first = self.generator.begin_drawn(0)?;
+        let Some(start) = self.settle(first, 1.0)? else {
             return Ok(false);
         };
         let independent = self.independent(&start)?;
@@ -118,7 +118,7 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
             };
             let local_states = independent
                 .iter()
-                .map(|one| (*one, self.local_states(*one, &end)));
+                .map(|timer| (*timer, self.local_states(*timer, &end)));
             states = states.min(self.combinations(&start, local_states.collect()));
             self.bytes = states * start.bytes() as f64;
             if let Some(symmetry) = &self.symmetry {
@@ -143,10 +143,10 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
     /// probability of the path so far.
     fn settle(
         &mut self,
-        begun: Successor<W>,
+        first: Successor<W>,
         mut weight: f64,
     ) -> Result<Option<TimedState<W>>, ChainError> {
-        let mut now = begun;
+        let mut now = first;
         for _ in 0..MAX_CLOCK_STEPS {
             heed(self.stop)?;
             weight *= now.probability;
@@ -176,8 +176,8 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
         timer: Timer,
     ) -> Result<Option<TimedState<W>>, ChainError> {
         let rates = rates(&self.generator, from);
-        let own = rates.iter().find(|(known, _)| *known == timer);
-        let weight = own.map_or(0.0, |(_, rate)| rate / total(&rates));
+        let entry = rates.iter().find(|(other, _)| *other == timer);
+        let weight = entry.map_or(0.0, |(_, rate)| rate / total(&rates));
         let seed = self.next_seed();
         let fired = self.generator.fire_drawn(from, timer, seed)?;
         self.settle(fired, weight)
@@ -202,7 +202,7 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
                 break;
             }
         }
-        Ok(independent.into_iter().map(|(one, _)| one).collect())
+        Ok(independent.into_iter().map(|(timer, _)| timer).collect())
     }
 
     /// Fires the timers in this order and returns the final state; `None` if they are not
@@ -237,16 +237,16 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
         let local_states = independent
             .into_iter()
             .map(|((timer, wait), local_states)| {
-                let Some(own) = kind(timer) else {
+                let Some(class) = kind(timer) else {
                     return local_states;
                 };
-                if !seen.insert(own) {
+                if !seen.insert(class) {
                     return 1.0;
                 }
                 let all = start.pending.iter();
-                let alike =
-                    all.filter(|p| is_same(Some(p.wait), wait) && kind(p.timer) == Some(own));
-                let count = alike.count() as f64;
+                let symmetric =
+                    all.filter(|p| is_same(Some(p.wait), wait) && kind(p.timer) == Some(class));
+                let count = symmetric.count() as f64;
                 (1..local_states as u32)
                     .map(|i| (count + f64::from(i)) / f64::from(i))
                     .product()
@@ -277,8 +277,8 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
 /// Remaining delay of a timer that is armed and not suspended.
 fn waits_for<const W: usize>(situation: &TimedState<W>, timer: Timer) -> Option<Wait> {
     let mut pending = situation.pending.iter();
-    let own = pending.find(|pending| pending.timer == timer && pending.pace() > 0.0);
-    own.map(|pending| pending.wait)
+    let armed = pending.find(|pending| pending.timer == timer && pending.pace() > 0.0);
+    armed.map(|pending| pending.wait)
 }
 
 /// Whether both are phases of the same fit.

@@ -81,30 +81,30 @@ pub fn on_the_way(chain: &Chain, stop: &AtomicBool) -> Result<TransientOccupancy
     // Merge all closed classes into one state that restarts the chain.
     let end = 0;
     let mut position = vec![end; chain.len()];
-    let on_the_way: Vec<usize> = (0..chain.len())
+    let transient: Vec<usize> = (0..chain.len())
         .filter(|state| parts.closed_of[*state].is_none())
         .collect();
-    for (index, state) in on_the_way.iter().enumerate() {
+    for (index, state) in transient.iter().enumerate() {
         position[*state] = index as u32 + 1;
     }
     let joined = |steps: &[(u32, f64)]| sum_by(steps, |to| position[to as usize]);
     let mut begins = joined(&chain.start);
     begins.retain(|(to, _)| *to != end);
-    let mut way = TransientOccupancy {
+    let mut occupancy = TransientOccupancy {
         time_s: vec![0.0; chain.len()],
         visits: vec![0.0; chain.len()],
     };
     if begins.is_empty() {
-        return Ok(way);
+        return Ok(occupancy);
     }
     let mut joined_rows = vec![begins];
-    joined_rows.extend(on_the_way.iter().map(|state| joined(&rows[*state])));
-    let around = visits_around(joined_rows, end, stop)?;
-    for (state, visits) in on_the_way.into_iter().zip(&around.visits[1..]) {
-        way.visits[state] = *visits;
-        way.time_s[state] = visits * chain.sojourn_s[state];
+    joined_rows.extend(transient.iter().map(|state| joined(&rows[*state])));
+    let solved = visits_around(joined_rows, end, stop)?;
+    for (state, visits) in transient.into_iter().zip(&solved.visits[1..]) {
+        occupancy.visits[state] = *visits;
+        occupancy.time_s[state] = visits * chain.sojourn_s[state];
     }
-    Ok(way)
+    Ok(occupancy)
 }
 
 /// Maps transition targets through `joined` and sums those that coincide.
@@ -112,7 +112,7 @@ pub(super) fn sum_by(steps: &[(u32, f64)], joined: impl Fn(u32) -> u32) -> Vec<(
     let mut sums: Vec<(u32, f64)> = Vec::new();
     for (to, p) in steps {
         let to = joined(*to);
-        match sums.iter_mut().find(|(known, _)| *known == to) {
+        match sums.iter_mut().find(|(target, _)| *target == to) {
             Some((_, sum)) => *sum += p,
             None => sums.push((to, *p)),
         }
@@ -137,14 +137,14 @@ fn solve_closed_class(
     for (index, state) in part.iter().enumerate() {
         local[*state as usize] = index as u32;
     }
-    let own_rows = part
+    let class_rows = part
         .iter()
         .map(|state| {
             let row = rows[*state as usize].iter();
             row.map(|(to, p)| (local[*to as usize], *p)).collect()
         })
         .collect();
-    let solved = visits(own_rows, stop)?;
+    let solved = visits(class_rows, stop)?;
     let times: Vec<f64> = part
         .iter()
         .zip(&solved.visits)
@@ -192,10 +192,10 @@ pub fn visits_around(
     state: u32,
     stop: &AtomicBool,
 ) -> Result<Visits, Stopped> {
-    let mut around = reduce(rows, Some(state), stop)?;
-    let once = around.visits[state as usize];
-    around.visits.iter_mut().for_each(|visits| *visits /= once);
-    Ok(around)
+    let mut solved = reduce(rows, Some(state), stop)?;
+    let once = solved.visits[state as usize];
+    solved.visits.iter_mut().for_each(|visits| *visits /= once);
+    Ok(solved)
 }
 
 /// Eliminates cheap states other than `keep`, then solves the remaining core.
@@ -221,25 +221,26 @@ fn reduce(
         rows.collect()
     };
     // An iteration that converges quickly is cheaper than a large dense elimination.
-    let soon = match (TRY_SWEEPS_FROM..=DENSE_STATES).contains(&left.len()) {
+    let trial = match (TRY_SWEEPS_FROM..=DENSE_STATES).contains(&left.len()) {
         true => Some(sweep(&sparse(&reduction), TRIAL_SWEEPS, stop)?),
         false => None,
     };
-    let (core, error, method) = if let Some((core, _)) = soon.filter(|(_, off)| *off < PRECISION) {
-        (core, 0.0, SWEEPS)
-    } else if left.len() <= DENSE_STATES {
-        let n = left.len();
-        let mut matrix = vec![0.0; n * n];
-        for (i, state) in left.iter().enumerate() {
-            for (to, p) in reduction.row(*state) {
-                matrix[i * n + local[*to as usize] as usize] = *p;
+    let (core, error, method) =
+        if let Some((core, _)) = trial.filter(|(_, error)| *error < PRECISION) {
+            (core, 0.0, SWEEPS)
+        } else if left.len() <= DENSE_STATES {
+            let n = left.len();
+            let mut matrix = vec![0.0; n * n];
+            for (i, state) in left.iter().enumerate() {
+                for (to, p) in reduction.row(*state) {
+                    matrix[i * n + local[*to as usize] as usize] = *p;
+                }
             }
-        }
-        (dense_visits(&mut matrix, n, stop)?, 0.0, "state reduction")
-    } else {
-        let (core, error) = sweep(&sparse(&reduction), MAX_SWEEPS, stop)?;
-        (core, error, SWEEPS)
-    };
+            (dense_visits(&mut matrix, n, stop)?, 0.0, "state reduction")
+        } else {
+            let (core, error) = sweep(&sparse(&reduction), MAX_SWEEPS, stop)?;
+            (core, error, SWEEPS)
+        };
     let mut visits = vec![0.0; count];
     for (state, value) in left.iter().zip(core) {
         visits[*state as usize] = value;
@@ -264,13 +265,13 @@ fn remove_cheap(
         .into_iter()
         .map(|state| Reverse((reduction.cost(state), state)))
         .collect();
-    while let Some(Reverse((noted, state))) = heap.pop() {
-        if reduction.left() <= 1 || noted > MAX_FILL_IN {
+    while let Some(Reverse((queued_cost, state))) = heap.pop() {
+        if reduction.left() <= 1 || queued_cost > MAX_FILL_IN {
             break;
         }
         heed(stop)?;
         let cost = reduction.cost(state);
-        if cost > noted {
+        if cost > queued_cost {
             heap.push(Reverse((cost, state)));
         } else {
             reduction.remove(state);
@@ -563,7 +564,7 @@ mod tests {
         };
         let all_down = time((1 << n) - 1) / time(0);
         let exact = (0.01f64 / 0.99).powi(n as i32);
-        let off = all_down / exact - 1.0;
-        assert!(off.abs() < 1e-11, "{off:e}");
+        let error = all_down / exact - 1.0;
+        assert!(error.abs() < 1e-11, "{error:e}");
     }
 }

@@ -15,9 +15,11 @@ use super::stationary::SteadyState;
 use super::stop::{NEVER_CANCELLED, Stopped, heed};
 use std::sync::atomic::AtomicBool;
 
-/// Maximum number of tangible states for scaling and squaring.
+/// Maximum number of tangible states for scaling and squaring, whose cost is cubic: 3.4 million
+/// multiplications per matrix product at this size.
 const DOUBLING_STATES: usize = 150;
-/// The mixing shortcut is tried if the horizon exceeds this many shortest mean sojourn times.
+/// The mixing shortcut is tried if the horizon exceeds this many shortest mean sojourn times. Up to
+/// there, uniformisation needs a single piece.
 const LONG_SPAN: f64 = 100.0;
 /// Estimated relative error below which uniformisation extrapolates to the horizon.
 const EXTRAPOLATION_TOLERANCE: f64 = 1e-11;
@@ -302,11 +304,11 @@ impl TangibleChain {
                 let (factor, spread) = self.factor(&at, &later);
                 let shrinks = (spread / spread_before).min(1.0);
                 spread_before = spread;
-                let (factor, off) = match ends {
+                let (factor, error) = match ends {
                     0 => (1.0, spread / (1.0 - shrinks)),
                     _ => (factor, spread * left),
                 };
-                if off < EXTRAPOLATION_TOLERANCE {
+                if error < EXTRAPOLATION_TOLERANCE {
                     return Ok(self.extrapolate((time, later), &now, factor, left));
                 }
             }
@@ -395,9 +397,9 @@ impl TangibleChain {
         for state in 0..n {
             let mut unit = vec![0.0; n];
             unit[state] = 1.0;
-            let (t, a) = self.piece(&unit, largest * short_s, largest);
-            time[state * n..(state + 1) * n].copy_from_slice(&t);
-            step[state * n..(state + 1) * n].copy_from_slice(&a);
+            let (times, at_end) = self.piece(&unit, largest * short_s, largest);
+            time[state * n..(state + 1) * n].copy_from_slice(&times);
+            step[state * n..(state + 1) * n].copy_from_slice(&at_end);
         }
         if wanted == Wanted::End {
             time.clear();
@@ -450,6 +452,7 @@ fn through(vector: &[f64], matrix: &[f64]) -> Vec<f64> {
 
 /// For each number of steps its Poisson probability and the probability of more steps.
 fn poisson_weights(expected: f64) -> Vec<(f64, f64)> {
+    // Truncate more than ten standard deviations above the mean.
     let last = (expected + 10.0 * expected.sqrt() + 30.0) as usize;
     let mut weights = Vec::with_capacity(last + 1);
     let mut weight = (-expected).exp();

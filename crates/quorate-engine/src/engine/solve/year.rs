@@ -22,9 +22,10 @@ const MAX_STATES: usize = 500;
 /// Maximum number of operations per solve. A point of the curve takes 1,225 solves and a quantile
 /// about ten points: half a second.
 const MAX_OPERATIONS: usize = 10_000;
-/// Number of Erlang phases that replace a timeout, because the inversion cannot resolve jumps.
+/// Number of Erlang phases that replace a timeout, because the inversion cannot resolve jumps. It
+/// must be a power of two, for repeated squaring; 16 gives a coefficient of variation of 0.25.
 const TIMEOUT_PHASES: f64 = 16.0;
-/// Relative tolerance of a quantile or of its probability.
+/// Relative tolerance of a quantile or of its probability. The inversion has about seven digits.
 const PRECISION: f64 = 1e-5;
 
 /// Distribution of a service's downtime within an interval.
@@ -172,24 +173,24 @@ fn find_root(function: impl Fn(f64) -> f64, mut low: f64, mut high: f64) -> f64 
 impl Sojourn {
     /// `g(z)` and `1 - g(z)`, neither by subtraction.
     fn end(&self, z: Complex) -> Coefficients {
-        let one = Complex::real(1.0);
+        let unit = Complex::real(1.0);
         let (transform, complement) = match (self.mean_s, self.is_clock) {
-            (0.0, _) => (one, Complex::default()),
-            (f64::INFINITY, _) => (Complex::default(), one),
+            (0.0, _) => (unit, Complex::default()),
+            (f64::INFINITY, _) => (Complex::default(), unit),
             (mean_s, false) => {
                 let x = z.scaled(mean_s);
-                (one / (one + x), x / (one + x))
+                (unit / (unit + x), x / (unit + x))
             }
             (mean_s, true) => {
                 // q^16 - 1 = (q - 1) (q + 1) (q^2 + 1) (q^4 + 1) (q^8 + 1).
                 let x = z.scaled(mean_s / TIMEOUT_PHASES);
-                let mut power = one + x;
+                let mut power = unit + x;
                 let mut difference = x;
                 for _ in 0..TIMEOUT_PHASES.log2() as u32 {
-                    difference = difference * (power + one);
+                    difference = difference * (power + unit);
                     power = power * power;
                 }
-                (one / power, difference / power)
+                (unit / power, difference / power)
             }
         };
         Coefficients {
@@ -250,10 +251,10 @@ impl Program {
         let mut left: Vec<u32> = (0..count as u32).collect();
         while !left.is_empty() {
             let cost = |state: &u32| {
-                let calls = rows
+                let incoming = rows
                     .iter()
                     .filter(|row| row.iter().any(|(to, _)| to == state));
-                (calls.count() * rows[*state as usize].len(), *state)
+                (incoming.count() * rows[*state as usize].len(), *state)
             };
             let (at, _) = left
                 .iter()
@@ -310,17 +311,17 @@ impl Program {
 impl Pivot {
     /// Eliminates a state from the rows, allocating zero entries for the fill-in.
     fn of(state: u32, rows: &mut [Vec<(u32, u32)>], entries: &mut Vec<(u32, f64)>) -> Pivot {
-        let own = std::mem::take(&mut rows[state as usize]);
+        let outgoing = std::mem::take(&mut rows[state as usize]);
         let mut predecessors = Vec::new();
         for (predecessor, row) in rows.iter_mut().enumerate() {
             let Some(at) = row.iter().position(|(to, _)| *to == state) else {
                 continue;
             };
             let (_, index) = row.swap_remove(at);
-            let mut targets = Vec::with_capacity(own.len());
-            for (to, _) in &own {
-                let known = row.iter().find(|(known, _)| known == to);
-                targets.push(match known {
+            let mut targets = Vec::with_capacity(outgoing.len());
+            for (to, _) in &outgoing {
+                let entry = row.iter().find(|(other, _)| other == to);
+                targets.push(match entry {
                     _ if *to as usize == predecessor => NOWHERE,
                     Some((_, target)) => *target,
                     None => {
@@ -335,7 +336,7 @@ impl Pivot {
         }
         Pivot {
             state,
-            row: own.into_iter().map(|(_, index)| index).collect(),
+            row: outgoing.into_iter().map(|(_, index)| index).collect(),
             predecessors,
         }
     }
