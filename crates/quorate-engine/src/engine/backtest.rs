@@ -11,7 +11,7 @@ use std::sync::atomic::AtomicBool;
 /// The start and the end of an outage.
 pub type Interval = (Nanos, Nanos);
 
-/// An outage of a node. It has a length, and those of one node do not overlap.
+/// An outage of a node. It is never empty, and outages of the same node do not overlap.
 #[derive(Clone, Copy, Debug)]
 pub struct NodeOutage {
     pub node: Node,
@@ -20,7 +20,7 @@ pub struct NodeOutage {
     pub is_planned: bool,
 }
 
-/// In the order in which they happen at one instant.
+/// A recorded change of a node. Simultaneous changes are applied in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Change {
     Return,
@@ -37,7 +37,7 @@ pub struct TraceReplay<'m, const W: usize> {
     boot: Vec<Timer>,
     /// The timers that let a failover fail.
     luck: Vec<Timer>,
-    /// The outages of each service so far. One that goes on ends never.
+    /// The outages of each service so far. An open outage ends at [`Nanos::NEVER`].
     down: Vec<Vec<Interval>>,
 }
 
@@ -45,8 +45,8 @@ pub struct TraceReplay<'m, const W: usize> {
 fn timers_for<const W: usize>(model: &Model<W>, purpose: &str, is_of_node: bool) -> Vec<Timer> {
     let blueprint = model.blueprint();
     let all = (0..).map(Timer).zip(blueprint.timer_streams());
-    all.filter(|(_, one)| one.purpose == purpose)
-        .filter(|(_, one)| blueprint.node_named(&one.component).is_some() == is_of_node)
+    all.filter(|(_, stream)| stream.purpose == purpose)
+        .filter(|(_, stream)| blueprint.node_named(&stream.component).is_some() == is_of_node)
         .map(|(timer, _)| timer)
         .collect()
 }
@@ -96,10 +96,10 @@ impl<'m, const W: usize> TraceReplay<'m, W> {
         self.event_loop.begin(seed, replication)?;
         self.down = vec![Vec::new(); self.event_loop.model().services().len()];
         self.observe();
-        for together in changes.chunk_by(|a, b| (a.0, a.1) == (b.0, b.1)) {
-            let (time, change, _) = together[0];
+        for batch in changes.chunk_by(|a, b| (a.0, a.1) == (b.0, b.1)) {
+            let (time, change, _) = batch[0];
             self.advance(time)?;
-            let nodes = together.iter().map(|(.., node)| Node(*node)).collect();
+            let nodes = batch.iter().map(|(.., node)| Node(*node)).collect();
             self.apply(time, change, nodes)?;
             self.observe();
         }
@@ -150,7 +150,7 @@ impl<'m, const W: usize> TraceReplay<'m, W> {
         Ok(())
     }
 
-    /// Notes the services that have changed. A state without duration leaves no trace.
+    /// Opens and closes the outages of services, and drops those of zero length.
     fn observe(&mut self) {
         let (now, state) = (self.event_loop.now(), self.event_loop.state());
         for (service, outages) in self

@@ -61,7 +61,7 @@ pub enum RuleSource {
     Condition(String),
 }
 
-/// All that was recorded of one replication.
+/// Everything recorded in one replication.
 pub struct Recording<const W: usize> {
     pub changes: Vec<Change<W>>,
     pub incidents: Vec<Incident>,
@@ -231,9 +231,9 @@ impl<const W: usize> Writer<W> {
         let mut result: Vec<Rule<W>> = Vec::new();
         for service in down {
             let rule = tracker.why_down(event_loop.model(), service, at, chronicle);
-            let same = |known: &&mut Rule<W>| known.part == rule.part && known.says == rule.says;
+            let same = |other: &&mut Rule<W>| other.part == rule.part && other.says == rule.says;
             match result.iter_mut().find(same) {
-                Some(known) => known.services.push(service),
+                Some(other) => other.services.push(service),
                 None => result.push(rule),
             }
         }
@@ -261,19 +261,19 @@ impl<const W: usize> RuleTracker<W> {
         }
         let mut held: Vec<(RuleId, Held<'_, W>, Vec<usize>)> = Vec::new();
         for &service in down {
-            for one in self.why.reasons(model, service, &mut self.state) {
-                let saying = (one.by, one.reason.saying());
-                match held.iter_mut().find(|(known, ..)| *known == saying) {
+            for rule in self.why.reasons(model, service, &mut self.state) {
+                let saying = (rule.by, rule.reason.saying());
+                match held.iter_mut().find(|(other, ..)| *other == saying) {
                     Some((.., services)) if services.contains(&service) => {}
                     Some((.., services)) => services.push(service),
-                    None => held.push((saying, one, vec![service])),
+                    None => held.push((saying, rule, vec![service])),
                 }
             }
         }
         let (mut new_rules, mut reported) = (Vec::new(), Vec::new());
-        for (saying, one, services) in held {
+        for (saying, rule, services) in held {
             if !self.reported.contains(&saying) {
-                new_rules.push(Rule::new(at, model, &one, services));
+                new_rules.push(Rule::new(at, model, &rule, services));
             }
             reported.push(saying);
         }

@@ -89,14 +89,14 @@ impl Components {
                 add(name, Kind::Process, Test::InBoth(up, works, node));
             }
         }
-        let (own, external): (Vec<_>, Vec<_>) =
-            (scenario.dependencies.iter()).partition(|one| one.is_component);
-        let dependencies = list.len() + own.len();
-        list.extend(own.into_iter().chain(external).filter_map(|one| {
+        let (internal, external): (Vec<_>, Vec<_>) =
+            (scenario.dependencies.iter()).partition(|spec| spec.is_component);
+        let dependencies = list.len() + internal.len();
+        list.extend(internal.into_iter().chain(external).filter_map(|spec| {
             Some(Component {
-                name: one.name.clone(),
+                name: spec.name.clone(),
                 kind: Kind::Shared,
-                test: Test::Filled(blueprint.signal_named(&one.signal())?),
+                test: Test::Filled(blueprint.signal_named(&spec.signal())?),
             })
         }));
         Components { list, dependencies }
@@ -142,7 +142,7 @@ impl Components {
 
     /// Index of the component with this name.
     pub fn named(&self, name: &str) -> Option<usize> {
-        self.list.iter().position(|one| one.name == name)
+        self.list.iter().position(|part| part.name == name)
     }
 
     /// Whether a component works in this state.
@@ -159,11 +159,15 @@ impl Components {
 
     /// The node sets that the component tests read.
     pub fn sets(&self) -> Vec<SetId> {
-        let of = |test: &Test| match *test {
+        let sets_of = |test: &Test| match *test {
             Test::In(set, _) | Test::Filled(set) | Test::Empty(set) => vec![set],
             Test::InBoth(up, works, _) => vec![up, works],
         };
-        let mut sets: Vec<SetId> = self.list.iter().flat_map(|one| of(&one.test)).collect();
+        let mut sets: Vec<SetId> = self
+            .list
+            .iter()
+            .flat_map(|part| sets_of(&part.test))
+            .collect();
         sets.order();
         sets.dedup();
         sets

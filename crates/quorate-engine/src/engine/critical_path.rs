@@ -82,9 +82,9 @@ fn in_vain<const W: usize>(
     let why = why.get_or_insert_with(|| RuleFinder::new(model));
     let mut services = 0..model.services().len();
     services.find_map(|index| {
-        let is_meant = service.is_none_or(|service| service == index);
+        let is_traced = service.is_none_or(|service| service == index);
         let is_down = model.services()[index].read(state).condition > Condition::Degraded;
-        let waits = is_meant && is_down;
+        let waits = is_traced && is_down;
         waits
             .then(|| why.waits_in_vain(model, index, state))
             .flatten()
@@ -131,9 +131,9 @@ impl<const W: usize> CausalTrace<W> {
             any = true;
             readers |= model.readers(set);
         });
-        let by_chance = model.blueprint().timer_info(timer).class == TimerClass::Chance;
+        let is_random = model.blueprint().timer_info(timer).class == TimerClass::Chance;
         let lost = before.set(model.node_up()) - event_loop.state().set(model.node_up());
-        let accident = match by_chance && !lost.is_empty() {
+        let accident = match is_random && !lost.is_empty() {
             true => in_vain(&mut self.why, model, self.service, before),
             false => None,
         };

@@ -30,8 +30,8 @@ pub(super) fn of_dependencies<const W: usize>(
     let named: Vec<(&str, &Origin)> = named.collect::<Option<_>>().unwrap_or_default();
     let command = |(name, origin): (&str, &Origin)| {
         let all = || scenario.dependencies.iter();
-        let found = all().find(|one| one.name == name).ok_or_else(|| {
-            let help = suggestion(name, all().map(|one| &one.name))
+        let spec = all().find(|spec| spec.name == name).ok_or_else(|| {
+            let help = suggestion(name, all().map(|spec| &spec.name))
                 .unwrap_or_else(|| format!("add [dependency.{name}] to the scenario"));
             ScenarioError::at(
                 origin,
@@ -41,7 +41,7 @@ pub(super) fn of_dependencies<const W: usize>(
             .help(help)
         })?;
         Ok(Command::Operator {
-            protocol: found.signal(),
+            protocol: spec.signal(),
             action: action.to_owned(),
             nodes: NodeSet::EMPTY,
         })

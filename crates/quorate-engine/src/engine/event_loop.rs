@@ -125,8 +125,8 @@ impl<'m, const W: usize> EventLoop<'m, W> {
     pub fn new(model: &'m Model<W>, by_chance: bool, max_events: u64) -> Self {
         let blueprint = model.blueprint();
         let timers = blueprint.timer_count();
-        // A model with few timers probably has few states.
         let dynamics = Dynamics::of(model, by_chance);
+        // A model with few timers probably has few states.
         let is_small = timers <= FEW_TIMERS;
         EventLoop {
             model,
@@ -327,7 +327,10 @@ impl<'m, const W: usize> EventLoop<'m, W> {
     /// of each.
     #[inline(always)]
     pub(super) fn renew(&mut self, end: Nanos, mut enter: impl FnMut(Nanos, usize) -> bool) {
-        let is_logging = self.tracer.as_ref().is_some_and(|one| one.is_logging());
+        let is_logging = self
+            .tracer
+            .as_ref()
+            .is_some_and(|tracer| tracer.is_logging());
         let Some(steps) = self.steps.as_deref().filter(|_| !is_logging) else {
             return;
         };
@@ -407,8 +410,8 @@ impl<'m, const W: usize> EventLoop<'m, W> {
     fn step_slow_path(&mut self, timer: Timer) -> Disturbance {
         let steps = self.steps.as_mut().expect("whole steps are remembered");
         let mut is_worth_it = true;
-        let known = steps.play_on(self.number, timer, &mut self.clock);
-        let outcome = known.unwrap_or_else(|segment| {
+        let cached = steps.play_on(self.number, timer, &mut self.clock);
+        let outcome = cached.unwrap_or_else(|segment| {
             self.state.copy_from(steps.state(self.number));
             let mut recorder = StepRecorder::new(steps, &mut self.clock, segment);
             let mut disturbance =
@@ -425,7 +428,8 @@ impl<'m, const W: usize> EventLoop<'m, W> {
             steps.learnt(segment, outcome);
             // The tracer sees only the last of a run of renewals, which must be the last external
             // event.
-            let is_external = |one: &Tracer<W>| one.sources().is_external(timer, &disturbance);
+            let is_external =
+                |tracer: &Tracer<W>| tracer.sources().is_external(timer, &disturbance);
             if self.tracer.as_deref().is_none_or(is_external) {
                 steps.note_renewal(self.number, timer, self.model.tally_bits());
             }

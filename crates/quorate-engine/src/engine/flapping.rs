@@ -2,7 +2,7 @@
 
 use crate::automaton::{Flow, Nanos, NodeSet};
 
-/// Moves belong to one series while no more than this lies between them.
+/// Longest gap between two moves of the same series: 30 minutes.
 const MAX_PAUSE: Nanos = Nanos(30 * 60 * 1_000_000_000);
 /// Moves back to an earlier primary of the series that make it flapping. A rolling restart or a few
 /// faults in a row cause fewer.
@@ -77,7 +77,7 @@ mod tests {
     use super::*;
     use crate::automaton::Node;
 
-    /// The result of the last of 20 moves around so many nodes.
+    /// The result of the last of 20 moves around a ring of `nodes` nodes.
     fn after_moves(nodes: u16, every_s: u64) -> Option<Flapping> {
         let mut moves = PrimaryMoves::<1>::NONE;
         let step = |step: u16| {

@@ -8,12 +8,12 @@ use crate::scenario::gray::{Effect, ProcessFault};
 use crate::world::gray::faults::{begin, end};
 
 pub(super) fn commands<const W: usize>(
-    one: &Injection,
+    injection: &Injection,
     scenario: &Scenario,
 ) -> Result<Vec<Command<W>>> {
-    let known = &scenario.gray.faults;
-    if let Some(fault) = one.fault(scenario)? {
-        let index = known.iter().position(|known| *known == fault);
+    let faults = &scenario.gray.faults;
+    if let Some(fault) = injection.fault(scenario)? {
+        let index = faults.iter().position(|other| *other == fault);
         let commands = |index| match fault.effect {
             // A restart cures a refusal without ending its episode, so that has to end first.
             Effect::Process {
@@ -27,18 +27,18 @@ pub(super) fn commands<const W: usize>(
         };
         return index.map(commands).ok_or_else(|| {
             let message = "the model was built without this gray failure";
-            ScenarioError::at(&one.origin, message, "this fault")
+            ScenarioError::at(&injection.origin, message, "this fault")
                 .help("build the model from `Scenario::for_script`")
         });
     }
-    let nodes = one
+    let nodes = injection
         .place
-        .nodes(one.change.process(), scenario, &one.origin)?;
+        .nodes(injection.change.process(), scenario, &injection.origin)?;
     let nodes = nodes.into_iter().map(|node| Node(node as u16)).collect();
-    let ended = (0..known.len()).filter(|index| one.change.ends(&known[*index].effect));
+    let ended = (0..faults.len()).filter(|index| injection.change.ends(&faults[*index].effect));
     // No fault has the last index. That command only advances the clock if nothing ends.
     Ok(ended
-        .chain([known.len()])
+        .chain([faults.len()])
         .map(|index| end(index, nodes))
         .collect())
 }

@@ -59,17 +59,19 @@ pub fn times<const W: usize>(
     let mut trace = CausalTrace::of(service);
     trace.begin(event_loop);
     loop {
+        // Only outages are traced. `None` means that the horizon is reached.
         let is_touched = match down {
             true => trace.advance(event_loop, replication.end).then_some(true),
             false => (event_loop.advance(replication.end))
                 .map(|touched| touched.measures >> service & 1 == 1),
         };
-        let more = is_touched.is_some();
-        let turns = is_touched == Some(true) && is_down(event_loop) != down;
-        if more && !turns && !watch.is_behind(event_loop.state()) {
+        let has_event = is_touched.is_some();
+        let flips = is_touched == Some(true) && is_down(event_loop) != down;
+        if has_event && !flips && !watch.is_behind(event_loop.state()) {
             continue;
         }
-        let now = if more {
+        // Account for the period since the last change of the service or of a component.
+        let now = if has_event {
             event_loop.now()
         } else {
             replication.end
@@ -79,7 +81,7 @@ pub fn times<const W: usize>(
             times.add(length, down, watch.works(), &order);
         }
         since = now;
-        if !more {
+        if !has_event {
             if down {
                 let from = trace.began().max(replication.warm_up);
                 times.wait(trace.in_vain(event_loop), from, now);
@@ -90,7 +92,8 @@ pub fn times<const W: usize>(
             true => order.retain(|failed| *failed != index as u16),
             false => order.push(index as u16),
         });
-        match (turns, down) {
+        // An outage that begins starts a trace; one that ends is split along its critical path.
+        match (flips, down) {
             (false, _) => {}
             (true, false) => trace.begin(event_loop),
             (true, true) => {
@@ -100,7 +103,7 @@ pub fn times<const W: usize>(
                 }
             }
         }
-        down ^= turns;
+        down ^= flips;
     }
     event_loop.failure()?;
     Ok(times)
@@ -139,14 +142,14 @@ mod tests {
     /// Days of downtime in a 100-day run: with recovery stalled, waiting for other timers, and with
     /// recovery in progress at the end.
     fn waited(text: &str, service: usize) -> (u64, u64, u64) {
-        let around = read::Surroundings {
+        let context = read::Surroundings {
             files: &NoFiles,
             catalogue: CATALOGUE,
             profile: None,
             overrides: &[],
         };
         let text = format!("schema = 1\nname = \"x\"\nages = \"new\"\n{text}");
-        let scenario = read::scenario("x.toml", &text, &around).expect("a scenario");
+        let scenario = read::scenario("x.toml", &text, &context).expect("a scenario");
         let model = build::model::<1>(&scenario, &NoFiles).expect("a model");
         let components = Components::new(&model, &scenario);
         let mut event_loop = EventLoop::new(&model, true, 1_000_000);

@@ -113,12 +113,12 @@ impl<'m, const W: usize> Injector<'m, W> {
 
     /// Lets failovers fail with the probabilities of the scenario. Call it before the first trial.
     pub fn with_failed_failovers(mut self) -> Self {
-        let luck = luck_timers(self.event_loop.model());
-        self.event_loop = self.event_loop.enabling(&luck);
+        let timers = luck_timers(self.event_loop.model());
+        self.event_loop = self.event_loop.enabling(&timers);
         self
     }
 
-    /// Lets trials take turns with the commands that place each of these roles.
+    /// Sets the commands that place each role. Successive trials rotate through them.
     #[doc(hidden)]
     pub fn placing(self, roles: Vec<Vec<Command<W>>>) -> Self {
         Injector { roles, ..self }
@@ -200,10 +200,11 @@ impl<'m, const W: usize> Injector<'m, W> {
             stabilise(&mut self.event_loop, Nanos::ZERO)?,
             trial as usize,
         );
-        for places in &self.roles {
-            self.event_loop.obey(at, &places[turn % places.len()])?;
+        for placements in &self.roles {
+            self.event_loop
+                .obey(at, &placements[turn % placements.len()])?;
             at = stabilise(&mut self.event_loop, at)?;
-            turn += turn / places.len();
+            turn += turn / placements.len();
         }
         Ok(at)
     }
@@ -249,7 +250,7 @@ impl<'m, const W: usize> Injector<'m, W> {
         loop {
             let time = event_loop.now().since(trace.began());
             let is_settled =
-                |one: &Recovery| one.time > Nanos::ZERO && time.since(one.time) > SETTLED;
+                |last: &Recovery| last.time > Nanos::ZERO && time.since(last.time) > SETTLED;
             let each = model.services().iter().zip(&mut *recoveries);
             for (((service, recovery), completed), partial) in
                 each.zip(&mut completed).zip(&mut partial)

@@ -50,16 +50,16 @@ pub fn outages<const W: usize>(
     event_loop.begin(replication.seed, replication.number)?;
     let service = &event_loop.model().services()[service];
     let mut result = Vec::new();
-    let mut trouble = IncidentTracker::default();
-    let mut now_out: Option<Outage> = None;
+    let mut incident = IncidentTracker::default();
+    let mut open: Option<Outage> = None;
     loop {
-        trouble.update(event_loop);
-        match (now_out, is_down(service, event_loop)) {
+        incident.update(event_loop);
+        match (open, is_down(service, event_loop)) {
             (None, true) => {
                 let began = event_loop.now();
                 let fault = event_loop.fault_behind().filter(|fault| *fault <= began);
-                now_out = Some(Outage {
-                    trouble: trouble.since.or(fault).unwrap_or(began),
+                open = Some(Outage {
+                    trouble: incident.since.or(fault).unwrap_or(began),
                     began,
                     ended: replication.end,
                     is_over: false,
@@ -71,7 +71,7 @@ pub fn outages<const W: usize>(
                     is_over: true,
                     ..outage
                 });
-                now_out = None;
+                open = None;
             }
             _ => {}
         }
@@ -80,7 +80,7 @@ pub fn outages<const W: usize>(
         }
     }
     event_loop.failure()?;
-    result.extend(now_out);
+    result.extend(open);
     result.retain(|outage| outage.began >= replication.warm_up && outage.ended > outage.began);
     Ok(result)
 }
@@ -126,8 +126,8 @@ pub fn root<const W: usize>(
     event_loop.begin(replication.seed, replication.number)?;
     event_loop.tracer = Some(Tracer::new(event_loop.model(), sources, Nanos::ZERO));
     while event_loop.advance(outage.began).is_some() {}
-    let asked = &event_loop.model().services()[service];
-    while !is_down(asked, event_loop) && event_loop.advance(outage.began + Nanos(1)).is_some() {}
+    let target = &event_loop.model().services()[service];
+    while !is_down(target, event_loop) && event_loop.advance(outage.began + Nanos(1)).is_some() {}
     let tracer = event_loop.tracer.take().expect("it was set above");
     event_loop.failure()?;
     Ok(tracer.root(service, outage.began))

@@ -118,11 +118,11 @@ impl<const W: usize> ReadingCache<W> {
         }
         self.draft.read(model, state);
         let hash = self.draft.hash();
-        let known = self
+        let existing = self
             .numbers
             .find(hash, |number| self.snapshots[number as usize] == self.draft);
-        let number = known.unwrap_or(self.snapshots.len() as u32);
-        if known.is_none() {
+        let number = existing.unwrap_or(self.snapshots.len() as u32);
+        if existing.is_none() {
             self.numbers.insert(hash, number);
             self.snapshots.push(self.draft.clone());
         }

@@ -145,7 +145,7 @@ impl Current {
             return;
         }
         if self.reading.is_down() {
-            let part = |is_so: bool| length * u64::from(is_so);
+            let part = |applies: bool| length * u64::from(applies);
             record.down_ns += length;
             record.planned_ns += part(self.planned);
             record.read_only_ns += part(self.reading.condition == Condition::ReadOnly);

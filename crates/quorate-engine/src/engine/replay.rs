@@ -132,17 +132,17 @@ impl<const W: usize> Lookup<'_, W> {
 
     fn unknown(&self, name: &str, origin: &Origin) -> Box<ScenarioError> {
         let mut dependencies = self.scenario.dependencies.iter();
-        if let Some(one) = dependencies.find(|one| one.name == name || one.signal() == name) {
+        if let Some(spec) = dependencies.find(|spec| spec.name == name || spec.signal() == name) {
             let message = format!("`{name}` is a dependency, not a node");
             return ScenarioError::at(origin, message, "a node is needed here").help(format!(
                 "write a fault of its own with do = \"stop\" or \"start\", and dependency = \"{}\"",
-                one.name
+                spec.name
             ));
         }
         let nodes = self.scenario.nodes.iter().map(|node| &node.name);
-        let known = nodes.chain(self.scenario.node_sets().map(|group| &group.name));
+        let names = nodes.chain(self.scenario.node_sets().map(|group| &group.name));
         let message = format!("there is no node or group `{name}`");
-        ScenarioError::at(origin, message, "unknown").maybe_help(suggestion(name, known))
+        ScenarioError::at(origin, message, "unknown").maybe_help(suggestion(name, names))
     }
 
     /// A node, or all nodes of a group.
@@ -185,13 +185,13 @@ impl<const W: usize> Lookup<'_, W> {
             } => {
                 let blueprint = self.model.blueprint();
                 let id = blueprint.signal_named(signal).ok_or_else(|| {
-                    let known = blueprint.signals().map(|(name, _)| name.to_owned());
+                    let names = blueprint.signals().map(|(name, _)| name.to_owned());
                     ScenarioError::at(
                         origin,
                         format!("there is no signal `{signal}`"),
                         "unknown signal",
                     )
-                    .maybe_help(suggestion(signal, known))
+                    .maybe_help(suggestion(signal, names))
                 })?;
                 PlannedTime::After {
                     signal: id,
@@ -203,8 +203,8 @@ impl<const W: usize> Lookup<'_, W> {
     }
 
     fn fault(&self, action: &Action, origin: &Origin) -> ScenarioResult<Scripted<W>> {
-        if let Some(one) = action.gray() {
-            return super::gray_faults::commands(&one, self.scenario).map(Scripted::Commands);
+        if let Some(gray) = action.gray() {
+            return super::gray_faults::commands(&gray, self.scenario).map(Scripted::Commands);
         }
         let outages = of_dependencies(action, self.scenario)?;
         Ok(match action {
@@ -222,16 +222,16 @@ impl<const W: usize> Lookup<'_, W> {
     fn event(&self, (name, at): &(String, Origin)) -> ScenarioResult<Timer> {
         let blueprint = self.model.blueprint();
         let timers = (0..blueprint.timer_count()).map(|i| Timer(i as u32));
-        let by_chance: Vec<Timer> = timers
+        let random: Vec<Timer> = timers
             .filter(|timer| blueprint.timer_info(*timer).class == TimerClass::Chance)
             .collect();
-        let of = |timer: &&Timer| blueprint.timer_info(**timer).name == *name;
-        by_chance.iter().find(of).copied().ok_or_else(|| {
-            let known = by_chance
+        let has_name = |timer: &&Timer| blueprint.timer_info(**timer).name == *name;
+        random.iter().find(has_name).copied().ok_or_else(|| {
+            let names = random
                 .iter()
                 .map(|timer| &blueprint.timer_info(*timer).name);
             let message = format!("the model has no random event `{name}`");
-            ScenarioError::at(at, message, "unknown event").maybe_help(suggestion(name, known))
+            ScenarioError::at(at, message, "unknown event").maybe_help(suggestion(name, names))
         })
     }
 
@@ -286,11 +286,15 @@ impl<const W: usize> Lookup<'_, W> {
             .model
             .automata()
             .flat_map(|automaton| automaton.processes());
-        let known: Vec<(String, NodeSet<W>)> = of_scenario.chain(of_automata).collect();
-        let Some((_, configured)) = known.iter().find(|(process, _)| process == name) else {
+        let processes: Vec<(String, NodeSet<W>)> = of_scenario.chain(of_automata).collect();
+        let Some((_, configured)) = processes.iter().find(|(process, _)| process == name) else {
             let message = format!("there is no process `{name}`");
-            return Err(ScenarioError::at(at, message, "unknown process")
-                .maybe_help(suggestion(name, known.iter().map(|(process, _)| process))));
+            return Err(
+                ScenarioError::at(at, message, "unknown process").maybe_help(suggestion(
+                    name,
+                    processes.iter().map(|(process, _)| process),
+                )),
+            );
         };
         if configured.intersects(nodes) {
             return Ok(());
@@ -344,9 +348,9 @@ impl<const W: usize> Lookup<'_, W> {
         let specs = &self.scenario.maintenances;
         let Some(spec) = specs.iter().find(|spec| spec.name == *name) else {
             let message = format!("there is no maintenance `{name}`");
-            let known = specs.iter().map(|spec| &spec.name);
+            let names = specs.iter().map(|spec| &spec.name);
             return Err(ScenarioError::at(at, message, "unknown").maybe_help(
-                suggestion(name, known)
+                suggestion(name, names)
                     .or_else(|| Some(format!("add [maintenance.{name}] to the scenario"))),
             ));
         };
@@ -364,14 +368,14 @@ impl<const W: usize> Lookup<'_, W> {
         (action, at): &(String, Origin),
         nodes: &Names,
     ) -> ScenarioResult<Command<W>> {
-        let able = |automaton: &&dyn crate::automaton::Automaton<W>| {
+        let accepts = |automaton: &&dyn crate::automaton::Automaton<W>| {
             automaton.actions().contains(&action.as_str())
                 && protocol
                     .as_ref()
                     .is_none_or(|(name, _)| automaton.name() == name)
         };
-        if !self.model.automata().any(|automaton| able(&automaton)) {
-            let known = self
+        if !self.model.automata().any(|automaton| accepts(&automaton)) {
+            let names = self
                 .model
                 .automata()
                 .flat_map(|a| a.actions().iter().copied());
@@ -380,7 +384,7 @@ impl<const W: usize> Lookup<'_, W> {
                 format!("no protocol has the action `{action}`"),
                 "unknown action",
             )
-            .maybe_help(suggestion(action, known)));
+            .maybe_help(suggestion(action, names)));
         }
         Ok(Command::Operator {
             protocol: protocol
@@ -583,9 +587,9 @@ impl<const W: usize, O: Witness<W>> Run<'_, '_, W, O> {
                 .filter(|(time, _)| *time < self.plan.until);
             let end = next.map_or(self.plan.until, |(time, _)| time);
             let arming = self.event_loop.next_arming();
-            let played = self.event_loop.advance(end).is_some();
+            let has_event = self.event_loop.advance(end).is_some();
             self.event_loop.failure()?;
-            if played {
+            if has_event {
                 self.witness.event(self.event_loop, arming);
                 continue;
             }

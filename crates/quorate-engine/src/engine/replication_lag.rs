@@ -1,13 +1,12 @@
 //! Replication-lag tracking: measures the recovery point (RPO) as seconds of acknowledged writes
 //! that are lost.
 //!
-//! Writes arrive at a constant rate wherever a node that clients reach, by their path if they have
-//! one, acknowledges them. They are
-//! *lost* when writing continues and none of the copies being written has them, even if another
-//! disk still does. So a cluster that waits for its last copy loses time but no data. A loss is
-//! withdrawn if a copy that still has the writes later becomes the only one being written: of two
-//! histories, only the one that loses counts. A [`Volatile`] copy forgets its unsaved writes when its
-//! process ends.
+//! Writes arrive at a constant rate at each node that acknowledges them and that clients reach (by
+//! their path, if they have one). They are *lost* when writing continues and none of the copies
+//! being written has them, even if another disk still does. So a cluster that waits for its last
+//! copy loses time but no data. A loss is withdrawn if a copy that still has the writes later
+//! becomes the only one being written: of two histories, only the one that loses counts. A
+//! [`Volatile`] copy forgets its unsaved writes when its process ends.
 //!
 //! The split of writes among several primaries is unknown, so a second counts once and in full if
 //! any of its writes is lost. See `docs/explanation/replication.md` and `docs/explanation/methods.md`.
@@ -144,14 +143,14 @@ pub struct LagTracker<'m, const W: usize> {
 impl<'m, const W: usize> LagTracker<'m, W> {
     /// Creates a tracker for each replicated system, measuring after the time `from`.
     pub fn all(model: &'m Model<W>, from: Nanos) -> Vec<Self> {
-        let of = |one: &Replicated| {
-            let system = model.automata().nth(one.automaton)?.replication()?;
+        let tracker = |entry: &Replicated| {
+            let system = model.automata().nth(entry.automaton)?.replication()?;
             Some(LagTracker {
-                receivers: model.receivers(one),
-                ..LagTracker::new(system, one.bit, model.clients(), from)
+                receivers: model.receivers(entry),
+                ..LagTracker::new(system, entry.bit, model.clients(), from)
             })
         };
-        model.replicated().iter().filter_map(of).collect()
+        model.replicated().iter().filter_map(tracker).collect()
     }
 
     /// Inputs of an automaton's tracker, if it has one with its own measure bit. A call that leaves
@@ -162,12 +161,12 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         state: &State<W>,
     ) -> Option<Sources<W>> {
         let all = model.replicated();
-        let bit = all.iter().find(|one| one.automaton == automaton)?.bit;
+        let bit = all.iter().find(|entry| entry.automaton == automaton)?.bit;
         let system = model.automata().nth(automaton)?.replication()?;
         let mut flows = Vec::new();
         read_flows(system, state, model.clients(), &mut flows);
         let merging = system.merging(state);
-        let is_alone = all.iter().filter(|one| one.bit == bit).count() == 1;
+        let is_alone = all.iter().filter(|entry| entry.bit == bit).count() == 1;
         is_alone.then_some(Sources {
             bit,
             flows,
@@ -371,7 +370,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         for shard in 0..self.system.shards() {
             if written(shard).any(|flow| flow.is_stale) {
                 let loss = Some(self.lose(now.since(began), began, now));
-                // Of several primaries one loses, whichever prevails.
+                // With several primaries, one's writes are lost whichever prevails.
                 if written(shard).count() == 1 {
                     let holders = written(shard).map(|flow| flow.to);
                     self.enter(Entry {
@@ -475,7 +474,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     /// Declares lost the writes that no copy being written holds, and withdraws the loss of those
     /// that all of them hold.
     fn detect_losses(&mut self, merging: NodeSet<W>, now: Nanos) {
-        let mut is_whole = true;
+        let mut is_writable = true;
         for shard in 0..self.system.shards() {
             let mut written = NodeSet::EMPTY;
             for flow in self.flows.iter().filter(|flow| flow.shard == shard) {
@@ -484,7 +483,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
                 }
             }
             if written.is_empty() {
-                is_whole = false;
+                is_writable = false;
                 continue;
             }
             self.withdraw_losses(shard, written);
@@ -499,7 +498,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         self.entries.retain(|entry| {
             entry.loss.is_none() || !entry.holders.is_empty() && entry.rivals.is_empty()
         });
-        if is_whole {
+        if is_writable {
             self.end_interruption(now);
         } else {
             self.interrupted_since.get_or_insert(now);
@@ -520,12 +519,12 @@ impl<'m, const W: usize> LagTracker<'m, W> {
 
     /// Counts lost writes, and returns the index of their loss.
     fn lose(&mut self, lost: Nanos, at: Nanos, until: Nanos) -> usize {
-        let goes_on = self
+        let continues = self
             .losing_until
             .replace(until)
             .is_some_and(|last| last >= at);
         match self.record.losses.last_mut() {
-            Some(last) if goes_on => last.lost = last.lost + lost,
+            Some(last) if continues => last.lost = last.lost + lost,
             _ => self.record.losses.push(DataLoss { at, lost }),
         }
         self.record.losses.len() - 1

@@ -84,8 +84,8 @@ impl<'m, const W: usize> Simulator<'m, W> {
             .ledgers
             .iter()
             .fold(0, |all, tracker| all | tracker.bit);
-        let apart = self.warm_up > Nanos::ZERO && !model.rounds().is_empty();
-        let mut until = if apart { self.warm_up } else { self.end };
+        let pauses = self.warm_up > Nanos::ZERO && !model.rounds().is_empty();
+        let mut until = if pauses { self.warm_up } else { self.end };
         loop {
             while let Some(touched) = self.advance(until) {
                 let touched = touched.measures | touched.blames & self.recorder.down();

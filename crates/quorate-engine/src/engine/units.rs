@@ -41,15 +41,16 @@ impl<const W: usize> Units<W> {
     pub fn new(model: &Model<W>) -> Self {
         let blueprint = model.blueprint();
         let sets = (0..blueprint.set_count()).map(|set| SetId(set as u32));
-        let own: Vec<SetId> = sets
+        let process_sets: Vec<SetId> = sets
             .filter(|set| blueprint.set_info(*set).name.starts_with(PREFIX))
             .collect();
         let named = |name: &str| {
-            own.iter()
+            process_sets
+                .iter()
                 .copied()
                 .find(|set| blueprint.set_info(*set).name == name)
         };
-        let names = own.iter().filter_map(|set| {
+        let names = process_sets.iter().filter_map(|set| {
             let name = blueprint.set_info(*set).name.strip_prefix(PREFIX)?;
             name.strip_suffix(".present")
         });
@@ -154,8 +155,8 @@ impl<const W: usize> Units<W> {
 impl<const W: usize> Unit<W> {
     /// Nodes that are up but on which the process is neither running nor about to start.
     fn idle(&self, up: SetId, state: &State<W>) -> NodeSet<W> {
-        let there =
+        let active =
             (self.coming.iter()).fold(state.set(self.present), |all, set| all | state.set(*set));
-        (self.nodes & state.set(up)) - there - state.set(self.resting)
+        (self.nodes & state.set(up)) - active - state.set(self.resting)
     }
 }

@@ -73,7 +73,7 @@ impl<const W: usize> RuleFinder<W> {
             }
         }
         // A VM is down for a reason: its manager, its storage or a lack of room.
-        let vms = model.automata().position(|one| one.name() == VMS);
+        let vms = model.automata().position(|part| part.name() == VMS);
         for (position, automaton) in model.automata().enumerate() {
             if SLICE_BOUNDARY.contains(&automaton.name()) {
                 upstream[position] = vms.map_or(0, |vms| 1 << vms);
@@ -136,11 +136,11 @@ impl<const W: usize> RuleFinder<W> {
             if model
                 .automata()
                 .nth(part)
-                .is_some_and(|one| one.name() == VMS)
+                .is_some_and(|owner| owner.name() == VMS)
             {
                 let blame = &model.services()[service].blame;
                 let needed = blame.candidates(state, model.blueprint());
-                held.retain(|one| one.nodes.intersects(needed));
+                held.retain(|rule| rule.nodes.intersects(needed));
             }
             let held = held.into_iter();
             let matters = |id: &SetId| {
@@ -148,7 +148,8 @@ impl<const W: usize> RuleFinder<W> {
                     ones(model.readers(id.0 as usize)).any(|by| slice.parts.contains(&by));
                 is_read || model.services()[service].blame.missing(state).contains(id)
             };
-            let held = held.filter(|one| one.signals.is_empty() || one.signals.iter().any(matters));
+            let held =
+                held.filter(|rule| rule.signals.is_empty() || rule.signals.iter().any(matters));
             result.extend(held.map(|reason| Held {
                 by: Some(part),
                 reason,
@@ -156,9 +157,9 @@ impl<const W: usize> RuleFinder<W> {
             }));
         }
         let restarted = |process: &str| {
-            let narrators = model.automata().filter_map(|one| one.narrator());
-            narrators.fold(NodeSet::EMPTY, |all, one| {
-                all | one.restarts(process, state)
+            let narrators = model.automata().filter_map(|part| part.narrator());
+            narrators.fold(NodeSet::EMPTY, |all, part| {
+                all | part.restarts(process, state)
             })
         };
         let world = match purpose {
@@ -223,7 +224,7 @@ impl<const W: usize> RuleFinder<W> {
             }
         }
         // Gray failures also act through nodes and processes, where the slice stops.
-        let gray = automata.iter().position(|one| one.name() == GRAY_FAULTS);
+        let gray = automata.iter().position(|part| part.name() == GRAY_FAULTS);
         parts.retain(|part| Some(*part) != gray);
         parts.extend(gray);
         let units = self.units.among(&sets);

@@ -150,7 +150,7 @@ impl<const W: usize> Sources<W> {
             roles: Vec::new(),
             service_roles: Vec::new(),
             releases: Vec::new(),
-            coverages: Vec::from_iter(scenario.coverages.iter().map(|one| one.name.clone())),
+            coverages: Vec::from_iter(scenario.coverages.iter().map(|spec| spec.name.clone())),
         };
         sources.source(Kind::Unknown, "", false);
         sources.source(Kind::Start, "", false);
@@ -164,7 +164,8 @@ impl<const W: usize> Sources<W> {
             let bad = model.blueprint().signal_named(&bad);
             sources.releases.extend(bad.map(|bad| (source, bad)));
         }
-        // Only chains may use this one, but all lists of a design are then the same.
+        // Only Markov chains use this source. It is always added, so that all engines list the
+        // same.
         sources.source(Kind::Node, "", false);
         sources
     }
@@ -191,7 +192,7 @@ impl<const W: usize> Sources<W> {
     }
 
     fn source(&mut self, kind: Kind, subject: &str, is_single: bool) -> u32 {
-        let is_same = |known: &Source| known.kind == kind && known.subject == subject;
+        let is_same = |other: &Source| other.kind == kind && other.subject == subject;
         let index = self.list.iter().rposition(is_same).unwrap_or_else(|| {
             self.list.push(Source {
                 kind,
@@ -211,8 +212,8 @@ impl<const W: usize> Sources<W> {
         let lossy = scenario
             .gray
             .random()
-            .filter(|one| matches!(one.effect, Effect::Degrade { .. }));
-        let lossy = Vec::from_iter(lossy.map(|one| one.name.as_str())).join(", ");
+            .filter(|fault| matches!(fault.effect, Effect::Degrade { .. }));
+        let lossy = Vec::from_iter(lossy.map(|fault| fault.name.as_str())).join(", ");
         // Index of the timer within its per-node row.
         let mut position = 0;
         for (index, stream) in streams.iter().enumerate() {
@@ -224,26 +225,26 @@ impl<const W: usize> Sources<W> {
                 && stream.component == blueprint.node_name(Node(position as u16 + 1));
             position = if is_next { position + 1 } else { 0 };
             let part = parts[model.owner(timer)];
-            let by_chance = blueprint.timer_info(timer).class == TimerClass::Chance;
-            let is_protocol = by_chance && scenario.protocols.iter().any(|one| one.name == part);
+            let is_random = blueprint.timer_info(timer).class == TimerClass::Chance;
+            let is_protocol = is_random && scenario.protocols.iter().any(|spec| spec.name == part);
             let (family, name) = part.split_once('.').unwrap_or((part, ""));
-            let of_what = stream
+            let prefix = stream
                 .purpose
                 .rsplit_once('.')
                 .map_or(part, |(what, _)| what);
             let (kind, subject) = match family {
                 _ if is_protocol => (Kind::Protocol, protocol_subject(part, &stream.purpose)),
-                "node" if by_chance => (Kind::Node, node_subject(scenario, position)),
+                "node" if is_random => (Kind::Node, node_subject(scenario, position)),
                 "component" => (Kind::Component, &stream.component[..]),
-                DEPENDENCY if by_chance => (Kind::Dependency, name),
+                DEPENDENCY if is_random => (Kind::Dependency, name),
                 "shock" => (Kind::Shock, &stream.component[..]),
                 "partition" => (Kind::Partition, &stream.component[..]),
                 "transition" => (Kind::Transition, &stream.component[..]),
-                _ if part == GRAY_FAULTS && of_what == part => (Kind::Gray, &stream.component[..]),
-                _ if part == GRAY_FAULTS => (Kind::Gray, of_what),
+                _ if part == GRAY_FAULTS && prefix == part => (Kind::Gray, &stream.component[..]),
+                _ if part == GRAY_FAULTS => (Kind::Gray, prefix),
                 _ if part == GRAY_PATHS => (Kind::Gray, &lossy[..]),
-                _ if part == HANGS => (Kind::Hang, of_what),
-                "proc" if by_chance => (Kind::Process, of_what),
+                _ if part == HANGS => (Kind::Hang, prefix),
+                "proc" if is_random => (Kind::Process, prefix),
                 "human_error" => (Kind::HumanError, name),
                 "maintenance" => (Kind::Maintenance, name),
                 "load" if stream.purpose == "hour" => (Kind::Load, ""),
@@ -275,9 +276,13 @@ impl<const W: usize> Sources<W> {
             if upstream >> index & 1 == 0 {
                 continue;
             }
-            if scenario.signals.iter().any(|one| one.name == part.name()) {
+            if scenario.signals.iter().any(|spec| spec.name == part.name()) {
                 read.extend(part.reads());
-            } else if scenario.protocols.iter().any(|one| one.name == part.name()) {
+            } else if scenario
+                .protocols
+                .iter()
+                .any(|spec| spec.name == part.name())
+            {
                 protocols |= 1 << index;
             }
         }
@@ -410,7 +415,7 @@ impl<const W: usize> Sources<W> {
     /// Whether a source is a maintenance whose bad version is installed.
     fn has_bad_release(&self, source: u32, state: &State<W>) -> bool {
         let mut releases = self.releases.iter();
-        releases.any(|(of, bad)| *of == source && !state.set(*bad).is_empty())
+        releases.any(|(owner, bad)| *owner == source && !state.set(*bad).is_empty())
     }
 
     /// Completes the description of an event from the state after it.
@@ -472,11 +477,11 @@ fn peers<const W: usize>(scenario: &Scenario) -> Vec<NodeSet<W>> {
     let singles: Vec<usize> = nodes.clone().filter(|i| is_single(scenario, *i)).collect();
     let singles = set(&singles);
     let groups: Vec<_> = scenario.groups.iter().map(|g| set(&g.members)).collect();
-    let of = |node: usize| match is_single(scenario, node) {
+    let group_of = |node: usize| match is_single(scenario, node) {
         true => singles,
         false => groups[scenario.nodes[node].group],
     };
     nodes
-        .map(|node| of(node).without(Node(node as u16)))
+        .map(|node| group_of(node).without(Node(node as u16)))
         .collect()
 }

@@ -42,7 +42,7 @@ struct Sums {
 impl Sums {
     #[inline]
     fn of(&mut self, root: Root, rows: usize) -> &mut [f64] {
-        let index = self.tables.iter().position(|(known, _)| *known == root);
+        let index = self.tables.iter().position(|(other, _)| *other == root);
         let index = index.unwrap_or_else(|| {
             let table = self.spare.pop().unwrap_or_else(|| vec![0.0; rows + 1]);
             self.tables.push((root, table));
@@ -172,8 +172,8 @@ impl<'m, const W: usize> Tracer<'m, W> {
         self.event.1 = arming;
     }
 
-    /// Takes note of the queues. `demand` is the timer that stands for the demand, if a change of it
-    /// has made them grow.
+    /// Tracks the cause of an overload. `demand` is the timer of the demand, if a change in demand
+    /// has made the queues grow.
     pub fn follow_queues(
         &mut self,
         are_long: bool,

@@ -1,5 +1,5 @@
-//! Why acknowledged writes were lost. [`LagTracker`] measures how many; the changes of the writers
-//! at that instant tell why.
+//! Causes of lost writes. [`LagTracker`] measures the loss; the changes of the writers at that
+//! instant explain it.
 
 use crate::automaton::narration::Remark;
 use crate::automaton::{Flow, Nanos, NodeSet, Replication, SetId, State};
@@ -31,11 +31,11 @@ pub(super) struct WriteHistory<'m, const W: usize> {
 }
 
 impl<'m, const W: usize> WriteHistory<'m, W> {
-    /// One for each replicated system.
+    /// Creates a history for each replicated system.
     pub fn all(model: &'m Model<W>) -> Vec<Self> {
-        let systems = model.replicated().iter().filter_map(|one| {
-            let system = model.automata().nth(one.automaton)?.replication()?;
-            Some((one.automaton, system))
+        let systems = model.replicated().iter().filter_map(|entry| {
+            let system = model.automata().nth(entry.automaton)?.replication()?;
+            Some((entry.automaton, system))
         });
         let with_trackers = systems.zip(LagTracker::all(model, Nanos::ZERO));
         with_trackers
@@ -104,7 +104,9 @@ impl<'m, const W: usize> WriteHistory<'m, W> {
 
     /// The sentence for a loss.
     pub fn cause(&self, loss: &DataLoss) -> Remark<'static, W> {
-        let until_then = self.handovers.partition_point(|one| one.at <= loss.at);
+        let until_then = self
+            .handovers
+            .partition_point(|change| change.at <= loss.at);
         let Some(last) = self.handovers[..until_then].last() else {
             return Remark::new("writes-lost", NodeSet::EMPTY);
         };

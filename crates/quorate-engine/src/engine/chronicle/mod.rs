@@ -95,7 +95,7 @@ pub struct Chronicle<'m, const W: usize> {
 impl<'m, const W: usize> Chronicle<'m, W> {
     pub fn new(model: &'m Model<W>) -> Self {
         let automata = model.automata().enumerate();
-        let narrators = automata.filter_map(|(place, one)| Some((place, one.narrator()?)));
+        let narrators = automata.filter_map(|(index, part)| Some((index, part.narrator()?)));
         Chronicle {
             model,
             narrators: narrators.collect(),
@@ -120,7 +120,7 @@ impl<'m, const W: usize> Chronicle<'m, W> {
     pub fn fault(&mut self, event_loop: &EventLoop<'_, W>, more_at_once: bool) {
         let (state, now) = (event_loop.state(), event_loop.now());
         let up = state.set(self.model.node_up());
-        self.fenced.retain(|one| !one.node.intersects(up));
+        self.fenced.retain(|fenced| !fenced.node.intersects(up));
         for history in &mut self.writes {
             history.follow(state, now);
         }
@@ -169,7 +169,7 @@ impl<'m, const W: usize> Chronicle<'m, W> {
     pub fn running_losses(&self) -> Vec<RunningLoss> {
         self.writes
             .iter()
-            .map(|one| one.tracker.running_loss())
+            .map(|history| history.tracker.running_loss())
             .collect()
     }
 
@@ -189,21 +189,26 @@ impl<'m, const W: usize> Chronicle<'m, W> {
         self.ongoing.first()?;
         let signals = self.model.signals_of(service);
         let owner = |id: &SetId| self.model.blueprint().set_info(*id).owner.0 as usize;
-        let is_read = |one: &&Ongoing<'m, W>| signals.iter().any(|id| owner(id) == one.automaton);
+        let is_read =
+            |split: &&Ongoing<'m, W>| signals.iter().any(|id| owner(id) == split.automaton);
         // Routing comes last, and is nearest to the service.
-        let one = self.ongoing.iter().rfind(is_read)?;
+        let split = self.ongoing.iter().rfind(is_read)?;
         Some(Aftermath {
-            part: self.part(one.automaton),
-            sentence: self.describe(Nanos::ZERO, one).sentence,
-            nodes: one.nodes(),
+            part: self.part(split.automaton),
+            sentence: self.describe(Nanos::ZERO, split).sentence,
+            nodes: split.nodes(),
         })
     }
 
     fn fencing_behind(&self, down: NodeSet<W>) -> Option<Aftermath<W>> {
-        let fenced = || self.fenced.iter().filter(|one| one.node.intersects(down));
-        let nodes = fenced().fold(NodeSet::EMPTY, |all, one| all | one.node);
+        let fenced = || {
+            self.fenced
+                .iter()
+                .filter(|victim| victim.node.intersects(down))
+        };
+        let nodes = fenced().fold(NodeSet::EMPTY, |all, victim| all | victim.node);
         let first = fenced().next()?;
-        let sentence = if fenced().all(|one| one.by.intersects(nodes - one.node)) {
+        let sentence = if fenced().all(|victim| victim.by.intersects(nodes - victim.node)) {
             message("fence-race")
         } else if nodes == down {
             message("fenced-and-off")
@@ -220,7 +225,8 @@ impl<'m, const W: usize> Chronicle<'m, W> {
     fn record_fencing(&mut self, timer: Timer, state: &State<W>, now: Nanos) {
         let automaton = self.model.owner(timer);
         let narrator = self.narrator(automaton);
-        let Some(remark) = narrator.and_then(|one| one.fencing(timer, &self.before, state)) else {
+        let Some(remark) = narrator.and_then(|part| part.fencing(timer, &self.before, state))
+        else {
             return;
         };
         let up = self.model.node_up();
@@ -242,39 +248,44 @@ impl<'m, const W: usize> Chronicle<'m, W> {
         }
         let earlier = std::mem::replace(&mut self.ongoing, current);
         let mut new: Vec<Incident> = Vec::new();
-        for one in earlier
+        for split in earlier
             .iter()
-            .filter(|one| one.kind != IncidentKind::Routing)
+            .filter(|split| split.kind != IncidentKind::Routing)
         {
             let is_same = |other: &Ongoing<'m, W>| {
-                (other.automaton, other.about) == (one.automaton, one.about)
+                (other.automaton, other.about) == (split.automaton, split.about)
             };
             if !self.ongoing.iter().any(is_same) {
-                let code = match one.about {
+                let code = match split.about {
                     "" => "split-brain-ends",
                     _ => "split-brain-of-resource-ends",
                 };
-                let remark = Remark::new(code, one.nodes()).about(one.about);
-                new.push(self.incident(now, IncidentKind::SplitBrainEnd, one.automaton, remark));
+                let remark = Remark::new(code, split.nodes()).about(split.about);
+                new.push(self.incident(now, IncidentKind::SplitBrainEnd, split.automaton, remark));
             }
         }
-        let begun = self.ongoing.iter().filter(|one| !earlier.contains(one));
-        new.extend(begun.map(|one| self.describe(now, one)));
-        // Several shards may say the same.
+        let begun = self.ongoing.iter().filter(|split| !earlier.contains(split));
+        new.extend(begun.map(|split| self.describe(now, split)));
+        // Several shards may produce the same message.
         new.dedup_by(|a, b| a.sentence == b.sentence);
         self.incidents.extend(new);
     }
 
     fn split_brains(&self, state: &State<W>) -> Vec<Ongoing<'m, W>> {
-        let mut found = Vec::new();
+        let mut splits = Vec::new();
         for (automaton, narrator) in &self.narrators {
             let remarks = narrator.split_brains(state).into_iter();
-            found.extend(remarks.map(|one| Ongoing::of(*automaton, IncidentKind::SplitBrain, one)));
+            splits.extend(
+                remarks.map(|remark| Ongoing::of(*automaton, IncidentKind::SplitBrain, remark)),
+            );
         }
         for history in &self.writes {
-            if found.iter().all(|one| one.automaton != history.automaton) {
+            if splits
+                .iter()
+                .all(|split| split.automaton != history.automaton)
+            {
                 let shards = independent_writers(history.flows()).into_iter();
-                found.extend(shards.map(|sides| Ongoing {
+                splits.extend(shards.map(|sides| Ongoing {
                     automaton: history.automaton,
                     kind: IncidentKind::SplitBrain,
                     code: "independent-writers",
@@ -283,21 +294,23 @@ impl<'m, const W: usize> Chronicle<'m, W> {
                 }));
             }
         }
-        let is_replicated = |one: &&Ongoing<'m, W>| {
-            (self.writes.iter()).any(|history| history.automaton == one.automaton)
+        let is_replicated = |split: &&Ongoing<'m, W>| {
+            (self.writes.iter()).any(|history| history.automaton == split.automaton)
         };
-        let primaries = Vec::from_iter(found.iter().filter(is_replicated).map(Ongoing::nodes));
+        let primaries = Vec::from_iter(splits.iter().filter(is_replicated).map(Ongoing::nodes));
         for (automaton, narrator) in &self.narrators {
             let remark = (primaries.iter()).find_map(|nodes| narrator.routing(*nodes, state));
-            found.extend(remark.map(|one| Ongoing::of(*automaton, IncidentKind::Routing, one)));
+            splits.extend(
+                remark.map(|remark| Ongoing::of(*automaton, IncidentKind::Routing, remark)),
+            );
         }
-        found
+        splits
     }
 
-    fn describe(&self, at: Nanos, one: &Ongoing<'m, W>) -> Incident {
-        let remark = Remark::new(one.code, one.nodes()).about(one.about);
-        let mut incident = self.incident(at, one.kind, one.automaton, remark);
-        let sides = one.sides.iter().map(|side| self.names(*side).join(" + "));
+    fn describe(&self, at: Nanos, split: &Ongoing<'m, W>) -> Incident {
+        let remark = Remark::new(split.code, split.nodes()).about(split.about);
+        let mut incident = self.incident(at, split.kind, split.automaton, remark);
+        let sides = split.sides.iter().map(|side| self.names(*side).join(" + "));
         incident.sentence = incident.sentence.value("sides", Vec::from_iter(sides));
         incident
     }
@@ -328,13 +341,13 @@ impl<'m, const W: usize> Chronicle<'m, W> {
     }
 
     fn narrator(&self, automaton: usize) -> Option<&'m dyn Narrator<W>> {
-        let found = self.narrators.iter().find(|(place, _)| *place == automaton);
-        found.map(|(_, narrator)| *narrator)
+        let entry = self.narrators.iter().find(|(index, _)| *index == automaton);
+        entry.map(|(_, narrator)| *narrator)
     }
 
     fn part(&self, automaton: usize) -> String {
-        let found = self.model.automata().nth(automaton);
-        found.map_or_else(String::new, |one| one.name().to_owned())
+        let entry = self.model.automata().nth(automaton);
+        entry.map_or_else(String::new, |part| part.name().to_owned())
     }
 
     fn names(&self, nodes: NodeSet<W>) -> Vec<String> {
@@ -343,18 +356,18 @@ impl<'m, const W: usize> Chronicle<'m, W> {
     }
 }
 
-/// For each shard in which writers do not replicate to each other: those writers.
+/// The groups of writers that do not replicate to each other, for each shard that has any.
 fn independent_writers<const W: usize>(flows: &[Flow<W>]) -> Vec<Vec<NodeSet<W>>> {
     let written = || flows.iter().filter(|flow| !flow.writers.is_empty());
-    let are_apart = |a: &Flow<W>, b: &Flow<W>| {
+    let are_independent = |a: &Flow<W>, b: &Flow<W>| {
         let is_mutual = a.from.intersects(b.to) && b.from.intersects(a.to);
         a.shard == b.shard && !a.writers.intersects(b.writers) && !is_mutual
     };
-    let mut apart: Vec<&Flow<W>> = written()
-        .filter(|a| written().any(|b| are_apart(a, b)))
+    let mut independent: Vec<&Flow<W>> = written()
+        .filter(|a| written().any(|b| are_independent(a, b)))
         .collect();
-    apart.order_by_key(|flow| (flow.shard, flow.writers.first()));
-    let shards = apart.chunk_by(|a, b| a.shard == b.shard);
+    independent.order_by_key(|flow| (flow.shard, flow.writers.first()));
+    let shards = independent.chunk_by(|a, b| a.shard == b.shard);
     shards
         .map(|flows| flows.iter().map(|flow| flow.writers).collect())
         .collect()

@@ -29,9 +29,9 @@ impl<'m, const W: usize> EventLoop<'m, W> {
         let timer = self.begin_event(end)?;
         self.trace_queues();
         let is_traced = self.trace_before(timer);
-        let own = self.dynamics.as_ref().filter(|one| one.owns(timer));
-        let own_arming = own.map(|dynamics| dynamics.arming);
-        if let Some((tracer, arming)) = self.tracer.as_mut().zip(own_arming) {
+        let owner = self.dynamics.as_ref().filter(|queues| queues.owns(timer));
+        let queue_arming = owner.map(|dynamics| dynamics.arming);
+        if let Some((tracer, arming)) = self.tracer.as_mut().zip(queue_arming) {
             tracer.was_armed_by(arming);
         }
         self.clock.queue.pop_firing(timer);
@@ -39,7 +39,7 @@ impl<'m, const W: usize> EventLoop<'m, W> {
         let disturbance = CallCache::fire(self.calls.as_deref_mut(), model, state, clock, timer);
         self.clock.queue.end_event();
         let mut touched = self.apply_disturbance(disturbance);
-        if own_arming.is_some() || touched.measures & model.load_bit() != 0 {
+        if queue_arming.is_some() || touched.measures & model.load_bit() != 0 {
             let more = self.follow_queues();
             touched.measures |= more.measures;
             touched.blames |= more.blames;
@@ -99,7 +99,7 @@ impl<'m, const W: usize> EventLoop<'m, W> {
             touched.measures |= more.measures;
             touched.blames |= more.blames;
         }
-        let load = self.model.automata().position(|one| one.name() == "load");
+        let load = self.model.automata().position(|part| part.name() == "load");
         self.run_away(load.unwrap_or_default() as u8);
         touched
     }

@@ -3,7 +3,7 @@
 //! The number of timers is fixed, so arming, re-arming and cancelling each update one path from a
 //! leaf to the root and leave no stale entries. Four children per node halve the depth, and the
 //! minimum of the three siblings does not depend on the new key. `cargo bench` compares the tree
-//! with a binary heap with lazy cancellation (`cargo bench` compares them).
+//! with a binary heap with lazy cancellation.
 //!
 //! In a large design nearly all events come from a few short timers. They bypass the tree in a
 //! small sorted list.
@@ -29,13 +29,14 @@ use tournament::{min_of_four, update_path};
 
 /// The timer index must fit in the lower 24 bits of a key.
 const _: () = assert!(MAX_TIMERS == 1 << 24);
-/// Maximum number of armings in one replication.
+/// Maximum number of armings in one replication: a key has 40 bits for their number.
 pub const MAX_ARMINGS: u64 = 1 << 40;
 
 /// Sentinel for "no timer".
 const NO_TIMER: Timer = Timer(u32::MAX);
 
-/// Models with more timers than this use the short-delay list.
+/// Models with more timers than this use the short-delay list, and memoise calls instead of whole
+/// steps. Up to 16, the tree has only two levels.
 pub(super) const FEW_TIMERS: usize = 16;
 /// Delays below this go into the short-delay list while it has room.
 const SHORT_DELAY: Nanos = Nanos(600 * Nanos::SECOND.0);

@@ -4,7 +4,7 @@ use super::key::Key;
 use crate::automaton::Timer;
 use crate::model::MAX_TIMERS;
 
-/// Capacity of the list, including the sentinel.
+/// Capacity of the list, including the sentinel. A power of two, so `% CAPACITY` is a mask.
 pub const CAPACITY: usize = 64;
 
 /// Keys in descending order, after an idle sentinel at index 0.

@@ -4,7 +4,7 @@
 //!
 //! Reference: Knuth, *The Art of Computer Programming*, vol. 3, 2nd ed. (1998), section 6.4.
 
-/// Slots of the direct-mapped front cache, sized to stay in the CPU cache beside a model.
+/// Slots of the direct-mapped front cache: 256 KiB, to stay in the CPU cache beside a model.
 const RECENT: usize = 1 << 14;
 
 pub struct FingerprintTable {
@@ -61,6 +61,7 @@ impl FingerprintTable {
     pub fn insert(&mut self, key: u128, number: u32) {
         let mut first = self.entries.len();
         self.entries.push(entry(key, number));
+        // Grow at a load factor of 0.6, which keeps linear probes short.
         if 5 * self.entries.len() > 3 * self.slots.len() {
             self.slots = vec![0; 2 * self.slots.len()];
             first = 0;

@@ -120,25 +120,25 @@ pub struct Spill<const W: usize> {
 }
 
 impl<const W: usize> Action<W> {
-    fn of(done: &CallEffects<'_, W>, views: &Views, model: &Model<W>) -> Self {
-        let (mut seen, mut spill) = (done.switched, Spill::default());
-        for &(word, bits) in done.flips {
+    fn of(call: &CallEffects<'_, W>, views: &Views, model: &Model<W>) -> Self {
+        let (mut seen, mut spill) = (call.switched, Spill::default());
+        for &(word, bits) in call.flips {
             views.report(
                 word,
                 bits,
-                &mut |viewer, change| match Some(viewer) == done.author {
+                &mut |viewer, change| match Some(viewer) == call.author {
                     true => seen ^= change,
                     false => spill.show(viewer, change),
                 },
             );
         }
-        for command in done.orders {
+        for command in call.orders {
             spill
                 .orders
                 .push(SharedCommand::new(command.clone(), model));
         }
-        let effects = (done.pending, done.disturbance);
-        Action::new(seen, done.operations, done.flips, effects, spill)
+        let effects = (call.pending, call.disturbance);
+        Action::new(seen, call.operations, call.flips, effects, spill)
     }
 
     fn new(
@@ -250,7 +250,7 @@ impl<const W: usize> Spill<W> {
     }
 
     fn show(&mut self, viewer: usize, change: Fingerprint) {
-        match self.seen.iter_mut().find(|(known, _)| *known == viewer) {
+        match self.seen.iter_mut().find(|(other, _)| *other == viewer) {
             Some((_, sum)) => *sum ^= change,
             None => self.seen.push((viewer, change)),
         }
@@ -290,9 +290,9 @@ impl<const W: usize> Actions<W> {
     }
 
     /// Interns the action that ends a call. Most new calls end with a known action.
-    pub fn ending(&mut self, done: &CallEffects<'_, W>, views: &Views, model: &Model<W>) -> u32 {
-        let key = digest(done);
-        (self.numbers.get(key)).unwrap_or_else(|| self.add(key, Action::of(done, views, model)))
+    pub fn ending(&mut self, call: &CallEffects<'_, W>, views: &Views, model: &Model<W>) -> u32 {
+        let key = digest(call);
+        (self.numbers.get(key)).unwrap_or_else(|| self.add(key, Action::of(call, views, model)))
     }
 
     /// Interns an action that ends with a random choice.

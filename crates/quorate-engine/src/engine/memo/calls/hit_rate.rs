@@ -3,7 +3,7 @@
 
 /// Cost of a miss, in units of the time that a hit saves.
 const MISS_COST: u64 = 2;
-/// Debt allowed while the cache warms up, in the same units.
+/// Debt allowed while the cache warms up, in the same units: 8,000 misses in a row.
 const WARM_UP_DEBT: u64 = 16_000;
 
 #[derive(Clone, Copy, Default)]
@@ -19,8 +19,8 @@ pub struct HitRatePolicy {
 impl HitRatePolicy {
     /// Records that the last call was a miss.
     pub fn record_miss(&mut self) {
-        let known = self.calls - std::mem::replace(&mut self.calls_at_last_miss, self.calls) - 1;
-        self.debt = self.debt.saturating_sub(known) + MISS_COST;
+        let hits = self.calls - std::mem::replace(&mut self.calls_at_last_miss, self.calls) - 1;
+        self.debt = self.debt.saturating_sub(hits) + MISS_COST;
     }
 
     #[inline]
@@ -32,8 +32,8 @@ impl HitRatePolicy {
 /// Whether more than an eighth of all calls go to memoised automata, which pays for tracking the
 /// others.
 pub fn is_cache_useful(all: &[HitRatePolicy]) -> bool {
-    let kept = all.iter().filter(|one| !one.is_bypassed());
-    8 * kept.map(|one| one.calls).sum::<u64>() > all.iter().map(|one| one.calls).sum()
+    let kept = all.iter().filter(|policy| !policy.is_bypassed());
+    8 * kept.map(|policy| policy.calls).sum::<u64>() > all.iter().map(|policy| policy.calls).sum()
 }
 
 #[cfg(test)]

@@ -24,7 +24,7 @@ use recorder::{CallLog, CallRecorder};
 use std::sync::Arc;
 use views::{MAX_VIEWS, Views};
 
-/// Approximate size in bytes at which the cache is cleared.
+/// Approximate size in bytes at which the cache is cleared. Each thread has its own.
 const MAX_BYTES: usize = 32 << 20;
 
 pub struct CallCache<const W: usize> {
@@ -210,9 +210,9 @@ impl<const W: usize> CallCache<W> {
         for order in orders.drain(..) {
             let delayed = context.model.delayed(&order.command, context.state);
             for &automaton in &order.subscribers {
-                let own = (delayed.as_ref())
+                let specific = (delayed.as_ref())
                     .map(|each| SharedCommand::new(each[automaton].clone(), context.model));
-                let order = own.as_ref().unwrap_or(&order);
+                let order = specific.as_ref().unwrap_or(&order);
                 self.call(
                     context,
                     automaton,
@@ -346,7 +346,7 @@ impl<const W: usize> CallCache<W> {
         }
         self.views
             .compare(automaton, context.state, &mut self.flips);
-        let done = CallEffects {
+        let effects = CallEffects {
             author: (!self.flips.is_empty()).then_some(automaton),
             flips: &self.flips,
             switched,
@@ -355,7 +355,7 @@ impl<const W: usize> CallCache<W> {
             disturbance,
             orders: &outcome.orders,
         };
-        let last = self.actions.ending(&done, &self.views, model);
+        let last = self.actions.ending(&effects, &self.views, model);
 
         // State and timers are up to date; fingerprints and subscribers are not yet.
         let action = self.actions.get(last);

@@ -22,7 +22,7 @@ const TRIAL_MISSES: u64 = 1024;
 const TRIAL_BYTES: u64 = 4 << 20;
 /// Minimum number of misses in a trial.
 const MIN_TRIAL_MISSES: u64 = 32;
-/// Hits per miss that a trial needs to succeed.
+/// Hits per miss that a trial needs to succeed: a hit rate of 94%.
 const MIN_HITS_PER_MISS: u64 = 16;
 /// The cache is dropped when failed trials outnumber successful ones by this much, which allows for
 /// its warm-up.
@@ -286,10 +286,10 @@ impl<const W: usize> StepCache<W> {
 
     /// Whether the cache pays, given the number of `steps` since the last evaluation.
     pub fn is_worth_it(&mut self, steps: u64) -> bool {
-        let known = steps.saturating_sub(self.new);
+        let hits = steps.saturating_sub(self.new);
         // With fewer hits than misses, give up at once.
-        let hopeless = known < self.new;
-        let worth = known >= MIN_HITS_PER_MISS * self.new;
+        let hopeless = hits < self.new;
+        let worth = hits >= MIN_HITS_PER_MISS * self.new;
         self.new = 0;
         self.failed = match worth {
             true => self.failed.saturating_sub(1),
