@@ -7,11 +7,11 @@ use std::collections::BinaryHeap;
 
 /// Below this many effective events a mean deserves a warning: its relative half-width at 95% is
 /// then above a third.
-const ENOUGH_EVENTS: f64 = 30.0;
+const MIN_EFFECTIVE_EVENTS: f64 = 30.0;
 
 /// Number of largest totals that [`Totals`] keeps. If a warning is due, half of the downtime hardly
 /// ever comes from more replications than this.
-const KEPT: usize = 4096;
+const MAX_KEPT: usize = 4096;
 
 /// How unevenly a total is spread over the replications.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -73,7 +73,7 @@ impl Concentration {
     }
 }
 
-/// `half` gives the number of replications that hold half of the total; none if it exceeds [`KEPT`].
+/// `half` gives the number of replications that hold half of the total; none if it exceeds [`MAX_KEPT`].
 fn diagnostic(
     replications: u64,
     effective_events: f64,
@@ -82,11 +82,11 @@ fn diagnostic(
     if effective_events == 0.0 {
         return Some(Diagnostic::warning("no-downtime-seen").value("replications", replications));
     }
-    (effective_events < ENOUGH_EVENTS).then(|| {
+    (effective_events < MIN_EFFECTIVE_EVENTS).then(|| {
         let half = half();
         Diagnostic::warning("downtime-concentrated")
             .value("replications", replications)
-            .value("half", half.unwrap_or(KEPT as u64))
+            .value("half", half.unwrap_or(MAX_KEPT as u64))
             .value("half_is_more", half.is_none())
             .value("outages", (effective_events.round() as u64).max(1))
     })
@@ -107,7 +107,7 @@ impl Totals {
         if total > 0.0 {
             self.largest.push(Reverse(total.to_bits()));
         }
-        if self.largest.len() > KEPT {
+        if self.largest.len() > MAX_KEPT {
             self.largest.pop();
         }
     }

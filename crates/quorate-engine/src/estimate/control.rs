@@ -6,9 +6,9 @@ use super::Estimate;
 use super::distribution::{student_upper, tail_of};
 
 /// A regression needs this many observations for each control.
-const PER_CONTROL: usize = 10;
+const SAMPLES_PER_CONTROL: usize = 10;
 /// A control adds nothing if less than this share of its length is independent of the others.
-const DEPENDENT: f64 = 1e-7;
+const COLLINEARITY_TOLERANCE: f64 = 1e-7;
 
 /// Variables whose expected value is zero, observed together with those to be estimated.
 pub struct Controls {
@@ -20,12 +20,12 @@ impl Controls {
     pub fn new(columns: impl Iterator<Item = Vec<f64>>) -> Controls {
         let mut controls = Controls { basis: Vec::new() };
         for column in columns {
-            if column.len() < PER_CONTROL * (controls.basis.len() + 1) {
+            if column.len() < SAMPLES_PER_CONTROL * (controls.basis.len() + 1) {
                 break;
             }
             let (residuals, mean) = controls.residuals(&column);
             let length = dot(&residuals, &residuals).sqrt();
-            if length > DEPENDENT * dot(&column, &column).max(1.0).sqrt() {
+            if length > COLLINEARITY_TOLERANCE * dot(&column, &column).max(1.0).sqrt() {
                 let unit = residuals.iter().map(|value| value / length).collect();
                 controls.basis.push((unit, mean / length));
             }

@@ -10,7 +10,7 @@ use super::rank::enclosing_ranks;
 
 /// Up to this many durations (8 kB) are stored exactly; more go into a histogram. Most replications
 /// see few outages, and a histogram from a microsecond to centuries takes 360 kB.
-const KEPT_EXACTLY: usize = 1024;
+const MAX_EXACT: usize = 1024;
 
 /// Smallest difference that the histogram tells apart, in ns: one microsecond.
 const RESOLUTION_NS: u64 = 1_000;
@@ -259,7 +259,7 @@ impl Durations {
 impl Store {
     fn record_all(&mut self, all_ns: &[u64]) {
         match self {
-            Self::Exact(values) if values.len() + all_ns.len() <= KEPT_EXACTLY => {
+            Self::Exact(values) if values.len() + all_ns.len() <= MAX_EXACT => {
                 values.extend_from_slice(all_ns);
             }
             _ => bin(self.binned(), all_ns),

@@ -6,7 +6,7 @@ use super::{Estimate, Moments};
 
 /// Size of the unobserved event that [`open_total`] allows for, as a multiple of the mean size. The
 /// largest of a few events is about this large: of two exponential ones, 1.5 means on average.
-const NO_SURPRISE: f64 = 1.5;
+const UNSEEN_SIZE_FACTOR: f64 = 1.5;
 
 /// From this effective number of events on, the Student interval takes over: the skewness of the
 /// gamma distribution, `2 / sqrt(events)`, is then at most 0.02.
@@ -63,7 +63,12 @@ pub fn rare_total(per_replication: &Moments, assumed_largest: f64, confidence: f
 /// If `confidence` is not strictly between 0 and 1.
 #[must_use]
 pub fn open_total(per_replication: &Moments, usual: f64, confidence: f64) -> Estimate {
-    total(per_replication, usual, NO_SURPRISE * usual, confidence)
+    total(
+        per_replication,
+        usual,
+        UNSEEN_SIZE_FACTOR * usual,
+        confidence,
+    )
 }
 
 /// [`open_total`] for replications that each sum many weighted events, of which the `largest` is
@@ -104,7 +109,7 @@ pub fn weighted_total(per_replication: &Moments, largest: f64, confidence: f64) 
 
 /// The allowance that [`open_total`] adds to the upper bound of a sum of small events.
 pub fn unseen_share(usual: f64, replications: usize, confidence: f64) -> f64 {
-    -tail_of(confidence).ln() * NO_SURPRISE * usual / replications as f64
+    -tail_of(confidence).ln() * UNSEEN_SIZE_FACTOR * usual / replications as f64
 }
 
 /// Implements [`rare_total`] and [`open_total`]. `unseen` is the minimum size of the extra event.

@@ -10,24 +10,24 @@ use super::stages::{Aim, Kept, PhaseType, by_moments, by_other_moments, mixed_er
 use crate::automaton::Distribution;
 
 /// From this horizon on, in means, moments are fitted: at least 90% of lifetimes end within it.
-const LONG: f64 = 10.0;
+const LONG_HORIZON: f64 = 10.0;
 /// Beyond this horizon, in means, the horizon is ignored: at most 2% of lifetimes exceed it.
-const ENDLESS: f64 = 50.0;
+const ENDLESS_HORIZON: f64 = 50.0;
 /// Equidistant times at which CDFs are compared. A multiple of 4, to include a quarter horizon.
-const TIMES: usize = 16;
+const GRID_POINTS: usize = 16;
 /// Largest relative error of a hyperexponential fit's CDF at a quarter of the horizon.
-const FITS: f64 = 0.1;
+const MAX_EARLY_ERROR: f64 = 0.1;
 /// Smallest distance of a coarse fit, relative to the probability of failure within the horizon.
-const LEAST: f64 = 0.02;
+const MIN_COARSE_DISTANCE: f64 = 0.02;
 /// Grid sizes of the search for the long phase's mean and probability.
-const LIVES: u32 = 48;
-const SHARES: u32 = 24;
+const MEAN_STEPS: u32 = 48;
+const SHARE_STEPS: u32 = 24;
 
 /// A cumulative distribution function at equidistant times up to the horizon.
-type Course = [f64; TIMES];
+type Course = [f64; GRID_POINTS];
 
 fn course(ended_by: impl Fn(f64) -> f64, horizon_s: f64) -> Course {
-    std::array::from_fn(|i| ended_by(horizon_s * (i + 1) as f64 / TIMES as f64))
+    std::array::from_fn(|i| ended_by(horizon_s * (i + 1) as f64 / GRID_POINTS as f64))
 }
 
 /// Fits a distribution with these moments; `None` if the horizon is too long to matter.
@@ -37,11 +37,11 @@ pub(super) fn fit(
     aim: &Aim,
 ) -> Option<(PhaseType, Kept)> {
     let (mean, horizon_s) = (moments[0], aim.horizon_s);
-    if horizon_s > ENDLESS * mean {
+    if horizon_s > ENDLESS_HORIZON * mean {
         return None;
     }
     let exact = course(|time_s| ended_by(distribution, time_s), horizon_s);
-    let kept = match horizon_s < LONG * mean {
+    let kept = match horizon_s < LONG_HORIZON * mean {
         true => by_share(mean, &exact, aim),
         false => None,
     };
@@ -77,7 +77,7 @@ fn other_than(
     let cdf_of = |phases: &PhaseType| course(|time_s| phases.share_within(time_s), horizon_s);
     let fine = cdf_of(fine);
     let mut errors = apart(&fine, exact);
-    errors[0] = errors[0].max(LEAST * exact[TIMES - 1]);
+    errors[0] = errors[0].max(MIN_COARSE_DISTANCE * exact[GRID_POINTS - 1]);
     let scored = candidates.map(|phases| {
         let apart = apart(&fine, &cdf_of(&phases));
         let ratios = apart.iter().zip(errors);
@@ -103,8 +103,8 @@ fn apart(a: &Course, b: &Course) -> [f64; 3] {
     let mut apart = [0.0f64; 3];
     for (a, b) in a.iter().zip(b) {
         apart[0] = apart[0].max((a - b).abs());
-        apart[1] += (a - b) / TIMES as f64;
-        apart[2] += (a * a - b * b) / TIMES as f64;
+        apart[1] += (a - b) / GRID_POINTS as f64;
+        apart[2] += (a * a - b * b) / GRID_POINTS as f64;
     }
     apart.map(f64::abs)
 }
@@ -112,10 +112,10 @@ fn apart(a: &Course, b: &Course) -> [f64; 3] {
 /// Fits the mean and the probability of failure within the horizon.
 fn by_share(mean: f64, exact: &Course, aim: &Aim) -> Option<PhaseType> {
     let horizon_s = aim.horizon_s;
-    let (ended, early) = (exact[TIMES - 1], exact[TIMES / 4 - 1]);
+    let (ended, early) = (exact[GRID_POINTS - 1], exact[GRID_POINTS / 4 - 1]);
     let two = two_lives(mean, horizon_s, ended, early);
     if let Some((error, phases)) = &two
-        && *error <= FITS * early
+        && *error <= MAX_EARLY_ERROR * early
     {
         return Some(phases.clone());
     }
@@ -136,16 +136,16 @@ fn by_share(mean: f64, exact: &Course, aim: &Aim) -> Option<PhaseType> {
 fn two_lives(mean: f64, horizon_s: f64, ended: f64, early: f64) -> Option<(f64, PhaseType)> {
     let longest = (16.0 * horizon_s.max(mean) / mean).ln();
     let mut best: Option<(f64, PhaseType)> = None;
-    for life in 0..LIVES {
-        let long_s = 1.0001 * mean * (longest * f64::from(life) / f64::from(LIVES - 1)).exp();
+    for life in 0..MEAN_STEPS {
+        let long_s = 1.0001 * mean * (longest * f64::from(life) / f64::from(MEAN_STEPS - 1)).exp();
         let max_share = mean / long_s * (1.0 - 1e-6);
         let mixture = |share: f64| {
             let short_s = (mean - share * long_s) / (1.0 - share);
             PhaseType::hyperexponential(&[(share, long_s), (1.0 - share, short_s)])
         };
         let excess = |share: f64| mixture(share).share_within(horizon_s) - ended;
-        for step in 0..SHARES {
-            let at = |step: u32| max_share * f64::from(step) / f64::from(SHARES);
+        for step in 0..SHARE_STEPS {
+            let at = |step: u32| max_share * f64::from(step) / f64::from(SHARE_STEPS);
             let (from, to) = (at(step), at(step + 1));
             let Some(share) = zero(from, to, excess).or_else(|| zero(from, to, |p| -excess(p)))
             else {
@@ -226,7 +226,7 @@ mod tests {
                 let exact = course(|time_s| ended_by(&life, time_s), horizon_s);
                 for power in [1, 2] {
                     let mean = |course: &Course| {
-                        course.iter().map(|p| p.powi(power)).sum::<f64>() / TIMES as f64
+                        course.iter().map(|p| p.powi(power)).sum::<f64>() / GRID_POINTS as f64
                     };
                     let [truth, fine, coarse] = [&exact, &fine, &coarse].map(mean);
                     let room = 2.0 * (fine - coarse).abs() + 5e-4 * fine;

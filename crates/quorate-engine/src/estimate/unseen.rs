@@ -5,9 +5,9 @@
 //! interval, with no sign of it in the data.
 
 /// A possible event counts as unobserved if it exceeds the longest observed one by this factor.
-const OTHER_KIND: f64 = 10.0;
+const MIN_LENGTH_RATIO: f64 = 10.0;
 /// Unobserved events are reported if they could add more than this share of the total.
-const MATTERS: f64 = 0.1;
+const MIN_SHARE: f64 = 0.1;
 
 /// Events much longer than any that was seen.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -35,8 +35,8 @@ impl Unseen {
             once_in: replications as f64 / events,
             may_add: events * possible,
         };
-        let other_kind = longest > 0.0 && longest * OTHER_KIND < possible;
-        (other_kind && unseen.may_add > MATTERS * total).then_some(unseen)
+        let other_kind = longest > 0.0 && longest * MIN_LENGTH_RATIO < possible;
+        (other_kind && unseen.may_add > MIN_SHARE * total).then_some(unseen)
     }
 }
 

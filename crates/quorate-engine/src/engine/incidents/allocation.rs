@@ -9,13 +9,13 @@ use std::collections::BTreeMap;
 
 /// A short pilot misses rare outages. So each incident is assumed to have a long one with this
 /// probability, on its usual course and after a deviation.
-const UNSEEN: (f64, f64) = (2e-5, 3e-3);
+const UNSEEN_PROBABILITY: (f64, f64) = (2e-5, 3e-3);
 /// That assumption gets at most this much work for each unit that the observed variance gets. In a
 /// very reliable design it would otherwise take nearly all.
 const MAX_UNSEEN_WORK: f64 = 0.5;
 /// A few replications may agree by chance, so this share of the second moment counts as variance:
 /// in a large replication, and in a small one.
-const LEAST_VARIANCE: (f64, f64) = (0.03, 0.3);
+const VARIANCE_FLOOR: (f64, f64) = (0.03, 0.3);
 /// A stratum gets at most this multiple of its count where its exposure is unusually large.
 const MAX_MULTIPLE: f64 = 16.0;
 /// The share of the work that is spread evenly over the strata, so that a stratum is still sampled
@@ -63,7 +63,7 @@ impl Allocation {
         Allocation::of(
             pilot,
             events,
-            Variance::BetweenReplications(LEAST_VARIANCE.0),
+            Variance::BetweenReplications(VARIANCE_FLOOR.0),
         )
     }
 
@@ -73,7 +73,7 @@ impl Allocation {
         Allocation::of(
             pilot,
             events,
-            Variance::BetweenReplications(LEAST_VARIANCE.1),
+            Variance::BetweenReplications(VARIANCE_FLOOR.1),
         )
         .at_least_one()
     }
@@ -262,8 +262,8 @@ impl<'a> Pilot<'a> {
             each * totals.variance() + floor * second_moment
         };
         let unseen = match all[0].stratum.course {
-            Course::Usual => UNSEEN.0,
-            _ => UNSEEN.1,
+            Course::Usual => UNSEEN_PROBABILITY.0,
+            _ => UNSEEN_PROBABILITY.1,
         };
         let long_moment = second_moment(&|totals| totals.unseen.squares);
         let unseen = unseen * long_moment;

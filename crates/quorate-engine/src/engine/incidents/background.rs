@@ -10,9 +10,9 @@ use crate::sort::Sort;
 
 /// A timer that alternates between failure and repair counts as a time to failure if its mean is at
 /// least this fraction of the shortest initial one.
-const SHORTEST_LIFE: f64 = 0.1;
+const MIN_LIFETIME_FRACTION: f64 = 0.1;
 /// Smallest mean at which a random timer that is unarmed at the start is a time to failure.
-const LONG_S: f64 = 30.0 * 86_400.0;
+const MIN_LIFETIME_S: f64 = 30.0 * 86_400.0;
 
 pub(super) struct Background {
     pub delays: Delays,
@@ -58,10 +58,10 @@ impl Background {
         let least_mean_s = timers().map(|timer| {
             let shortest_s = shortest_s[sources.row_index(timer)];
             match sources.kind(timer) {
-                _ if shortest_s.is_infinite() && is_random(timer) => LONG_S,
+                _ if shortest_s.is_infinite() && is_random(timer) => MIN_LIFETIME_S,
                 _ if shortest_s.is_infinite() => f64::INFINITY,
                 Kind::Maintenance | Kind::Load | Kind::Process | Kind::Unknown => 0.0,
-                _ => SHORTEST_LIFE * shortest_s,
+                _ => MIN_LIFETIME_FRACTION * shortest_s,
             }
         });
 

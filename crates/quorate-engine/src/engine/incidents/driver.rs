@@ -12,7 +12,7 @@ use crate::engine::memo::Scheduler;
 use crate::engine::streams::Streams;
 
 /// A branch is unlikely up to this probability. A mishap counts as unlikely at any probability.
-const UNLIKELY: f64 = 0.01;
+const MAX_UNLIKELY: f64 = 0.01;
 
 /// How a trajectory samples.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -157,7 +157,7 @@ impl Sampling {
             return Some((0, *first));
         }
         let probability = first.min(*second) / (first + second);
-        (self.choices[index] != Choice::Victims && probability > 0.0 && probability <= UNLIKELY)
+        (self.choices[index] != Choice::Victims && probability > 0.0 && probability <= MAX_UNLIKELY)
             .then_some((usize::from(second < first), probability))
     }
 }

@@ -15,7 +15,7 @@ use std::rc::Rc;
 /// share of a course's faults goes by the fourth root of the lengths of its windows.
 const SHORT_SHARE: f64 = 0.3;
 /// Lower bound on the sample count used for splitting: courses of a thin stratum weigh heavily.
-const FEWEST_SAMPLES: f64 = 8.0;
+const MIN_SAMPLES: f64 = 8.0;
 
 /// Where the courses of one stratum could meet a further fault.
 #[derive(Default)]
@@ -105,7 +105,7 @@ impl FaultWindows {
             stakes.faults_per_s * samples / stratum.incidents,
             f64::from(std::mem::take(&mut self.discarded)) / all,
         );
-        let samples = samples.max(FEWEST_SAMPLES);
+        let samples = samples.max(MIN_SAMPLES);
         let with_count = |(open_faults, group): (usize, Vec<Opportunity>)| {
             let weight = total_weight(&group);
             let density = self.densities.entry(open_faults);

@@ -27,7 +27,7 @@ const TIMERS_PER_EVENT: u64 = 100;
 const MIN_HEALTHY: f64 = 0.4;
 
 /// A course with later faults is likely from this fraction of the mean weight in its stratum.
-const LIKELY: f64 = 0.1;
+const MIN_LIKELY_WEIGHT: f64 = 0.1;
 
 /// Cap on the emphasis, which would overflow with hundreds of unlikely victims.
 const MAX_EMPHASIS: f64 = 1e30;
@@ -321,8 +321,8 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         );
         windows.discarded += u32::from(ending.likelihood == 0.0);
         // Enough forced faults stop any cluster for good, so only likely courses count.
-        let is_likely =
-            path.deviations.len() < 2 || weight * f64::from(sums.samples) > LIKELY * sums.incidents;
+        let is_likely = path.deviations.len() < 2
+            || weight * f64::from(sums.samples) > MIN_LIKELY_WEIGHT * sums.incidents;
         if ending.is_cut_off && is_likely {
             sums.longest_open = sums.longest_open.max(ending.duration);
         }

@@ -12,9 +12,9 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 use std::collections::BTreeMap;
 
 /// Equidistant times at which the state is saved for random faults: every three days of a year.
-const GRID: u64 = 128;
+const GRID_POINTS: u64 = 128;
 /// States that are saved for the scheduled events of each source.
-const RESERVOIR: usize = 32;
+const RESERVOIR_SIZE: usize = 32;
 
 /// Where an incident can start, with the expected number of incidents that this stands for.
 #[derive(Clone, Copy)]
@@ -57,7 +57,7 @@ impl<'m, const W: usize> Starts<'m, W> {
         (self.used, self.healthy) = (0, Nanos::ZERO);
         self.by_initiator.clear();
         let mut generator = Xoshiro256PlusPlus::seed_from_u64(split_mix(seed));
-        let spacing = (end.0 / GRID).max(1);
+        let spacing = (end.0 / GRID_POINTS).max(1);
         let offset = generator.next_u64() % spacing;
         let points_before = |time: Nanos| (time.0 + offset).div_ceil(spacing);
         let mut scheduled: BTreeMap<Initiator, u64> = BTreeMap::new();
@@ -127,7 +127,7 @@ impl<'m, const W: usize> Starts<'m, W> {
     /// Reservoir sampling: `slot` is uniform over the events of this initiator so far.
     fn add_scheduled(&mut self, trajectory: &Trajectory<'m, W>, initiator: Initiator, slot: usize) {
         let kept = self.by_initiator.entry(initiator).or_default();
-        if kept.len() < RESERVOIR {
+        if kept.len() < RESERVOIR_SIZE {
             let start = Start {
                 snapshot: self.save(trajectory),
                 incidents: 1.0,

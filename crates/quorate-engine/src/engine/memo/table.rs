@@ -5,7 +5,7 @@
 //! Reference: Knuth, *The Art of Computer Programming*, vol. 3, 2nd ed. (1998), section 6.4.
 
 /// Slots of the direct-mapped front cache: 256 KiB, to stay in the CPU cache beside a model.
-const RECENT: usize = 1 << 14;
+const FRONT_CACHE_SLOTS: usize = 1 << 14;
 
 pub struct FingerprintTable {
     /// Upper 96 bits of a fingerprint and a 32-bit value; zero if empty.
@@ -45,7 +45,7 @@ impl FingerprintTable {
 
     #[inline(always)]
     pub fn get(&mut self, key: u128) -> Option<u32> {
-        let index = (key >> 64) as usize % RECENT;
+        let index = (key >> 64) as usize % FRONT_CACHE_SLOTS;
         match self.recent.get(index) {
             None => self.probe(key).ok(),
             Some(&slot) if (slot ^ key) >> 32 == 0 => Some(slot as u32),
@@ -65,8 +65,8 @@ impl FingerprintTable {
         if 5 * self.entries.len() > 3 * self.slots.len() {
             self.slots = vec![0; 2 * self.slots.len()];
             first = 0;
-            if self.slots.len() > 2 * RECENT {
-                self.recent.resize(RECENT, 0);
+            if self.slots.len() > 2 * FRONT_CACHE_SLOTS {
+                self.recent.resize(FRONT_CACHE_SLOTS, 0);
             }
         }
         for &entry in &self.entries[first..] {
@@ -93,7 +93,7 @@ mod tests {
     #[test]
     fn entries_that_share_a_recent_slot_keep_their_numbers() {
         let key = |number: u32| u128::from(number + 1) << 64;
-        let (mut table, all) = (FingerprintTable::default(), 0..3 * RECENT as u32);
+        let (mut table, all) = (FingerprintTable::default(), 0..3 * FRONT_CACHE_SLOTS as u32);
         all.clone()
             .for_each(|number| table.insert(key(number), number));
         for number in all.clone().chain(all.clone().rev()) {

@@ -9,7 +9,7 @@ const GROUPS: (usize, f64) = (8, 0.4);
 /// Where many observations are zero, a mean needs this many others.
 const MIN_POSITIVE: usize = 6;
 /// A run of zeros that is less probable than this lies below a threshold.
-const CHANCE: f64 = 0.01;
+const SIGNIFICANCE: f64 = 0.01;
 
 /// Fitted means in ascending order, each with the observed value.
 #[derive(Clone, Debug)]
@@ -66,7 +66,7 @@ impl Calibration {
         });
         let ascending = pooled(single, |lower, upper| lower.mean() >= upper.mean());
         let supported = pooled(ascending.into_iter(), |lower, upper| match lower.positive {
-            0 => libm::pow(1.0 - upper.hit_rate(), lower.count as f64) > CHANCE,
+            0 => libm::pow(1.0 - upper.hit_rate(), lower.count as f64) > SIGNIFICANCE,
             positive => positive < MIN_POSITIVE.min(lower.count) && upper.positive < upper.count,
         });
         let means = supported

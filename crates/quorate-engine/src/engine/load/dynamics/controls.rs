@@ -4,7 +4,7 @@ use crate::automaton::Nanos;
 use crate::world::workload::{COLD_STEPS, Stage, StageRegime};
 
 /// Keeps a rounding error from counting as one more step of cache warming.
-const SLIVER: f64 = 1e-9;
+const STEP_TOLERANCE: f64 = 1e-9;
 
 /// The caches and the autoscaler of one tier.
 #[derive(Clone)]
@@ -69,8 +69,9 @@ impl<'m> Controls<'m> {
         if self.missing.is_empty() {
             return false;
         }
-        let steps =
-            |node: usize| (self.missing[node] * f64::from(COLD_STEPS) - SLIVER).ceil() as u8;
+        let steps = |node: usize| {
+            (self.missing[node] * f64::from(COLD_STEPS) - STEP_TOLERANCE).ceil() as u8
+        };
         let caching = members[self.stage.caching()].iter();
         let cold = (caching.map(|node| (*node, steps(*node)))).filter(|(_, steps)| *steps > 0);
         super::fluid::replace_if_new(&mut regime.cold, cold)

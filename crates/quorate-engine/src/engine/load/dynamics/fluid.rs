@@ -22,7 +22,7 @@ use std::sync::Arc;
 /// A threshold is overshot by this share, so that rounding cannot stop just short of it.
 const OVERSHOOT: f64 = 1e-9;
 /// Hysteresis: a node answers health checks again at this share of the delay at which it stopped.
-const RESPONSIVE: f64 = 0.5;
+const RESPONSIVE_FRACTION: f64 = 0.5;
 /// Enough for autoscaling to reach any size at the start.
 const MAX_ROUNDS: usize = 2048;
 
@@ -352,7 +352,7 @@ impl<'m> Fluid<'m> {
             return false;
         };
         let is_unresponsive = |node: &usize| match self.unresponsive.contains(node) {
-            true => self.backlogs_s[*node] >= RESPONSIVE * threshold_s,
+            true => self.backlogs_s[*node] >= RESPONSIVE_FRACTION * threshold_s,
             false => self.backlogs_s[*node] >= threshold_s,
         };
         let nodes = (0..self.backlogs_s.len()).filter(is_unresponsive).collect();
@@ -547,7 +547,10 @@ impl<'m> Fluid<'m> {
             (stalls.map(|(node, stall_s)| until(*node, *stall_s))).fold(f64::INFINITY, f64::min);
         let tiers = self.demands.iter().flat_map(|demand| &demand.tiers);
         soonest = (tiers.map(|tier| tier.next_stall_s(&self.drifts))).fold(soonest, f64::min);
-        let checks = self.workload.unresponsive_s.map(|s| [s, RESPONSIVE * s]);
+        let checks = self
+            .workload
+            .unresponsive_s
+            .map(|s| [s, RESPONSIVE_FRACTION * s]);
         for (node, outlook) in self.outlook.nodes.iter().enumerate() {
             if self.drifts[node] != 0.0 {
                 let full = (self.drifts[node] > 0.0).then_some(outlook.limit_s);

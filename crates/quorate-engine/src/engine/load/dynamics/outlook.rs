@@ -13,7 +13,7 @@ use crate::world::workload::{Regime, Workload};
 /// stalled server of two is no outage, although the other has its usual few timeouts.
 pub const OUTAGE_SHARE: f64 = 0.505;
 /// An operator stops shedding load once the first attempts alone stay below this utilisation.
-const FITS: f64 = 0.95;
+const RESUME_UTILISATION: f64 = 0.95;
 
 /// The discrete consequences of the load in one hour.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -176,7 +176,7 @@ fn verdict(network: &Network<'_>, steady: &Steady<'_>) -> Verdict {
         network.regime.streams[index].is_shedding
             && !network.readings[index].is_down()
             && network.servers[index].iter().all(|tier| !tier.is_empty())
-            && servers.all(|node| first_attempts(node) <= FITS.max(operator.sheds_to))
+            && servers.all(|node| first_attempts(node) <= RESUME_UTILISATION.max(operator.sheds_to))
     };
     let demands = || 0..steady.demands.len();
     let levels = network.workload.settings.levels.iter();

@@ -10,12 +10,12 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// Number of equidistant samples in a replay.
-const REGULAR: u64 = 200;
+const REGULAR_SAMPLES: u64 = 200;
 /// The most samples at the ends of steps; later steps get only the regular ones.
 const MAX_AT_STEPS: usize = 1000;
 
 /// A smaller share of successes is rounding error.
-const NONE: f64 = 1e-9;
+const MIN_SUCCESS: f64 = 1e-9;
 
 /// One demand at one instant.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
@@ -49,7 +49,7 @@ impl Fluid<'_> {
     /// Takes samples from now on, for a replay that lasts `until`.
     pub fn start_sampling(&mut self, until: Nanos) {
         self.sampler = Some(Sampler {
-            interval: Nanos((until.0 / REGULAR).max(1)),
+            interval: Nanos((until.0 / REGULAR_SAMPLES).max(1)),
             samples: vec![Vec::new(); self.demands.len()],
             at_steps: 0,
             known: BTreeMap::new(),
@@ -145,7 +145,7 @@ impl Fluid<'_> {
             return sample;
         }
         let success = solved.success * (1.0 - solved.flow.unserved());
-        if success < NONE {
+        if success < MIN_SUCCESS {
             return sample;
         }
         sample.goodput_per_s = requests_per_s * success;
