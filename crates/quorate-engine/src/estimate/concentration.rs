@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_seen_is_said_plainly() {
+    fn zero_downtime_gives_a_warning() {
         let c = Concentration::of(&[0.0; 50]);
         assert_eq!((c.effective_events, c.replications_for_half), (0.0, 0));
         let warning = c.warning().expect("nothing was seen");
@@ -207,7 +207,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn one_after_the_other_they_say_the_same(totals in prop::collection::vec(prop_oneof![Just(0.0), 1e-3..1e3f64], 1..300)) {
+        fn streaming_and_batch_warnings_agree(totals in prop::collection::vec(prop_oneof![Just(0.0), 1e-3..1e3f64], 1..300)) {
             let mut each = Totals::default();
             totals.iter().for_each(|total| each.push(*total));
             prop_assert_eq!(each.warning(), Concentration::of(&totals).warning());

@@ -355,7 +355,7 @@ mod tests {
     }
 
     #[test]
-    fn no_replications_know_nothing() {
+    fn an_empty_sample_is_unbounded() {
         let e = rare_total(&Moments::new(), 1.0, 0.95);
         assert!(e.estimate.is_nan() && e.low == 0.0 && e.high == f64::INFINITY);
     }
@@ -437,7 +437,7 @@ mod tests {
 
     /// Beside any number of small events, and whether none or dozens of the large ones were seen.
     #[test]
-    fn covers_what_was_not_seen() {
+    fn covers_unobserved_large_events() {
         let mut random = Xoshiro256PlusPlus::seed_from_u64(5);
         for small in [0.0, 1e-4, 0.03] {
             for expected in [0.3, 1.0, 3.0, 10.0, 30.0] {
@@ -517,7 +517,7 @@ mod tests {
     }
 
     #[test]
-    fn what_need_not_have_shown_is_in_a_difference() {
+    fn a_difference_allows_for_unobserved_outages() {
         // A thousand replications each a second better: one outage of an hour need not show.
         let open = open_difference(std::iter::repeat_n(1.0, 1000), 3600.0, 0.95);
         assert!(open.estimate == 1.0 && open.low < -10.0, "{open:?}");

@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ratio_covers_as_often_as_it_says() {
+    fn a_ratio_has_its_nominal_coverage() {
         // A small linear congruential generator.
         let mut state = 1u64;
         let mut uniform = || {
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_bounds_nothing() {
+    fn insufficient_data_gives_no_bounds() {
         let joint = Joint::<2>::default();
         assert!(joint.ratio(0, 1, 0.95).estimate.is_nan());
         let mut joint = Joint::<2>::default();

@@ -146,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_exponential_and_an_erlang_come_back() {
+    fn inverts_exponential_and_erlang_transforms() {
         let unit = Complex::real(1.0);
         for time in [0.1, 1.0, 7.0] {
             let value = invert(time, |s| unit / (s + unit));
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_turn_comes_back() {
+    fn inverts_a_complex_exponential() {
         // exp(i t) has the transform 1 / (s - i).
         let i = Complex { re: 0.0, im: 1.0 };
         let value = invert_complex(2.0, |s| Complex::real(1.0) / (s - i));

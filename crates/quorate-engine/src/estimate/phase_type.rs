@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn stages_that_are_the_distribution_itself() {
+    fn phase_type_distributions_are_fitted_exactly() {
         let erlang = Distribution::Gamma {
             shape: 3.0,
             mean: 6.0,
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_life_that_began_long_ago_ends_at_one_rate() {
+    fn a_residual_lifetime_starts_at_the_renewal_rate() {
         let mean = 1000.0;
         for life in [
             Distribution::Deterministic { value: mean },

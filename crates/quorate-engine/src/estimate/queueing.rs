@@ -351,7 +351,7 @@ mod tests {
         }
 
         #[test]
-        fn shares_are_shares(servers in 1u32..100, load in 0.0..5.0f64, x in 0.0..50.0f64, t in 0.0..60.0f64, places in 0u32..300) {
+        fn fractions_lie_between_zero_and_one(servers in 1u32..100, load in 0.0..5.0f64, x in 0.0..50.0f64, t in 0.0..60.0f64, places in 0u32..300) {
             let s = station(servers, load * f64::from(servers));
             for w in [s.without_limit(t), s.with_patience(x, t), s.with_places(places, t)] {
                 prop_assert!((0.0..=1.0).contains(&w.lost), "{w:?}");

@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_as_often_as_it_says_and_notices_a_shift() {
+    fn has_its_nominal_size_and_detects_a_shift() {
         let mut random = Xoshiro256PlusPlus::seed_from_u64(7);
         let mut sample = |n: usize, shift: f64| -> Vec<f64> {
             (0..n).map(|_| random.random::<f64>() + shift).collect()

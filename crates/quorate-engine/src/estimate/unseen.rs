@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_seen_is_not_unseen() {
+    fn observed_long_events_need_no_bound() {
         assert!(Unseen::of(1000, 360_000.0, 9000.0, 36_000.0, 0.95).is_none());
         assert!(Unseen::of(1000, 0.0, 0.0, 36_000.0, 0.95).is_none());
     }
