@@ -24,10 +24,10 @@ const MEAN_STEPS: u32 = 48;
 const SHARE_STEPS: u32 = 24;
 
 /// A cumulative distribution function at equidistant times up to the horizon.
-type Course = [f64; GRID_POINTS];
+type Cdf = [f64; GRID_POINTS];
 
-fn course(ended_by: impl Fn(f64) -> f64, horizon_s: f64) -> Course {
-    std::array::from_fn(|i| ended_by(horizon_s * (i + 1) as f64 / GRID_POINTS as f64))
+fn tabulate(cdf: impl Fn(f64) -> f64, horizon_s: f64) -> Cdf {
+    std::array::from_fn(|i| cdf(horizon_s * (i + 1) as f64 / GRID_POINTS as f64))
 }
 
 /// Fits a distribution with these moments; `None` if the horizon is too long to matter.
@@ -40,7 +40,7 @@ pub(super) fn fit(
     if horizon_s > ENDLESS_HORIZON * mean {
         return None;
     }
-    let exact = course(|time_s| ended_by(distribution, time_s), horizon_s);
+    let exact = tabulate(|time_s| cdf(distribution, time_s), horizon_s);
     let kept = match horizon_s < LONG_HORIZON * mean {
         true => by_share(mean, &exact, aim),
         false => None,
@@ -62,25 +62,25 @@ pub(super) fn fit(
         PhaseType::balanced(mean, 5.0),
     ];
     Some((
-        other_than(&fine.0, &exact, candidates, horizon_s),
+        coarse_fit(&fine.0, &exact, candidates, horizon_s),
         Kept::Moments,
     ))
 }
 
 /// The nearest candidate that is as far from `fine` as that is from `exact`, or else the farthest.
-fn other_than(
+fn coarse_fit(
     fine: &PhaseType,
-    exact: &Course,
+    exact: &Cdf,
     candidates: [PhaseType; 7],
     horizon_s: f64,
 ) -> PhaseType {
-    let cdf_of = |phases: &PhaseType| course(|time_s| phases.share_within(time_s), horizon_s);
+    let cdf_of = |phases: &PhaseType| tabulate(|time_s| phases.share_within(time_s), horizon_s);
     let fine = cdf_of(fine);
-    let mut errors = apart(&fine, exact);
+    let mut errors = distances(&fine, exact);
     errors[0] = errors[0].max(MIN_COARSE_DISTANCE * exact[GRID_POINTS - 1]);
     let scored = candidates.map(|phases| {
-        let apart = apart(&fine, &cdf_of(&phases));
-        let ratios = apart.iter().zip(errors);
+        let distances = distances(&fine, &cdf_of(&phases));
+        let ratios = distances.iter().zip(errors);
         let ratios = ratios.map(|(other, error)| {
             if error > 0.0 {
                 other / error
@@ -88,7 +88,7 @@ fn other_than(
                 f64::INFINITY
             }
         });
-        (ratios.fold(f64::INFINITY, f64::min), apart[0], phases)
+        (ratios.fold(f64::INFINITY, f64::min), distances[0], phases)
     });
     let enough = scored.iter().filter(|(ratio, ..)| *ratio >= 1.0);
     let nearest = enough.min_by(|a, b| a.1.total_cmp(&b.1));
@@ -99,21 +99,21 @@ fn other_than(
 
 /// Distances between two CDFs: the maximum, that of their means, and that of their mean squares.
 /// The square is the CDF of a redundant pair.
-fn apart(a: &Course, b: &Course) -> [f64; 3] {
-    let mut apart = [0.0f64; 3];
+fn distances(a: &Cdf, b: &Cdf) -> [f64; 3] {
+    let mut distances = [0.0f64; 3];
     for (a, b) in a.iter().zip(b) {
-        apart[0] = apart[0].max((a - b).abs());
-        apart[1] += (a - b) / GRID_POINTS as f64;
-        apart[2] += (a * a - b * b) / GRID_POINTS as f64;
+        distances[0] = distances[0].max((a - b).abs());
+        distances[1] += (a - b) / GRID_POINTS as f64;
+        distances[2] += (a * a - b * b) / GRID_POINTS as f64;
     }
-    apart.map(f64::abs)
+    distances.map(f64::abs)
 }
 
 /// Fits the mean and the probability of failure within the horizon.
-fn by_share(mean: f64, exact: &Course, aim: &Aim) -> Option<PhaseType> {
+fn by_share(mean: f64, exact: &Cdf, aim: &Aim) -> Option<PhaseType> {
     let horizon_s = aim.horizon_s;
     let (ended, early) = (exact[GRID_POINTS - 1], exact[GRID_POINTS / 4 - 1]);
-    let two = two_lives(mean, horizon_s, ended, early);
+    let two = hyperexponential_fit(mean, horizon_s, ended, early);
     if let Some((error, phases)) = &two
         && *error <= MAX_EARLY_ERROR * early
     {
@@ -127,13 +127,18 @@ fn by_share(mean: f64, exact: &Course, aim: &Aim) -> Option<PhaseType> {
         return two.map(|(_, phases)| phases);
     }
     let narrowest = 1.0 / aim.max_stages.max(1) as f64;
-    let spread = zero(narrowest, 1.0, |c2| excess(&mixed_erlang(mean, c2)));
+    let spread = bisect(narrowest, 1.0, |c2| excess(&mixed_erlang(mean, c2)));
     Some(mixed_erlang(mean, spread.unwrap_or(narrowest)))
 }
 
 /// Fits two exponential phases to the mean and to the CDF `ended` at the horizon, as close as
 /// possible to the CDF `early` at a quarter of it. Returns that error with the fit.
-fn two_lives(mean: f64, horizon_s: f64, ended: f64, early: f64) -> Option<(f64, PhaseType)> {
+fn hyperexponential_fit(
+    mean: f64,
+    horizon_s: f64,
+    ended: f64,
+    early: f64,
+) -> Option<(f64, PhaseType)> {
     let longest = (16.0 * horizon_s.max(mean) / mean).ln();
     let mut best: Option<(f64, PhaseType)> = None;
     for life in 0..MEAN_STEPS {
@@ -147,7 +152,7 @@ fn two_lives(mean: f64, horizon_s: f64, ended: f64, early: f64) -> Option<(f64, 
         for step in 0..SHARE_STEPS {
             let at = |step: u32| max_share * f64::from(step) / f64::from(SHARE_STEPS);
             let (from, to) = (at(step), at(step + 1));
-            let Some(share) = zero(from, to, excess).or_else(|| zero(from, to, |p| -excess(p)))
+            let Some(share) = bisect(from, to, excess).or_else(|| bisect(from, to, |p| -excess(p)))
             else {
                 continue;
             };
@@ -162,7 +167,7 @@ fn two_lives(mean: f64, horizon_s: f64, ended: f64, early: f64) -> Option<(f64, 
 }
 
 /// The CDF at `time_s`, by bisection of the quantile function.
-fn ended_by(distribution: &Distribution, time_s: f64) -> f64 {
+fn cdf(distribution: &Distribution, time_s: f64) -> f64 {
     let (mut below, mut above) = (0.0, 1.0);
     for _ in 0..50 {
         let middle = 0.5 * (below + above);
@@ -175,7 +180,7 @@ fn ended_by(distribution: &Distribution, time_s: f64) -> f64 {
 }
 
 /// A root of a function that rises through zero between `low` and `high`.
-fn zero(low: f64, high: f64, function: impl Fn(f64) -> f64) -> Option<f64> {
+fn bisect(low: f64, high: f64, function: impl Fn(f64) -> f64) -> Option<f64> {
     if function(low) > 0.0 || function(high) < 0.0 {
         return None;
     }
@@ -221,12 +226,12 @@ mod tests {
                         coarse,
                     };
                     let (phases, _) = fit(&life, &moments, &aim).expect("a short horizon");
-                    course(|time_s| phases.share_within(time_s), horizon_s)
+                    tabulate(|time_s| phases.share_within(time_s), horizon_s)
                 });
-                let exact = course(|time_s| ended_by(&life, time_s), horizon_s);
+                let exact = tabulate(|time_s| cdf(&life, time_s), horizon_s);
                 for power in [1, 2] {
-                    let mean = |course: &Course| {
-                        course.iter().map(|p| p.powi(power)).sum::<f64>() / GRID_POINTS as f64
+                    let mean = |cdf: &Cdf| {
+                        cdf.iter().map(|p| p.powi(power)).sum::<f64>() / GRID_POINTS as f64
                     };
                     let [truth, fine, coarse] = [&exact, &fine, &coarse].map(mean);
                     let room = 2.0 * (fine - coarse).abs() + 5e-4 * fine;

@@ -31,7 +31,7 @@ pub fn fit(distribution: &Distribution, max_stages: usize) -> (PhaseType, bool) 
 
 /// Like [`fit`], with the settings `aim`. Also returns what the fit preserves.
 pub fn fit_for(distribution: &Distribution, aim: &Aim) -> (PhaseType, Kept) {
-    if let Some(phases) = itself(distribution) {
+    if let Some(phases) = exact_phases(distribution) {
         return (phases, Kept::Everything);
     }
     if let Distribution::Residual(rest) = distribution {
@@ -51,7 +51,7 @@ pub fn fit_for(distribution: &Distribution, aim: &Aim) -> (PhaseType, Kept) {
 }
 
 /// The exact representation of a distribution that is phase-type.
-fn itself(distribution: &Distribution) -> Option<PhaseType> {
+fn exact_phases(distribution: &Distribution) -> Option<PhaseType> {
     match distribution {
         Distribution::Exponential { mean } => Some(PhaseType::exponential(*mean)),
         Distribution::Gamma { shape, mean }
@@ -66,7 +66,7 @@ fn itself(distribution: &Distribution) -> Option<PhaseType> {
             exponential_means(parts).map(|means| PhaseType::hyperexponential(&means))
         }
         Distribution::Scaled { factor, base } => {
-            let mut phases = itself(base)?;
+            let mut phases = exact_phases(base)?;
             for stage in &mut phases.stages {
                 stage.rate_per_s /= factor;
             }

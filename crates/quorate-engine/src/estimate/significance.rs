@@ -28,7 +28,7 @@ pub fn kolmogorov_smirnov_two_sample(a: &[f64], b: &[f64]) -> Option<KolmogorovS
         j += b[j..].iter().take_while(|&&x| x == value).count();
         statistic = statistic.max((i as f64 / n - j as f64 / m).abs());
     }
-    Some(judged(statistic, n * m / (n + m)))
+    Some(with_p_value(statistic, n * m / (n + m)))
 }
 
 /// Tests whether a sample comes from the continuous distribution function `cdf`.
@@ -47,11 +47,11 @@ pub fn kolmogorov_smirnov_one_sample(
         (expected - i as f64 / n).max((i + 1) as f64 / n - expected)
     };
     let statistic = sample.iter().enumerate().map(distance).fold(0.0, f64::max);
-    Some(judged(statistic, n))
+    Some(with_p_value(statistic, n))
 }
 
 /// Stephens' (1970) correction makes the asymptotic distribution fit small samples.
-fn judged(statistic: f64, effective_size: f64) -> KolmogorovSmirnov {
+fn with_p_value(statistic: f64, effective_size: f64) -> KolmogorovSmirnov {
     let root = effective_size.sqrt();
     KolmogorovSmirnov {
         statistic,

@@ -55,7 +55,7 @@ impl Calibration {
     pub fn of(mut pairs: Vec<(f64, f64)>) -> Option<Calibration> {
         pairs.sort_by(|a, b| a.0.total_cmp(&b.0));
         if !neighbours_predict_better(&pairs)
-            && !pairs.chunks(pairs.len().div_ceil(GROUPS.0)).any(is_off)
+            && !pairs.chunks(pairs.len().div_ceil(GROUPS.0)).any(is_biased)
         {
             return None;
         }
@@ -97,7 +97,7 @@ fn neighbours_predict_better(pairs: &[(f64, f64)]) -> bool {
     interpolated < MAX_ERROR_RATIO * fitted
 }
 
-fn is_off(group: &[(f64, f64)]) -> bool {
+fn is_biased(group: &[(f64, f64)]) -> bool {
     let (fitted, observed) = group
         .iter()
         .fold((0.0, 0.0), |sums, pair| (sums.0 + pair.0, sums.1 + pair.1));
