@@ -58,11 +58,11 @@ pub struct LoadRecorder<const W: usize> {
     /// For each profile, whether `peaks` already covers all its hours in this replication.
     is_seen: Vec<bool>,
     /// Profile indices by the fingerprint of their work placement.
-    known: FingerprintTable,
+    chart_indices: FingerprintTable,
     /// Index of the current profile.
     at: usize,
     /// Fingerprint of the current work placement.
-    of: Option<Fingerprint>,
+    fingerprint: Option<Fingerprint>,
     since: Nanos,
     /// Last work placement read by [`Self::update`].
     work: Work<W>,
@@ -86,9 +86,9 @@ impl<const W: usize> LoadRecorder<W> {
             from: warm_up,
             charts: Vec::new(),
             is_seen: Vec::new(),
-            known: FingerprintTable::default(),
+            chart_indices: FingerprintTable::default(),
             at: 0,
-            of: None,
+            fingerprint: None,
             since: Nanos::ZERO,
             work: Work::default(),
             sums: vec![0.0; columns],
@@ -180,7 +180,7 @@ impl<const W: usize> LoadRecorder<W> {
         for demand in 0..self.served.len() {
             if !self.served[demand].begin() {
                 self.forget_charts();
-                self.of = None;
+                self.fingerprint = None;
             }
         }
     }
@@ -217,15 +217,15 @@ impl<const W: usize> LoadRecorder<W> {
     fn enter(
         &mut self,
         load: &Load<W>,
-        of: Fingerprint,
+        fingerprint: Fingerprint,
         now: Nanos,
         chart: impl FnOnce() -> Chart,
     ) {
-        if self.of.replace(of) != Some(of) {
+        if self.fingerprint.replace(fingerprint) != Some(fingerprint) {
             self.advance(load, now);
-            self.at = match self.known.get(of) {
+            self.at = match self.chart_indices.get(fingerprint) {
                 Some(at) => at as usize,
-                None => self.add_chart(of, chart()),
+                None => self.add_chart(fingerprint, chart()),
             };
         }
     }
@@ -318,17 +318,18 @@ impl<const W: usize> LoadRecorder<W> {
         self.charts.clear();
         self.is_seen.clear();
         self.in_log.clear();
-        self.known = FingerprintTable::default();
+        self.chart_indices = FingerprintTable::default();
     }
 
     /// Caches a profile, and returns its index.
-    fn add_chart(&mut self, of: Fingerprint, chart: Chart) -> usize {
+    fn add_chart(&mut self, fingerprint: Fingerprint, chart: Chart) -> usize {
         if self.charts.len() >= MAX_CHARTS {
             self.forget_charts();
         }
         let logs = self.served.iter_mut().zip(&chart.profiles);
         (self.in_log).push(logs.map(|(log, profile)| log.index_of(profile)).collect());
-        self.known.insert(of, self.charts.len() as u32);
+        self.chart_indices
+            .insert(fingerprint, self.charts.len() as u32);
         self.charts.push(chart);
         self.is_seen.push(false);
         self.charts.len() - 1

@@ -221,7 +221,7 @@ pub(super) struct Waiting {
 pub(super) struct ServedLog {
     /// The time of the latency objective, in seconds.
     under_s: Option<f64>,
-    known: BTreeMap<Fingerprint, usize>,
+    indices: BTreeMap<Fingerprint, usize>,
     visits: Vec<Visit>,
     /// The profiles of this run.
     visited: Vec<usize>,
@@ -237,7 +237,7 @@ impl ServedLog {
     pub fn new(under_s: Option<f64>) -> ServedLog {
         ServedLog {
             under_s,
-            known: BTreeMap::new(),
+            indices: BTreeMap::new(),
             visits: Vec::new(),
             visited: Vec::new(),
             waits: Waits::default(),
@@ -284,7 +284,7 @@ impl ServedLog {
 
     /// The index of a profile. States that differ only in the names of nodes share one.
     pub fn index_of(&mut self, profile: &Arc<Profile>) -> usize {
-        *self.known.entry(profile.id).or_insert_with(|| {
+        *self.indices.entry(profile.id).or_insert_with(|| {
             self.visits.push(Visit {
                 profile: Arc::clone(profile),
                 steps: vec![0; profile.hours.len() + 1],

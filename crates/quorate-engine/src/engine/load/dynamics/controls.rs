@@ -19,7 +19,7 @@ pub(super) struct Controls<'m> {
     /// The added servers by their time of arrival: how many, and their backlog in seconds.
     cohorts: Vec<(u32, f64)>,
     /// The stalled node whose drift they share, and the backlog at which it stalls.
-    pub like: Option<(usize, f64)>,
+    pub stalled: Option<(usize, f64)>,
 }
 
 impl<'m> Controls<'m> {
@@ -30,13 +30,13 @@ impl<'m> Controls<'m> {
             warming: 0.0,
             scaling: None,
             cohorts: Vec::new(),
-            like: None,
+            stalled: None,
         }
     }
 
     /// Starts with warm caches on the nodes that have been serving.
     pub fn begin(&mut self, members: &[Vec<usize>]) {
-        (self.scaling, self.like) = (None, None);
+        (self.scaling, self.stalled) = (None, None);
         self.cohorts.clear();
         let caching = &members[self.stage.caching()];
         for (node, missing) in self.missing.iter_mut().enumerate() {
@@ -113,9 +113,10 @@ impl<'m> Controls<'m> {
         }
         let is_in_tier = |(node, _): &&(usize, f64)| members[self.stage.on].contains(node);
         let was_stalled =
-            std::mem::replace(&mut self.like, stalled.iter().find(is_in_tier).copied()).is_some();
-        let stall_s = self.like.map_or(0.0, |(_, stall_s)| stall_s);
-        if !was_stalled || self.like.is_none() {
+            std::mem::replace(&mut self.stalled, stalled.iter().find(is_in_tier).copied())
+                .is_some();
+        let stall_s = self.stalled.map_or(0.0, |(_, stall_s)| stall_s);
+        if !was_stalled || self.stalled.is_none() {
             self.cohorts = vec![(regime.added, stall_s)];
         }
         let mut left = regime.added;
@@ -134,7 +135,7 @@ impl<'m> Controls<'m> {
 
     /// Lets the backlogs of the added servers follow these drifts of the nodes.
     pub fn fill(&mut self, drifts: &[f64], limits_s: impl Fn(usize) -> f64, seconds: f64) {
-        if let Some((node, _)) = self.like {
+        if let Some((node, _)) = self.stalled {
             for (_, backlog_s) in &mut self.cohorts {
                 *backlog_s = (*backlog_s + drifts[node] * seconds).clamp(0.0, limits_s(node));
             }
@@ -143,7 +144,7 @@ impl<'m> Controls<'m> {
 
     /// The time until an added server stalls or ceases to, in seconds.
     pub fn next_stall_s(&self, drifts: &[f64]) -> f64 {
-        let Some((node, stall_s)) = self.like else {
+        let Some((node, stall_s)) = self.stalled else {
             return f64::INFINITY;
         };
         let until = |(_, backlog_s): &(u32, f64)| {

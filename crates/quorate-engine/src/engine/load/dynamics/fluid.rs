@@ -36,7 +36,7 @@ struct Demand<'m> {
     attempts: f64,
     hazard: f64,
     /// The cumulative hazard that remains until a random retry storm.
-    endurance: f64,
+    hazard_budget: f64,
     /// When the operator acts.
     paged: Option<Nanos>,
     /// Since when its service is down, overload aside.
@@ -102,7 +102,7 @@ impl<'m> Fluid<'m> {
             tiers: (stream.stages.iter().map(|tier| Controls::new(tier, nodes))).collect(),
             attempts: 1.0,
             hazard: 0.0,
-            endurance: 0.0,
+            hazard_budget: 0.0,
             paged: None,
             down_since: None,
         };
@@ -137,7 +137,7 @@ impl<'m> Fluid<'m> {
         self.regime.surge = 1f64.to_bits();
         for (demand, regime) in self.demands.iter_mut().zip(&mut self.regime.streams) {
             (demand.paged, demand.down_since, regime.is_shedding) = (None, None, false);
-            demand.endurance = endurance(&mut self.random);
+            demand.hazard_budget = hazard_budget(&mut self.random);
             demand.retries.reset(0.0);
             regime.stalled.clear();
             for (tier, regime) in demand.tiers.iter_mut().zip(&mut regime.stages) {
@@ -204,7 +204,7 @@ impl<'m> Fluid<'m> {
         let (old, new) = (self.outlook.at(before), self.outlook.at(self.now));
         let is_new_verdict = old.factor != new.factor && old.verdict != new.verdict;
         let old_factor = old.factor;
-        let has_storm = self.tip();
+        let has_storm = self.start_storms();
         let is_new_signal = self.update();
         let has_risen = self.outlook.at(self.now).factor > old_factor;
         // A peak that meets a lost server is blamed on that loss.
@@ -254,7 +254,7 @@ impl<'m> Fluid<'m> {
             *backlog = (*backlog + drift * seconds).clamp(0.0, node.limit_s);
         }
         for (demand, regime) in self.demands.iter_mut().zip(&self.regime.streams) {
-            demand.endurance -= demand.hazard * seconds;
+            demand.hazard_budget -= demand.hazard * seconds;
             for (tier, regime) in demand.tiers.iter_mut().zip(&regime.stages) {
                 tier.warm(regime, seconds);
                 tier.fill(
@@ -316,14 +316,14 @@ impl<'m> Fluid<'m> {
     }
 
     /// Starts the random retry storms that are due; returns whether there was one.
-    fn tip(&mut self) -> bool {
+    fn start_storms(&mut self) -> bool {
         let mut has_storm = false;
         for (demand, stalls) in self.demands.iter_mut().zip(&self.outlook.stalls) {
-            if demand.endurance > 0.0 {
+            if demand.hazard_budget > 0.0 {
                 continue;
             }
             has_storm = true;
-            demand.endurance = endurance(&mut self.random);
+            demand.hazard_budget = hazard_budget(&mut self.random);
             demand.retries.reset(1.0);
             let hour = self.outlook.at(self.now);
             for (node, stall_s) in stalls.iter().filter(|(node, _)| hour.may_tip(*node)) {
@@ -456,7 +456,7 @@ impl<'m> Fluid<'m> {
         self.set_rates(leap.is_some());
         due = due.min(leap.unwrap_or(next_hour));
         for demand in self.demands.iter().filter(|demand| demand.hazard > 0.0) {
-            due = due.min(after(now, demand.endurance / demand.hazard));
+            due = due.min(after(now, demand.hazard_budget / demand.hazard));
         }
         self.due = due.min(after(now, self.next_threshold_s()));
     }
@@ -503,7 +503,7 @@ impl<'m> Fluid<'m> {
         });
         let demands = self.demands.iter().zip(&self.outlook.hazards);
         let at_risk = demands.filter(|(_, hazard)| **hazard > 0.0);
-        let calm_s = at_risk.map(|(demand, hazard)| demand.endurance / hazard);
+        let calm_s = at_risk.map(|(demand, hazard)| demand.hazard_budget / hazard);
         let calm_s = calm_s.fold(f64::INFINITY, f64::min) - period_s;
         (stays && self.outlook.is_uniform && calm_s > period_s).then(|| after(self.now, calm_s))
     }
@@ -566,7 +566,7 @@ impl<'m> Fluid<'m> {
 }
 
 /// An exponential variate with mean 1, or under a fault script its median.
-fn endurance(random: &mut Option<u64>) -> f64 {
+fn hazard_budget(random: &mut Option<u64>) -> f64 {
     let Some(state) = random else {
         return std::f64::consts::LN_2;
     };

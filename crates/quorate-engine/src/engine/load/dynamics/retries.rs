@@ -18,7 +18,7 @@ pub(super) struct Retries {
     intervals: Vec<[f64; 2]>,
     /// The longest time from the first attempt to the last.
     span: Nanos,
-    most: f64,
+    max_attempts: f64,
     /// The probability of failure from each time on, in seconds. The first holds for all the past.
     failures: Vec<(f64, f64)>,
     /// From this time on, only the last probability matters.
@@ -32,7 +32,7 @@ impl Retries {
         Retries {
             span: Nanos::from_seconds(intervals.iter().map(|[_, longest]| longest).sum()),
             intervals,
-            most: 1.0 + retry.budget,
+            max_attempts: 1.0 + retry.budget,
             failures: vec![(f64::NEG_INFINITY, 0.0)],
             settles: Nanos::ZERO,
         }
@@ -89,7 +89,7 @@ impl Retries {
             }
             share
         };
-        (1.0 + (1..=self.intervals.len()).map(of_retry).sum::<f64>()).min(self.most)
+        (1.0 + (1..=self.intervals.len()).map(of_retry).sum::<f64>()).min(self.max_attempts)
     }
 
     fn mean_failure(&self, from: f64, to: f64) -> f64 {

@@ -42,7 +42,7 @@ pub(super) struct Sampler {
     samples: Vec<Vec<Sample>>,
     at_steps: usize,
     /// The steady percentiles by demand and route, which are costly.
-    known: BTreeMap<Fingerprint, Percentiles>,
+    percentiles: BTreeMap<Fingerprint, Percentiles>,
 }
 
 impl Fluid<'_> {
@@ -52,7 +52,7 @@ impl Fluid<'_> {
             interval: Nanos((until.0 / REGULAR_SAMPLES).max(1)),
             samples: vec![Vec::new(); self.demands.len()],
             at_steps: 0,
-            known: BTreeMap::new(),
+            percentiles: BTreeMap::new(),
         });
     }
 
@@ -92,7 +92,7 @@ impl Fluid<'_> {
             let steady = network.solve(day[hour(same_hour[0], to) % day.len()]);
             for (index, samples) in sampler.samples.iter_mut().enumerate() {
                 let route = Route::of(&steady, index);
-                let entry = sampler.known.entry(digest(&(index, &route)));
+                let entry = sampler.percentiles.entry(digest(&(index, &route)));
                 let latency = (
                     *entry.or_insert_with(|| route.latency().percentiles()),
                     route.service_s,
