@@ -32,7 +32,7 @@ enum Change {
 pub struct TraceReplay<'m, const W: usize> {
     event_loop: EventLoop<'m, W>,
     /// For each node, the timer of its failures and repairs.
-    fate: Vec<Timer>,
+    failure: Vec<Timer>,
     /// For each node, the timer of its boot; empty if booting takes no time.
     boot: Vec<Timer>,
     /// The timers that let a failover fail.
@@ -62,7 +62,7 @@ impl<'m, const W: usize> TraceReplay<'m, W> {
             event_loop: EventLoop::new(model, true, max_events)
                 .without_memory()
                 .heeding(stop),
-            fate: timers_for(model, "fate", true),
+            failure: timers_for(model, "fate", true),
             boot: timers_for(model, "boot", true),
             luck: luck_timers(model),
             down: Vec::new(),
@@ -128,7 +128,10 @@ impl<'m, const W: usize> TraceReplay<'m, W> {
         nodes: NodeSet<W>,
     ) -> Result<(), SimulationError> {
         // The record says when the node is back, so no repair time is drawn.
-        let mut muted: Vec<Timer> = nodes.iter().map(|node| self.fate[node.index()]).collect();
+        let mut muted: Vec<Timer> = nodes
+            .iter()
+            .map(|node| self.failure[node.index()])
+            .collect();
         let command = match change {
             Change::Return => NodeCommand::Start,
             Change::Crash => NodeCommand::Crash,

@@ -90,24 +90,24 @@ pub fn outages<const W: usize>(
 struct IncidentTracker {
     since: Option<Nanos>,
     /// Time since which all nodes have been up.
-    whole: Nanos,
-    is_whole: bool,
+    all_up_since: Nanos,
+    is_all_up: bool,
 }
 
 impl IncidentTracker {
     fn update<const W: usize>(&mut self, event_loop: &EventLoop<'_, W>) {
         let now = event_loop.now();
-        if self.since.is_some() && self.is_whole && now.since(self.whole) > INCIDENT_GAP {
+        if self.since.is_some() && self.is_all_up && now.since(self.all_up_since) > INCIDENT_GAP {
             self.since = None;
         }
         let all = event_loop.model().blueprint().all_nodes();
-        let is_whole = event_loop.state().set(event_loop.model().node_up()) == all;
-        match (self.is_whole, is_whole) {
-            (false, true) => self.whole = now,
+        let is_all_up = event_loop.state().set(event_loop.model().node_up()) == all;
+        match (self.is_all_up, is_all_up) {
+            (false, true) => self.all_up_since = now,
             (_, false) => self.since = self.since.or(Some(now)),
             (true, true) => {}
         }
-        self.is_whole = is_whole;
+        self.is_all_up = is_all_up;
     }
 }
 

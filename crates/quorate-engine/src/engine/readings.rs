@@ -81,7 +81,7 @@ pub fn clear_unchanged<const W: usize>(
 /// Cache of snapshots, keyed by the fingerprint of the signals that they depend on.
 #[derive(Default)]
 pub struct ReadingCache<const W: usize> {
-    known: FingerprintTable,
+    table: FingerprintTable,
     /// Distinct snapshots.
     snapshots: Vec<Snapshot<W>>,
     numbers: Numbers,
@@ -104,7 +104,7 @@ impl<const W: usize> ReadingCache<W> {
         state: &State<W>,
         served: u128,
     ) -> Option<&Snapshot<W>> {
-        let number = match self.known.get(served) {
+        let number = match self.table.get(served) {
             Some(number) => number,
             None => self.insert(model, state, served),
         };
@@ -113,7 +113,7 @@ impl<const W: usize> ReadingCache<W> {
 
     #[inline(never)]
     fn insert(&mut self, model: &Model<W>, state: &State<W>, served: u128) -> u32 {
-        if self.snapshots.len() == MAX_SNAPSHOTS || self.known.bytes() > MAX_BYTES {
+        if self.snapshots.len() == MAX_SNAPSHOTS || self.table.bytes() > MAX_BYTES {
             *self = ReadingCache::default();
         }
         self.draft.read(model, state);
@@ -126,7 +126,7 @@ impl<const W: usize> ReadingCache<W> {
             self.numbers.insert(hash, number);
             self.snapshots.push(self.draft.clone());
         }
-        self.known.insert(served, number);
+        self.table.insert(served, number);
         number
     }
 }

@@ -52,7 +52,7 @@ struct Entry<const W: usize> {
     shard: usize,
     holders: NodeSet<W>,
     /// Holders of the writes that other primaries acknowledged in the same interval.
-    rivals: Vec<NodeSet<W>>,
+    concurrent: Vec<NodeSet<W>>,
     length: Nanos,
     /// The end of the interval, while some copy may not have saved it; zero afterwards.
     until: Nanos,
@@ -62,22 +62,22 @@ struct Entry<const W: usize> {
 
 impl<const W: usize> Entry<W> {
     fn parts(&self) -> impl Iterator<Item = NodeSet<W>> {
-        std::iter::once(self.holders).chain(self.rivals.iter().copied())
+        std::iter::once(self.holders).chain(self.concurrent.iter().copied())
     }
 
     /// Builds an entry from one or more sets of holders.
     fn of(shard: usize, mut parts: impl Iterator<Item = NodeSet<W>>, length: Nanos) -> Self {
         let holders = parts.next().unwrap_or(NodeSet::EMPTY);
-        let mut rivals = Vec::new();
+        let mut concurrent = Vec::new();
         for part in parts {
-            if part != holders && !rivals.contains(&part) {
-                rivals.push(part);
+            if part != holders && !concurrent.contains(&part) {
+                concurrent.push(part);
             }
         }
         Entry {
             shard,
             holders,
-            rivals,
+            concurrent,
             length,
             until: Nanos::ZERO,
             loss: None,
@@ -436,7 +436,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         let same = self.entries.iter_mut().find(|entry| {
             (entry.shard, entry.holders, entry.loss) == (new.shard, new.holders, new.loss)
                 && entry.until == new.until
-                && entry.rivals == new.rivals
+                && entry.concurrent == new.concurrent
         });
         match same {
             Some(entry) => entry.length = entry.length + new.length,
@@ -496,7 +496,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             }
         }
         self.entries.retain(|entry| {
-            entry.loss.is_none() || !entry.holders.is_empty() && entry.rivals.is_empty()
+            entry.loss.is_none() || !entry.holders.is_empty() && entry.concurrent.is_empty()
         });
         if is_writable {
             self.end_interruption(now);

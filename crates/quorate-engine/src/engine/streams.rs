@@ -35,7 +35,7 @@ struct Stream {
     /// Seeded at the first draw, since most streams of a large design are never used.
     generator: Xoshiro256PlusPlus,
     seed: u64,
-    law: DistributionId,
+    distribution: DistributionId,
     /// Index of the first unused variate, or `BLOCK`.
     next: u8,
     /// Size of the last block.
@@ -52,7 +52,7 @@ impl Stream {
             seed: 0,
             uniforms: [0.0; BLOCK],
             delays: [Nanos::ZERO; BLOCK],
-            law: NO_DISTRIBUTION,
+            distribution: NO_DISTRIBUTION,
             next: BLOCK as u8,
             drawn: 0,
         }
@@ -60,7 +60,7 @@ impl Stream {
 
     fn seed(&mut self, seed: u64) {
         self.seed = seed;
-        self.law = NO_DISTRIBUTION;
+        self.distribution = NO_DISTRIBUTION;
         self.next = BLOCK as u8;
         self.drawn = 0;
     }
@@ -114,7 +114,7 @@ impl Stream {
     #[inline]
     fn delay(&mut self, id: DistributionId, distributions: &[Distribution]) -> Nanos {
         match self.delays.get(usize::from(self.next)) {
-            Some(delay) if self.law == id => {
+            Some(delay) if self.distribution == id => {
                 self.next += 1;
                 *delay
             }
@@ -126,23 +126,23 @@ impl Stream {
     /// function is costly, since half of a block may never be used.
     #[inline(never)]
     fn first_delay(&mut self, id: DistributionId, distributions: &[Distribution]) -> Nanos {
-        let law = &distributions[id.0 as usize];
+        let distribution = &distributions[id.0 as usize];
         let is_cheap = matches!(
-            law,
+            distribution,
             Distribution::Exponential { .. }
                 | Distribution::Weibull { .. }
                 | Distribution::Lognormal { .. }
         );
         if usize::from(self.next) < BLOCK || !is_cheap {
-            return Nanos::from_seconds(law.quantile(self.uniform()));
+            return Nanos::from_seconds(distribution.quantile(self.uniform()));
         }
         self.refill();
         let (first, mut times_s) = (usize::from(self.next) % BLOCK, self.uniforms);
-        law.quantiles(&mut times_s[first..]);
+        distribution.quantiles(&mut times_s[first..]);
         for (index, time_s) in times_s[first..].iter().enumerate() {
             self.delays[first + index] = Nanos::from_seconds(*time_s);
         }
-        self.law = id;
+        self.distribution = id;
         let index = self.take();
         self.delays[index]
     }
@@ -296,7 +296,7 @@ mod tests {
 
     #[test]
     fn delays_drawn_ahead_are_the_quantiles_of_the_stream_in_its_order() {
-        let laws = [
+        let all = [
             Distribution::Exponential { mean: 3.0 },
             Distribution::weibull_with_mean(0.7, 5.0),
             Distribution::lognormal_with_mean(10.0, 1.0),
@@ -307,7 +307,7 @@ mod tests {
         ];
         let mut blueprint = Blueprint::<1>::new(vec!["server1".to_owned()]);
         blueprint.timers_per_node("failure", TimerClass::Chance);
-        let ids = laws.clone().map(|law| blueprint.distribution(law));
+        let ids = all.clone().map(|delay| blueprint.distribution(delay));
         let mut streams = Streams::new(&blueprint);
         streams.seed(7, 3);
         let mut plain = Xoshiro256PlusPlus::seed_from_u64(streams.timers[0].seed);
@@ -323,7 +323,7 @@ mod tests {
             }
             let index = if draw % 7 == 0 { 3 - index } else { index };
             let delay = streams.drawn(ids[index], stream);
-            let expected = Nanos::from_seconds(laws[index].quantile(u));
+            let expected = Nanos::from_seconds(all[index].quantile(u));
             assert_eq!(delay, expected, "draw {draw}");
         }
     }

@@ -83,7 +83,7 @@ struct Search<'b, 'm, const W: usize> {
     down: &'b dyn Fn(&State<W>) -> bool,
     stop: &'b AtomicBool,
     events: Vec<Event>,
-    known: Vec<TimedState<W>>,
+    states: Vec<TimedState<W>>,
     limits: CutLimits,
     tries: usize,
     /// Memory used by the stored states, in bytes.
@@ -115,7 +115,7 @@ pub fn cuts<const W: usize>(
         down,
         stop,
         events: Vec::new(),
-        known: Vec::new(),
+        states: Vec::new(),
         limits,
         tries: 0,
         bytes: 0,
@@ -186,12 +186,12 @@ impl<const W: usize> Search<'_, '_, W> {
 
     fn store(&mut self, situation: TimedState<W>) -> usize {
         self.bytes += situation.bytes();
-        self.known.push(situation);
-        self.known.len() - 1
+        self.states.push(situation);
+        self.states.len() - 1
     }
 
     fn is_down(&self, index: usize) -> bool {
-        (self.down)(&self.known[index].state)
+        (self.down)(&self.states[index].state)
     }
 
     /// Tries sets of growing size. Returns the size up to which the search is complete.
@@ -283,7 +283,7 @@ impl<const W: usize> Search<'_, '_, W> {
 
     /// Immediate successors of an event; empty if it is not enabled.
     fn fire(&mut self, index: usize, event: usize) -> Result<Vec<TimedState<W>>, Overflow> {
-        let from = &self.known[index];
+        let from = &self.states[index];
         let Event { timer, mean_s } = self.events[event];
         let possible = (from.pending.iter())
             .any(|pending| pending.timer == timer && self.mean_of(pending.wait) == Some(mean_s));

@@ -161,7 +161,7 @@ impl ArmedSet {
 #[derive(Clone, Default)]
 struct ChoiceTape {
     /// For each choice, the alternative taken and the probabilities of all alternatives.
-    answers: Vec<(usize, Vec<f64>)>,
+    choices: Vec<(usize, Vec<f64>)>,
     at: usize,
     /// Generator state, if new choices are drawn instead of enumerated.
     draws: Option<u64>,
@@ -171,7 +171,7 @@ impl ChoiceTape {
     /// Returns the next choice. A new one is drawn, or else starts at its first possible
     /// alternative.
     fn next(&mut self, weights: &[f64]) -> usize {
-        if self.at == self.answers.len() {
+        if self.at == self.choices.len() {
             let total: f64 = weights.iter().sum();
             let mut below = self.draws.as_mut().map_or(0.0, uniform) * total;
             let drawn = weights.iter().position(|weight| {
@@ -182,14 +182,14 @@ impl ChoiceTape {
             let possible = || weights.iter().position(|w| *w > 0.0);
             let first = drawn.or_else(possible).unwrap_or(0);
             let shares = weights.iter().map(|w| w / total).collect();
-            self.answers.push((first, shares));
+            self.choices.push((first, shares));
         }
         self.at += 1;
-        self.answers[self.at - 1].0
+        self.choices[self.at - 1].0
     }
 
     fn probability(&self) -> f64 {
-        self.answers
+        self.choices
             .iter()
             .map(|(taken, shares)| shares[*taken])
             .product()
@@ -198,19 +198,19 @@ impl ChoiceTape {
     /// Advances to the next combination of choices; returns false after the last.
     fn advance(&mut self) -> bool {
         self.at = 0;
-        while let Some((taken, shares)) = self.answers.last_mut() {
+        while let Some((taken, shares)) = self.choices.last_mut() {
             let next = (*taken + 1..shares.len()).find(|i| shares[*i] > 0.0);
             if let Some(next) = next {
                 *taken = next;
                 return true;
             }
-            self.answers.pop();
+            self.choices.pop();
         }
         false
     }
 
     fn rewind(&mut self, draws: Option<u64>) {
-        self.answers.clear();
+        self.choices.clear();
         self.at = 0;
         self.draws = draws;
     }

@@ -19,19 +19,19 @@ pub struct Symmetry<const W: usize> {
     class_of: Vec<Option<usize>>,
 }
 
-/// Signature of each node: `each` words per node.
+/// Signature of each node: `stride` words per node.
 struct Signatures {
     words: Vec<u64>,
-    each: usize,
+    stride: usize,
 }
 
 impl Signatures {
     fn of(&self, node: Node) -> &[u64] {
-        &self.words[node.index() * self.each..][..self.each]
+        &self.words[node.index() * self.stride..][..self.stride]
     }
 
     fn put(&mut self, node: Node, index: usize, word: u64) {
-        self.words[node.index() * self.each + index] = word;
+        self.words[node.index() * self.stride + index] = word;
     }
 }
 
@@ -79,14 +79,14 @@ impl<const W: usize> Symmetry<W> {
             ..
         } = &self.alike;
         let set_words = sets.len().div_ceil(64);
-        let each = set_words + 2 * timers.len() + queues.len();
+        let stride = set_words + 2 * timers.len() + queues.len();
         let mut signatures = Signatures {
-            words: vec![0; self.class_of.len() * each],
-            each,
+            words: vec![0; self.class_of.len() * stride],
+            stride,
         };
         for (bit, id) in sets.iter().enumerate() {
             for node in situation.state.set(*id) {
-                signatures.words[node.index() * each + bit / 64] |= 1 << (bit % 64);
+                signatures.words[node.index() * stride + bit / 64] |= 1 << (bit % 64);
             }
         }
         for (index, pending) in situation.pending.iter().enumerate() {

@@ -58,7 +58,7 @@ pub struct Waiting {
     /// Whether every reaction is a clock, as in an untimed search.
     untimed: bool,
     fits: Vec<Fit>,
-    known: BTreeMap<(DelayKey, bool), Treatment>,
+    treatments: BTreeMap<(DelayKey, bool), Treatment>,
 }
 
 /// A delay as a map key.
@@ -95,7 +95,7 @@ impl Waiting {
             },
             untimed: false,
             fits: Vec::new(),
-            known: BTreeMap::new(),
+            treatments: BTreeMap::new(),
         }
     }
 
@@ -162,11 +162,11 @@ impl Waiting {
     pub fn treat(&mut self, delay: Delay, class: TimerClass) -> Treatment {
         let reaction = class == TimerClass::Reaction;
         let key = (key(delay), reaction);
-        if let Some(cached) = self.known.get(&key) {
+        if let Some(cached) = self.treatments.get(&key) {
             return cached.clone();
         }
         let treatment = self.decide(delay, reaction);
-        self.known.insert(key, treatment.clone());
+        self.treatments.insert(key, treatment.clone());
         treatment
     }
 

@@ -17,9 +17,9 @@ const MIN_LIFETIME_S: f64 = 30.0 * 86_400.0;
 pub(super) struct Background {
     pub delays: Delays,
     /// For each timer, the mean delay from which it counts as background.
-    least_mean_s: Vec<f64>,
+    min_mean_s: Vec<f64>,
     /// For a node's timer, the stream of its times to failure. Its repairs may be just as long.
-    lives: Vec<Option<StreamId>>,
+    failure_streams: Vec<Option<StreamId>>,
     /// The random timers, ordered by source.
     pub random: Vec<RandomTimer>,
     /// For each timer, its index in `random`.
@@ -55,7 +55,7 @@ impl Background {
             let row = &mut shortest_s[sources.row_index(timer)];
             *row = row.min(armed.map_or(f64::INFINITY, |(delay, _)| delays.mean_s(delay)));
         }
-        let least_mean_s = timers().map(|timer| {
+        let min_mean_s = timers().map(|timer| {
             let shortest_s = shortest_s[sources.row_index(timer)];
             match sources.kind(timer) {
                 _ if shortest_s.is_infinite() && is_random(timer) => MIN_LIFETIME_S,
@@ -65,7 +65,7 @@ impl Background {
             }
         });
 
-        let lives = timers().zip(&initial.0).map(|(timer, armed)| {
+        let failure_streams = timers().zip(&initial.0).map(|(timer, armed)| {
             armed
                 .filter(|_| sources.kind(timer) == Kind::Node)
                 .map(|(_, stream)| stream)
@@ -84,8 +84,8 @@ impl Background {
             slots[entry.timer.0 as usize] = Some(slot);
         }
         Background {
-            least_mean_s: least_mean_s.collect(),
-            lives: lives.collect(),
+            min_mean_s: min_mean_s.collect(),
+            failure_streams: failure_streams.collect(),
             delays,
             random,
             slots,
@@ -98,10 +98,10 @@ impl Background {
 
     #[inline]
     pub fn includes(&self, timer: Timer, delay: Delay, stream: StreamId) -> bool {
-        let min_s = self.least_mean_s[timer.0 as usize];
+        let min_s = self.min_mean_s[timer.0 as usize];
         min_s.is_finite()
             && self.delays.mean_s(delay) >= min_s
-            && self.lives[timer.0 as usize].is_none_or(|lives| lives == stream)
+            && self.failure_streams[timer.0 as usize].is_none_or(|id| id == stream)
     }
 
     /// The index of a random timer in [`Background::random`].

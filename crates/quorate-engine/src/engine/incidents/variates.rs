@@ -49,8 +49,8 @@ impl Point {
 pub(super) struct Variates {
     point: Point,
     /// The purpose of each timer's stream, and of each other stream, as an index into `keys`.
-    of_timers: Vec<usize>,
-    of_others: Vec<usize>,
+    timer_purposes: Vec<usize>,
+    other_purposes: Vec<usize>,
     keys: Vec<u64>,
     /// For each purpose, the draws of the current incident so far.
     drawn: Vec<u32>,
@@ -61,7 +61,7 @@ impl Variates {
         let nodes = (0..blueprint.nodes()).map(|node| blueprint.node_name(Node(node as u16)));
         let nodes = BTreeSet::from_iter(nodes);
         let (mut keys, mut indices) = (Vec::new(), BTreeMap::new());
-        let [of_timers, of_others] =
+        let [timer_purposes, other_purposes] =
             [blueprint.timer_streams(), blueprint.extra_streams()].map(|streams| {
                 let purposes = streams.iter().map(|stream| {
                     let component = Some(&*stream.component).filter(|name| !nodes.contains(name));
@@ -76,8 +76,8 @@ impl Variates {
             });
         Variates {
             point: Point::default(),
-            of_timers,
-            of_others,
+            timer_purposes,
+            other_purposes,
             drawn: vec![0; keys.len()],
             keys,
         }
@@ -91,8 +91,8 @@ impl Variates {
     #[inline]
     pub fn uniform(&mut self, stream: StreamId) -> f64 {
         let purpose = match stream.place() {
-            Ok(index) => self.of_timers[index],
-            Err(index) => self.of_others[index],
+            Ok(index) => self.timer_purposes[index],
+            Err(index) => self.other_purposes[index],
         };
         self.drawn[purpose] += 1;
         let ordinal = u64::from(self.drawn[purpose]);

@@ -12,7 +12,7 @@ use crate::automaton::{Nanos, Timer};
 #[derive(Clone, Copy)]
 pub(super) struct Candidate {
     timer: Timer,
-    of: Age,
+    age: Age,
     /// Its cumulative hazard at the age that it is known to reach.
     from: f64,
     /// Increase of the cumulative hazard up to the end of the window.
@@ -33,16 +33,16 @@ impl Window {
     }
 
     /// Adds a timer to a window of `length_s` seconds.
-    pub fn add(&mut self, variates: &Variates, timer: Timer, of: Age, length_s: f64) {
-        let lifetime = variates.delays.distribution(of.delay);
-        let from = lifetime.hazard(of.floor_s);
-        let to = lifetime.hazard(of.age_s + of.pace * length_s);
+    pub fn add(&mut self, variates: &Variates, timer: Timer, age: Age, length_s: f64) {
+        let lifetime = variates.delays.distribution(age.delay);
+        let from = lifetime.hazard(age.floor_s);
+        let to = lifetime.hazard(age.age_s + age.pace * length_s);
         let gain = (to - from).max(0.0);
         if gain > 0.0 {
             self.hazard += gain;
             self.candidates.push(Candidate {
                 timer,
-                of,
+                age,
                 from,
                 gain,
             });
@@ -82,9 +82,9 @@ impl Window {
                 }
                 std::cmp::Ordering::Greater => candidate.from + beyond,
             };
-            let lifetime = variates.delays.distribution(candidate.of.delay);
-            let age_s = lifetime.age_at(hazard).max(candidate.of.floor_s);
-            timers.run_out_at(candidate.timer, &candidate.of, age_s);
+            let lifetime = variates.delays.distribution(candidate.age.delay);
+            let age_s = lifetime.age_at(hazard).max(candidate.age.floor_s);
+            timers.run_out_at(candidate.timer, &candidate.age, age_s);
             first = first.min(timers.queue.time_of(candidate.timer).unwrap_or(first));
         }
         first.max(now)
@@ -107,15 +107,15 @@ impl Window {
 
 /// Resamples the remaining lifetime of a timer, conditional on surviving to `until`.
 pub(super) fn resample(variates: &mut Variates, timers: &mut Timers, timer: Timer, until: Nanos) {
-    let Some(of) = timers.age(timer) else {
+    let Some(age) = timers.age(timer) else {
         return;
     };
     let length_s = until.since(timers.now()).seconds();
-    let reached_s = (of.age_s + of.pace * length_s).max(of.floor_s);
+    let reached_s = (age.age_s + age.pace * length_s).max(age.floor_s);
     let more = variates.exponential();
-    let lifetime = variates.delays.distribution(of.delay);
+    let lifetime = variates.delays.distribution(age.delay);
     let age_s = lifetime
         .age_at(lifetime.hazard(reached_s) + more)
         .max(reached_s);
-    timers.run_out_at(timer, &of, age_s);
+    timers.run_out_at(timer, &age, age_s);
 }

@@ -22,7 +22,7 @@ struct Arming {
     armed: u32,
     /// Bit index of its cut-set event, or [`NO_EVENT`].
     event: u8,
-    continuable: bool,
+    has_hazard: bool,
 }
 
 /// The data needed to resample a timer's remaining lifetime.
@@ -71,7 +71,7 @@ impl Timers {
             floor_window: 0,
             armed: 0,
             event: NO_EVENT,
-            continuable: false,
+            has_hazard: false,
         };
         Timers {
             queue: EventQueue::new(timers),
@@ -162,7 +162,7 @@ impl Timers {
     #[inline]
     pub fn age(&self, timer: Timer) -> Option<Age> {
         let run = &self.runs[self.tracked_index(timer)?];
-        if !run.continuable || run.floor >= run.drawn {
+        if !run.has_hazard || run.floor >= run.drawn {
             return None;
         }
         let (rest, pace) = self.queue.rest(timer)?;
@@ -239,7 +239,7 @@ impl Scheduler for TrajectoryDriver<'_> {
             floor_window: 0,
             armed: timers.step,
             event,
-            continuable: self.variates.delays.has_hazard(delay),
+            has_hazard: self.variates.delays.has_hazard(delay),
         };
         runs
     }

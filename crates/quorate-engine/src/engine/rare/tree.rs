@@ -114,7 +114,7 @@ impl<const W: usize> Trajectory<W> {
 
 /// Whether a trajectory continues.
 #[derive(PartialEq)]
-enum Fate {
+enum Continuation {
     Continues,
     Ends,
 }
@@ -343,7 +343,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 }
                 return;
             }
-            if self.consider(trajectory) == Fate::Ends {
+            if self.consider(trajectory) == Continuation::Ends {
                 return;
             }
         }
@@ -451,10 +451,10 @@ impl<'m, const W: usize> Splitter<'m, W> {
     /// A clone opens windows of its own and the original does not, but both must detect the return
     /// at the same events.
     #[inline]
-    fn consider(&mut self, trajectory: &mut Trajectory<W>) -> Fate {
+    fn consider(&mut self, trajectory: &mut Trajectory<W>) -> Continuation {
         let open = trajectory.timers.wait_until > trajectory.timers.now();
         if open && (trajectory.leaving || trajectory.frames.is_empty()) {
-            return Fate::Continues;
+            return Continuation::Continues;
         }
         trajectory.leaving = false;
         let up = trajectory.observation.down & self.levels.services == 0;
@@ -467,13 +467,13 @@ impl<'m, const W: usize> Splitter<'m, W> {
         {
             if trajectory.transient.is_active() {
                 // The outage may still follow, after a timeout.
-                return Fate::Continues;
+                return Continuation::Continues;
             }
             let now = trajectory.timers.now();
             match frame.on_return {
                 OnReturn::Ends => {
                     (self.accumulator).close(&trajectory.observation, now, trajectory.weight);
-                    return Fate::Ends;
+                    return Continuation::Ends;
                 }
                 OnReturn::RegainsWeight(weight) => {
                     trajectory.weight = weight;
@@ -487,7 +487,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
             self.note_success(trajectory, up);
         }
         if open {
-            return Fate::Continues;
+            return Continuation::Continues;
         }
         let worth_it = up
             && trajectory.weight > 0.0
@@ -498,7 +498,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
         } else if self.pilot.is_some() && up && trajectory.idle != Some(trajectory.possible) {
             self.count_likely(trajectory);
         }
-        Fate::Continues
+        Continuation::Continues
     }
 
     fn find_distance(&mut self, trajectory: &mut Trajectory<W>) {

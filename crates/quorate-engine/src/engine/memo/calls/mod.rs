@@ -30,7 +30,7 @@ const MAX_BYTES: usize = 32 << 20;
 pub struct CallCache<const W: usize> {
     views: Views,
     /// Action index by the fingerprint of view, cause and choices so far.
-    known: FingerprintTable,
+    table: FingerprintTable,
     actions: Actions<W>,
     /// For each timer, its key as a cause and its automaton.
     fired: Vec<(Fingerprint, usize)>,
@@ -98,7 +98,7 @@ impl<const W: usize> CallCache<W> {
         (W == 1 && automata < MAX_VIEWS).then(|| {
             Box::new(CallCache {
                 views: Views::new(model),
-                known: FingerprintTable::default(),
+                table: FingerprintTable::default(),
                 actions: Actions::new(),
                 fired: timers
                     .map(|timer| (fingerprint::of_fired(timer), model.owner(timer)))
@@ -188,7 +188,7 @@ impl<const W: usize> CallCache<W> {
         let mut reactions = 0;
         loop {
             if !self.orders.is_empty() {
-                self.obey(context);
+                self.deliver_commands(context);
             } else if self.pending != 0 {
                 let automaton = self.pending.trailing_zeros() as usize;
                 self.pending &= self.pending - 1;
@@ -205,7 +205,7 @@ impl<const W: usize> CallCache<W> {
     }
 
     #[inline(never)]
-    fn obey(&mut self, context: &mut StepContext<'_, W, impl Scheduler>) {
+    fn deliver_commands(&mut self, context: &mut StepContext<'_, W, impl Scheduler>) {
         let mut orders = std::mem::take(&mut self.orders);
         for order in orders.drain(..) {
             let delayed = context.model.delayed(&order.command, context.state);
@@ -262,7 +262,7 @@ impl<const W: usize> CallCache<W> {
         automaton: usize,
         key: Fingerprint,
     ) -> Replayed {
-        let number = match self.known.get(key) {
+        let number = match self.table.get(key) {
             Some(EMPTY_ACTION) => return Replayed::All,
             Some(number) => number,
             None => return Replayed::Miss,
@@ -370,10 +370,10 @@ impl<const W: usize> CallCache<W> {
 
         if let Some(mut key) = key {
             for (index, number) in (answered..).zip(choices) {
-                self.known.insert(key, number);
+                self.table.insert(key, number);
                 key ^= fingerprint::of_answer(index, self.log.answers[index]);
             }
-            self.known.insert(key, last);
+            self.table.insert(key, last);
         }
         self.record_miss(automaton);
     }
@@ -426,8 +426,8 @@ impl<const W: usize> CallCache<W> {
             self.views.close(automaton);
             self.is_worth_it = hit_rate::is_cache_useful(&self.hit_rate);
         }
-        if self.known.bytes() + self.actions.bytes() > MAX_BYTES {
-            (self.known, self.actions) = (FingerprintTable::default(), Actions::new());
+        if self.table.bytes() + self.actions.bytes() > MAX_BYTES {
+            (self.table, self.actions) = (FingerprintTable::default(), Actions::new());
         }
     }
 }
