@@ -24,7 +24,7 @@ use std::sync::atomic::AtomicBool;
 pub(crate) const NEGLIGIBLE_PER_YEAR: f64 = 1e-4;
 /// Smaller changes are within the error of the drills and the formulas.
 const MATERIAL_FACTOR: f64 = 1.25;
-/// The simulated losses of each site.
+/// Simulated losses of each site. RPO and RTO are 90th percentiles, so ten samples lie beyond them.
 const DRILLS: u64 = 100;
 /// The time before that loss, in which the cluster settles.
 const BEFORE_S: f64 = 3600.0;

@@ -18,6 +18,7 @@ use std::sync::atomic::AtomicBool;
 pub const RARE_PER_YEAR: f64 = 0.01;
 /// The sample has a fixed size, so that every command finds the same RPO.
 const RUNS: u64 = 100;
+/// All runs together cover 1,000 years, so the once-in-a-century loss is the tenth largest.
 const YEARS_PER_RUN: f64 = 10.0;
 /// A large design gets fewer runs, and a wider interval.
 const MAX_EVENTS: u64 = 20_000_000;

@@ -15,6 +15,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
+/// Runs are dealt into this many batches, whose spread gives the confidence intervals.
 const BATCHES: usize = 16;
 /// Requests in further profiles, which are the rarest, only widen the intervals.
 const MAX_PROFILES: usize = 2048;

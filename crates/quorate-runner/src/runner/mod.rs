@@ -77,7 +77,8 @@ use trace_sampling::TraceSampling;
 
 /// Consecutive replications that one thread simulates.
 pub const CHUNK: u64 = 16;
-/// Sample size at the first check of the stopping rule.
+/// Sample size at the first check of the stopping rule. It is fixed, so that results do not depend
+/// on the number of threads.
 const FIRST_CHECK: u64 = 256;
 
 /// Limit on replications times services. Each pair keeps a row for paired differences and CSV.

@@ -5,8 +5,8 @@
 use crate::automaton::Nanos;
 use crate::engine::record::{MONTHS, ServiceRecord};
 
-/// At most this many single months are kept for the distributions of monthly and yearly
-/// downtime.
+/// At most this many single months are kept for the distributions of monthly and yearly downtime.
+/// That is over 300,000 years.
 const MAX_MONTHS: usize = 4_000_000;
 
 /// Downtime and outages of each simulated month.

@@ -19,9 +19,10 @@ const ROUNDING: f64 = 1e-9;
 pub const FEWEST: u64 = 48;
 /// Size of a pilot run, which suffices if [`is_even`] holds.
 pub const GLANCE: u64 = 12;
-/// Outages that such a pilot run must contain.
+/// Outages that a pilot run must contain. A Poisson count of this size varies by about 3%.
 const MANY_OUTAGES: f64 = 1000.0;
-/// Its effective sample size must be this fraction of its replications.
+/// A pilot's effective sample size must be this fraction of its replications: their coefficient of
+/// variation is then at most 0.23.
 const MIN_EFFECTIVE_SHARE: f64 = 0.95;
 /// A saving is conclusive if its interval extends at most this fraction of it to each side.
 const CONCLUSIVE: f64 = 0.5;

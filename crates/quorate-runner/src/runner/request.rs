@@ -11,9 +11,11 @@ use crate::engine::solve::Limits;
 use crate::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
-/// The factor in replications from `quick` to `normal`, and from `normal` to `thorough`.
+/// The factor in replications from `quick` to `normal`, and from `normal` to `thorough`. Each step
+/// narrows an interval by a factor of about three.
 pub const STEP: u64 = 10;
-/// Minimum sample size for a usable estimate of the variance.
+/// Minimum sample size for a usable estimate of the variance. Student's 95% quantile is then within
+/// 5% of the normal one.
 const MIN_REPLICATIONS: u64 = 32;
 
 /// A preset for the sample size.

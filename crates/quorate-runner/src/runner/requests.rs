@@ -169,7 +169,7 @@ impl ServiceOutcome {
     /// twice as large.
     #[doc(hidden)]
     pub fn exceeds_downtime(failed: &Estimate, down: &Estimate) -> bool {
-        // Rounding error of a share that was stored as its complement.
+        // Rounding error of a share that was stored as its complement: a few times `f64::EPSILON`.
         const ROUNDING: f64 = 1e-15;
         // A run in which nothing fails has no bound on its downtime.
         let bound = if down.high < 1.0 {

@@ -6,8 +6,9 @@ use crate::runner::incidents::Incidents;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, select, solve};
 use crate::scenario::{Files, Scenario};
 
-/// The largest chain that is solved for a design, and for each of many cases.
+/// The largest chain that is solved for a design.
 pub const DESIGN_STATES: usize = select::Budget::ALONE.states;
+/// The largest chain that is solved for each of many cases.
 pub const CASE_STATES: usize = select::Budget::AMONG_MANY.states;
 
 /// The incidents of a case get this many times the events of a plain run.

@@ -14,7 +14,8 @@ use crate::runner::{
 };
 use crate::scenario::{Files, Scenario};
 
-/// The pilot run uses the requested replications divided by this.
+/// The pilot run uses the requested replications divided by this. Its interval is then about three
+/// times as wide.
 const PILOT_DIVISOR: u64 = 10;
 
 /// Minutes in a year.

@@ -14,9 +14,11 @@ use crate::runner::{
 };
 use crate::scenario::{Files, Scenario};
 
-/// The pilot run uses the requested replications divided by this.
+/// The pilot run uses the requested replications divided by this. Its interval is then about twice
+/// as wide.
 const PILOT_DIVISOR: u64 = 4;
-/// An undecided run goes on to this many times its replications, within its budget of events.
+/// An undecided run goes on to this many times its replications, within its budget of events. That
+/// narrows its interval by a factor of up to eight.
 const EXTENSION: u64 = 64;
 /// The limit of such an extension.
 const MAX_REPLICATIONS: u64 = 100_000;

@@ -24,9 +24,10 @@ use active::{PILOT, Pilot};
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::sync::atomic::AtomicBool;
 
-/// The failovers that are timed: enough for the 99th percentile.
+/// The failovers that are timed. A 95% interval of the 99th percentile needs 368.
 const FAILOVERS: usize = 400;
-/// The most crashes of the active node, however few end in a failover.
+/// Maximum number of crashes of the active node: enough for a full sample if one in five ends in a
+/// failover.
 const MAX_CRASHES: u64 = 2_000;
 /// Larger designs get no failover time.
 const MAX_NODES: usize = 400;

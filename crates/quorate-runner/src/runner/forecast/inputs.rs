@@ -12,7 +12,8 @@ const MIN_SHARE: f64 = 0.005;
 const BOOTSTRAP: (usize, usize) = (16, 512);
 /// A break-even value is sought up to this score, the 99th percentile of an input.
 const MAX_SCORE: f64 = 2.33;
-/// The steps of that search on each side of the central value.
+/// Steps of the break-even search on each side of the central value. Each covers less than 0.1% of
+/// the input's probability.
 const STEPS: usize = 1000;
 /// A share of the cases, and the normal score beyond which it lies.
 const TAIL: (f64, f64) = (0.1, 1.2816);

@@ -5,7 +5,8 @@ use crate::estimate::{self, Estimate, Joint, Moments, weighted_total};
 use crate::runner::forecaster::Plan;
 use std::sync::Arc;
 
-/// Point `n` belongs to scrambling `n % SCRAMBLINGS`.
+/// Independent scramblings of the Sobol sequence, whose spread gives the interval with seven
+/// degrees of freedom. Point `n` belongs to scrambling `n % SCRAMBLINGS`.
 pub(in crate::runner) const SCRAMBLINGS: usize = 8;
 
 pub(in crate::runner) struct Mean {

@@ -13,7 +13,8 @@ use crate::sort::Sort;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
 const PERCENTILES: [f64; 3] = [0.05, 0.5, 0.95];
-/// The sampling error of a percentile is the mean error of the cases within this rank of it.
+/// The sampling error of a percentile is the mean error of the cases within this rank of it. That
+/// averages about 200 of the 4,096 cases.
 const NEIGHBOURHOOD: f64 = 0.025;
 /// The paired responses that each response keeps.
 const KEPT_PAIRS: usize = 4;

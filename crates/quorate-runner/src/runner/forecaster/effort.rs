@@ -6,10 +6,12 @@ use crate::scenario::Scenario;
 
 /// The figures below hold for this many configured replications, those of a template.
 const USUAL_REPLICATIONS: f64 = 300.0;
+/// The initial number of points: a power of two, at which Sobol sequences are balanced.
 const POINTS: f64 = 128.0;
 /// The relative standard error at which sampling stops.
 const ERROR: f64 = 0.035;
-/// Until then the points may grow by this factor, or by half of it where they are costly.
+/// Until then the points may grow by this factor, or by half of it where they are costly. Four
+/// times the points halve the error.
 const GROWTH: f64 = 4.0;
 /// The events of a point's incidents; at least this share of those of its plain simulation.
 const EVENTS: (f64, f64) = (5_000.0, 0.6);
@@ -18,6 +20,7 @@ const START_EVENTS: (f64, f64) = (50.0, 500.0);
 /// With more plain events at a point, as in a whole stack, the normal precision is at most that of this
 /// many replications.
 const COSTLY: (f64, f64) = (50_000.0, 100.0);
+/// The smallest sample: four points for each of the eight scramblings.
 const MIN_POINTS: usize = 32;
 
 #[derive(Clone, Copy)]

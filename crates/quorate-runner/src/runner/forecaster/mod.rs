@@ -27,7 +27,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use summary::Summary;
 
-/// The equally likely inputs over which percentiles and probabilities are taken.
+/// The equally likely inputs over which percentiles and probabilities are taken. A power of two
+/// balances the Sobol sequence; about 200 cases lie beyond the 95th percentile.
 const CASES: usize = 4096;
 
 /// A scenario with the files that it names.

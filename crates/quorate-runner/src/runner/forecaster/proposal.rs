@@ -9,7 +9,8 @@ use super::space::SobolPoint;
 use crate::estimate::surface::slopes;
 use std::collections::BTreeMap;
 
-/// The share of the points that is drawn as if nothing were known, which bounds all weights.
+/// The share of the points that is drawn as in the pilot. It bounds each weight at four times its
+/// weight there.
 const DEFENSIVE: f64 = 0.25;
 /// Up to this many inputs are all widened by this factor. With more, the weights would vary too much.
 const FEW_INPUTS: (usize, f64) = (4, 1.6);

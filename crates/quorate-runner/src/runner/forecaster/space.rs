@@ -7,7 +7,7 @@ use crate::scenario::range::Range;
 use crate::sort::Sort;
 use std::cmp::Reverse;
 
-/// The points of one scrambling; further ones come from another.
+/// The points of one scrambling, the most that `sobol_burley` supports. Further ones use another.
 const LENGTH: usize = 1 << 16;
 /// Half the resolution of a coordinate, which keeps it above zero.
 const HALF_STEP: f64 = 1.0 / (1 << 24) as f64;

@@ -14,7 +14,8 @@ const MIN_EVENTS: f64 = 25_000.0;
 /// The relative half width that is aimed at, times the square root of the configured replications:
 /// 2.5% for the 300 of a template.
 const ERROR: f64 = 0.43;
-/// The minimum and maximum work of a second stage, relative to the first.
+/// The minimum and maximum work of a second stage, relative to the first. The maximum quadruples
+/// the total, which halves the interval.
 const SECOND_STAGE: (f64, f64) = (0.5, 3.0);
 /// The interim plan of a variant has the replications of the first stage divided by this.
 const INTERIM_DIVISOR: u64 = 3;

@@ -30,7 +30,7 @@ const CHUNK: u64 = 4;
 /// Sample size at the first check of the stopping rule.
 const FIRST_CHECK: u64 = 32;
 /// No concentration warning is given if the effective sample size is this fraction of the
-/// replications.
+/// replications. Their coefficient of variation is then at most 1.
 const MIN_EFFECTIVE_SHARE: f64 = 0.5;
 /// Limit on the events of one replication with all its clones.
 const MAX_TREE_EVENTS: u64 = 200_000_000;

@@ -18,6 +18,7 @@ use crate::sort::Sort;
 /// former is reported.
 pub(super) const START_MATTERS: f64 = 0.01;
 /// Smaller probabilities and yearly rates lose their digits in a float, and become an upper bound.
+/// Normal `f64` values end at 2e-308.
 pub const SMALLEST: f64 = 1e-300;
 
 impl<const W: usize> Solver<'_, W> {
