@@ -134,7 +134,7 @@ pub fn answers(
     progress: &dyn ProgressObserver,
 ) -> Result<Vec<Answer>, RunError> {
     let config = RunConfig {
-        confidence: confidence(scenario),
+        confidence: confidence(scenario, config),
         ..*config
     };
     // A rare-event replication is more informative and more expensive than a plain one.
@@ -247,9 +247,10 @@ fn refusal(answer: Result<RunOutcome, RunError>) -> Result<Result<RunOutcome, St
 }
 
 /// The Bonferroni-corrected confidence level for all quantities and pairs of engines.
-fn confidence(scenario: &Scenario) -> f64 {
+fn confidence(scenario: &Scenario, config: &RunConfig) -> f64 {
     let quantities = 2 * scenario.services.len() + scenario.tallies.len();
-    let pairs = 6;
+    let engines = 4 + usize::from(incidents::suits(scenario, config));
+    let pairs = engines * (engines - 1) / 2;
     1.0 - FALSE_ALARM / (quantities.max(1) * pairs) as f64
 }
 
@@ -285,7 +286,7 @@ pub fn compare(scenario: &Scenario, config: &RunConfig, answers: Vec<Answer>) ->
         scenario: scenario.name.clone(),
         fingerprint: format!("{:016x}", scenario.fingerprint),
         seed: config.seed,
-        confidence: confidence(scenario),
+        confidence: confidence(scenario, config),
         agrees: comparisons.iter().all(|row| row.disagree.is_empty()),
         interrupted: outcomes.iter().any(|(_, outcome)| outcome.interrupted),
         engines: answers.into_iter().map(EngineReport::of).collect(),
