@@ -8,6 +8,8 @@ pub enum Cell {
     Message(Diagnostic),
     /// A value, and its interval or another qualifier, which may be empty.
     Figure(String, String),
+    /// A text, and the lines that replace it in a table that is too wide.
+    Abbreviated(String, Vec<String>),
 }
 
 /// A row from values of any types that convert to a [`Cell`].
@@ -29,7 +31,9 @@ impl Cell {
             Cell::Figure(value, interval) if !interval.is_empty() => {
                 wording.language().times(&format!("{value} ({interval})"))
             }
-            Cell::Text(text) | Cell::Figure(text, _) => wording.language().times(text),
+            Cell::Text(text) | Cell::Figure(text, _) | Cell::Abbreviated(text, _) => {
+                wording.language().times(text)
+            }
         }
     }
 }

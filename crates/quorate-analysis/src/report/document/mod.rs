@@ -25,6 +25,12 @@ impl Details for Verbatim {
     }
 }
 
+impl Details for String {
+    fn add_to(&self, document: &mut Document) {
+        document.line(self);
+    }
+}
+
 impl<T: Details> Details for Vec<T> {
     fn add_to(&self, document: &mut Document) {
         self.iter().for_each(|part| part.add_to(document));

@@ -39,6 +39,15 @@ impl Document {
         escape::terminal(&cell.text(self.wording)).into_owned()
     }
 
+    fn narrowed(&self, cell: &Cell) -> String {
+        let lines = match cell {
+            Cell::Figure(value, interval) if !interval.is_empty() => vec![value, interval],
+            Cell::Abbreviated(_, lines) => lines.iter().collect(),
+            _ => return self.escaped(cell),
+        };
+        Vec::from_iter(lines.into_iter().map(|line| self.escaped(&line.into()))).join("\n")
+    }
+
     fn record(&self, row: &[Cell], short_cells: usize) -> String {
         let texts: Vec<_> = row.iter().map(|cell| cell.text(self.wording)).collect();
         let (short, long) = texts.split_at(short_cells);
@@ -58,12 +67,7 @@ impl Document {
         };
         let mut rows = texts(&|cell| self.escaped(cell));
         if total_width(&columns(&rows), GAP) > WIDTH.into() {
-            rows = texts(&|cell| match cell {
-                Cell::Figure(value, interval) if !interval.is_empty() => [value, interval]
-                    .map(|text| self.escaped(&text.into()))
-                    .join("\n"),
-                _ => self.escaped(cell),
-            });
+            rows = texts(&|cell| self.narrowed(cell));
         }
         let style = TableStyle::new().header_separator(LineStyle::none().fill('-'));
         table_lines(&rows, style, GAP, &[]).join("\n") + "\n"

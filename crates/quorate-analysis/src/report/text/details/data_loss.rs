@@ -3,7 +3,7 @@
 use super::row_label;
 use crate::diagnostic::message;
 use crate::estimate::Estimate;
-use crate::report::document::{Document, cells, headings};
+use crate::report::document::{Cell, Document, cells, headings};
 use crate::report::text::numbers;
 use crate::runner::RunOutcome;
 use crate::runner::data_loss::DataLossOutcome;
@@ -16,6 +16,8 @@ pub fn add(document: &mut Document, designs: &[RunOutcome]) {
             let label = row_label(designs, design, name);
             if loss.rpo_s.is_some() {
                 let [events, total, rpo, rto] = figures(loss);
+                let [rpo, rto] = [rpo, rto]
+                    .map(|(p50, p99)| Cell::Abbreviated(format!("{p50}, {p99}"), vec![p50, p99]));
                 rows.push(cells![label, events, total, rpo, rto]);
             } else {
                 lossless.push(label);

@@ -31,17 +31,28 @@ pub fn title(row: &Row, done: usize, total: usize) -> Diagnostic {
         .value("level", number("confidence"))
 }
 
+/// A text that a narrow table breaks after each `separator`.
+fn breakable(text: &str, separator: char) -> Cell {
+    Cell::Abbreviated(
+        text.to_owned(),
+        text.split_inclusive(separator).map(str::to_owned).collect(),
+    )
+}
+
 fn after_paths(columns: &Columns, cells: Vec<Cell>) -> Vec<Cell> {
     columns
         .paths()
         .iter()
-        .map(Cell::from)
+        .map(|path| breakable(path, '.'))
         .chain(cells)
         .collect()
 }
 
 fn after_values(row: &Row, cells: Vec<Cell>) -> Vec<Cell> {
-    row.values().map(Cell::from).chain(cells).collect()
+    row.values()
+        .map(|value| breakable(value, '='))
+        .chain(cells)
+        .collect()
 }
 
 /// Adds nines and downtime, or the first two measures of a study that has not kept those.
