@@ -520,7 +520,7 @@ fn texts_of_others_stay_text() {
         "{human}"
     );
     assert!(shown("csv").contains(",'=1+1,unbound,a | b <i>,'@x,"));
-    assert!(shown("md").contains("| =1+1 | a \\| b \\<i> | unbound | @x |"));
+    assert!(shown("md").contains("| =1+1 | unbound | a \\| b \\<i> | @x |"));
     let report: Value = serde_json::from_str(&shown("json")).expect("JSON");
     assert_eq!(report["claims"][1]["id"], "=1+1");
     let command = text(&report, "/claims/0/counterexample/command");

@@ -125,6 +125,6 @@ fn every_output_of_a_comparison_has_the_same_failover_time() {
     }
     let rates = text
         .lines()
-        .filter(|line| line.trim_end().ends_with("% succeed"));
+        .filter(|line| line.trim_end().ends_with("% succeed)"));
     assert_eq!(rates.count(), 1, "{text}");
 }

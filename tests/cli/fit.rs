@@ -261,7 +261,7 @@ fn the_command_writes_a_profile_once_and_suggests_a_valid_design() {
     let json: serde_json::Value =
         serde_json::from_str(&with(&["--format", "json"]).stdout).unwrap();
     assert_eq!(json["profile"], written);
-    assert!(with(&["--details"]).stdout.contains("If independent"));
+    assert!(with(&["--details"]).stdout.contains("if independent"));
     assert!(with(&["--lang", "ko"]).stdout.contains("예상 MTBF"));
     assert_eq!(with(&["--prior", "no-such-profile"]).code, Some(2));
 }

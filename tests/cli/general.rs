@@ -397,6 +397,17 @@ fn csv_has_the_published_columns() {
 }
 
 #[test]
+fn details_and_markdown_follow_the_language() {
+    for format in ["--details", "--format=md"] {
+        let text = with(&["compare", TWO, THREE], &[format, "--lang=ko"]);
+        assert!(text.contains("연간 다운타임 차이"), "{text}");
+        for english in ["availability", "downtime", "details-", "heading-"] {
+            assert!(!text.contains(english), "{english}: {text}");
+        }
+    }
+}
+
+#[test]
 fn markdown_is_a_table() {
     for first in [&["run", TWO][..], &["compare", TWO, THREE]] {
         let text = with(first, &["--format", "md"]);
@@ -405,8 +416,8 @@ fn markdown_is_a_table() {
             .split("\n\n")
             .filter(|part| part.starts_with('|'))
             .collect();
-        // Time availability, requests, and the decision of a comparison.
-        assert_eq!(tables.len(), first.len(), "{text}");
+        let details = with(first, &["--details"]);
+        assert_eq!(tables.len(), details.matches("\n---").count(), "{text}");
         assert!(tables[0].lines().count() >= 5, "{text}");
         for table in tables {
             let lines: Vec<&str> = table.lines().collect();

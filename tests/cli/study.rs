@@ -529,14 +529,14 @@ fn markup_in_values_and_names_stays_text_in_markdown() {
     let values = "[vary]\ndescription = [\"<b>a|b</b>\", \"two\\nlines\"]\n";
     change(&study, "[vary]\n", values);
     let table = succeeds(&["study", &study, "--format", "md"]);
-    assert_eq!(table.lines().count(), 2 + 14, "{table}");
+    assert_eq!(table.matches("\n|").count(), 2 + 14, "{table}");
     assert!(table.contains(r"| \<b>a\|b\</b> |") && table.contains("| two lines |"));
     let script = "name = '<b> ```'\n[[fault]]\nat = '1s'\ndo = 'crash'\nnodes = ['server1']\n";
     std::fs::write(place.join("script.toml"), script).unwrap();
     let files = ["two.toml", "script.toml"].map(|name| inside(&place, name));
     let timeline = succeeds(&["replay", &files[0], &files[1], "--format", "md"]);
     assert!(
-        timeline.starts_with("````text\n") && timeline.ends_with("\n````\n"),
+        timeline.starts_with("````text\n") && timeline.contains("\n````\n\n### Assumptions"),
         "{timeline}"
     );
 }

@@ -38,7 +38,7 @@ fn a_primary_loses_its_lag_as_often_as_it_fails() {
     support::within(&[system["rto_s"]["p50"].as_f64().unwrap()], 46.5, 47.5);
 
     let page = program::succeeds(&["run", &path("pair.toml"), "--format", "md"]);
-    assert!(page.contains("| pair | pg | "), "{page}");
+    assert!(page.contains("| pg | 1.99 "), "{page}");
 
     let study = "schema = 1\nscenarios = [\"pair.toml\"]\nservices = [\"write\"]\nmeasures = [\"lost_seconds\"]\n";
     std::fs::write(path("study.toml"), study).unwrap();

@@ -182,10 +182,10 @@ fn tables_show_request_availability_beside_time() {
     assert!(explained.contains("25.0% of requests fail"), "{explained}");
     let compared = text(&["compare", CAPACITY, OVERLOADED, "--details"]);
     assert!(
-        compared.contains("overloaded 74.9% 25%") && compared.contains("+25.0%"),
+        compared.contains("overloaded: api 4000 74.9% 25%") && compared.contains("+25.0%"),
         "{compared}"
     );
-    assert!(text(&["run", OVERLOADED, "--format", "md"]).contains("| overloaded | api | 74.9%"));
+    assert!(text(&["run", OVERLOADED, "--format", "md"]).contains("| api, by requests | 74.9%"));
     // 1.96 x 4,000 requests/s on 6,000: 131% busy, and 1 - 6000/7840 = 23.5% fail.
     let swept = text(&[
         "sweep",
