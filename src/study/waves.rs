@@ -8,7 +8,7 @@ use quorate_analysis::report::files::sweep::Row;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_runner::runner::request::EngineName;
 use quorate_runner::runner::share::Shares;
-use quorate_runner::runner::{Failure, RunOutcome, disaster, parallel};
+use quorate_runner::runner::{Failure, RunOutcome, parallel};
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
@@ -144,8 +144,8 @@ impl Batch<'_> {
         let mut run = run.cloned().map(Box::new);
         if let Some(run) = &mut run {
             run.fingerprint.clone_from(&plan.making.fingerprint);
-            if plan.terms.rpo_s != store.plans[twin].terms.rpo_s {
-                disaster::set_common_rpo(run, &self.scenario(index)?);
+            for data in &mut run.disaster_recovery {
+                data.rpo_target_s = plan.terms.rpo_s.or(data.rpo_target_s);
             }
         }
         Ok(Point { rows, run })

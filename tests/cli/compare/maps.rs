@@ -101,7 +101,7 @@ fn a_new_price_reuses_the_stored_simulation() {
 fn a_second_rpo_is_judged_as_if_it_were_simulated() {
     let place = Workspace::new("rpo-twins", &[]);
     let line = "sweep redis-sentinel --profile none --nodes 1,3 --replications 4 --rpo";
-    let (both, alone) = (format!("{line} 1us,30d"), format!("{line} 30d"));
+    let (both, reversed) = (format!("{line} 1us,30d"), format!("{line} 30d,1us"));
     let rows = place.rows(&both);
     assert_eq!(
         Vec::from_iter(
@@ -111,10 +111,10 @@ fn a_second_rpo_is_judged_as_if_it_were_simulated() {
         ),
         ["0", "1"]
     );
-    assert_eq!(rows.last(), place.rows(&alone).last());
+    assert!(place.rows(&reversed).iter().all(|row| rows.contains(row)));
     assert_eq!(
         place.json(&both)["points"].get(3),
-        Some(&place.json(&alone)["points"][1])
+        Some(&place.json(&reversed)["points"][2])
     );
 }
 

@@ -3,12 +3,11 @@
 //! Rates and restores are calculated by [`crate::scenario::data_set`]. The loss of a site that leaves
 //! a replica is simulated here. See docs/explanation/methods.md#disaster-recovery.
 
-use super::RunOutcome;
 use super::data_loss::systems_of;
 use super::failover_loss::{self, Losses};
 use super::without_causes;
 use crate::automaton::{Distribution, Nanos};
-use crate::diagnostic::{Diagnosed, Diagnostic, message};
+use crate::diagnostic::{Diagnostic, message};
 use crate::engine::simulate::Simulator;
 use crate::estimate::sample_quantile;
 use crate::model::{Model, build, with_width};
@@ -312,7 +311,7 @@ pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Vec<
         .collect()
 }
 
-/// Warns if the failovers could not be simulated, or if a met RPO relies on an assumed lag.
+/// Warns if the failovers could not be simulated, or if the verdict on an RPO relies on an assumed lag.
 pub fn cautions(scenario: &Scenario, all: &[DisasterRecovery]) -> Vec<Diagnostic> {
     if let Some(reason) = all.iter().find_map(|recovery| recovery.failure.as_ref()) {
         return vec![Diagnostic::warning("recovery-not-simulated").value("reason", reason)];
@@ -322,9 +321,7 @@ pub fn cautions(scenario: &Scenario, all: &[DisasterRecovery]) -> Vec<Diagnostic
             .causes
             .iter()
             .any(|cause| cause.cause == DisasterKind::Failover && cause.rpo_s > Some(0.0))
-            && recovery.rpo_target_s.is_some_and(|target_s| {
-                recovery.status(Objective::Rpo, target_s) == TargetStatus::Met
-            })
+            && recovery.rpo_target_s.is_some()
     };
     if !all.iter().any(allows_losses) {
         return Vec::new();
@@ -357,16 +354,6 @@ pub fn common_rpo_s(scenario: &Scenario) -> Option<f64> {
     (targets_s.values().all(|target_s| target_s == first)
         && scenario.data_sets.iter().all(inherits))
     .then_some(*first)
-}
-
-/// Adapts a record to a scenario that differs only in that RPO.
-pub fn set_common_rpo(record: &mut RunOutcome, scenario: &Scenario) {
-    let outdated = cautions(scenario, &record.disaster_recovery);
-    record.edit_diagnostics(|all| all.retain(|diagnostic| !outdated.contains(diagnostic)));
-    for data in &mut record.disaster_recovery {
-        data.rpo_target_s = common_rpo_s(scenario);
-    }
-    record.diagnose(cautions(scenario, &record.disaster_recovery));
 }
 
 /// Says what the RPO of a service without a data set leaves out.
