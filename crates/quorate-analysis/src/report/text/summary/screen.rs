@@ -419,6 +419,24 @@ mod tests {
     }
 
     #[test]
+    fn a_long_first_look_gives_up_its_cause_but_no_caution() {
+        for (rows, has_cause) in [(19, true), (20, false)] {
+            let mut summary = Summary {
+                max_lines: 40,
+                spare_rows: Some(Vec::new()),
+                ..summary(Language::English, rows, 1)
+            };
+            summary.cause(&message("details-root-unknown"));
+            let text = summary.render(None, false);
+            assert_eq!(text.lines().count(), FIRST_LOOK_LINES, "{text}");
+            assert!(
+                text.contains("Caution") && text.contains("root cause") == has_cause,
+                "{text}"
+            );
+        }
+    }
+
+    #[test]
     fn rows_and_cautions_that_do_not_fit_are_counted() {
         let text = summary(Language::English, 40, 5).render(Some("quorate advise a.toml"), false);
         assert_eq!(text.lines().count(), 12, "{text}");
