@@ -62,7 +62,7 @@ impl Variable for Timers {
 /// # use quorate_core as quorate;
 /// quorate::variables! {
 ///     /// What the servers know.
-///     struct Own {
+///     struct Variables {
 ///         /// Those that run, as seen last.
 ///         live: SetId,
 ///         /// For each of them: whom it hears.
@@ -74,7 +74,7 @@ impl Variable for Timers {
 /// use quorate::automaton::{Blueprint, SetId, Sets, Timers};
 ///
 /// let mut blueprint = Blueprint::<1>::new(vec!["a".into(), "b".into()]);
-/// let own = Own::register("raft", &mut blueprint);
+/// let own = Variables::register("raft", &mut blueprint);
 /// assert_eq!(blueprint.timer_info(own.beat.nth(1)).name, "b.raft.heartbeat");
 /// # let _ = (own.live, own.heard);
 /// ```

@@ -19,7 +19,7 @@ use crate::automaton::evaluate::{Count, Groups, LookupError, Set, Share, Test};
 use crate::automaton::{
     Automaton, Blueprint, Interest, Nanos, Node, NodeSet, Owner, Rights, SetId, Timer,
 };
-use crate::protocol::{self, Missing, Protocol, Site};
+use crate::protocol::{self, Missing, Protocol, ProtocolContext};
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::parameters::in_expression;
 use crate::scenario::{Files, OperatorSpec, Scenario, Target};
@@ -262,7 +262,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         let node_sets = Vec::from_iter(self.scenario.node_sets().cloned());
         for spec in &self.scenario.protocols {
             let owner = self.claim_owner();
-            let site = Site {
+            let ctx = ProtocolContext {
                 name: &spec.name,
                 nodes: spec.nodes.iter().map(|&i| Node(i as u16)).collect(),
                 parameters: &spec.parameters,
@@ -280,7 +280,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                 files,
                 missing: &missing,
             };
-            let built = match protocol::build(&spec.kind, &site, &mut self.blueprint) {
+            let built = match protocol::build(&spec.kind, &ctx, &mut self.blueprint) {
                 // Missing processes are reported first, all together.
                 Err(_) if !missing.borrow().is_empty() => continue,
                 Err(error) => return Err(error),

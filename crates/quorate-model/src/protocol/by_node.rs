@@ -1,7 +1,7 @@
 //! A parameter that is one number for all members, a list in their order, or a table by
 //! node name.
 
-use super::Site;
+use super::ProtocolContext;
 use crate::automaton::{Blueprint, Node};
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
@@ -10,18 +10,18 @@ use crate::scenario::reader;
 
 /// Reads integers from 0 to `high`, indexed by node. The default is 1.
 pub fn numbers<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     path: &str,
     members: &[Node],
     high: i64,
 ) -> Result<Vec<u64>> {
-    numbers_or(site, blueprint, path, members, high, 1)
+    numbers_or(ctx, blueprint, path, members, high, 1)
 }
 
 /// Like [`numbers`], with the given default.
 pub fn numbers_or<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     path: &str,
     members: &[Node],
@@ -29,19 +29,19 @@ pub fn numbers_or<const W: usize>(
     default: u64,
 ) -> Result<Vec<u64>> {
     let number = |item: &Item| reader::integer(item, 0, high).map(|n| n as u64);
-    values(site, blueprint, path, members, default, number)
+    values(ctx, blueprint, path, members, default, number)
 }
 
 /// Like [`numbers_or`], with `number` as the parser of each value.
 pub(crate) fn values<const W: usize, T: Copy>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     path: &str,
     members: &[Node],
     default: T,
     number: impl Fn(&Item) -> Result<T>,
 ) -> Result<Vec<T>> {
-    let item = site.parameters.item(path);
+    let item = ctx.parameters.item(path);
     let mut numbers = vec![default; blueprint.nodes()];
     match &item.value {
         Value::Array(list) => {
@@ -51,7 +51,7 @@ pub(crate) fn values<const W: usize, T: Copy>(
                     list.len(),
                     members.len()
                 );
-                return Err(site.parameters.error(path, message));
+                return Err(ctx.parameters.error(path, message));
             }
             for (node, item) in members.iter().zip(list) {
                 numbers[node.index()] = number(item)?;
@@ -64,7 +64,7 @@ pub(crate) fn values<const W: usize, T: Copy>(
                     let names = members
                         .iter()
                         .map(|node| blueprint.node_name(*node).to_owned());
-                    let message = format!("`{}` has no member `{}`", site.name, entry.key);
+                    let message = format!("`{}` has no member `{}`", ctx.name, entry.key);
                     ScenarioError::at(&entry.key_origin, message, "unknown member")
                         .maybe_help(suggestion(&entry.key, names))
                 })?;

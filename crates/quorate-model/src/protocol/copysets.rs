@@ -20,7 +20,7 @@
 //! NOT modelled: copying to other nodes (repair is that of the nodes), pieces that differ.
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site};
+use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::{
     Automaton, Blueprint, Command, Level, Node, NodeSet, Reason, SetId, Step, Timer,
 };
@@ -82,17 +82,17 @@ pub const ABOUT: About = About {
 
 impl<const W: usize> Copysets<W> {
     /// Reads the parameters and places the copies.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let name = site.name;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
+        let name = ctx.name;
         let copies = params.integer("copies", 1, 1024)? as usize;
-        if copies > site.nodes.len() {
-            let nodes = site.nodes.len();
+        if copies > ctx.nodes.len() {
+            let nodes = ctx.nodes.len();
             let message = format!("{copies} replicas do not fit on {nodes} nodes");
             return Err(params.error("copies", message));
         }
         let needed = params.integer("needed", 1, copies as i64)? as usize;
-        let alive = OptionalSet::read(site, "alive", site.members())?;
+        let alive = OptionalSet::read(ctx, "alive", ctx.members())?;
         if !alive.is_given() {
             return Err(params
                 .error("alive", "`alive` is not set, so no node can hold a replica")
@@ -102,19 +102,19 @@ impl<const W: usize> Copysets<W> {
         let sets = match params.word("placement", &PLACEMENTS)? {
             Placement::Random => {
                 let pieces = params.integer("pieces", 1, MAX_PIECES)? as usize;
-                random(&site.nodes, copies, pieces, &mut shuffle)
+                random(&ctx.nodes, copies, pieces, &mut shuffle)
             }
             Placement::Copysets => {
                 let min_width = copies.max(2) as i64 - 1;
                 let width = params.integer("scatter_width", min_width, 1024)? as usize;
                 let rounds = width.div_ceil(copies.max(2) - 1);
-                permuted(&site.nodes, copies, rounds, &mut shuffle)
+                permuted(&ctx.nodes, copies, rounds, &mut shuffle)
             }
-            Placement::Chained => chained(&site.nodes, copies),
-            Placement::Groups => groups(&site.nodes, copies),
+            Placement::Chained => chained(&ctx.nodes, copies),
+            Placement::Groups => groups(&ctx.nodes, copies),
         };
         let sets: Vec<NodeSet<W>> = sets.into_iter().collect();
-        let members = site.members();
+        let members = ctx.members();
         Ok(Copysets {
             name: name.to_owned(),
             members,

@@ -1,6 +1,6 @@
 //! One process on several nodes, as seen over the network: it answers, refuses or is silent.
 
-use super::Site;
+use super::ProtocolContext;
 use crate::automaton::{Node, NodeSet, SetId, Step};
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -16,11 +16,11 @@ pub struct Daemons<const W: usize> {
 
 impl<const W: usize> Daemons<W> {
     /// The process that the parameter `path` names.
-    pub fn of(site: &Site<'_>, path: &str) -> Result<Self> {
+    pub fn of(ctx: &ProtocolContext<'_>, path: &str) -> Result<Self> {
         Ok(Daemons {
-            members: site.members(),
-            process: site.process(path)?,
-            world: site.signals,
+            members: ctx.members(),
+            process: ctx.process(path)?,
+            world: ctx.signals,
         })
     }
 

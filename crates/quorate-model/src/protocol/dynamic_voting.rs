@@ -29,7 +29,7 @@
 //! different weight (static ones: `majority(votes(...))`), data lost by a bootstrap.
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::voting::{Ballot, Voting};
 use crate::automaton::{
     Automaton, Blueprint, Command, Mark, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
@@ -101,11 +101,11 @@ const ACTIONS: [&str; 1] = names(ABOUT.actions);
 
 impl<const W: usize> DynamicVoting<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let name = site.name;
-        let members = site.members();
-        let alive = OptionalSet::read(site, "alive", members)?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
+        let name = ctx.name;
+        let members = ctx.members();
+        let alive = OptionalSet::read(ctx, "alive", members)?;
         if !alive.is_given() {
             return Err(params
                 .error("alive", "`alive` is not set, so no replica can serve")
@@ -115,9 +115,9 @@ impl<const W: usize> DynamicVoting<W> {
             name: name.to_owned(),
             rule: params.word("rule", &RULES)?,
             members,
-            order: site.nodes.clone(),
+            order: ctx.nodes.clone(),
             alive,
-            reach: site.signals.reach,
+            reach: ctx.signals.reach,
             signals: Signals::register(name, members, blueprint),
         })
     }

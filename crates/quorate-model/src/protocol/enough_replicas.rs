@@ -1,7 +1,7 @@
 //! `min-replicas-to-write` of Redis: a master refuses writes unless enough replicas have answered
 //! recently. This limits the writes that an isolated master can lose.
 
-use super::Site;
+use super::ProtocolContext;
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
 use crate::scenario::error::Result;
 
@@ -21,8 +21,8 @@ pub struct Connected {
 }
 
 impl EnoughReplicas {
-    pub fn read(site: &Site<'_>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read(ctx: &ProtocolContext<'_>) -> Result<Self> {
+        let params = ctx.parameters;
         let lag = params.duration("min_replicas_max_lag")?;
         Ok(EnoughReplicas {
             // A lag of zero turns the check off.
@@ -73,12 +73,12 @@ pub(super) struct GoodReplicas {
 impl GoodReplicas {
     /// `copies` exceeds the number of every master.
     pub fn new<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         copies: usize,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let enough = EnoughReplicas::read(site)?;
-        let name = format!("{}.good_replicas", site.name);
+        let enough = EnoughReplicas::read(ctx)?;
+        let name = format!("{}.good_replicas", ctx.name);
         let count = if enough.matter() { copies } else { 0 };
         let last = (0..count).map(|_| blueprint.private_set(&name)).collect();
         Ok(GoodReplicas { enough, last })

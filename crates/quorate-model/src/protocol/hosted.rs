@@ -2,7 +2,7 @@
 
 pub(crate) use crate::world::timer::keep;
 
-use super::Site;
+use super::ProtocolContext;
 use super::optional_set::OptionalSet;
 use super::software::Software;
 use crate::automaton::narration::Remark;
@@ -68,23 +68,23 @@ pub(crate) fn any_of<const W: usize>(nodes: NodeSet<W>, step: &mut Step<'_, W>) 
 /// The names in the table `family`, which must not hide one of the `taken` signals. Only a manager
 /// that `has_vms` may have none.
 pub(crate) fn names<'a>(
-    site: &Site<'a>,
+    ctx: &ProtocolContext<'a>,
     family: &str,
     taken: super::Meanings,
     has_vms: bool,
 ) -> Result<&'a [String]> {
-    let params = site.parameters;
+    let params = ctx.parameters;
     let names = params.names(family);
     if names.is_empty() && !has_vms {
-        let error = params.error("process", format!("`{}` has no {family}", site.name));
+        let error = params.error("process", format!("`{}` has no {family}", ctx.name));
         return Err(error.help(format!(
             "add [protocol.{0}.{family}.NAME], or manager = \"{0}\" to a group of VMs",
-            site.name
+            ctx.name
         )));
     }
     for name in names {
         let is_signal = taken.iter().any(|(signal, _)| signal == name);
-        if is_signal || site.processes.iter().any(|(process, _)| process == name) {
+        if is_signal || ctx.processes.iter().any(|(process, _)| process == name) {
             let message = format!("`{name}` is already the name of a signal or a process");
             let error = params.error(&format!("{family}.{name}.start"), message);
             return Err(error.help(format!("rename the {family}; it needs no [process] table")));
@@ -96,26 +96,26 @@ pub(crate) fn names<'a>(
 impl<const W: usize> Hosted<W> {
     /// Reads `FAMILY.NAME` and registers its signals and timers.
     pub fn new(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         family: &str,
         name: &str,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let (params, members) = (site.parameters, site.members());
+        let (params, members) = (ctx.parameters, ctx.members());
         let path = |what: &str| format!("{family}.{name}.{what}");
-        let full = format!("{}.{name}", site.name);
-        let failure = params.distribution(&path("failure"), site.files)?;
+        let full = format!("{}.{name}", ctx.name);
+        let failure = params.distribution(&path("failure"), ctx.files)?;
         let life = (failure != Distribution::Never).then(|| {
             let timer = blueprint.timer(&full, "failure", TimerClass::Chance);
             (timer, blueprint.life_of_part(&failure, true))
         });
         Ok(Hosted {
             name: name.to_owned(),
-            boot: site.delay(&path("start"), blueprint)?,
+            boot: ctx.delay(&path("start"), blueprint)?,
             start_failure: params.share(&path("start_failure"))?,
-            needs: OptionalSet::read(site, &path("needs"), members)?,
+            needs: OptionalSet::read(ctx, &path("needs"), members)?,
             life,
-            software: Software::of(site, name),
+            software: Software::of(ctx, name),
             signals: Signals::register(&full, members, blueprint),
             vars: Variables::register(&full, blueprint),
         })

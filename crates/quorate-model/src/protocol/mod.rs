@@ -83,13 +83,13 @@ macro_rules! protocols {
         /// Builds a protocol instance of the given kind.
         pub fn build<const W: usize>(
             kind: &str,
-            site: &Site<'_>,
+            ctx: &ProtocolContext<'_>,
             blueprint: &mut Blueprint<W>,
         ) -> Result<Box<dyn Protocol<W>>> {
             match kind {
-                $($kind => Ok(Box::new($module::$type::<W>::new(site, blueprint)?)),)*
+                $($kind => Ok(Box::new($module::$type::<W>::new(ctx, blueprint)?)),)*
                 _ => Err(ScenarioError::at(
-                    site.parameters.origin(),
+                    ctx.parameters.origin(),
                     format!("there is no protocol `{kind}`"),
                     "unknown protocol",
                 )),
@@ -234,7 +234,7 @@ mod upcast {
 
 /// Where a protocol instance is set up.
 #[derive(Clone)]
-pub struct Site<'a> {
+pub struct ProtocolContext<'a> {
     /// The name of the instance; its signals begin with it.
     pub name: &'a str,
     /// Its nodes in the order in which the scenario lists them.
@@ -291,7 +291,7 @@ impl Missing {
 /// ([`Reason::until_somebody_acts`](crate::automaton::Reason::until_somebody_acts)).
 pub const SOMEBODY: &str = "somebody";
 
-impl Site<'_> {
+impl ProtocolContext<'_> {
     /// The network as a failure detector sees it whose heartbeats run between the members and
     /// `peers`. `what` names the heartbeats.
     pub(crate) fn channel<const W: usize>(
@@ -311,11 +311,11 @@ impl Site<'_> {
         })
     }
 
-    /// This site with the paths of a channel in place of the network's.
+    /// This context with the paths of a channel in place of the network's.
     pub(crate) fn through(&self, channel: Channel) -> Self {
-        let mut site = self.clone();
-        (site.signals.reach, site.signals.severed) = (channel.reach, channel.severed);
-        site
+        let mut ctx = self.clone();
+        (ctx.signals.reach, ctx.signals.severed) = (channel.reach, channel.severed);
+        ctx
     }
 
     /// The sets that it shares with the VMs that name it as their `manager`, if there are any.

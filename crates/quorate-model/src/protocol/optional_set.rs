@@ -1,6 +1,6 @@
 //! A parameter that is a set expression, or empty.
 
-use super::{Resolver, Site};
+use super::{ProtocolContext, Resolver};
 use crate::automaton::evaluate::Set;
 use crate::automaton::{NodeSet, SetId, State, Step};
 use crate::scenario::error::Result;
@@ -14,21 +14,21 @@ pub struct OptionalSet<const W: usize> {
 
 impl<const W: usize> OptionalSet<W> {
     /// Reads the parameter `path`; `otherwise` is its value where it is empty.
-    pub fn read(site: &Site<'_>, path: &str, otherwise: NodeSet<W>) -> Result<Self> {
+    pub fn read(ctx: &ProtocolContext<'_>, path: &str, otherwise: NodeSet<W>) -> Result<Self> {
         Ok(OptionalSet {
-            text: site.parameters.set(path)?,
+            text: ctx.parameters.set(path)?,
             set: Set::Fixed(otherwise),
         })
     }
 
     /// Reads a parameter that has no default; `help` says what to write.
-    pub fn required(site: &Site<'_>, path: &str, help: &str) -> Result<Self> {
-        let set = Self::read(site, path, NodeSet::EMPTY)?;
+    pub fn required(ctx: &ProtocolContext<'_>, path: &str, help: &str) -> Result<Self> {
+        let set = Self::read(ctx, path, NodeSet::EMPTY)?;
         match set.is_given() {
             true => Ok(set),
-            false => Err(site
+            false => Err(ctx
                 .parameters
-                .error(path, format!("`{}` needs `{path}`", site.name))
+                .error(path, format!("`{}` needs `{path}`", ctx.name))
                 .help(help)),
         }
     }

@@ -23,7 +23,7 @@
 //! pages that nobody reads (the operator's `notices`), restoring pending alerts after a restart.
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site};
+use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
     Timer, Timers,
@@ -113,11 +113,11 @@ variables! {
 
 impl<const W: usize> Prometheus<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let name = site.name;
-        let targets = site.nodes_or("targets", blueprint.all_nodes(), blueprint)?;
-        let watches = OptionalSet::read(site, "watches", targets)?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
+        let name = ctx.name;
+        let targets = ctx.nodes_or("targets", blueprint.all_nodes(), blueprint)?;
+        let watches = OptionalSet::read(ctx, "watches", targets)?;
         if !watches.is_given() {
             return Err(params
                 .error("watches", "`watches` is not set, so no alert can fire")
@@ -137,7 +137,7 @@ impl<const W: usize> Prometheus<W> {
             // Prometheus lowers the default timeout to the interval.
             scrape_timeout = scrape_interval;
         }
-        let views = site
+        let views = ctx
             .nodes
             .iter()
             .map(|node| {
@@ -145,11 +145,11 @@ impl<const W: usize> Prometheus<W> {
                 View::register(&view, *node, blueprint)
             })
             .collect();
-        let signals = Signals::register(name, site.members(), blueprint);
+        let signals = Signals::register(name, ctx.members(), blueprint);
         blueprint.set_domain(signals.alert, targets);
         Ok(Prometheus {
             name: name.to_owned(),
-            members: site.members(),
+            members: ctx.members(),
             targets,
             watches,
             scrape_interval,
@@ -160,8 +160,8 @@ impl<const W: usize> Prometheus<W> {
             group_interval: params.positive_duration("group_interval")?,
             groups_by_instance: params
                 .word("group_by", &[("alertname", false), ("instance", true)])?,
-            world: site.signals,
-            process: site.process("process")?,
+            world: ctx.signals,
+            process: ctx.process("process")?,
             views,
             signals,
             seen_live: blueprint.private_set(&format!("{name}.seen_live")),

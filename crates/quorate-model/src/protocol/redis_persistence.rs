@@ -20,7 +20,7 @@
 //! Not modelled: the time to save and to load; the snapshot that a full synchronisation leaves on
 //! the disk; a disk that is empty after a restart; settings that differ between servers.
 
-use super::Site;
+use super::ProtocolContext;
 use crate::automaton::gray::DiskRule;
 use crate::automaton::{Blueprint, Nanos, Node, SetId, State};
 use crate::scenario::error::Result;
@@ -40,8 +40,8 @@ pub(super) enum Persistence {
 }
 
 impl Persistence {
-    pub fn read(site: &Site<'_>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read(ctx: &ProtocolContext<'_>) -> Result<Self> {
+        let params = ctx.parameters;
         let policies = [
             ("always", Nanos::ZERO),
             ("everysec", Nanos::SECOND),
@@ -77,8 +77,8 @@ impl Persistence {
     }
 
     /// Whether the scenario chooses a kind of persistence.
-    pub fn is_stated(site: &Site<'_>) -> bool {
-        site.parameters.is_own("save") || site.parameters.is_own("appendonly")
+    pub fn is_stated(ctx: &ProtocolContext<'_>) -> bool {
+        ctx.parameters.is_own("save") || ctx.parameters.is_own("appendonly")
     }
 
     /// See [`Volatile::save_interval`](crate::automaton::Volatile::save_interval). `up` is `node.up`.

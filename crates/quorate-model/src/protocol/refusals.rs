@@ -1,6 +1,6 @@
 //! A process that refuses new connections and keeps those that are open.
 
-use super::Site;
+use super::ProtocolContext;
 use super::daemons::Daemons;
 use crate::automaton::{Blueprint, NodeSet, SetId, Step};
 use crate::data::parameters::GrayKind;
@@ -11,11 +11,11 @@ pub(crate) struct Refusals(pub Option<SetId>);
 
 impl Refusals {
     pub fn of<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         daemons: &Daemons<W>,
         blueprint: &Blueprint<W>,
     ) -> Self {
-        let basis = site.parameters.basis();
+        let basis = ctx.parameters.basis();
         let has_rule = basis.is_some_and(|basis| basis.gray.contains(&GrayKind::Refusal));
         Refusals(
             blueprint

@@ -22,7 +22,7 @@
 //! found before they matter (scrubbing; lower `damaged` by it).
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Mark, Node, NodeSet, Reason, SetId, Step, Timer, Timers,
 };
@@ -92,23 +92,23 @@ variables! {
 
 impl<const W: usize> Resync<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let name = site.name;
-        let members = site.members();
-        let alive = OptionalSet::read(site, "alive", members)?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
+        let name = ctx.name;
+        let members = ctx.members();
+        let alive = OptionalSet::read(ctx, "alive", members)?;
         if !alive.is_given() {
             return Err(params
                 .error("alive", "`alive` is not set, so no node can hold a replica")
                 .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
         }
-        site.may_need_somebody(blueprint);
+        ctx.may_need_somebody(blueprint);
         Ok(Resync {
             name: name.to_owned(),
             members,
-            order: site.nodes.clone(),
+            order: ctx.nodes.clone(),
             alive,
-            copy: blueprint.delay(&params.distribution("copy", site.files)?),
+            copy: blueprint.delay(&params.distribution("copy", ctx.files)?),
             at_a_time: params.integer("at_a_time", 1, 1024)? as usize,
             total: params.word("after_total_loss", &TOTAL_LOSS)?,
             damaged: params.share("damaged")?,

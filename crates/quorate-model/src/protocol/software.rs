@@ -3,7 +3,7 @@
 //!
 //! It is a process on every node of the protocol, and matters only where the part runs.
 
-use super::Site;
+use super::ProtocolContext;
 use crate::automaton::{Command, KillTarget, NodeSet, ProcessCommand, SetId, Step};
 use crate::world::process::ProcessSignals;
 
@@ -16,14 +16,14 @@ pub(crate) struct Software<const W: usize> {
 
 impl<const W: usize> Software<W> {
     /// The software of a part, if the scenario has it.
-    pub fn of(site: &Site<'_>, part: &str) -> Option<Self> {
-        let name = format!("{}.{part}", site.name);
-        let (_, process) = site.processes.iter().find(|(other, _)| *other == name)?;
+    pub fn of(ctx: &ProtocolContext<'_>, part: &str) -> Option<Self> {
+        let name = format!("{}.{part}", ctx.name);
+        let (_, process) = ctx.processes.iter().find(|(other, _)| *other == name)?;
         Some(Software {
             name,
-            nodes: site.members(),
+            nodes: ctx.members(),
             process: *process,
-            running: site.signals.running,
+            running: ctx.signals.running,
         })
     }
 

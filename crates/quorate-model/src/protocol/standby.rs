@@ -19,7 +19,7 @@
 //! NOT modelled: spares that fail unseen, time to switch back.
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site};
+use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Nanos, Node, NodeCommand, NodeSet, Reason, SetId, Step,
     Timer, TimerClass, Timers,
@@ -71,16 +71,16 @@ pub const ABOUT: About = About {
 
 impl<const W: usize> Standby<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let name = site.name;
-        let members = site.members();
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
+        let name = ctx.name;
+        let members = ctx.members();
         let wanted = params.integer("active", 1, 1024)? as usize;
         if wanted > members.len() {
             let message = format!("{wanted} nodes cannot be active among {}", members.len());
             return Err(params.error("active", message));
         }
-        let alive = OptionalSet::read(site, "alive", members)?;
+        let alive = OptionalSet::read(ctx, "alive", members)?;
         if !alive.is_given() {
             return Err(params
                 .error("alive", "`alive` is not set, so no node can be active")
@@ -89,10 +89,10 @@ impl<const W: usize> Standby<W> {
         Ok(Standby {
             name: name.to_owned(),
             members,
-            order: site.nodes.clone(),
+            order: ctx.nodes.clone(),
             wanted,
             alive,
-            takes_over: blueprint.delay(&params.distribution("takes_over", site.files)?),
+            takes_over: blueprint.delay(&params.distribution("takes_over", ctx.files)?),
             starts: params.share("starts")?,
             preempt: params.flag("preempt")?,
             signals: Signals::register(name, members, blueprint),

@@ -3,7 +3,7 @@
 //! Where systemd restarts it, that repeats for as long as the cluster is missing. Only the first exit
 //! is simulated. When the daemon can join again, its place in the cycle is drawn.
 
-use super::Site;
+use super::ProtocolContext;
 use super::daemons::Daemons;
 use crate::automaton::{
     Blueprint, Command, Delay, Nanos, Node, NodeSet, ProcessCommand, SetId, Step, Timer, Waits,
@@ -35,17 +35,17 @@ variables! {
 
 impl<const W: usize> StartDeadline<W> {
     pub fn new(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         daemons: Daemons<W>,
         limit: Nanos,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
         Ok(StartDeadline {
-            process: site.parameters.text("process")?.to_owned(),
+            process: ctx.parameters.text("process")?.to_owned(),
             daemons,
             limit,
             absence: None,
-            vars: Variables::register(site.name, blueprint),
+            vars: Variables::register(ctx.name, blueprint),
         })
     }
 

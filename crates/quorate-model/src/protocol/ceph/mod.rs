@@ -34,7 +34,7 @@ mod osd_map;
 mod pool;
 
 use super::daemons::Daemons;
-use super::{About, Protocol, Site};
+use super::{About, Protocol, ProtocolContext};
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Nanos, NodeCommand, NodeSet, Reason, SetId, Step, Timer,
     Waits,
@@ -137,18 +137,18 @@ pub(crate) const ABOUT: About = About {
 
 impl<const W: usize> Ceph<W> {
     /// Reads the parameters, and registers signals and timers.
-    pub(crate) fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, all) = (site.parameters, site.name, blueprint.all_nodes());
-        let tiebreakers = site.nodes_or("tiebreaker", NodeSet::EMPTY, blueprint)?;
+    pub(crate) fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name, all) = (ctx.parameters, ctx.name, blueprint.all_nodes());
+        let tiebreakers = ctx.nodes_or("tiebreaker", NodeSet::EMPTY, blueprint)?;
         let mut count = params.integer("monitors", 0, 1024)? as usize;
-        if count > site.nodes.len() {
+        if count > ctx.nodes.len() {
             // An even number of monitors tolerates no more failures than one fewer.
-            count = site.nodes.len() - (site.nodes.len() + tiebreakers.len() + 1) % 2;
+            count = ctx.nodes.len() - (ctx.nodes.len() + tiebreakers.len() + 1) % 2;
         }
-        let members = NodeSet::from_iter(site.nodes.iter().take(count).copied());
+        let members = NodeSet::from_iter(ctx.nodes.iter().take(count).copied());
         let monitors = Daemons {
             members: members | tiebreakers,
-            ..Daemons::of(site, "monitor_process")?
+            ..Daemons::of(ctx, "monitor_process")?
         };
         let running = blueprint.set_info(monitors.process.works).domain;
         if monitors.members.is_empty() || !monitors.members.is_subset(running) {
@@ -159,7 +159,7 @@ impl<const W: usize> Ceph<W> {
             let help = "the monitors are the first `monitors` members and the `tiebreaker`";
             return Err(params.error("monitors", message).help(help));
         }
-        let signals = Signals::register(name, site.members(), blueprint);
+        let signals = Signals::register(name, ctx.members(), blueprint);
         blueprint.set_domain(signals.available, all);
         blueprint.set_domain(signals.quorum, monitors.members);
         let report_timeout = params.positive_duration("mon_osd_report_timeout")?;
@@ -167,21 +167,21 @@ impl<const W: usize> Ceph<W> {
         Ok(Ceph {
             name: name.to_owned(),
             all,
-            osds: Daemons::of(site, "process")?,
+            osds: Daemons::of(ctx, "process")?,
             monitors,
-            pool: Pool::read(site, blueprint)?,
+            pool: Pool::read(ctx, blueprint)?,
             noout: params.word("noout", &NOOUT)?,
             min_down_reporters: params.integer("mon_osd_min_down_reporters", 1, 1024)? as usize,
             min_up_ratio: params.share("mon_osd_min_up_ratio")?,
             min_in_ratio: params.share("mon_osd_min_in_ratio")?,
             times: Times {
-                election: site.delay("election", blueprint)?,
-                grace: (site.delay("report", blueprint)?)
+                election: ctx.delay("election", blueprint)?,
+                grace: (ctx.delay("report", blueprint)?)
                     .plus(params.positive_duration("osd_heartbeat_grace")?),
                 beacon: Delay::after(report_timeout.since(beacon_interval), beacon_interval),
-                peering: site.delay("peering", blueprint)?,
+                peering: ctx.delay("peering", blueprint)?,
                 down_out: params.duration("mon_osd_down_out_interval")?,
-                read_lease: site.delay("read_lease", blueprint)?,
+                read_lease: ctx.delay("read_lease", blueprint)?,
             },
             signals,
             vars: Variables::register(name, blueprint),

@@ -2,7 +2,7 @@
 //! combination of hosts which its rule allows holds one, so the worst combination decides.
 
 use crate::automaton::{Blueprint, Nanos, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::scenario::units;
 
@@ -37,8 +37,8 @@ pub(super) struct Pool<const W: usize> {
 }
 
 impl<const W: usize> Pool<W> {
-    pub fn read(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let (params, members) = (site.parameters, site.members::<W>());
+    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
+        let (params, members) = (ctx.parameters, ctx.members::<W>());
         let size = params.integer("size", 1, 10)? as usize;
         let osds_per_host = params.integer("osds_per_host", 1, 1000)? as usize;
         let hosts = || members.iter().map(NodeSet::single).collect();
@@ -47,7 +47,7 @@ impl<const W: usize> Pool<W> {
             Domain::Osd => (hosts(), size, osds_per_host),
             Domain::Host => (hosts(), 1, 1),
             Domain::Zone => {
-                let zones = zones(site, blueprint)?;
+                let zones = zones(ctx, blueprint)?;
                 let per_zone = size.div_ceil(zones.len());
                 (zones, per_zone, 1)
             }
@@ -77,12 +77,12 @@ impl<const W: usize> Pool<W> {
             backfillfull_ratio: params.share("backfillfull_ratio")?,
             bytes_per_s,
         };
-        pool.check(site).map(|()| pool)
+        pool.check(ctx).map(|()| pool)
     }
 
     /// Refuses a pool that takes no writes with all hosts up.
-    fn check(&self, site: &Site<'_>) -> Result<()> {
-        let (params, members) = (site.parameters, site.members());
+    fn check(&self, ctx: &ProtocolContext<'_>) -> Result<()> {
+        let (params, members) = (ctx.parameters, ctx.members());
         let (copies, min_size) = (self.copies(members), self.min_size);
         if copies < min_size {
             let message = format!(
@@ -173,10 +173,13 @@ impl<const W: usize> Pool<W> {
 }
 
 /// The members by zone.
-fn zones<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Vec<NodeSet<W>>> {
+fn zones<const W: usize>(
+    ctx: &ProtocolContext<'_>,
+    blueprint: &Blueprint<W>,
+) -> Result<Vec<NodeSet<W>>> {
     let mut sites = blueprint.sites().to_vec();
     sites.sort_by_key(NodeSet::len);
-    let (mut zones, mut left) = (Vec::new(), site.members());
+    let (mut zones, mut left) = (Vec::new(), ctx.members());
     for site in sites {
         zones.extend(Some(site & left).filter(|zone| !zone.is_empty()));
         left -= site;
@@ -185,7 +188,7 @@ fn zones<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Ve
         None => Ok(zones),
         Some(node) => {
             let message = format!("`{}` is in no zone", blueprint.node_name(node));
-            let error = site.parameters.error("failure_domain", message);
+            let error = ctx.parameters.error("failure_domain", message);
             Err(error.help("spread the hosts with `zones`, or write failure_domain = \"host\""))
         }
     }

@@ -5,7 +5,7 @@ use crate::automaton::gray::Gray;
 use crate::automaton::{Blueprint, Nanos, Node, NodeSet, SetId, Step};
 use crate::data::operations;
 use crate::protocol::pool::{Forwarding, Members, Pool, Route};
-use crate::protocol::{Resolver, Site};
+use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::ProtocolSpec;
 use crate::scenario::error::Result;
 use crate::scenario::parameters::LocatedSet;
@@ -65,16 +65,16 @@ pub struct Written {
 impl Written {
     fn new<const W: usize>(
         system: &ProtocolSpec,
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
     ) -> Written {
         let stale = operations::of(&system.kind).stale.as_ref();
         Written {
             system: system.name.clone(),
-            receivers: blueprint.private_set(&format!("{}.receivers", site.name)),
+            receivers: blueprint.private_set(&format!("{}.receivers", ctx.name)),
             stale: stale
                 .and_then(|signal| blueprint.signal_named(&format!("{}.{signal}", system.name))),
-            kept: blueprint.private_set(&format!("{}.kept", site.name)),
+            kept: blueprint.private_set(&format!("{}.kept", ctx.name)),
         }
     }
 }
@@ -111,7 +111,11 @@ pub struct Leg<const W: usize> {
 }
 
 impl<const W: usize> Leg<W> {
-    pub fn new(leg: &path::Leg<'_>, site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Self {
+    pub fn new(
+        leg: &path::Leg<'_>,
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Self {
         let (entry_kind, holders, receiver) = match &leg.entrance {
             Entrance::Any => (EntryKind::Any, None, None),
             Entrance::Dns => (EntryKind::Dns, None, None),
@@ -123,13 +127,13 @@ impl<const W: usize> Leg<W> {
             ),
         };
         let process = |name: Option<&str>| {
-            let entry = site.processes.iter().find(|entry| Some(entry.0) == name);
+            let entry = ctx.processes.iter().find(|entry| Some(entry.0) == name);
             entry.map(|(_, signals)| *signals)
         };
-        let listener = process(leg.listener(site.protocols));
+        let listener = process(leg.listener(ctx.protocols));
         let spec = leg.balancer.map(|(spec, _)| spec);
         let balancing = process(spec.and_then(|spec| spec.parameters.text_if_any("process")));
-        let systems = leg.written(site.protocols);
+        let systems = leg.written(ctx.protocols);
         let is_direct = spec.is_none() && matches!(entry_kind, EntryKind::Any | EntryKind::Hosts);
         let discovery = systems.iter().filter(|_| is_direct).find_map(|system| {
             let names = operations::of(&system.kind).discovery.as_ref()?;
@@ -147,7 +151,7 @@ impl<const W: usize> Leg<W> {
         Leg {
             written: systems
                 .iter()
-                .map(|system| Written::new(system, site, blueprint))
+                .map(|system| Written::new(system, ctx, blueprint))
                 .collect(),
             discovery,
             entry_kind,
@@ -162,13 +166,13 @@ impl<const W: usize> Leg<W> {
                 routes: Vec::new(),
             }),
             ok: Linked::new(Some(leg.servers.clone())),
-            stalling: Linked::new(leg.stalling(site.protocols)),
+            stalling: Linked::new(leg.stalling(ctx.protocols)),
             listener,
             domain: listener.map_or(blueprint.all_nodes(), |process| {
                 blueprint.set_info(process.works).domain
             }),
             refusing: [listener, balancing].map(|daemon| blueprint.gray.refusing(daemon?.works)),
-            world: site.signals,
+            world: ctx.signals,
             gray: blueprint.gray.wired.map(|_| blueprint.gray.clone()),
         }
     }

@@ -44,7 +44,7 @@ mod writes;
 
 use super::connection::Retransmissions;
 use super::pool::Pool;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::variables::Variable;
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Level, Mark, NodeSet, Reason, SetId, Step, Timer, Waits,
@@ -160,18 +160,18 @@ fn keep<const W: usize>(timer: Timer, delay: Option<Delay>, step: &mut Step<'_, 
 
 impl<const W: usize> Client<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let name = site.name;
-        let path = Path::read(site.parameters.item(path::KEY), site.protocols)?;
-        let first = Leg::new(&path.first, site, blueprint);
-        let calls = path.calls.iter().map(|leg| Leg::new(leg, site, blueprint));
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let name = ctx.name;
+        let path = Path::read(ctx.parameters.item(path::KEY), ctx.protocols)?;
+        let first = Leg::new(&path.first, ctx, blueprint);
+        let calls = path.calls.iter().map(|leg| Leg::new(leg, ctx, blueprint));
         let calls = calls.collect();
         let signals = Signals::register(name, first.domain, blueprint);
         if let Some(balancers) = &first.balancers {
             blueprint.set_domain(signals.entry, balancers.members);
             blueprint.set_domain(signals.hanging, balancers.members);
         }
-        let settings = Settings::read(site, blueprint)?;
+        let settings = Settings::read(ctx, blueprint)?;
         let loss = (settings.is_pooled).then(|| Loss::new(name, settings.timeout, blueprint));
         let fronts = first
             .balancers
@@ -190,7 +190,7 @@ impl<const W: usize> Client<W> {
             first,
             calls,
             settings,
-            up: site.signals.up,
+            up: ctx.signals.up,
             signals,
             success: blueprint.level(&format!("{name}.success"), FULL_SUCCESS),
             vars: Variables::register(name, blueprint),

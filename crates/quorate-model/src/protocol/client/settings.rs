@@ -1,7 +1,7 @@
 //! How clients connect, and when they give up.
 
 use crate::automaton::{Blueprint, Delay, Nanos};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::scenario::path;
 
@@ -36,16 +36,19 @@ pub struct Settings {
 }
 
 impl Settings {
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
         let unless_off = |key| Ok(Some(params.duration(key)?).filter(|time| *time > Nanos::ZERO));
         let limit: Result<Option<Nanos>> = unless_off("tcp_user_timeout");
-        let default_tcp_timeout = site.delay("tcp_retransmission_timeout", blueprint)?;
+        let default_tcp_timeout = ctx.delay("tcp_retransmission_timeout", blueprint)?;
         let connect_timeout = params.positive_duration("connect_timeout")?;
         let discovery = unless_off("discovery_timeout")?;
         let kernel = Nanos::from_seconds(
             params
-                .distribution("tcp_retransmission_timeout", site.files)?
+                .distribution("tcp_retransmission_timeout", ctx.files)?
                 .mean(),
         );
         Ok(Settings {

@@ -50,7 +50,7 @@ mod machines;
 mod reasons;
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
@@ -230,8 +230,8 @@ variables! {
 }
 
 impl<const W: usize> Settings<W> {
-    fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
         let max_vms = 1_000_000;
         let vms = params.integer("vms_per_host", 0, max_vms)? as u64;
         let ha_vms = params.integer("ha_vms_per_host", 0, max_vms)? as u64;
@@ -243,9 +243,9 @@ impl<const W: usize> Settings<W> {
             return Err(params.error("capacity", "a host has more VMs than it can run"));
         }
         let targets = match (params.flag("ha_tag")?, params.set("ha_tag_hosts")?) {
-            (false, _) => site.members(),
+            (false, _) => ctx.members(),
             (true, None) => NodeSet::EMPTY,
-            (true, Some(_)) => site.fixed_nodes("ha_tag_hosts", blueprint)?,
+            (true, Some(_)) => ctx.fixed_nodes("ha_tag_hosts", blueprint)?,
         };
         let poll = params.positive_duration("health.poll")?;
         let (interval, factor) = (
@@ -256,7 +256,7 @@ impl<const W: usize> Settings<W> {
         let pause = params.positive_duration("activity.interval")?;
         let gaps = params.integer("activity.attempts", 1, 1000)? as u64 - 1;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
         Ok(Settings {
             storage: params.word("storage_kind", &STORAGE)?,
@@ -304,9 +304,9 @@ impl<const W: usize> Settings<W> {
 
 impl<const W: usize> Cloudstack<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (name, hosts) = (site.name, site.members());
-        let settings = Settings::read(site, blueprint)?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (name, hosts) = (ctx.name, ctx.members());
+        let settings = Settings::read(ctx, blueprint)?;
         let total = (settings.ha_vms + settings.plain_vms) * hosts.len() as u64;
         let levels = Levels {
             running: blueprint.level(&format!("{name}.running"), total),
@@ -316,12 +316,12 @@ impl<const W: usize> Cloudstack<W> {
             name: name.to_owned(),
             hosts,
             settings,
-            management: OptionalSet::read(site, "management", hosts)?,
-            storage: OptionalSet::read(site, "storage", hosts)?,
-            primary: OptionalSet::read(site, "primary_storage", hosts)?,
-            oobm: OptionalSet::read(site, "oobm", hosts)?,
-            vms: site.vms(blueprint),
-            world: site.signals,
+            management: OptionalSet::read(ctx, "management", hosts)?,
+            storage: OptionalSet::read(ctx, "storage", hosts)?,
+            primary: OptionalSet::read(ctx, "primary_storage", hosts)?,
+            oobm: OptionalSet::read(ctx, "oobm", hosts)?,
+            vms: ctx.vms(blueprint),
+            world: ctx.signals,
             signals: Signals::register(name, hosts, blueprint),
             levels,
             vars: Variables::register(name, blueprint),

@@ -23,7 +23,7 @@
 //! id, the real one delivers nothing, but is told so only after 18 s or much more (M).
 
 use crate::automaton::{Blueprint, Delay, Distribution, Nanos, Node, NodeSet, Sets, Step};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use libm::log1p;
 
@@ -47,13 +47,13 @@ pub struct BrokenPath {
 
 impl BrokenPath {
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         token: Nanos,
         consensus: Nanos,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
         const SYNCHRONIZED: &str = "broken_path.synchronized";
-        let params = site.parameters;
+        let params = ctx.parameters;
         let synchronized = params.share(SYNCHRONIZED)?;
         if synchronized < 0.001 {
             let message = format!("`{SYNCHRONIZED}` must be at least 0.1%");

@@ -59,7 +59,7 @@ mod votes;
 
 use super::membership::Membership;
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Node, NodeSet, Reason, SetId, Sets, Step, Timer, Timers,
@@ -166,34 +166,34 @@ variables! {
 
 impl<const W: usize> Corosync<W> {
     /// Sets up an instance and its signals.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (name, params) = (site.name, site.parameters);
-        let process = site.process("process")?;
-        let members = site.members::<W>();
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (name, params) = (ctx.name, ctx.parameters);
+        let process = ctx.process("process")?;
+        let members = ctx.members::<W>();
         if let Some(node) = (members - blueprint.set_info(process.works).domain).first() {
             let node = blueprint.node_name(node);
             let message =
                 format!("`{name}` has the member `{node}`, which does not run its process");
             return Err(params.error("process", message));
         }
-        let order: Vec<Node> = site.nodes.clone();
+        let order: Vec<Node> = ctx.nodes.clone();
         if order.len() > MAX_MEMBERS {
             let message = format!("`{name}` has {} members", order.len());
             return Err(params.error("process", message).help(format!(
                 "the limit is {MAX_MEMBERS}; select the members with on = [...]"
             )));
         }
-        let timing = Timing::read(site, blueprint, order.len())?;
-        let device = settings::device(site, blueprint, &order)?;
-        let rules = settings::rules(site, blueprint, &order, device.as_ref())?;
-        let server = settings::server(site, blueprint, members)?;
-        let channel = site.channel("knet", timing.pings, members, blueprint);
+        let timing = Timing::read(ctx, blueprint, order.len())?;
+        let device = settings::device(ctx, blueprint, &order)?;
+        let rules = settings::rules(ctx, blueprint, &order, device.as_ref())?;
+        let server = settings::server(ctx, blueprint, members)?;
+        let channel = ctx.channel("knet", timing.pings, members, blueprint);
         Ok(Corosync {
             name: name.to_owned(),
             members,
-            world: site.through(channel).signals,
+            world: ctx.through(channel).signals,
             process,
-            second_link: OptionalSet::read(site, "second_link", NodeSet::EMPTY)?,
+            second_link: OptionalSet::read(ctx, "second_link", NodeSet::EMPTY)?,
             timing,
             links: Links::new(name, &order, blueprint),
             totem: Totem::new(name, blueprint),

@@ -6,7 +6,7 @@ use super::votes::{Rules, TieBreaker};
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
 use crate::protocol::optional_set::OptionalSet;
-use crate::protocol::{Site, by_node};
+use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::Result;
 
 /// Each pair of members has a timer of its own, so their number is kept small.
@@ -43,19 +43,19 @@ fn milliseconds(count: f64) -> Nanos {
 }
 
 /// The value of a parameter, or `derived` if it is zero.
-fn or_derived(site: &Site<'_>, path: &str, derived: Nanos) -> Result<Nanos> {
-    let given = site.parameters.duration(path)?;
+fn or_derived(ctx: &ProtocolContext<'_>, path: &str, derived: Nanos) -> Result<Nanos> {
+    let given = ctx.parameters.duration(path)?;
     Ok(if given == Nanos::ZERO { derived } else { given })
 }
 
 impl Timing {
     /// Reads the timing of a cluster with `members` nodes.
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
         members: usize,
     ) -> Result<Timing> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         // With one or two nodes the coefficient does not apply.
         let extra = params
             .duration("token_coefficient")?
@@ -68,22 +68,22 @@ impl Timing {
         let hold_ms = (retransmit_ms * 0.8 - ROUNDING_MILLISECONDS)
             .floor()
             .max(1.0);
-        let hold = or_derived(site, "hold", milliseconds(hold_ms))?;
+        let hold = or_derived(ctx, "hold", milliseconds(hold_ms))?;
         if hold >= token {
             return Err(params.error("hold", "hold must be shorter than the token timeout"));
         }
-        let consensus = or_derived(site, "consensus", milliseconds(1.2 * token_ms))?;
+        let consensus = or_derived(ctx, "consensus", milliseconds(1.2 * token_ms))?;
         let pongs = params.integer("knet.pong_count", 1, 255)? as u64;
         let interval = Nanos(token.0 / (2 * pongs));
-        let interval = or_derived(site, "knet.ping_interval", interval)?;
+        let interval = or_derived(ctx, "knet.ping_interval", interval)?;
         let tick = params.positive_duration("knet.tick")?;
         let period = tick.times(interval.0.div_ceil(tick.0));
         let pong_time = period.times(pongs);
-        let timeout = or_derived(site, "knet.ping_timeout", Nanos(token.0 / pongs))?;
+        let timeout = or_derived(ctx, "knet.ping_timeout", Nanos(token.0 / pongs))?;
         let healed = pong_time + params.duration("overhead.heal")?;
-        let broken_path = BrokenPath::read(site, token, consensus, blueprint)?;
+        let broken_path = BrokenPath::read(ctx, token, consensus, blueprint)?;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
         Ok(Timing {
             token_loss: Delay::Uniform {
@@ -119,13 +119,13 @@ impl Timing {
 
 /// The rules of votequorum; refuses what corosync refuses or silently disables.
 pub fn rules<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     members: &[Node],
     device: Option<&DeviceSettings>,
 ) -> Result<Rules> {
-    let params = site.parameters;
-    let votes = by_node::numbers(site, blueprint, "quorum.votes", members, MAX_VOTES as i64)?;
+    let params = ctx.parameters;
+    let votes = by_node::numbers(ctx, blueprint, "quorum.votes", members, MAX_VOTES as i64)?;
     let sum: u64 = members.iter().map(|node| votes[node.index()]).sum();
     let device_votes = device.map_or(0, |device| device.votes);
     let expected = match params.integer("quorum.expected_votes", 0, MAX_VOTES as i64)? as u64 {
@@ -151,14 +151,20 @@ pub fn rules<const W: usize>(
         wait_for_all,
         last_man_standing: params.flag("quorum.last_man_standing")?,
         window: Delay::Fixed(params.positive_duration("quorum.last_man_standing_window")?),
-        tie_breaker: tie_breaker(site, blueprint, members)?,
+        tie_breaker: tie_breaker(ctx, blueprint, members)?,
     };
-    check(site, &rules, members.len(), sum, device.is_some())?;
+    check(ctx, &rules, members.len(), sum, device.is_some())?;
     Ok(rules)
 }
 
-fn check(site: &Site<'_>, rules: &Rules, members: usize, sum: u64, device: bool) -> Result<()> {
-    let params = site.parameters;
+fn check(
+    ctx: &ProtocolContext<'_>,
+    rules: &Rules,
+    members: usize,
+    sum: u64,
+    device: bool,
+) -> Result<()> {
+    let params = ctx.parameters;
     let tie_breaker = rules.tie_breaker.is_some();
     let refuse =
         |path: &str, message: &str, help: &str| Err(params.error(path, message).help(help));
@@ -209,28 +215,28 @@ fn check(site: &Site<'_>, rules: &Rules, members: usize, sum: u64, device: bool)
 }
 
 fn tie_breaker<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     members: &[Node],
 ) -> Result<Option<TieBreaker>> {
     const PATH: &str = "quorum.auto_tie_breaker_node";
-    if !site.parameters.flag("quorum.auto_tie_breaker")? {
+    if !ctx.parameters.flag("quorum.auto_tie_breaker")? {
         return Ok(None);
     }
-    Ok(Some(match site.parameters.text(PATH)? {
+    Ok(Some(match ctx.parameters.text(PATH)? {
         "lowest" => TieBreaker::Lowest,
         "highest" => TieBreaker::Highest,
         names => TieBreaker::List(
             names
                 .split_whitespace()
-                .map(|name| member(site, blueprint, members, PATH, name))
+                .map(|name| member(ctx, blueprint, members, PATH, name))
                 .collect::<Result<Vec<Node>>>()?,
         ),
     }))
 }
 
 fn member<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     members: &[Node],
     path: &str,
@@ -238,8 +244,8 @@ fn member<const W: usize>(
 ) -> Result<Node> {
     let named = blueprint.node_named(name);
     named.filter(|node| members.contains(node)).ok_or_else(|| {
-        let message = format!("`{}` has no member `{name}`", site.name);
-        site.parameters
+        let message = format!("`{}` has no member `{name}`", ctx.name);
+        ctx.parameters
             .error(path, message)
             .help("give \"lowest\", \"highest\", or members by name")
     })
@@ -247,11 +253,11 @@ fn member<const W: usize>(
 
 /// The quorum device, if there is one.
 pub fn device<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &mut Blueprint<W>,
     members: &[Node],
 ) -> Result<Option<DeviceSettings>> {
-    let params = site.parameters;
+    let params = ctx.parameters;
     let algorithms = [
         ("", None),
         ("ffsplit", Some(Algorithm::FiftyFifty)),
@@ -260,7 +266,7 @@ pub fn device<const W: usize>(
     let Some(algorithm) = params.word("qdevice.algorithm", &algorithms)? else {
         return Ok(None);
     };
-    let one_each = by_node::numbers(site, blueprint, "quorum.votes", members, MAX_VOTES as i64)?
+    let one_each = by_node::numbers(ctx, blueprint, "quorum.votes", members, MAX_VOTES as i64)?
         .iter()
         .all(|votes| *votes == 1);
     let votes = match (params.integer("qdevice.votes", 0, 255)? as u64, algorithm) {
@@ -276,11 +282,11 @@ pub fn device<const W: usize>(
     let tie_breaker = match params.text(TIE)? {
         "lowest" => Preferred::Lowest,
         "highest" => Preferred::Highest,
-        name => Preferred::Member(member(site, blueprint, members, TIE, name)?),
+        name => Preferred::Member(member(ctx, blueprint, members, TIE, name)?),
     };
     let timeout = params.positive_duration("qdevice.timeout")?;
     let mut delay = |path: &str| -> Result<Delay> {
-        Ok(blueprint.delay(&params.distribution(path, site.files)?))
+        Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
     };
     Ok(Some(DeviceSettings {
         algorithm,
@@ -308,11 +314,11 @@ pub fn device<const W: usize>(
 
 /// Where qnetd is: on a node of the scenario, or wherever `reach` leads.
 pub fn server<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     members: NodeSet<W>,
 ) -> Result<Server<W>> {
-    let params = site.parameters;
+    let params = ctx.parameters;
     let name = params.text("qdevice.host")?;
     let host = match (name, blueprint.node_named(name)) {
         ("", _) => None,
@@ -325,12 +331,12 @@ pub fn server<const W: usize>(
         }
     };
     let works = match params.text("qdevice.host_process")? {
-        "" => site.signals.running,
-        _ => site.process("qdevice.host_process")?.works,
+        "" => ctx.signals.running,
+        _ => ctx.process("qdevice.host_process")?.works,
     };
     Ok(Server {
-        reach: OptionalSet::read(site, "qdevice.reach", members)?,
+        reach: OptionalSet::read(ctx, "qdevice.reach", members)?,
         host: host.map(|node| (node, works)),
-        paths: site.signals.reach,
+        paths: ctx.signals.reach,
     })
 }

@@ -65,7 +65,7 @@ mod settings;
 mod sync;
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
@@ -234,8 +234,8 @@ variables! {
 
 impl<const W: usize> Drbd<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, members) = (site.parameters, site.name, site.members());
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
         if members.len() > MAX_MEMBERS {
             let message = format!("DRBD connects at most {MAX_MEMBERS} nodes");
             return Err(params.error("protocol", message));
@@ -248,32 +248,32 @@ impl<const W: usize> Drbd<W> {
                 )
                 .help("name the nodes that are promoted, e.g. primary = \"crm.DRBD.promoted\""));
         }
-        let settings = Settings::read(site, blueprint)?;
-        site.may_need_somebody(blueprint);
+        let settings = Settings::read(ctx, blueprint)?;
+        ctx.may_need_somebody(blueprint);
         let mut position = vec![usize::MAX; blueprint.nodes()];
-        for (index, node) in site.nodes.iter().enumerate() {
+        for (index, node) in ctx.nodes.iter().enumerate() {
             position[node.index()] = index;
         }
-        let pairs = site.nodes.len() * site.nodes.len();
+        let pairs = ctx.nodes.len() * ctx.nodes.len();
         let pairs = Pairs::register(name, pairs, blueprint);
         let timers = DrbdTimers::register(name, blueprint);
         let disk = settings
             .disk
             .is_some()
             .then(|| blueprint.timers_per_node(&format!("{name}.disk"), TimerClass::Chance));
-        let detector = settings::detector(site, blueprint.gray.client_timeout)?;
-        let channel = site.channel("connection", detector, members, blueprint);
+        let detector = settings::detector(ctx, blueprint.gray.client_timeout)?;
+        let channel = ctx.channel("connection", detector, members, blueprint);
         Ok(Drbd {
             name: name.to_owned(),
-            order: site.nodes.clone(),
+            order: ctx.nodes.clone(),
             position,
             members,
             data: members - settings.diskless,
             settings,
-            alive: OptionalSet::read(site, "alive", members)?,
-            promoted: OptionalSet::read(site, "primary", NodeSet::EMPTY)?,
-            stopped: OptionalSet::read(site, "stopped", NodeSet::EMPTY)?,
-            world: site.through(channel).signals,
+            alive: OptionalSet::read(ctx, "alive", members)?,
+            promoted: OptionalSet::read(ctx, "primary", NodeSet::EMPTY)?,
+            stopped: OptionalSet::read(ctx, "stopped", NodeSet::EMPTY)?,
+            world: ctx.through(channel).signals,
             signals: Signals::register(name, members, blueprint),
             vars: Variables::register(name, blueprint),
             pairs,

@@ -3,7 +3,7 @@
 use super::amount::ChangeSteps;
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::{Blueprint, Delay, Distribution, Life, Nanos, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::document::Value;
 use crate::scenario::error::Result;
 
@@ -122,10 +122,10 @@ pub struct Settings<const W: usize> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let diskless = site.nodes_or("diskless", NodeSet::EMPTY, blueprint)?;
-        if site.members() - diskless == NodeSet::EMPTY {
+    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
+        let diskless = ctx.nodes_or("diskless", NodeSet::EMPTY, blueprint)?;
+        if ctx.members() - diskless == NodeSet::EMPTY {
             return Err(params.error("diskless", "at least one node needs a disk"));
         }
         let rate = params.bytes("resync_rate")?;
@@ -137,14 +137,14 @@ impl<const W: usize> Settings<W> {
         }
         // Only validated: both policies continue with the disk of a peer.
         params.word("disk.on_io_error", &[("detach", ()), ("pass-on", ())])?;
-        let failure = params.distribution("disk.failure", site.files)?;
-        let replacement = params.distribution("disk.replacement", site.files)?;
+        let failure = params.distribution("disk.failure", ctx.files)?;
+        let replacement = params.distribution("disk.replacement", ctx.files)?;
         let disk = (failure != Distribution::Never).then(|| {
             let lives = blueprint.life_of_part(&failure, !replacement.is_never());
             (lives, blueprint.delay(&replacement))
         });
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
         let (connect, fence_peer) = (delay("net.connect")?, delay("disk.fence_peer")?);
         Ok(Settings {
@@ -153,7 +153,7 @@ impl<const W: usize> Settings<W> {
             diskless,
             change_steps: ChangeSteps::new(size, changes, rate),
             activity_log: Nanos::from_seconds(params.bytes("activity_log")?.min(size) / rate),
-            loss: loss(site)?,
+            loss: loss(ctx)?,
             retry: Delay::phase(params.positive_duration("net.connect_int")?),
             connect,
             no_primary: params.word("net.after_sb_0pri", &NO_PRIMARY)?,
@@ -161,19 +161,19 @@ impl<const W: usize> Settings<W> {
             fencing: params.word("disk.fencing", &FENCING)?,
             fence_peer,
             disk,
-            quorum: quorum(site, "quorum.votes")?,
-            redundancy: quorum(site, "quorum.minimum_redundancy")?,
+            quorum: quorum(ctx, "quorum.votes")?,
+            redundancy: quorum(ctx, "quorum.minimum_redundancy")?,
             errors_without_quorum: params.word(
                 "quorum.on_no_quorum",
                 &[("suspend-io", false), ("io-error", true)],
             )?,
-            wait: wait(site)?,
+            wait: wait(ctx)?,
         })
     }
 }
 
-fn quorum(site: &Site<'_>, path: &str) -> Result<Quorum> {
-    let params = site.parameters;
+fn quorum(ctx: &ProtocolContext<'_>, path: &str) -> Result<Quorum> {
+    let params = ctx.parameters;
     match params.item(path).value {
         Value::Integer(_) => Ok(Quorum::Count(params.integer(path, 1, 32)? as usize)),
         _ => params.word(path, &QUORUM),
@@ -182,8 +182,8 @@ fn quorum(site: &Site<'_>, path: &str) -> Result<Quorum> {
 
 /// A peer is pinged when nothing has come from it for `ping_int`, and a ping has `ping_timeout` to
 /// be answered. On a busy link its last acknowledgement is as old as its silence.
-fn loss(site: &Site<'_>) -> Result<Delay> {
-    let params = site.parameters;
+fn loss(ctx: &ProtocolContext<'_>) -> Result<Delay> {
+    let params = ctx.parameters;
     let timeout = params.positive_duration("net.timeout")?;
     let interval = params.positive_duration("net.ping_int")?;
     let ping_timeout = params.positive_duration("net.ping_timeout")?;
@@ -204,8 +204,8 @@ fn loss(site: &Site<'_>) -> Result<Delay> {
 }
 
 /// An idle connection carries only pings. On a busy one, a stall matters as soon as clients give up.
-pub(super) fn detector(site: &Site<'_>, client_timeout: Nanos) -> Result<Detector> {
-    let params = site.parameters;
+pub(super) fn detector(ctx: &ProtocolContext<'_>, client_timeout: Nanos) -> Result<Detector> {
+    let params = ctx.parameters;
     let (ping, ping_timeout) = (
         params.duration("net.ping_int")?,
         params.duration("net.ping_timeout")?,
@@ -224,8 +224,8 @@ pub(super) fn detector(site: &Site<'_>, client_timeout: Nanos) -> Result<Detecto
     })
 }
 
-fn wait(site: &Site<'_>) -> Result<Option<(Nanos, Nanos)>> {
-    let params = site.parameters;
+fn wait(ctx: &ProtocolContext<'_>) -> Result<Option<(Nanos, Nanos)>> {
+    let params = ctx.parameters;
     let (normal, degraded) = (
         params.duration("startup.wfc_timeout")?,
         params.duration("startup.degr_wfc_timeout")?,

@@ -15,7 +15,7 @@
 use super::FailoverManager;
 use super::settings::Restart;
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Reason, SetId, Step, Timer, Waits};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::streaming::Quorum;
 use crate::scenario::error::Result;
@@ -45,9 +45,9 @@ variables! {
 }
 
 impl<const W: usize> ApiServer<W> {
-    pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Option<Self>> {
-        let params = site.parameters;
-        let nodes = OptionalSet::read(site, "api_server", NodeSet::EMPTY)?;
+    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Option<Self>> {
+        let params = ctx.parameters;
+        let nodes = OptionalSet::read(ctx, "api_server", NodeSet::EMPTY)?;
         let timeout = params.duration("smart_shutdown_timeout")?;
         let smart_shutdown = timeout.times(u64::from(params.flag("open_sessions")?));
         let number = params.integer("synchronous_number", 0, 1024)? as usize;
@@ -60,7 +60,7 @@ impl<const W: usize> ApiServer<W> {
             number,
             is_preferred,
             failover_quorum,
-            vars: Variables::register(site.name, blueprint),
+            vars: Variables::register(ctx.name, blueprint),
         }))
     }
 }

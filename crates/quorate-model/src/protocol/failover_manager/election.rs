@@ -21,7 +21,7 @@ use crate::automaton::{
     Timer, Waits,
 };
 use crate::protocol::daemons::Daemons;
-use crate::protocol::{Site, by_node};
+use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
@@ -60,22 +60,22 @@ variables! {
 
 impl<const W: usize> Election<W> {
     pub fn read(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         servers: &Daemons<W>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let max = i64::from(i32::MAX);
-        let priority = by_node::numbers_or(site, blueprint, "priority", &site.nodes, max, 100)?;
-        let location = locations(site, blueprint)?;
+        let priority = by_node::numbers_or(ctx, blueprint, "priority", &ctx.nodes, max, 100)?;
+        let location = locations(ctx, blueprint)?;
         let process = params.text("managers")?.trim().strip_prefix("proc.");
-        let daemon = site.processes.iter().find(|entry| Some(entry.0) == process);
+        let daemon = ctx.processes.iter().find(|entry| Some(entry.0) == process);
         Ok(params.flag("election")?.then(|| Election {
             priority,
             location,
             has_database: blueprint.set_info(servers.process.works).domain,
             daemon: daemon.map(|(name, signals)| ((*name).to_owned(), *signals)),
-            vars: Variables::register(site.name, blueprint),
+            vars: Variables::register(ctx.name, blueprint),
         }))
     }
 
@@ -88,13 +88,16 @@ impl<const W: usize> Election<W> {
 }
 
 /// The location of each node, by its index.
-fn locations<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Vec<String>> {
+fn locations<const W: usize>(
+    ctx: &ProtocolContext<'_>,
+    blueprint: &Blueprint<W>,
+) -> Result<Vec<String>> {
     let mut names = vec!["default".to_owned(); blueprint.nodes()];
-    for node in site.nodes_or("location", NodeSet::EMPTY, blueprint)? {
+    for node in ctx.nodes_or("location", NodeSet::EMPTY, blueprint)? {
         names[node.index()] = String::new();
     }
     let table = Reader::new(
-        site.parameters.item("locations"),
+        ctx.parameters.item("locations"),
         "a table of locations by node",
     )?;
     for (key, origin, item) in table.entries() {

@@ -11,7 +11,7 @@
 use super::FailoverManager;
 use crate::automaton::narration::Remark;
 use crate::automaton::{Blueprint, Delay, NodeSet, Sets, Step, Timer, Waits};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -32,10 +32,10 @@ variables! {
 
 impl ChildNodes {
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let threshold = match (
             params.integer("child_nodes_connected_min_count", -1, 1024)?,
             params.integer("child_nodes_disconnect_min_count", -1, 1024)?,
@@ -51,7 +51,7 @@ impl ChildNodes {
         );
         let is_on = !params.text("child_nodes_disconnect_command")?.is_empty()
             && params.flag("election")?;
-        Ok(is_on.then(|| Self::register(site.name, threshold, counts_witness, delay, blueprint)))
+        Ok(is_on.then(|| Self::register(ctx.name, threshold, counts_witness, delay, blueprint)))
     }
 }
 

@@ -8,7 +8,7 @@
 use super::FailoverManager;
 use crate::automaton::voting::Ballot;
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Sets, Step, Timer, Waits};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -25,11 +25,11 @@ variables! {
 
 impl Locks {
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         interval: Nanos,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let of_all = params.word(
             "cooperative_monitoring_locks",
             &[
@@ -42,7 +42,7 @@ impl Locks {
         let timeout = params
             .duration_if_any("lock_timeout")?
             .unwrap_or(wait_timeout);
-        Ok(of_all.map(|of_all| Self::register(site.name, of_all, timeout, blueprint)))
+        Ok(of_all.map(|of_all| Self::register(ctx.name, of_all, timeout, blueprint)))
     }
 }
 

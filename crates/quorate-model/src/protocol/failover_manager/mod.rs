@@ -42,7 +42,7 @@ mod settings;
 use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::streaming::{self, Diverged, Streaming};
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::Narrator;
 use crate::automaton::voting::Voting;
 use crate::automaton::{
@@ -192,12 +192,12 @@ variables! {
 
 impl<const W: usize> FailoverManager<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name) = (site.parameters, site.name);
-        let settings = Settings::read(site, blueprint)?;
-        let mut servers = Daemons::of(site, "process")?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name) = (ctx.parameters, ctx.name);
+        let settings = Settings::read(ctx, blueprint)?;
+        let mut servers = Daemons::of(ctx, "process")?;
         servers.members -= settings.witness;
-        let first = site
+        let first = ctx
             .nodes
             .iter()
             .find(|node| servers.members.contains(**node));
@@ -219,22 +219,22 @@ impl<const W: usize> FailoverManager<W> {
             first: *first
                 .ok_or_else(|| params.error("witness", "no member is left to hold the data"))?,
             all_nodes: blueprint.all_nodes(),
-            db: Streaming::new(site, servers, diverged, blueprint)?,
+            db: Streaming::new(ctx, servers, diverged, blueprint)?,
             managers: match params.flag("needs_managers")? {
-                true => OptionalSet::required(site, "managers", help)?,
-                false => OptionalSet::read(site, "managers", NodeSet::EMPTY)?,
+                true => OptionalSet::required(ctx, "managers", help)?,
+                false => OptionalSet::read(ctx, "managers", NodeSet::EMPTY)?,
             },
-            cordoned: OptionalSet::read(site, "cordoned", NodeSet::EMPTY)?,
+            cordoned: OptionalSet::read(ctx, "cordoned", NodeSet::EMPTY)?,
             signals,
             vars: Variables::register(name, blueprint),
             waits: ManagerWaits::register(name, blueprint),
-            reconnect: Reconnect::read(site, blueprint)?,
-            election: Election::read(site, &servers, blueprint)?,
-            child_nodes: ChildNodes::read(site, blueprint)?,
-            api: ApiServer::read(site, blueprint)?,
-            selection: Selection::read(site, blueprint)?,
-            locks: Locks::read(site, settings.interval, blueprint)?,
-            lag_limit: LagLimit::read(site, blueprint)?,
+            reconnect: Reconnect::read(ctx, blueprint)?,
+            election: Election::read(ctx, &servers, blueprint)?,
+            child_nodes: ChildNodes::read(ctx, blueprint)?,
+            api: ApiServer::read(ctx, blueprint)?,
+            selection: Selection::read(ctx, blueprint)?,
+            locks: Locks::read(ctx, settings.interval, blueprint)?,
+            lag_limit: LagLimit::read(ctx, blueprint)?,
             settings,
         })
     }

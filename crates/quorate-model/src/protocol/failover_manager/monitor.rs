@@ -16,7 +16,7 @@ use super::settings::Restart;
 use crate::automaton::{
     Blueprint, Delay, Nanos, Node, NodeSet, Reason, Replication, SetId, Step, Timer, Waits,
 };
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -33,11 +33,11 @@ variables! {
 
 impl LagLimit {
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let limit = site.parameters.duration("promotion_lag_limit")?;
-        Ok((limit > Nanos::ZERO).then(|| Self::register(site.name, limit, blueprint)))
+        let limit = ctx.parameters.duration("promotion_lag_limit")?;
+        Ok((limit > Nanos::ZERO).then(|| Self::register(ctx.name, limit, blueprint)))
     }
 }
 

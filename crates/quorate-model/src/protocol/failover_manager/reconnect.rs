@@ -7,7 +7,7 @@
 
 use super::FailoverManager;
 use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, SetId, Step, Timer, Waits};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -29,14 +29,14 @@ variables! {
 
 impl Reconnect {
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let attempts = params.integer("source_retry_count", 0, i64::MAX)? as u64;
         let period = params.duration_if_any("connect_retry")?;
         let period = period.filter(|period| *period > Nanos::ZERO);
-        Ok(period.map(|period| Self::register(site.name, period, attempts, blueprint)))
+        Ok(period.map(|period| Self::register(ctx.name, period, attempts, blueprint)))
     }
 
     /// From the first attempt to the last.

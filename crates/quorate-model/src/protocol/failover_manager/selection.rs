@@ -10,7 +10,7 @@
 
 use super::FailoverManager;
 use crate::automaton::{Blueprint, Delay, Node, NodeSet, Reason, Step, Timer, Waits};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::scenario::nearest::suggestion;
 use quorate_core::variables;
@@ -42,10 +42,10 @@ variables! {
 
 impl Selection {
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let (params, path) = (site.parameters, "master_conditions");
+        let (params, path) = (ctx.parameters, "master_conditions");
         let words = params.text(path)?.split(',').map(str::trim);
         let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
         if let Some(word) = words.iter().find(|word| !CONDITIONS.contains(word)) {
@@ -60,7 +60,7 @@ impl Selection {
             locked: words.contains(&"primary_monitor_master"),
         };
         let is_on = params.flag("selects_primary")?;
-        Ok(is_on.then(|| Self::register(site.name, conditions, blueprint)))
+        Ok(is_on.then(|| Self::register(ctx.name, conditions, blueprint)))
     }
 }
 

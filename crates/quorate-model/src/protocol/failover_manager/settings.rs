@@ -1,7 +1,7 @@
 //! The parameters that every manager has.
 
 use crate::automaton::{Blueprint, Delay, Nanos, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::protocol::streaming::Standbys;
 use crate::scenario::error::Result;
 
@@ -44,12 +44,12 @@ pub(super) struct Settings<const W: usize> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
         let interval = params.positive_duration("monitor.interval")?;
         // MaxScale takes a failcount of 0 for 1.
         let retries = (params.integer("monitor.attempts", 0, 10_000)? as u64).saturating_sub(1);
-        let (timeout, delay) = (check_timeout(site)?, params.duration("failover_delay")?);
+        let (timeout, delay) = (check_timeout(ctx)?, params.duration("failover_delay")?);
         let retry_interval = params.duration_if_any("monitor.retry_interval")?;
         let pause = retry_interval.unwrap_or(interval);
         let (pass, silent) = if params.flag("monitor.start_to_start")? && retry_interval.is_none() {
@@ -65,9 +65,9 @@ impl<const W: usize> Settings<W> {
         };
         let semi_sync = (
             params.integer("semi_sync_replicas", 1, 1024)? as usize,
-            site.delay("semi_sync_timeout", blueprint)?,
+            ctx.delay("semi_sync_timeout", blueprint)?,
         );
-        let block_period = site.delay_if_any("block_period", blueprint)?;
+        let block_period = ctx.delay_if_any("block_period", blueprint)?;
         Ok(Settings {
             interval,
             refused: pause.times(retries) + delay,
@@ -75,10 +75,10 @@ impl<const W: usize> Settings<W> {
             pass,
             auto_failover: params.flag("auto_failover")?,
             asks_replicas: params.flag("asks_replicas")?,
-            witness: site.nodes_or("witness", NodeSet::EMPTY, blueprint)?,
-            never_promoted: site.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
-            preferred: site.nodes_or("preferred", NodeSet::EMPTY, blueprint)?,
-            promote: site.delay("promote", blueprint)?,
+            witness: ctx.nodes_or("witness", NodeSet::EMPTY, blueprint)?,
+            never_promoted: ctx.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
+            preferred: ctx.nodes_or("preferred", NodeSet::EMPTY, blueprint)?,
+            promote: ctx.delay("promote", blueprint)?,
             block_period,
             auto_rejoin: params.flag("auto_rejoin")?,
             restart: params.word(
@@ -91,17 +91,17 @@ impl<const W: usize> Settings<W> {
             )?,
             makes_writable: params.flag("makes_primary_writable")?,
             diverges: params.share("diverges")?,
-            isolation_timeout: site.delay_if_any("isolation_timeout", blueprint)?,
-            standbys: Standbys::read(site, blueprint)?,
+            isolation_timeout: ctx.delay_if_any("isolation_timeout", blueprint)?,
+            standbys: Standbys::read(ctx, blueprint)?,
             semi_sync: params.flag("semi_sync")?.then_some(semi_sync),
         })
     }
 }
 
 /// A manager that relies on pod readiness waits as long as the scenario's control plane does.
-fn check_timeout(site: &Site<'_>) -> Result<Nanos> {
-    let params = site.parameters;
-    let mut others = site.protocols.iter().map(|other| &other.parameters);
+fn check_timeout(ctx: &ProtocolContext<'_>) -> Result<Nanos> {
+    let params = ctx.parameters;
+    let mut others = ctx.protocols.iter().map(|other| &other.parameters);
     match others.find(|other| other.get(GRACE_PERIOD).is_some()) {
         Some(cluster) if params.flag("needs_api_server")? && !params.is_own("monitor.timeout") => {
             cluster.duration(GRACE_PERIOD)

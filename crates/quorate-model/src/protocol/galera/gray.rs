@@ -19,16 +19,16 @@
 use super::Galera;
 use crate::automaton::gray::{Channel, Detector, Transport, union};
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, TimerClass, Timers};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// The connections between the members, arbitrators included.
 pub(super) fn channel<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     members: NodeSet<W>,
     blueprint: &mut Blueprint<W>,
 ) -> Result<Channel> {
-    let params = site.parameters;
+    let params = ctx.parameters;
     let peer_timeout = params.duration("gmcast.peer_timeout")?;
     let detector = Detector {
         transport: Transport::Reconnecting(peer_timeout),
@@ -40,7 +40,7 @@ pub(super) fn channel<const W: usize>(
             .min(params.duration("evs.suspect_timeout")?)
             .min(blueprint.gray.client_timeout),
     };
-    Ok(site.channel("gmcast", detector, members, blueprint))
+    Ok(ctx.channel("gmcast", detector, members, blueprint))
 }
 
 /// `hang.thaw` was measured after 3 s. A pause within one keepalive period is assumed to cost only
@@ -54,13 +54,13 @@ pub(super) struct Pauses {
 impl Pauses {
     /// None if nothing can pause.
     pub fn new<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Option<Self>> {
-        let keepalive = Delay::Fixed(site.parameters.duration("evs.keepalive_period")?);
+        let keepalive = Delay::Fixed(ctx.parameters.duration("evs.keepalive_period")?);
         let (nodes, purpose) = (
             blueprint.gray.pauses.clone(),
-            format!("{}.keepalive", site.name),
+            format!("{}.keepalive", ctx.name),
         );
         Ok((!nodes.is_empty()).then(|| Pauses {
             nodes,

@@ -88,7 +88,7 @@ mod view;
 
 use super::generations::Generations;
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::gray::Gray;
 use crate::automaton::voting::Voting;
 use crate::automaton::{
@@ -287,64 +287,64 @@ variables! {
 
 impl<const W: usize> Galera<W> {
     /// Sets up an instance and its signals.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let mariadb = site.process("process")?;
-        let garbd_process = site.parameters.text("arbitrators")?.to_owned();
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let mariadb = ctx.process("process")?;
+        let garbd_process = ctx.parameters.text("arbitrators")?.to_owned();
         let garbd = if garbd_process.is_empty() {
             None
         } else {
-            Some(site.process("arbitrators")?)
+            Some(ctx.process("arbitrators")?)
         };
         let domain = |blueprint: &Blueprint<W>, process: ProcessSignals| {
             blueprint.set_info(process.works).domain
         };
         let voters = garbd.map_or(NodeSet::EMPTY, |process| domain(blueprint, process));
-        let data = (site.members::<W>() & domain(blueprint, mariadb)) - voters;
+        let data = (ctx.members::<W>() & domain(blueprint, mariadb)) - voters;
         if data.is_empty() {
-            let message = format!("`{}` has no member with data", site.name);
-            return Err(site.parameters.error("process", message));
+            let message = format!("`{}` has no member with data", ctx.name);
+            return Err(ctx.parameters.error("process", message));
         }
-        if let Some(node) = (site.members::<W>() - data - voters).first() {
-            return Err(site.parameters.error(
+        if let Some(node) = (ctx.members::<W>() - data - voters).first() {
+            return Err(ctx.parameters.error(
                 "process",
                 format!(
                     "`{}` has the member `{}`, which runs neither its process nor an arbitrator",
-                    site.name,
+                    ctx.name,
                     blueprint.node_name(node)
                 ),
             ));
         }
-        let mut order: Vec<Node> = site
+        let mut order: Vec<Node> = ctx
             .nodes
             .iter()
             .copied()
             .filter(|node| data.contains(*node))
             .collect();
         order.extend(voters);
-        let settings = Settings::new(site, blueprint, &order)?;
-        site.may_need_somebody(blueprint);
-        let channel = gray::channel(site, data | voters, blueprint)?;
+        let settings = Settings::new(ctx, blueprint, &order)?;
+        ctx.may_need_somebody(blueprint);
+        let channel = gray::channel(ctx, data | voters, blueprint)?;
         Ok(Galera {
-            name: site.name.to_owned(),
-            process: site.parameters.text("process")?.to_owned(),
+            name: ctx.name.to_owned(),
+            process: ctx.parameters.text("process")?.to_owned(),
             garbd_process,
             mariadb,
             garbd,
-            node_up: site.signals.up,
-            node_running: site.signals.running,
+            node_up: ctx.signals.up,
+            node_running: ctx.signals.running,
             reach: channel.reach,
             severed: channel.severed,
             members: data | voters,
             data,
-            slow: OptionalSet::read(site, "slow", NodeSet::EMPTY)?,
+            slow: OptionalSet::read(ctx, "slow", NodeSet::EMPTY)?,
             gray: blueprint.gray.if_any(),
-            pauses: gray::Pauses::new(site, blueprint)?,
+            pauses: gray::Pauses::new(ctx, blueprint)?,
             settings,
-            vars: Variables::register(site.name, blueprint),
-            slots: Slots::register(site.name, blueprint),
-            transfers: Transfers::register(site.name, blueprint),
-            timers: AllTimers::register(site.name, blueprint),
-            signals: Signals::register(site.name, data, blueprint),
+            vars: Variables::register(ctx.name, blueprint),
+            slots: Slots::register(ctx.name, blueprint),
+            transfers: Transfers::register(ctx.name, blueprint),
+            timers: AllTimers::register(ctx.name, blueprint),
+            signals: Signals::register(ctx.name, data, blueprint),
         })
     }
 

@@ -1,7 +1,7 @@
 //! The validated settings of a cluster, from `models/galera/parameters.toml` and the scenario.
 
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
-use crate::protocol::{Site, by_node};
+use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::Result;
 
 /// The largest pc.weight that the provider takes.
@@ -15,8 +15,8 @@ pub struct Rounds {
 }
 
 impl Rounds {
-    fn new(site: &Site<'_>, path: &str) -> Result<Self> {
-        let weights = |size: &str| site.parameters.weights(&format!("rounds.{path}.{size}"));
+    fn new(ctx: &ProtocolContext<'_>, path: &str) -> Result<Self> {
+        let weights = |size: &str| ctx.parameters.weights(&format!("rounds.{path}.{size}"));
         Ok(Rounds {
             by_size: [weights("two")?, weights("three")?, weights("more")?],
         })
@@ -87,22 +87,22 @@ pub struct Settings {
 impl Settings {
     /// Reads and checks the parameters; `members` in the order of a weight list.
     pub fn new<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
         members: &[Node],
     ) -> Result<Self> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let delay = |path: &str, blueprint: &mut Blueprint<W>| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
-        let (silence, silence_idle) = silence(site)?;
+        let (silence, silence_idle) = silence(ctx)?;
         let peer_timeout = params.positive_duration("gmcast.peer_timeout")?;
         Ok(Settings {
             silence,
             silence_idle,
             check_period: params.positive_duration("evs.inactive_check_period")?,
             round: params.positive_duration("evs.join_retrans_period")?,
-            install: Delay::Fixed(install(site)?),
+            install: Delay::Fixed(install(ctx)?),
             peer_timeout: Delay::Fixed(peer_timeout),
             hang_detour: Delay::Uniform {
                 low: peer_timeout,
@@ -110,10 +110,10 @@ impl Settings {
             },
             leave: delay("leave.time", blueprint)?,
             overhead: params.duration("rounds.overhead")?,
-            after_crash: Rounds::new(site, "crash")?,
-            after_leave: Rounds::new(site, "leave")?,
-            merge: Rounds::new(site, "merge")?,
-            rejoin: Rounds::new(site, "rejoin")?,
+            after_crash: Rounds::new(ctx, "crash")?,
+            after_leave: Rounds::new(ctx, "leave")?,
+            merge: Rounds::new(ctx, "merge")?,
+            rejoin: Rounds::new(ctx, "rejoin")?,
             expired: params.weights("rounds.expired")?,
             breakup: params.share("install.breakup")?,
             contact_start: delay("contact.start", blueprint)?,
@@ -128,14 +128,14 @@ impl Settings {
             ignore_quorum: params.flag("pc.ignore_quorum")?,
             ignore_sb: params.flag("pc.ignore_sb")?,
             wait_prim: Delay::Fixed(params.positive_duration("pc.wait_prim_timeout")?),
-            segments: by_node::numbers(site, blueprint, "gmcast.segment", members, 255)?,
-            weights: weights(site, blueprint, members)?,
-            coverage: coverage(site)?,
+            segments: by_node::numbers(ctx, blueprint, "gmcast.segment", members, 255)?,
+            weights: weights(ctx, blueprint, members)?,
+            coverage: coverage(ctx)?,
             prepare: delay("transfer.prepare", blueprint)?,
             ist_copy: delay("ist.copy", blueprint)?,
             ist_finish: delay("ist.finish", blueprint)?,
             ist_finish_running: delay("ist.finish_running", blueprint)?,
-            sst_copy: Delay::Fixed(sst_copy(site)?),
+            sst_copy: Delay::Fixed(sst_copy(ctx)?),
             sst_finish: delay("sst.fixed", blueprint)?,
             sst_blocks_donor: params.flag("sst.blocks_donor")?,
             bootstrap: delay("bootstrap.time", blueprint)?,
@@ -185,8 +185,8 @@ impl Settings {
 /// How long a dead peer goes unnoticed, with steady writes and without, counted
 /// from its last message. With writes that is the fault itself; else the last
 /// keepalive is up to a period older.
-fn silence(site: &Site<'_>) -> Result<(Delay, Delay)> {
-    let params = site.parameters;
+fn silence(ctx: &ProtocolContext<'_>) -> Result<(Delay, Delay)> {
+    let params = ctx.parameters;
     let inactive = params.positive_duration("evs.inactive_timeout")?;
     let suspect = params
         .positive_duration("evs.suspect_timeout")?
@@ -211,9 +211,9 @@ fn silence(site: &Site<'_>) -> Result<(Delay, Delay)> {
 }
 
 /// evs.install_timeout, by default half of evs.inactive_timeout.
-fn install(site: &Site<'_>) -> Result<Nanos> {
+fn install(ctx: &ProtocolContext<'_>) -> Result<Nanos> {
     const PATH: &str = "evs.install_timeout";
-    let params = site.parameters;
+    let params = ctx.parameters;
     match params.text(PATH) {
         Ok("") => Ok(Nanos(
             params.positive_duration("evs.inactive_timeout")?.0 / 2,
@@ -222,14 +222,14 @@ fn install(site: &Site<'_>) -> Result<Nanos> {
     }
 }
 
-fn coverage(site: &Site<'_>) -> Result<Option<Delay>> {
-    let params = site.parameters;
+fn coverage(ctx: &ProtocolContext<'_>) -> Result<Option<Delay>> {
+    let params = ctx.parameters;
     let (size, rate) = (params.bytes("gcache.size")?, params.bytes("write_rate")?);
     Ok((rate > 0.0).then(|| Delay::Fixed(Nanos::from_seconds(size / rate))))
 }
 
-fn sst_copy(site: &Site<'_>) -> Result<Nanos> {
-    let params = site.parameters;
+fn sst_copy(ctx: &ProtocolContext<'_>) -> Result<Nanos> {
+    let params = ctx.parameters;
     let rate = params.bytes("sst.rate")?;
     if rate <= 0.0 {
         return Err(params.error(
@@ -242,15 +242,15 @@ fn sst_copy(site: &Site<'_>) -> Result<Nanos> {
 
 /// The weights that are not 1; arbitrators come last in a list.
 fn weights<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     members: &[Node],
 ) -> Result<Vec<(Node, u64)>> {
     const PATH: &str = "pc.weight";
-    let weights = by_node::numbers(site, blueprint, PATH, members, MAX_WEIGHT)?;
+    let weights = by_node::numbers(ctx, blueprint, PATH, members, MAX_WEIGHT)?;
     if members.iter().all(|node| weights[node.index()] == 0) {
         let message = "no member has a vote: all weights are zero";
-        return Err(site.parameters.error(PATH, message));
+        return Err(ctx.parameters.error(PATH, message));
     }
     let all = members.iter().map(|node| (*node, weights[node.index()]));
     Ok(all.filter(|(_, weight)| *weight != 1).collect())

@@ -86,7 +86,7 @@ mod peers;
 mod reasons;
 mod settings;
 
-use super::{About, Protocol, Site, names};
+use super::{About, Protocol, ProtocolContext, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Node, NodeSet, Reason, Replication, SetId, Sets, Step, Timer,
@@ -222,27 +222,27 @@ variables! {
 
 impl<const W: usize> Gluster<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let name = site.name;
-        let brick = site.process("process")?;
-        let all_bricks = site.members::<W>();
-        require_process(site, "process", brick, all_bricks, blueprint)?;
-        let clients = site.nodes_or("clients", all_bricks, blueprint)?;
-        let mount = match site.parameters.text("mount")? {
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let name = ctx.name;
+        let brick = ctx.process("process")?;
+        let all_bricks = ctx.members::<W>();
+        require_process(ctx, "process", brick, all_bricks, blueprint)?;
+        let clients = ctx.nodes_or("clients", all_bricks, blueprint)?;
+        let mount = match ctx.parameters.text("mount")? {
             "" => None,
-            _ => Some(site.process("mount")?),
+            _ => Some(ctx.process("mount")?),
         };
         if let Some(mount) = mount {
-            require_process(site, "mount", mount, clients, blueprint)?;
+            require_process(ctx, "mount", mount, clients, blueprint)?;
         }
         let mut position = vec![0; blueprint.nodes()];
-        for (index, node) in site.nodes.iter().enumerate() {
+        for (index, node) in ctx.nodes.iter().enumerate() {
             position[node.index()] = index;
         }
-        let settings = Settings::new(site, blueprint, site.nodes.len())?;
-        site.may_need_somebody(blueprint);
+        let settings = Settings::new(ctx, blueprint, ctx.nodes.len())?;
+        ctx.may_need_somebody(blueprint);
         let timers = AllTimers::register(name, blueprint);
-        let first_link = register_links(name, clients, &site.nodes, blueprint);
+        let first_link = register_links(name, clients, &ctx.nodes, blueprint);
         let signals = Signals::register(name, clients, blueprint);
         let of_bricks = [signals.bricks, signals.seen, signals.healing];
         for id in of_bricks
@@ -253,10 +253,10 @@ impl<const W: usize> Gluster<W> {
         }
         Ok(Gluster {
             name: name.to_owned(),
-            bricks: site.nodes.clone(),
+            bricks: ctx.nodes.clone(),
             all_bricks,
-            arbiter: match site.parameters.flag("arbiter")? {
-                true => site.nodes.last().copied().into_iter().collect(),
+            arbiter: match ctx.parameters.flag("arbiter")? {
+                true => ctx.nodes.last().copied().into_iter().collect(),
                 false => NodeSet::EMPTY,
             },
             position,
@@ -269,7 +269,7 @@ impl<const W: usize> Gluster<W> {
                 .collect(),
             brick,
             mount,
-            world: site.signals,
+            world: ctx.signals,
             settings,
             slow_disks: SlowDisks::new(name, blueprint),
             vars: Variables::register(name, blueprint),
@@ -376,7 +376,7 @@ impl<const W: usize> Gluster<W> {
 
 /// The members need the process that a parameter names.
 fn require_process<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     path: &str,
     process: ProcessSignals,
     nodes: NodeSet<W>,
@@ -386,12 +386,12 @@ fn require_process<const W: usize>(
     let Some(node) = (nodes - domain).first() else {
         return Ok(());
     };
-    let (node, name) = (blueprint.node_name(node), site.parameters.text(path)?);
+    let (node, name) = (blueprint.node_name(node), ctx.parameters.text(path)?);
     let message = format!(
         "`{}` needs `{name}` on `{node}`, but it does not run there",
-        site.name
+        ctx.name
     );
-    Err(site.parameters.error(path, message))
+    Err(ctx.parameters.error(path, message))
 }
 
 /// A row of timers, by client and brick; the first of them. The stream of each

@@ -1,7 +1,7 @@
 //! The validated settings of a volume.
 
 use crate::automaton::{Blueprint, Delay, DistributionId, Nanos, Node, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// Which bricks a client must see.
@@ -54,20 +54,20 @@ pub struct Settings {
 impl Settings {
     /// Reads and checks the parameters, given the number of bricks.
     pub fn new<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
         bricks: usize,
     ) -> Result<Self> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let ping = params.duration("network.ping_timeout")?;
-        let heal_link = params.distribution("heal.link", site.files)?;
+        let heal_link = params.distribution("heal.link", ctx.files)?;
         let delay = |path: &str, blueprint: &mut Blueprint<W>| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
         Ok(Settings {
             writes: params.flag("writes")?,
-            quorum: quorum(site, bricks)?,
-            server_quorum: server_quorum(site, blueprint, bricks)?,
+            quorum: quorum(ctx, bricks)?,
+            server_quorum: server_quorum(ctx, blueprint, bricks)?,
             // A ping goes out every T and has T to be answered.
             ping: (ping > Nanos::ZERO).then(|| Delay::Uniform {
                 low: ping,
@@ -88,9 +88,9 @@ impl Settings {
     }
 }
 
-fn quorum(site: &Site<'_>, bricks: usize) -> Result<Quorum> {
+fn quorum(ctx: &ProtocolContext<'_>, bricks: usize) -> Result<Quorum> {
     const COUNT: &str = "cluster.quorum_count";
-    let params = site.parameters;
+    let params = ctx.parameters;
     let by_default = if bricks > 2 {
         Quorum::Auto
     } else {
@@ -106,7 +106,7 @@ fn quorum(site: &Site<'_>, bricks: usize) -> Result<Quorum> {
     if count > bricks {
         let message = format!(
             "the quorum is {count} bricks, but `{}` has {bricks}",
-            site.name
+            ctx.name
         );
         return Err(params.error(COUNT, message));
     }
@@ -114,17 +114,17 @@ fn quorum(site: &Site<'_>, bricks: usize) -> Result<Quorum> {
 }
 
 fn server_quorum<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &mut Blueprint<W>,
     bricks: usize,
 ) -> Result<Option<ServerQuorum>> {
-    let params = site.parameters;
+    let params = ctx.parameters;
     let on = params.word(
         "cluster.server_quorum_type",
         &[("none", false), ("server", true)],
     )?;
     let ratio = params.integer("cluster.server_quorum_ratio", 1, 100)? as usize;
-    let notice = params.distribution("server_quorum.notice", site.files)?;
+    let notice = params.distribution("server_quorum.notice", ctx.files)?;
     Ok(on.then(|| ServerQuorum {
         needed: (bricks * ratio).div_ceil(100),
         notice: blueprint.delay(&notice),

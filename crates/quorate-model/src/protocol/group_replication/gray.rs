@@ -16,23 +16,23 @@ use super::GroupReplication;
 use super::settings::Consistency;
 use crate::automaton::gray::{Channel, Detector, Transport};
 use crate::automaton::{Blueprint, NodeSet, Step};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// The connections between the members.
 pub(super) fn channel<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &mut Blueprint<W>,
 ) -> Result<Channel> {
     let detector = Detector {
         transport: Transport::Stream,
         interval: Detector::BUSY_INTERVAL,
-        timeout: site
+        timeout: ctx
             .parameters
             .duration("detection")?
             .min(blueprint.gray.client_timeout),
     };
-    Ok(site.channel("xcom", detector, site.members(), blueprint))
+    Ok(ctx.channel("xcom", detector, ctx.members(), blueprint))
 }
 
 impl<const W: usize> GroupReplication<W> {

@@ -44,7 +44,7 @@ mod settings;
 use super::daemons::Daemons;
 use super::generations::Generations;
 use super::refusals::Refusals;
-use super::{About, Protocol, Site, by_node, names};
+use super::{About, Protocol, ProtocolContext, by_node, names};
 use crate::automaton::gray::Gray;
 use crate::automaton::voting::Voting;
 use crate::automaton::{
@@ -182,30 +182,30 @@ const MAX_MEMBERS: usize = 9;
 
 impl<const W: usize> GroupReplication<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name) = (site.parameters, site.name);
-        if site.nodes.len() > MAX_MEMBERS {
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name) = (ctx.parameters, ctx.name);
+        if ctx.nodes.len() > MAX_MEMBERS {
             let message = format!(
                 "a group has at most {MAX_MEMBERS} members, not {}",
-                site.nodes.len()
+                ctx.nodes.len()
             );
             return Err(ScenarioError::at(params.origin(), message, "too many")
                 .help("name its members with `on`"));
         }
-        let weights = by_node::numbers_or(site, blueprint, "member_weight", &site.nodes, 100, 50)?;
-        let mut by_weight = site.nodes.clone();
+        let weights = by_node::numbers_or(ctx, blueprint, "member_weight", &ctx.nodes, 100, 50)?;
+        let mut by_weight = ctx.nodes.clone();
         by_weight.order_by(|a, b| weights[b.index()].cmp(&weights[a.index()]));
-        site.may_need_somebody(blueprint);
-        let servers = Daemons::of(&site.through(gray::channel(site, blueprint)?), "process")?;
+        ctx.may_need_somebody(blueprint);
+        let servers = Daemons::of(&ctx.through(gray::channel(ctx, blueprint)?), "process")?;
         Ok(GroupReplication {
             name: name.to_owned(),
             process: params.text("process")?.to_owned(),
             servers,
             gray: blueprint.gray.if_any(),
-            refusals: Refusals::of(site, &servers, blueprint),
+            refusals: Refusals::of(ctx, &servers, blueprint),
             by_weight,
-            settings: Settings::read(site, blueprint)?,
-            signals: Signals::register(name, site.members(), blueprint),
+            settings: Settings::read(ctx, blueprint)?,
+            signals: Signals::register(name, ctx.members(), blueprint),
             vars: Variables::register(name, blueprint),
             waits: GroupWaits::register(name, blueprint),
         })

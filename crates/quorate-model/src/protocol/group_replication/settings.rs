@@ -1,7 +1,7 @@
 //! The parameters of Group Replication.
 
 use crate::automaton::{Blueprint, Delay, Nanos};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// The server reduces a longer `member_expel_timeout` to this.
@@ -48,8 +48,11 @@ pub struct Settings {
 }
 
 impl Settings {
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
         let (detection, period) = (
             params.duration("detection")?,
             params.positive_duration("suspicion_period")?,
@@ -73,7 +76,7 @@ impl Settings {
             )?,
             start_on_boot: params.flag("start_on_boot")?,
             tries: params.integer("autorejoin_tries", 0, 2016)? as u64,
-            stall: site.delay(
+            stall: ctx.delay(
                 if single_primary {
                     "stall"
                 } else {
@@ -81,17 +84,17 @@ impl Settings {
                 },
                 blueprint,
             )?,
-            expel: site
+            expel: ctx
                 .delay("view_change", blueprint)?
                 .plus(detection + period.times(checks)),
             majority_timeout: (unreachable > Nanos::ZERO)
                 .then(|| Delay::Fixed(detection + unreachable)),
-            backlog: site.delay("backlog", blueprint)?,
+            backlog: ctx.delay("backlog", blueprint)?,
             leaving: params.duration("leaving")?,
-            join: site.delay("join", blueprint)?,
-            join_timeout: site.delay("join_timeout", blueprint)?,
-            rejoin_pause: site.delay("rejoin_pause", blueprint)?,
-            recovery: site.delay("recovery", blueprint)?,
+            join: ctx.delay("join", blueprint)?,
+            join_timeout: ctx.delay("join_timeout", blueprint)?,
+            rejoin_pause: ctx.delay("rejoin_pause", blueprint)?,
+            recovery: ctx.delay("recovery", blueprint)?,
         })
     }
 }

@@ -4,7 +4,7 @@ use super::Haproxy;
 use super::servers::ServerStates;
 use crate::automaton::gray::Path;
 use crate::automaton::{Delay, Nanos, Node, Step};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// The kernel sends its second SYN after this time, and then doubles it.
@@ -33,8 +33,8 @@ pub struct Checks {
 }
 
 impl Checks {
-    pub fn read(site: &Site<'_>) -> Result<Checks> {
-        let params = site.parameters;
+    pub fn read(ctx: &ProtocolContext<'_>) -> Result<Checks> {
+        let params = ctx.parameters;
         let inter = params.positive_duration("check.inter")?;
         let or_inter = |path: &str| match params.text(path) {
             Ok(text) if text.trim().is_empty() => Ok(None),

@@ -69,7 +69,7 @@ mod servers;
 mod sessions;
 
 use super::pool::Pool;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
     Timer, TimerClass, Timers,
@@ -231,29 +231,29 @@ variables! {
 
 impl<const W: usize> Haproxy<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let name = site.name;
-        let members = site.members();
-        let all_servers = site.fixed_nodes("servers", blueprint)?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
+        let name = ctx.name;
+        let members = ctx.members();
+        let all_servers = ctx.fixed_nodes("servers", blueprint)?;
         let servers: Vec<Node> = all_servers.iter().collect();
         let mut position = vec![0; blueprint.nodes()];
         for (index, server) in servers.iter().enumerate() {
             position[server.index()] = index;
         }
-        let checks = Checks::read(site)?;
+        let checks = Checks::read(ctx)?;
         let by_turns = params.word("balance", &BALANCES)?;
         let always = params.word("redispatch_first", &[("roundrobin", false), ("any", true)])?;
-        let backups = site.nodes_or("backup", NodeSet::EMPTY, blueprint)? & all_servers;
+        let backups = ctx.nodes_or("backup", NodeSet::EMPTY, blueprint)? & all_servers;
         let busy = params.flag("requests.busy")?;
         let errors_attract = busy && params.text("balance")? == "leastconn";
         let maxconn = params.integer("maxconn", 0, i64::from(u32::MAX))?;
-        let sessions = Sessions::read(site)?;
+        let sessions = Sessions::read(ctx)?;
         let retries = params.integer("retries", 0, 1000)?;
         let redispatch = params.flag("redispatch")? && retries > 0;
         let rehashes = redispatch && !by_turns && !always;
         let connect_timeout = params.positive_duration("timeout.connect")?;
-        let process = site.process("process")?;
+        let process = ctx.process("process")?;
         let signals = Signals::register(name, members, blueprint);
         for id in [
             signals.pool,
@@ -264,7 +264,7 @@ impl<const W: usize> Haproxy<W> {
         ] {
             blueprint.set_domain(id, all_servers);
         }
-        let views: Vec<View> = site
+        let views: Vec<View> = ctx
             .nodes
             .iter()
             .map(|node| {
@@ -296,7 +296,7 @@ impl<const W: usize> Haproxy<W> {
             position,
             backups,
             all_backups: params.flag("allbackups")?,
-            behind: Servers::read(site, all_servers, blueprint)?,
+            behind: Servers::read(ctx, all_servers, blueprint)?,
             checks,
             sessions,
             redispatch: redispatch && !rehashes,
@@ -308,7 +308,7 @@ impl<const W: usize> Haproxy<W> {
             errors_attract,
             hung_fills_up: errors_attract || hung_fills_up,
             queue,
-            world: site.signals,
+            world: ctx.signals,
             process,
             views,
             signals,

@@ -2,7 +2,7 @@
 
 use super::Haproxy;
 use crate::automaton::{Blueprint, NodeSet, SetId, Step};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::protocol::optional_set::OptionalSet;
 use crate::scenario::error::Result;
 use crate::world::process::ProcessSignals;
@@ -43,12 +43,16 @@ pub struct ServerStates<const W: usize> {
 }
 
 impl<const W: usize> Servers<W> {
-    pub fn read(site: &Site<'_>, all: NodeSet<W>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let given = |path| OptionalSet::read(site, path, NodeSet::EMPTY);
-        let front = front(site)?;
+    pub fn read(
+        ctx: &ProtocolContext<'_>,
+        all: NodeSet<W>,
+        blueprint: &Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
+        let given = |path| OptionalSet::read(ctx, path, NodeSet::EMPTY);
+        let front = front(ctx)?;
         Ok(Servers {
-            ok: OptionalSet::read(site, "check.ok", all)?,
+            ok: OptionalSet::read(ctx, "check.ok", all)?,
             hang: given("check.hang")?,
             good: given("requests.ok")?,
             silent: given("requests.hang")?,
@@ -155,14 +159,14 @@ impl<const W: usize> Servers<W> {
 
 /// The process that takes the connections: the first that `check.ok` names, or that of the first
 /// protocol whose signal stands there.
-fn front(site: &Site<'_>) -> Result<Option<ProcessSignals>> {
-    let Some(ok) = site.parameters.set("check.ok")? else {
+fn front(ctx: &ProtocolContext<'_>) -> Result<Option<ProcessSignals>> {
+    let Some(ok) = ctx.parameters.set("check.ok")? else {
         return Ok(None);
     };
     let mut names = Vec::new();
     ok.expression.names(&mut names);
     let process = |name: &str| {
-        let entry = site.processes.iter().find(|(process, _)| *process == name);
+        let entry = ctx.processes.iter().find(|(process, _)| *process == name);
         entry.map(|(_, signals)| *signals)
     };
     let parts = || names.iter().filter_map(|name| name.text.split_once('.'));
@@ -172,7 +176,7 @@ fn front(site: &Site<'_>) -> Result<Option<ProcessSignals>> {
     });
     let behind = || {
         parts().find_map(|(before, _)| {
-            let spec = site.protocols.iter().find(|spec| spec.name == before)?;
+            let spec = ctx.protocols.iter().find(|spec| spec.name == before)?;
             process(spec.parameters.text_if_any("process")?)
         })
     };

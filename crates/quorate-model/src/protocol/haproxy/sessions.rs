@@ -4,7 +4,7 @@
 use super::Haproxy;
 use super::servers::ServerStates;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// The rules that close persistent connections.
@@ -20,8 +20,8 @@ pub struct Sessions {
 }
 
 impl Sessions {
-    pub fn read(site: &Site<'_>) -> Result<Sessions> {
-        let params = site.parameters;
+    pub fn read(ctx: &ProtocolContext<'_>) -> Result<Sessions> {
+        let params = ctx.parameters;
         let word = |path, word| params.word(path, &[("", false), (word, true)]);
         Ok(Sessions {
             followed: params.flag("sessions")?,

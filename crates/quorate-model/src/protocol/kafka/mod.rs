@@ -46,7 +46,7 @@ use super::daemons::Daemons;
 use super::last_writes::LastWrites;
 use super::optional_set::OptionalSet;
 use super::start_deadline::StartDeadline;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Nanos, Node, NodeSet, Reason, Replication, SetId, Sets,
@@ -168,23 +168,23 @@ variables! {
 
 impl<const W: usize> Kafka<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name) = (site.parameters, site.name);
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name) = (ctx.parameters, ctx.name);
         let lag_time = params.positive_duration("replica_lag_time_max")?;
         let check = params.positive_duration("leader_imbalance_check_interval")?;
         let limit = params.positive_duration("initial_broker_registration_timeout")?;
-        let brokers = Daemons::of(site, "process")?;
+        let brokers = Daemons::of(ctx, "process")?;
         let help = "add [protocol.kraft] with kind = \"kraft\", and write controller = \"kraft.committing\" here";
         Ok(Kafka {
             name: name.to_owned(),
-            order: site.nodes.clone(),
+            order: ctx.nodes.clone(),
             brokers,
-            controller: OptionalSet::required(site, "controller", help)?,
+            controller: OptionalSet::required(ctx, "controller", help)?,
             acks_all: match params.text_if_any("acks") {
                 Some(_) => params.word("acks", &[("all", true), ("1", false)])?,
                 None => params.integer("acks", -1, 1)? == -1,
             },
-            min_insync: params.integer("min_insync_replicas", 1, site.nodes.len() as i64)? as usize,
+            min_insync: params.integer("min_insync_replicas", 1, ctx.nodes.len() as i64)? as usize,
             unclean: params.flag("unclean_leader_election")?,
             keeps_eligible: params.flag("eligible_leader_replicas")?,
             controlled_shutdown: params.flag("controlled_shutdown")?,
@@ -192,13 +192,13 @@ impl<const W: usize> Kafka<W> {
             session: params.positive_duration("broker_session_timeout")?,
             heartbeat: params.positive_duration("broker_heartbeat_interval")?,
             lag_time: Delay::after(lag_time, Nanos(lag_time.0 / 2)),
-            catch_up: site.delay("catch_up", blueprint)?,
+            catch_up: ctx.delay("catch_up", blueprint)?,
             lag: params.duration("lag")?,
-            signals: Signals::register(name, site.members(), blueprint),
-            last_writes: LastWrites::new(site.name, blueprint),
+            signals: Signals::register(name, ctx.members(), blueprint),
+            last_writes: LastWrites::new(ctx.name, blueprint),
             vars: Variables::register(name, blueprint),
-            registration: StartDeadline::new(site, brokers, limit, blueprint)?,
-            producer: Producer::new(site, blueprint)?,
+            registration: StartDeadline::new(ctx, brokers, limit, blueprint)?,
+            producer: Producer::new(ctx, blueprint)?,
         })
     }
 

@@ -9,7 +9,7 @@
 
 use super::Kafka;
 use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, SetId, Step, Timer, Waits};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -35,8 +35,11 @@ variables! {
 }
 
 impl Producer {
-    pub fn new<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn new<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
         let request = params.positive_duration("request_timeout")?;
         Ok(Producer {
             is_read: true,
@@ -44,7 +47,7 @@ impl Producer {
             connect: params.positive_duration("socket_connection_setup_timeout")?,
             max_age: params.positive_duration("metadata_max_age")?,
             delivery: params.positive_duration("delivery_timeout")?.max(request),
-            vars: Variables::register(site.name, blueprint),
+            vars: Variables::register(ctx.name, blueprint),
         })
     }
 }

@@ -13,7 +13,7 @@
 
 use super::Keepalived;
 use crate::automaton::{Blueprint, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -38,16 +38,16 @@ variables! {
 impl Caches {
     /// `address` is the signal of the configured address.
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         address: SetId,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Caches> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let refresh = params.duration("garp_master_refresh")?;
-        let cache = site.delay("arp_cache", blueprint)?;
+        let cache = ctx.delay("arp_cache", blueprint)?;
         Ok(Caches {
             reached: blueprint.for_clients(address),
-            state: Cached::register(site.name, blueprint),
+            state: Cached::register(ctx.name, blueprint),
             is_refreshed: refresh > Nanos::ZERO,
             stale: if refresh > Nanos::ZERO {
                 Delay::phase(refresh)

@@ -61,7 +61,7 @@ mod script;
 mod settings;
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site};
+use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
@@ -210,37 +210,37 @@ variables! {
 
 impl<const W: usize> Keepalived<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let members = site.members();
-        let settings = Settings::read(site, blueprint)?;
-        let script = Script::read(site, blueprint, members)?;
-        let tracked = TrackedProcess::read(site, members)?;
-        let group = OptionalSet::read(site, "sync_group", members)?;
-        let process = site.process("process")?;
-        let name = site.name;
-        let address_name = settings::address_name(site, blueprint)?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let members = ctx.members();
+        let settings = Settings::read(ctx, blueprint)?;
+        let script = Script::read(ctx, blueprint, members)?;
+        let tracked = TrackedProcess::read(ctx, members)?;
+        let group = OptionalSet::read(ctx, "sync_group", members)?;
+        let process = ctx.process("process")?;
+        let name = ctx.name;
+        let address_name = settings::address_name(ctx, blueprint)?;
         let address = blueprint.signal(&address_name, members);
         let detector = Detector {
             transport: Transport::Datagram,
             interval: settings.advert_int,
             timeout: settings.down,
         };
-        let channel = site.channel("advertisements", detector, members, blueprint);
+        let channel = ctx.channel("advertisements", detector, members, blueprint);
         Ok(Keepalived {
             name: name.to_owned(),
-            process_name: site.parameters.text("process")?.to_owned(),
+            process_name: ctx.parameters.text("process")?.to_owned(),
             members,
             settings,
             script,
             tracked,
             group,
-            world: site.through(channel).signals,
+            world: ctx.through(channel).signals,
             hears: channel.hears,
             impaired: Impaired::new(name, blueprint),
             process,
             address,
             address_name,
-            caches: Caches::read(site, address, blueprint)?,
+            caches: Caches::read(ctx, address, blueprint)?,
             signals: Signals::register(name, members, blueprint),
             vars: Variables::register(name, blueprint),
             timers: RouterTimers::register(name, blueprint),

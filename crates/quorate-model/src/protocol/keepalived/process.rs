@@ -2,7 +2,7 @@
 //! With a weight the priority changes, without one the node is in FAULT.
 
 use crate::automaton::{Node, NodeSet, SetId, Step};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::protocol::optional_set::OptionalSet;
 use crate::scenario::error::Result;
 
@@ -13,10 +13,10 @@ pub struct TrackedProcess<const W: usize> {
 }
 
 impl<const W: usize> TrackedProcess<W> {
-    pub fn read(site: &Site<'_>, members: NodeSet<W>) -> Result<Self> {
+    pub fn read(ctx: &ProtocolContext<'_>, members: NodeSet<W>) -> Result<Self> {
         Ok(TrackedProcess {
-            ok: OptionalSet::read(site, "track_process.ok", members)?,
-            weight: site.parameters.integer("track_process.weight", -253, 253)?,
+            ok: OptionalSet::read(ctx, "track_process.ok", members)?,
+            weight: ctx.parameters.integer("track_process.weight", -253, 253)?,
         })
     }
 

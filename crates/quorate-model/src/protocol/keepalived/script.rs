@@ -23,7 +23,7 @@
 use super::Keepalived;
 use crate::automaton::evaluate::Set;
 use crate::automaton::{Blueprint, Counters, Delay, Nanos, Node, NodeSet, SetId, Step, Timers};
-use crate::protocol::{Resolver, Site};
+use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
 use crate::scenario::parameters::LocatedSet;
 use quorate_core::variables;
@@ -70,12 +70,12 @@ enum Outcome {
 impl<const W: usize> Script<W> {
     /// Registers the script, if the scenario has one. `NAME.demoted` exists either way.
     pub fn read(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
         members: NodeSet<W>,
     ) -> Result<Option<Self>> {
-        let params = site.parameters;
-        let name = site.name;
+        let params = ctx.parameters;
+        let name = ctx.name;
         let interval = params.positive_duration("track_script.interval")?;
         let timeout = match params.text("track_script.timeout") {
             Ok(text) if text.trim().is_empty() => interval,

@@ -1,7 +1,7 @@
 //! The parameters of an instance, read and checked.
 
 use crate::automaton::{Blueprint, Delay, Nanos, Node};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
@@ -45,8 +45,11 @@ pub enum Version {
 }
 
 impl Settings {
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Settings> {
-        let params = site.parameters;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Settings> {
+        let params = ctx.parameters;
         let version = params.integer("version", 2, 3)?;
         let advert_int = params.positive_duration("advert_int")?;
         if version == 2 && !advert_int.0.is_multiple_of(Nanos::SECOND.0) {
@@ -58,16 +61,16 @@ impl Settings {
                 .help("use version = 3 for shorter intervals"));
         }
         let adverts = params.integer("down_timer_adverts", 1, 100)? as u64;
-        let base = priorities(site, blueprint)?;
+        let base = priorities(ctx, blueprint)?;
         let weight = params.integer("track_script.weight", -253, 253)?;
         let mut position = vec![0; blueprint.nodes()];
-        for (index, node) in site.nodes.iter().enumerate() {
+        for (index, node) in ctx.nodes.iter().enumerate() {
             position[node.index()] = index as u16;
         }
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
-        let (nopreempt, preempt_delay) = preemption(site, position.len())?;
+        let (nopreempt, preempt_delay) = preemption(ctx, position.len())?;
         Ok(Settings {
             advert_int,
             down: advert_int.times(adverts),
@@ -129,14 +132,14 @@ fn first_advert<const W: usize>(advert_int: Nanos, blueprint: &mut Blueprint<W>)
 }
 
 /// `nopreempt` and `preempt_delay` hold only where the initial state is BACKUP.
-fn preemption(site: &Site<'_>, nodes: usize) -> Result<(Vec<bool>, Vec<Nanos>)> {
+fn preemption(ctx: &ProtocolContext<'_>, nodes: usize) -> Result<(Vec<bool>, Vec<Nanos>)> {
     const STATES: [(&str, bool); 2] = [("MASTER", true), ("BACKUP", false)];
-    let params = site.parameters;
+    let params = ctx.parameters;
     let first = params.word("state.first", &STATES)?;
     let others = params.word("state.others", &STATES)?;
     let (flag, delay) = (params.flag("nopreempt")?, params.duration("preempt_delay")?);
     let (mut nopreempt, mut preempt_delay) = (vec![false; nodes], vec![Nanos::ZERO; nodes]);
-    for (index, node) in site.nodes.iter().enumerate() {
+    for (index, node) in ctx.nodes.iter().enumerate() {
         let state_master = if index == 0 { first } else { others };
         if !state_master {
             nopreempt[node.index()] = flag;
@@ -148,18 +151,21 @@ fn preemption(site: &Site<'_>, nodes: usize) -> Result<(Vec<bool>, Vec<Nanos>)> 
 
 /// Base priorities by node index: a list in the order of the members, a first
 /// value with a step, or a table by node name.
-fn priorities<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Vec<i64>> {
-    let params = site.parameters;
+fn priorities<const W: usize>(
+    ctx: &ProtocolContext<'_>,
+    blueprint: &Blueprint<W>,
+) -> Result<Vec<i64>> {
+    let params = ctx.parameters;
     let item = params.item("priority");
     let mut priorities = vec![*PRIORITIES.start(); blueprint.nodes()];
     let parse = |item: &Item| reader::integer(item, *PRIORITIES.start(), *PRIORITIES.end());
     match &item.value {
         Value::Array(list) => {
-            if list.len() != site.nodes.len() {
-                let message = format!("{} priorities for {} members", list.len(), site.nodes.len());
+            if list.len() != ctx.nodes.len() {
+                let message = format!("{} priorities for {} members", list.len(), ctx.nodes.len());
                 return Err(params.error("priority", message));
             }
-            for (node, item) in site.nodes.iter().zip(list) {
+            for (node, item) in ctx.nodes.iter().zip(list) {
                 priorities[node.index()] = parse(item)?;
             }
         }
@@ -168,7 +174,7 @@ fn priorities<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Resu
             let first = parse(fields.required("first")?)?;
             let step = fields.integer_if_any("step", -254, 254)?.unwrap_or(0);
             fields.finish()?;
-            for (index, node) in site.nodes.iter().enumerate() {
+            for (index, node) in ctx.nodes.iter().enumerate() {
                 let priority = first + step * index as i64;
                 if !PRIORITIES.contains(&priority) {
                     let name = blueprint.node_name(*node);
@@ -181,7 +187,7 @@ fn priorities<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Resu
             }
         }
         Value::Table(table) => {
-            for node in &site.nodes {
+            for node in &ctx.nodes {
                 let name = blueprint.node_name(*node);
                 let Some(item) = table.get(name) else {
                     return Err(params.error("priority", format!("`{name}` has no priority")));
@@ -189,13 +195,13 @@ fn priorities<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Resu
                 priorities[node.index()] = parse(item)?;
             }
             let is_member = |name: &str| {
-                site.nodes
+                ctx.nodes
                     .iter()
                     .any(|node| blueprint.node_name(*node) == name)
             };
             if let Some(entry) = table.entries.iter().find(|entry| !is_member(&entry.key)) {
-                let members = site.nodes.iter().map(|node| blueprint.node_name(*node));
-                let message = format!("`{}` is not a member of `{}`", entry.key, site.name);
+                let members = ctx.nodes.iter().map(|node| blueprint.node_name(*node));
+                let message = format!("`{}` is not a member of `{}`", entry.key, ctx.name);
                 return Err(ScenarioError::at(&entry.key_origin, message, "here")
                     .maybe_help(suggestion(&entry.key, members)));
             }
@@ -210,8 +216,11 @@ fn priorities<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Resu
 }
 
 /// The name of the signal of the address: a plain name that nobody else has.
-pub fn address_name<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<String> {
-    let params: &Parameters = site.parameters;
+pub fn address_name<const W: usize>(
+    ctx: &ProtocolContext<'_>,
+    blueprint: &Blueprint<W>,
+) -> Result<String> {
+    let params: &Parameters = ctx.parameters;
     let name = params.text("address")?;
     let plain = name.starts_with(|c: char| c.is_ascii_alphabetic())
         && name.len() <= 64
@@ -224,7 +233,7 @@ pub fn address_name<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -
                 "use a letter, then letters, digits and _; the clients' virtual IP may be called vip",
             ));
     }
-    let group = site.groups.iter().any(|group| group.name == name);
+    let group = ctx.groups.iter().any(|group| group.name == name);
     if group || blueprint.signal_named(name).is_some() || blueprint.node_named(name).is_some() {
         return Err(params
             .error("address", format!("the name `{name}` is taken"))

@@ -3,7 +3,7 @@
 
 use super::Cluster;
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer, Waits};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -32,19 +32,19 @@ variables! {
 
 impl Collector {
     pub fn new<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         out_of_service: SetId,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         Ok(Collector {
             out_of_service,
             releases: params.flag("node_out_of_service_volume_detach")?,
-            taint_removal: site.delay("out_of_service_removal", blueprint)?,
-            node_deletion: site.delay_if_any("node_deletion", blueprint)?,
+            taint_removal: ctx.delay("out_of_service_removal", blueprint)?,
+            node_deletion: ctx.delay_if_any("node_deletion", blueprint)?,
             period: params.positive_duration("pod_gc.period")?,
             quarantine: params.duration("pod_gc.quarantine")?,
-            vars: Variables::register(site.name, blueprint),
+            vars: Variables::register(ctx.name, blueprint),
         })
     }
 

@@ -10,7 +10,7 @@ use crate::automaton::gray::{Detector, Gray, Transport};
 use crate::automaton::{
     Blueprint, Counters, Delay, Nanos, Node, NodeSet, SetId, Sets, Step, Timer, Waits,
 };
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::protocol::daemons::Daemons;
 use crate::scenario::error::Result;
 use quorate_core::variables;
@@ -38,7 +38,7 @@ variables! {
 impl<const W: usize> Connections<W> {
     /// None if no path can be impaired.
     pub fn new(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         kubelets: Daemons<W>,
         api_servers: NodeSet<W>,
         blueprint: &mut Blueprint<W>,
@@ -46,7 +46,7 @@ impl<const W: usize> Connections<W> {
         if blueprint.gray.impairments.is_empty() {
             return Ok(None);
         }
-        let params = site.parameters;
+        let params = ctx.parameters;
         let interval = params.positive_duration("node_lease_renewal")?;
         let detector = Detector {
             transport: Transport::Connect(interval),
@@ -58,10 +58,10 @@ impl<const W: usize> Connections<W> {
         Ok(Some(Connections {
             gray: blueprint.gray.clone(),
             kubelets,
-            reach: site
+            reach: ctx
                 .channel("heartbeat", detector, api_servers, blueprint)
                 .reach,
-            kept: is_old.then(|| Kept::register(site.name, blueprint)),
+            kept: is_old.then(|| Kept::register(ctx.name, blueprint)),
         }))
     }
 

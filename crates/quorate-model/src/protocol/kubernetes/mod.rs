@@ -78,7 +78,7 @@ mod zones;
 use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::pool::Pool;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::{Automaton, Blueprint, Command, Mark, NodeSet, Reason, SetId, Step, Timer};
 use crate::scenario::error::Result;
 use collector::Collector;
@@ -201,13 +201,13 @@ const ACTIONS: [&str; 5] = names(ABOUT.actions);
 
 impl<const W: usize> Kubernetes<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, members) = (site.parameters, site.name, site.members());
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
         let (kubelets, mut api_servers) = (
-            Daemons::of(site, "kubelet_process")?,
-            Daemons::of(site, "process")?,
+            Daemons::of(ctx, "kubelet_process")?,
+            Daemons::of(ctx, "process")?,
         );
-        let controllers = site.process("controller_process")?;
+        let controllers = ctx.process("controller_process")?;
         api_servers.members &= blueprint.set_info(api_servers.process.works).domain;
         let kubelets = Daemons {
             members: members & blueprint.set_info(kubelets.process.works).domain,
@@ -223,11 +223,11 @@ impl<const W: usize> Kubernetes<W> {
         for id in [signals.api, signals.reachable, signals.controller] {
             blueprint.set_domain(id, api_servers.members);
         }
-        let zones = Zones::read(site, kubelets.members, blueprint)?;
+        let zones = Zones::read(ctx, kubelets.members, blueprint)?;
         let workloads = params
             .names("workload")
             .iter()
-            .map(|workload| Workload::new(site, workload, workers, &zones, blueprint))
+            .map(|workload| Workload::new(ctx, workload, workers, &zones, blueprint))
             .collect::<Result<_>>()?;
         let help = "add [process.etcd] and [protocol.etcd] with kind = \"raft\", and write store = \"etcd.writable\" here";
         Ok(Kubernetes {
@@ -238,13 +238,13 @@ impl<const W: usize> Kubernetes<W> {
                 process: controllers,
                 ..api_servers
             },
-            store: OptionalSet::required(site, "store", help)?,
-            address: OptionalSet::read(site, "address", api_servers.members)?,
+            store: OptionalSet::required(ctx, "store", help)?,
+            address: OptionalSet::read(ctx, "address", api_servers.members)?,
             is_stacked: params.word("topology", &[("stacked", true), ("external", false)])?,
-            election: Election::new(site, blueprint)?,
-            lifecycle: Lifecycle::new(site, signals.ready, &zones, blueprint)?,
-            collector: Collector::new(site, signals.out_of_service, blueprint)?,
-            connections: Connections::new(site, kubelets, api_servers.members, blueprint)?,
+            election: Election::new(ctx, blueprint)?,
+            lifecycle: Lifecycle::new(ctx, signals.ready, &zones, blueprint)?,
+            collector: Collector::new(ctx, signals.out_of_service, blueprint)?,
+            connections: Connections::new(ctx, kubelets, api_servers.members, blueprint)?,
             pressure: Pressure::new(name, blueprint),
             workloads,
             signals,

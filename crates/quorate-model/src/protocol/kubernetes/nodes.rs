@@ -3,7 +3,7 @@
 use super::Cluster;
 use super::zones::Zones;
 use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, Reason, SetId, Step, Timer, Waits};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -41,12 +41,12 @@ variables! {
 
 impl<const W: usize> Lifecycle<W> {
     pub fn new(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         ready: SetId,
         zones: &Zones<W>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let pause = |path| {
             params
                 .rate(path)
@@ -63,7 +63,7 @@ impl<const W: usize> Lifecycle<W> {
             small_size: params.integer("large_cluster_size_threshold", 0, 1_000_000)? as usize,
             normal_pause: pause("node_eviction_rate")?,
             secondary_pause: pause("secondary_node_eviction_rate")?,
-            vars: Variables::register(site.name, blueprint),
+            vars: Variables::register(ctx.name, blueprint),
         })
     }
 

@@ -1,7 +1,7 @@
 //! The label `topology.kubernetes.io/zone` of each node.
 
 use crate::automaton::{Blueprint, Node, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::document::Value;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
@@ -17,16 +17,20 @@ pub struct Zones<const W: usize> {
 
 impl<const W: usize> Zones<W> {
     /// Reads the parameter `zones`.
-    pub fn read(site: &Site<'_>, nodes: NodeSet<W>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let item = site.parameters.item("zones");
+    pub fn read(
+        ctx: &ProtocolContext<'_>,
+        nodes: NodeSet<W>,
+        blueprint: &Blueprint<W>,
+    ) -> Result<Self> {
+        let item = ctx.parameters.item("zones");
         let mut sets = match &item.value {
             Value::Text(word) if word == "none" => Vec::new(),
             Value::Text(word) if word == "sites" => blueprint.sites().to_vec(),
             _ => {
                 let names = reader::texts(item)?.into_iter();
                 let sets = names.map(|(name, origin)| {
-                    named(site, name, blueprint).ok_or_else(|| {
-                        let groups = site.groups.iter().map(|group| group.name.clone());
+                    named(ctx, name, blueprint).ok_or_else(|| {
+                        let groups = ctx.groups.iter().map(|group| group.name.clone());
                         let message = format!("there is no group, zone or node `{name}`");
                         let help = "write \"sites\", \"none\" or a list of groups, one per zone";
                         ScenarioError::at(origin, message, "unknown name")
@@ -56,11 +60,11 @@ impl<const W: usize> Zones<W> {
 }
 
 fn named<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     name: &str,
     blueprint: &Blueprint<W>,
 ) -> Option<NodeSet<W>> {
-    match site.groups.iter().find(|group| group.name == name) {
+    match ctx.groups.iter().find(|group| group.name == name) {
         Some(group) => Some(group.members.iter().map(|&i| Node(i as u16)).collect()),
         None => blueprint.node_named(name).map(NodeSet::single),
     }

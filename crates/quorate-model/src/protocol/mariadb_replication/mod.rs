@@ -38,7 +38,7 @@ mod reasons;
 mod replica;
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Delay, Mark, Nanos, Node, NodeSet, Reason,
     Replication, SetId, Sets, Step, Timer, TimerClass, Timers,
@@ -198,8 +198,11 @@ variables! {
 }
 
 impl Settings {
-    fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Settings> {
-        let params = site.parameters;
+    fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Settings> {
+        let params = ctx.parameters;
         let slowest = params.rate("clients.slowest_connection")?;
         let seconds = params.duration("clients.seconds_before_retry")?;
         let queries = params.integer("clients.queries_before_retry", 0, 1_000_000_000)? as f64;
@@ -232,7 +235,7 @@ impl Settings {
         let retry = params.positive_duration("connect_retry")?;
         let net_timeout = params.positive_duration("slave_net_timeout")?;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
         Ok(Settings {
             lag: params.duration("lag")?,
@@ -261,32 +264,32 @@ impl Settings {
 
 impl<const W: usize> MariadbReplication<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, members) = (site.parameters, site.name, site.members());
-        site.may_need_somebody(blueprint);
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
+        ctx.may_need_somebody(blueprint);
         let two_way = params.word("topology", &[("two-way", true), ("chain", false)])?;
-        let mut streams: Vec<(Node, Node)> = site
+        let mut streams: Vec<(Node, Node)> = ctx
             .nodes
             .windows(2)
             .map(|pair| (pair[0], pair[1]))
             .collect();
-        if two_way && site.nodes.len() > 1 {
-            streams.push((site.nodes[1], site.nodes[0]));
+        if two_way && ctx.nodes.len() > 1 {
+            streams.push((ctx.nodes[1], ctx.nodes[0]));
         }
-        let client_nodes = site.nodes_or("clients.on", members, blueprint)?;
+        let client_nodes = ctx.nodes_or("clients.on", members, blueprint)?;
         let signals = Signals::register(name, members, blueprint);
         for id in [signals.connected, signals.writing] {
             blueprint.set_domain(id, client_nodes);
         }
         Ok(MariadbReplication {
             name: name.to_owned(),
-            order: site.nodes.clone(),
+            order: ctx.nodes.clone(),
             members,
             client_nodes,
-            client_alive: OptionalSet::read(site, "clients.alive", client_nodes)?,
-            settings: Settings::read(site, blueprint)?,
-            world: site.signals,
-            process: site.process("process")?,
+            client_alive: OptionalSet::read(ctx, "clients.alive", client_nodes)?,
+            settings: Settings::read(ctx, blueprint)?,
+            world: ctx.signals,
+            process: ctx.process("process")?,
             signals,
             vars: Variables::register(name, blueprint),
             by_stream: Streams::register(name, streams.len().max(1), blueprint),

@@ -47,7 +47,7 @@ mod sync;
 
 use super::daemons::Daemons;
 use super::streaming::{self, Diverged, Quorum, Streaming};
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
@@ -154,21 +154,21 @@ variables! {
 
 impl<const W: usize> Mongodb<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let daemons = Daemons::of(site, "process")?;
-        let settings = Settings::read(site, blueprint)?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let daemons = Daemons::of(ctx, "process")?;
+        let settings = Settings::read(ctx, blueprint)?;
         let servers = Daemons {
             members: settings.config.data,
             ..daemons
         };
         Ok(Mongodb {
-            name: site.name.to_owned(),
+            name: ctx.name.to_owned(),
             daemons,
-            db: Streaming::new(site, servers, Diverged::Rewind, blueprint)?,
+            db: Streaming::new(ctx, servers, Diverged::Rewind, blueprint)?,
             settings,
-            signals: Signals::register(site.name, daemons.members, blueprint),
-            vars: Variables::register(site.name, blueprint),
-            waits: SetWaits::register(site.name, blueprint),
+            signals: Signals::register(ctx.name, daemons.members, blueprint),
+            vars: Variables::register(ctx.name, blueprint),
+            waits: SetWaits::register(ctx.name, blueprint),
         })
     }
 

@@ -2,7 +2,7 @@
 
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
 use crate::protocol::streaming::Quorum;
-use crate::protocol::{Site, by_node};
+use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::reader;
@@ -84,13 +84,12 @@ fn priority(item: &Item) -> Result<f64> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, members) = (site.parameters, site.members());
-        let data = members - site.nodes_or("arbiters", NodeSet::EMPTY, blueprint)?;
-        let votes = by_node::numbers(site, blueprint, "votes", &site.nodes, 1)?;
+    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, members) = (ctx.parameters, ctx.members());
+        let data = members - ctx.nodes_or("arbiters", NodeSet::EMPTY, blueprint)?;
+        let votes = by_node::numbers(ctx, blueprint, "votes", &ctx.nodes, 1)?;
         let voters = members.filter(|node| votes[node.index()] > 0);
-        let mut priority =
-            by_node::values(site, blueprint, "priority", &site.nodes, 1.0, priority)?;
+        let mut priority = by_node::values(ctx, blueprint, "priority", &ctx.nodes, 1.0, priority)?;
         for node in members - (voters & data) {
             priority[node.index()] = 0.0;
         }
@@ -119,7 +118,7 @@ impl<const W: usize> Settings<W> {
         let chained = params.share("chained")?;
         Ok(Settings {
             config,
-            order: site.nodes.clone(),
+            order: ctx.nodes.clone(),
             priority,
             copies,
             election_timeout,
@@ -130,14 +129,14 @@ impl<const W: usize> Settings<W> {
                 Value::Integer(-1) => None,
                 _ => Some(params.duration("catch_up_timeout")?),
             },
-            promote: site.delay("promote", blueprint)?,
+            promote: ctx.delay("promote", blueprint)?,
             handover: if_positive(params.duration("handover")?),
             step_down_period: params.positive_duration("step_down_period")?,
             is_self_timeout: if_positive(params.duration("is_self_timeout")?),
             is_self_blocks: params.share("is_self_blocks")?,
             chaining_allowed,
             chained: if chaining_allowed { chained } else { 0.0 },
-            sync_source: (site.delay("link_timeout", blueprint)?)
+            sync_source: (ctx.delay("link_timeout", blueprint)?)
                 .plus(params.duration("link_retry")?),
         })
     }

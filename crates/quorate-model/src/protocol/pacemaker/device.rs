@@ -1,7 +1,7 @@
 //! One fence device, as the scenario describes it.
 
 use crate::automaton::{Blueprint, Delay, Nanos, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::protocol::optional_set::OptionalSet;
 use crate::scenario::error::Result;
 
@@ -32,11 +32,15 @@ pub struct Device<const W: usize> {
 }
 
 impl<const W: usize> Device<W> {
-    pub fn read(name: &str, site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read(
+        name: &str,
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
         let path = |what: &str| format!("stonith.{name}.{what}");
-        let members = site.members();
-        let targets = site.nodes_or(&path("targets"), members, blueprint)?;
+        let members = ctx.members();
+        let targets = ctx.nodes_or(&path("targets"), members, blueprint)?;
         let (base, max) = (
             params.duration(&path("pcmk_delay_base"))?,
             params.duration(&path("pcmk_delay_max"))?,
@@ -57,11 +61,11 @@ impl<const W: usize> Device<W> {
                 &[("power", Agent::Power), ("sbd", Agent::Disk)],
             )?,
             targets,
-            power_off: blueprint.delay(&params.distribution(&path("power_off"), site.files)?),
-            report: blueprint.delay(&params.distribution(&path("report"), site.files)?),
+            power_off: blueprint.delay(&params.distribution(&path("power_off"), ctx.files)?),
+            report: blueprint.delay(&params.distribution(&path("report"), ctx.files)?),
             failure: params.share(&path("failure"))?,
             shared_power: params.flag(&path("shared_power"))?,
-            works: OptionalSet::read(site, &path("works"), members)?,
+            works: OptionalSet::read(ctx, &path("works"), members)?,
             delay_base: base,
             delay_choices: choices.clamp(1, 3600) as usize,
             tries: params.integer(&path("pcmk_reboot_retries"), 1, 1000)? as u64,

@@ -25,7 +25,7 @@ use crate::automaton::{
     Blueprint, Command, Counters, Delay, Nanos, Node, NodeCommand, NodeSet, SetId, Sets, State,
     Step, Timer, Timers,
 };
-use crate::protocol::{Resolver, Site};
+use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -78,20 +78,20 @@ pub(super) struct CarriedOut<const W: usize> {
 }
 
 impl<const W: usize> Fencing<W> {
-    pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (name, params) = (site.name, site.parameters);
+    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (name, params) = (ctx.name, ctx.parameters);
         let devices = params
             .names("stonith")
             .iter()
-            .map(|device| Device::read(device, site, blueprint))
+            .map(|device| Device::read(device, ctx, blueprint))
             .collect::<Result<Vec<_>>>()?;
         Ok(Fencing {
             devices,
             concurrent: params.flag("concurrent_fencing")?,
             recheck: Delay::Fixed(params.positive_duration("cluster_recheck_interval")?),
             priority_delay: params.duration("priority_fencing_delay")?,
-            powered: site.signals.powered,
-            unplugged: site.signals.unplugged,
+            powered: ctx.signals.powered,
+            unplugged: ctx.signals.unplugged,
             vars: FenceVariables::register(name, blueprint),
             timers: FenceTimers::register(name, blueprint),
         })

@@ -65,7 +65,7 @@ mod vms;
 mod watchdog;
 
 use super::membership::Membership;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::Narrator;
 use crate::automaton::{
@@ -194,8 +194,8 @@ variables! {
 
 impl<const W: usize> Pacemaker<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, members) = (site.parameters, site.name, site.members());
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
         let signals = Signals::register(name, members, blueprint);
         let names = params.names("resource");
         let mut resources = Vec::new();
@@ -206,44 +206,40 @@ impl<const W: usize> Pacemaker<W> {
                     params.error(&path, format!("a resource cannot be called `{resource}`"))
                 );
             }
-            if site
-                .processes
-                .iter()
-                .any(|(process, _)| process == resource)
-            {
+            if ctx.processes.iter().any(|(process, _)| process == resource) {
                 let message = format!("`{resource}` is a process and a resource");
                 let path = format!("resource.{resource}.start");
                 return Err(params
                     .error(&path, message)
                     .help("a resource that Pacemaker starts needs no [process] table"));
             }
-            resources.push(Resource::new(resource, site, members, blueprint)?);
+            resources.push(Resource::new(resource, ctx, members, blueprint)?);
         }
-        let vms = site.vms(blueprint);
+        let vms = ctx.vms(blueprint);
         if resources.is_empty() && vms.is_none() {
             return Err(params
                 .error("resource_stickiness", format!("`{name}` has no resources"))
                 .help(format!("add [protocol.{name}.resource.NAME]")));
         }
-        site.may_need_somebody(blueprint);
+        ctx.may_need_somebody(blueprint);
         let primitives = resources
             .iter()
             .map(|resource| resource.primitive(blueprint.nodes()))
             .collect();
-        let policy = Names::new(site, blueprint, names)?.policy(primitives)?;
+        let policy = Names::new(ctx, blueprint, names)?.policy(primitives)?;
         let timers = ClusterTimers::register(name, blueprint);
         Ok(Pacemaker {
             name: name.to_owned(),
             members,
-            settings: Settings::read(site, blueprint)?,
+            settings: Settings::read(ctx, blueprint)?,
             resources,
             vms,
             policy,
-            fencing: Fencing::read(site, blueprint)?,
-            watchdog: Watchdog::read(site, blueprint)?,
-            world: site.signals,
-            membership: site.membership("cluster")?,
-            process: site.process("process")?,
+            fencing: Fencing::read(ctx, blueprint)?,
+            watchdog: Watchdog::read(ctx, blueprint)?,
+            world: ctx.signals,
+            membership: ctx.membership("cluster")?,
+            process: ctx.process("process")?,
             vars: Variables::register(name, blueprint),
             signals,
             timers,

@@ -7,7 +7,7 @@ use crate::automaton::{
 };
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::software::Software;
-use crate::protocol::{Resolver, Site};
+use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::document::Value;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::reader;
@@ -151,14 +151,14 @@ impl<const W: usize> Resource<W> {
     /// Reads `resource.NAME` and registers what it needs.
     pub fn new(
         name: &str,
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         members: NodeSet<W>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let path = |what: &str| format!("resource.{name}.{what}");
         let mut delay = |what: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(&path(what), site.files)?))
+            Ok(blueprint.delay(&params.distribution(&path(what), ctx.files)?))
         };
         let operation = |takes: Delay, what: &str| -> Result<Operation> {
             Ok(Operation {
@@ -169,8 +169,8 @@ impl<const W: usize> Resource<W> {
         };
         let (start, stop) = (delay("start")?, delay("stop")?);
         let (promote, demote) = (delay("promote")?, delay("demote")?);
-        let failure = params.distribution(&path("failure"), site.files)?;
-        let full = format!("{}.{name}", site.name);
+        let failure = params.distribution(&path("failure"), ctx.files)?;
+        let full = format!("{}.{name}", ctx.name);
         let never = failure == crate::automaton::Distribution::Never;
         let life = (!never).then(|| {
             let purpose = format!("{full}.failure");
@@ -186,7 +186,7 @@ impl<const W: usize> Resource<W> {
                 .help("add clone = true"));
         }
         let timers = ResourceTimers::register(&full, blueprint);
-        let software = Software::of(site, name);
+        let software = Software::of(ctx, name);
         let signals = Signals::register(&full, members, blueprint);
         let mut vars = ResourceVariables::register(&full, blueprint);
         if software.is_none() {
@@ -198,16 +198,14 @@ impl<const W: usize> Resource<W> {
             stop: operation(stop, "stop")?,
             promote,
             demote,
-            monitor: monitors(site, name)?,
+            monitor: monitors(ctx, name)?,
             monitor_run: Nanos::from_seconds(
-                params
-                    .distribution(&path("monitor_run"), site.files)?
-                    .mean(),
+                params.distribution(&path("monitor_run"), ctx.files)?.mean(),
             ),
             monitor_timeout: params.duration(&path("monitor_timeout"))?,
             on_fail: params.word(&path("on_fail"), &ON_FAIL)?,
             life,
-            threshold: threshold(site, name)?,
+            threshold: threshold(ctx, name)?,
             priority: params.integer(
                 &path("priority"),
                 -constraint::INFINITY,
@@ -217,10 +215,10 @@ impl<const W: usize> Resource<W> {
             is_clone,
             interleave: params.flag(&path("interleave"))?,
             promoted_max,
-            stickiness: stickiness(site, name, is_clone)?,
-            needs: OptionalSet::read(site, &path("needs"), members)?,
-            promotable: OptionalSet::read(site, &path("promotable"), members)?,
-            preferred: OptionalSet::read(site, &path("preferred"), NodeSet::EMPTY)?,
+            stickiness: stickiness(ctx, name, is_clone)?,
+            needs: OptionalSet::read(ctx, &path("needs"), members)?,
+            promotable: OptionalSet::read(ctx, &path("promotable"), members)?,
+            preferred: OptionalSet::read(ctx, &path("preferred"), NodeSet::EMPTY)?,
             software,
             signals,
             vars,
@@ -272,8 +270,8 @@ impl<const W: usize> Resource<W> {
 
 /// A monitor without a role checks unpromoted instances. Agents define one for each role, which pcs
 /// adopts unless the user specifies a monitor.
-fn monitors(site: &Site<'_>, name: &str) -> Result<[Nanos; 2]> {
-    let params = site.parameters;
+fn monitors(ctx: &ProtocolContext<'_>, name: &str) -> Result<[Nanos; 2]> {
+    let params = ctx.parameters;
     let (plain, promoted) = (
         format!("resource.{name}.monitor"),
         format!("resource.{name}.monitor_promoted"),
@@ -288,19 +286,19 @@ fn monitors(site: &Site<'_>, name: &str) -> Result<[Nanos; 2]> {
 }
 
 /// `INFINITY` or a number.
-fn threshold(site: &Site<'_>, name: &str) -> Result<Option<u64>> {
+fn threshold(ctx: &ProtocolContext<'_>, name: &str) -> Result<Option<u64>> {
     let path = format!("resource.{name}.migration_threshold");
-    match &site.parameters.item(&path).value {
+    match &ctx.parameters.item(&path).value {
         Value::Text(text) if constraint::score(text) == Ok(constraint::INFINITY) => Ok(None),
-        _ => match site.parameters.integer(&path, 0, 1_000_000) {
+        _ => match ctx.parameters.integer(&path, 0, 1_000_000) {
             Ok(failures) => Ok(Some(failures as u64)),
             Err(error) => Err(error.with_choices(["1", "INFINITY"].into_iter())),
         },
     }
 }
 
-fn stickiness(site: &Site<'_>, name: &str, is_clone: bool) -> Result<Score> {
-    let params = site.parameters;
+fn stickiness(ctx: &ProtocolContext<'_>, name: &str, is_clone: bool) -> Result<Score> {
+    let params = ctx.parameters;
     let item = params.item(&format!("resource.{name}.stickiness"));
     let read = |item: &crate::scenario::document::Item| match &item.value {
         Value::Text(text) => constraint::score(text)

@@ -3,7 +3,7 @@
 use super::constraint::{self, Score, Term};
 use super::schedule::{Policy, Primitive, Sequence, Together};
 use crate::automaton::{Blueprint, Delay, DistributionId, Nanos, Node};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::document::Item;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
@@ -51,12 +51,15 @@ pub struct Settings {
 }
 
 impl Settings {
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let election = params.distribution("overhead.election", site.files)?;
-        let overhead = params.distribution("overhead.membership", site.files)?;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
+        let election = params.distribution("overhead.election", ctx.files)?;
+        let overhead = params.distribution("overhead.membership", ctx.files)?;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
         Ok(Settings {
             no_quorum: params.word("no_quorum_policy", &NO_QUORUM)?,
@@ -79,7 +82,7 @@ impl Settings {
 
 /// Reads the constraints of a cluster, looking names up.
 pub struct Names<'a, 'b, const W: usize> {
-    pub site: &'a Site<'b>,
+    pub ctx: &'a ProtocolContext<'b>,
     pub blueprint: &'a Blueprint<W>,
     pub resources: &'a [String],
     /// Groups by name, with the numbers of their members.
@@ -89,23 +92,23 @@ pub struct Names<'a, 'b, const W: usize> {
 impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
     /// Looks up the members of the groups.
     pub fn new(
-        site: &'a Site<'b>,
+        ctx: &'a ProtocolContext<'b>,
         blueprint: &'a Blueprint<W>,
         resources: &'a [String],
     ) -> Result<Self> {
         let mut names = Names {
-            site,
+            ctx,
             blueprint,
             resources,
             groups: Vec::new(),
         };
-        let params = site.parameters;
+        let params = ctx.parameters;
         for group in params.names("group") {
             let path = format!("group.{group}.members");
             let mut members = Vec::new();
             for (member, origin) in reader::texts(params.item(&path))? {
                 let Some(index) = resources.iter().position(|name| name == member) else {
-                    let message = format!("`{member}` is not a resource of `{}`", site.name);
+                    let message = format!("`{member}` is not a resource of `{}`", ctx.name);
                     return Err(ScenarioError::at(origin, message, "unknown")
                         .maybe_help(suggestion(member, resources)));
                 };
@@ -127,10 +130,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
         if let Some((_, members)) = self.groups.iter().find(|(group, _)| group == name) {
             return Ok(members.clone());
         }
-        let message = format!(
-            "`{name}` is not a resource or group of `{}`",
-            self.site.name
-        );
+        let message = format!("`{name}` is not a resource or group of `{}`", self.ctx.name);
         let names = self
             .resources
             .iter()
@@ -145,7 +145,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
         self.blueprint.node_named(name).ok_or_else(|| {
             let message = format!("there is no node `{name}`");
             let names = self
-                .site
+                .ctx
                 .nodes
                 .iter()
                 .map(|node| self.blueprint.node_name(*node));
@@ -172,7 +172,7 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
         for (_, members) in &self.groups {
             policy.group(members);
         }
-        let params = self.site.parameters;
+        let params = self.ctx.parameters;
         for item in reader::list(params.item("location"))? {
             self.locate(item, &mut policy)?;
         }

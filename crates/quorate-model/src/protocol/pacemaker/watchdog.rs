@@ -9,7 +9,7 @@
 use super::Pacemaker;
 use super::device::{Agent, Device};
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Step, Timer, Timers};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -29,13 +29,16 @@ variables! {
 }
 
 impl Watchdog {
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
         let timeout = params.duration("stonith_watchdog_timeout")?;
         Ok(Watchdog {
             assumed_down: (timeout > Nanos::ZERO).then_some(Delay::Fixed(timeout)),
             resets: Delay::Fixed(params.positive_duration("sbd_watchdog_timeout")?),
-            timers: WatchdogTimers::register(site.name, blueprint).watchdog,
+            timers: WatchdogTimers::register(ctx.name, blueprint).watchdog,
         })
     }
 

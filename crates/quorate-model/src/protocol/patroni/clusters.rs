@@ -6,7 +6,7 @@ use super::settings::protocol_in;
 use crate::automaton::evaluate::Set;
 use crate::automaton::{Blueprint, Node, NodeSet, SetId, Step};
 use crate::protocol::optional_set::OptionalSet;
-use crate::protocol::{Resolver, Site};
+use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
 use crate::scenario::expression::parse_set;
 use crate::scenario::parameters::LocatedSet;
@@ -24,21 +24,21 @@ pub struct Cluster<const W: usize> {
 
 impl<const W: usize> Cluster<W> {
     fn read(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         members: NodeSet<W>,
         path: &str,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
         let help = "add [process.etcd] and [protocol.etcd] with kind = \"raft\", and write store = \"etcd.writable\" here";
-        let leases = protocol_in(site, path)
+        let leases = protocol_in(ctx, path)
             .and_then(|store| parse_set(&format!("{}.leases", store.name)).ok());
-        let origin = site.parameters.item(path).origin.clone();
+        let origin = ctx.parameters.item(path).origin.clone();
         Ok(Cluster {
             members,
-            store: OptionalSet::required(site, path, help)?,
+            store: OptionalSet::required(ctx, path, help)?,
             leases: None,
             leased: (!blueprint.gray.disk_reads().is_empty())
-                .then(|| blueprint.private_set(&format!("{}.{path}.leased", site.name))),
+                .then(|| blueprint.private_set(&format!("{}.{path}.leased", ctx.name))),
             leases_name: leases.map(|expression| LocatedSet { expression, origin }),
         })
     }
@@ -74,26 +74,26 @@ const STANDBY_STORE: &str = "standby_cluster.store";
 
 /// The cluster that begins as the primary one, and the standby cluster if there is one.
 pub fn read<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &mut Blueprint<W>,
 ) -> Result<Vec<Cluster<W>>> {
-    let (params, all) = (site.parameters, site.members());
-    let standby = site.nodes_or(STANDBY, NodeSet::EMPTY, blueprint)?;
+    let (params, all) = (ctx.parameters, ctx.members());
+    let standby = ctx.nodes_or(STANDBY, NodeSet::EMPTY, blueprint)?;
     if !standby.is_subset(all) || standby == all {
         let message = format!(
             "`{STANDBY}` must name some, but not all, members of `{}`",
-            site.name
+            ctx.name
         );
         return Err(params
             .error(STANDBY, message)
             .help("list the nodes of both clusters in the protocol's `on`"));
     }
-    let mut clusters = vec![Cluster::read(site, all - standby, "store", blueprint)?];
+    let mut clusters = vec![Cluster::read(ctx, all - standby, "store", blueprint)?];
     if !standby.is_empty() {
         let path = params
             .set(STANDBY_STORE)?
             .map_or("store", |_| STANDBY_STORE);
-        clusters.push(Cluster::read(site, standby, path, blueprint)?);
+        clusters.push(Cluster::read(ctx, standby, path, blueprint)?);
     }
     Ok(clusters)
 }

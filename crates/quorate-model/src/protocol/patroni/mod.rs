@@ -82,7 +82,7 @@ mod synchronous;
 use super::daemons::Daemons;
 use super::refusals::Refusals;
 use super::streaming::{self, Streaming};
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Mark, Node, NodeSet, Reason, Replication, SetId, Sets, State,
@@ -259,25 +259,25 @@ variables! {
 
 impl<const W: usize> Patroni<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name) = (site.parameters, site.name);
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name) = (ctx.parameters, ctx.name);
         let (agents, servers) = (
-            Daemons::of(site, "process")?,
-            Daemons::of(site, "postgres_process")?,
+            Daemons::of(ctx, "process")?,
+            Daemons::of(ctx, "postgres_process")?,
         );
-        let settings = Settings::read(site, blueprint)?;
-        let clusters = clusters::read(site, blueprint)?;
+        let settings = Settings::read(ctx, blueprint)?;
+        let clusters = clusters::read(ctx, blueprint)?;
         let may_lead = clusters[0].members - settings.nofailover;
-        let first = site.nodes.iter().find(|node| may_lead.contains(**node));
+        let first = ctx.nodes.iter().find(|node| may_lead.contains(**node));
         Ok(Patroni {
             name: name.to_owned(),
             first: *first
                 .ok_or_else(|| params.error("tags.nofailover", "no member may be the primary"))?,
             agents,
-            refusals: Refusals::of(site, &agents, blueprint),
-            requests: Requests::new(site, settings.loop_wait, settings.retry_timeout, blueprint),
+            refusals: Refusals::of(ctx, &agents, blueprint),
+            requests: Requests::new(ctx, settings.loop_wait, settings.retry_timeout, blueprint),
             postgres: params.text("postgres_process")?.to_owned(),
-            db: Streaming::new(site, servers, settings::diverged(params)?, blueprint)?
+            db: Streaming::new(ctx, servers, settings::diverged(params)?, blueprint)?
                 .with_disks(&blueprint.gray),
             has_relays: clusters.len() > 1 || settings.replicate_from.iter().any(Option::is_some),
             clusters,

@@ -9,7 +9,7 @@ use crate::automaton::gray::{Channel, Detector, Gray, Path, Transport};
 use crate::automaton::{
     Blueprint, Delay, Distribution, Mark, Nanos, Node, NodeSet, SetId, Step, Timer, Timers, Waits,
 };
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use libm::{log1p, pow};
 use quorate_core::variables;
 
@@ -50,7 +50,7 @@ pub(super) struct Requests<const W: usize> {
 impl<const W: usize> Requests<W> {
     /// None if no path can be impaired.
     pub fn new(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         loop_wait: Nanos,
         retry_timeout: Nanos,
         blueprint: &mut Blueprint<W>,
@@ -64,14 +64,14 @@ impl<const W: usize> Requests<W> {
         (!blueprint.gray.impairments.is_empty()).then(|| Requests {
             gray: blueprint.gray.clone(),
             all: blueprint.all_nodes(),
-            packets: site.channel("store", detector, NodeSet::EMPTY, blueprint),
+            packets: ctx.channel("store", detector, NodeSet::EMPTY, blueprint),
             loop_wait,
             attempt,
             reconnect: Delay::after(retry_timeout.max(loop_wait), attempt),
             unit: blueprint.delay(&Distribution::Exponential {
                 mean: loop_wait.seconds(),
             }),
-            vars: Variables::register(site.name, blueprint),
+            vars: Variables::register(ctx.name, blueprint),
         })
     }
 

@@ -2,7 +2,7 @@
 
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
 use crate::protocol::streaming::{Diverged, Standbys};
-use crate::protocol::{Site, by_node};
+use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::document::Value;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
@@ -95,12 +95,12 @@ pub struct Settings<const W: usize> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
         let [ttl, loop_wait, retry_timeout] = timeouts(params)?;
         let rate = params.bytes("wal_per_second")?;
         let written_in = |bytes: f64| (rate > 0.0).then(|| Nanos::from_seconds(bytes / rate));
-        let store = store(site)?;
+        let store = store(ctx)?;
         let sync_lag = match is_minus_one(params, "maximum_lag_on_syncnode") {
             true => 0.0,
             false => params.bytes("maximum_lag_on_syncnode")?,
@@ -115,19 +115,19 @@ impl<const W: usize> Settings<W> {
             ("required", Some(true)),
         ];
         let is_required = params.word("watchdog.mode", &modes)?;
-        let tag = |path| site.nodes_or(path, NodeSet::EMPTY, blueprint);
-        let priority = |path| by_node::numbers(site, blueprint, path, &site.nodes, i32::MAX.into());
+        let tag = |path| ctx.nodes_or(path, NodeSet::EMPTY, blueprint);
+        let priority = |path| by_node::numbers(ctx, blueprint, path, &ctx.nodes, i32::MAX.into());
         let (failover_priority, sync_priority) = (
             priority("tags.failover_priority")?,
             priority("tags.sync_priority")?,
         );
-        let without = |priority: &[u64]| site.members().filter(|node| priority[node.index()] == 0);
+        let without = |priority: &[u64]| ctx.members().filter(|node| priority[node.index()] == 0);
         let nofailover = tag("tags.nofailover")? | without(&failover_priority);
         Ok(Settings {
             loop_wait,
             retry_timeout,
             store,
-            expiry: Expiry::read(site, store, ttl, loop_wait)?,
+            expiry: Expiry::read(ctx, store, ttl, loop_wait)?,
             longest_lag: written_in(params.bytes("maximum_lag_on_failover")?),
             longest_sync_lag: written_in(sync_lag).filter(|_| sync_lag > 0.0),
             retention: Retention::read(params, ttl, written_in(params.bytes("wal_keep_size")?))?,
@@ -146,7 +146,7 @@ impl<const W: usize> Settings<W> {
             },
             is_strict: params.flag("synchronous_mode_strict")?,
             node_count: params.integer("synchronous_node_count", 1, 1024)? as usize,
-            standbys: Standbys::read(site, blueprint)?,
+            standbys: Standbys::read(ctx, blueprint)?,
             failsafe: params.flag("failsafe_mode")?,
             knows_timeline: params.flag("primary_checks_timeline")?,
             check_timeline: params.flag("check_timeline")?,
@@ -162,13 +162,13 @@ impl<const W: usize> Settings<W> {
             nosync: tag("tags.nosync")? | without(&sync_priority),
             noloadbalance: tag("tags.noloadbalance")?,
             failover_priority,
-            replicate_from: replicate_from(site, blueprint)?,
-            sync_ranks: ranks(&site.nodes, nofailover, &sync_priority),
+            replicate_from: replicate_from(ctx, blueprint)?,
+            sync_ranks: ranks(&ctx.nodes, nofailover, &sync_priority),
             api_timeout: params.duration("api_timeout")?,
-            cycle: site.delay("cycle", blueprint)?,
-            promote: site.delay("promote", blueprint)?,
-            recovery: site.delay("recovery", blueprint)?,
-            shutdown: site.delay("shutdown", blueprint)?,
+            cycle: ctx.delay("cycle", blueprint)?,
+            promote: ctx.delay("promote", blueprint)?,
+            recovery: ctx.delay("recovery", blueprint)?,
+            shutdown: ctx.delay("shutdown", blueprint)?,
         })
     }
 
@@ -179,15 +179,15 @@ impl<const W: usize> Settings<W> {
 }
 
 impl Expiry {
-    fn read(site: &Site<'_>, store: Store, ttl: Nanos, loop_wait: Nanos) -> Result<Self> {
-        let params = site.parameters;
+    fn read(ctx: &ProtocolContext<'_>, store: Store, ttl: Nanos, loop_wait: Nanos) -> Result<Self> {
+        let params = ctx.parameters;
         let of_etcd = |path| {
             params
                 .duration(path)
                 .map(|time| time.times(u64::from(store == Store::Etcd)))
         };
         let (revocation, extension) = (of_etcd("etcd.revocation")?, of_etcd("etcd.extension")?);
-        let server = of_store(site).filter(|store| store.is_own("tick_time"));
+        let server = of_store(ctx).filter(|store| store.is_own("tick_time"));
         let tick = match server.filter(|_| !params.is_own("zookeeper.tick_time")) {
             Some(server) => server.positive_duration("tick_time")?,
             None => params.positive_duration("zookeeper.tick_time")?,
@@ -248,22 +248,22 @@ impl Retention {
 }
 
 /// The first protocol that the set expression in a parameter names.
-pub fn protocol_in<'a>(site: &Site<'a>, path: &str) -> Option<&'a ProtocolSpec> {
-    let text = site.parameters.text_if_any(path)?;
+pub fn protocol_in<'a>(ctx: &ProtocolContext<'a>, path: &str) -> Option<&'a ProtocolSpec> {
+    let text = ctx.parameters.text_if_any(path)?;
     let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
-    words.find_map(|word| site.protocols.iter().find(|spec| spec.name == word))
+    words.find_map(|word| ctx.protocols.iter().find(|spec| spec.name == word))
 }
 
 /// The parameters of the protocol that `store` names.
-fn of_store<'a>(site: &Site<'a>) -> Option<&'a Parameters> {
-    protocol_in(site, "store").map(|spec| &spec.parameters)
+fn of_store<'a>(ctx: &ProtocolContext<'a>) -> Option<&'a Parameters> {
+    protocol_in(ctx, "store").map(|spec| &spec.parameters)
 }
 
 /// The parameter `dcs`, or else the kind of the protocol that `store` names.
-fn store(site: &Site<'_>) -> Result<Store> {
+fn store(ctx: &ProtocolContext<'_>) -> Result<Store> {
     let implied =
-        of_store(site).and_then(|store| STORES.iter().find(|entry| entry.0 == store.preset())?.1);
-    let written = site.parameters.word("dcs", &STORES)?;
+        of_store(ctx).and_then(|store| STORES.iter().find(|entry| entry.0 == store.preset())?.1);
+    let written = ctx.parameters.word("dcs", &STORES)?;
     Ok(written.or(implied).unwrap_or(Store::Etcd))
 }
 
@@ -287,25 +287,25 @@ fn ranks<const W: usize>(nodes: &[Node], last: NodeSet<W>, priority: &[u64]) -> 
 
 /// `tags.replicatefrom`, by node.
 fn replicate_from<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
 ) -> Result<Vec<Option<Node>>> {
     const PATH: &str = "tags.replicatefrom";
-    let Value::Table(table) = &site.parameters.item(PATH).value else {
-        let error = site.parameters.error(PATH, "this must be a table by node");
+    let Value::Table(table) = &ctx.parameters.item(PATH).value else {
+        let error = ctx.parameters.error(PATH, "this must be a table by node");
         return Err(error.help("write { db3 = \"db2\" } for a db3 that streams from db2"));
     };
     let member = |name: &str, origin| {
         let named = blueprint
             .node_named(name)
-            .filter(|node| site.nodes.contains(node));
+            .filter(|node| ctx.nodes.contains(node));
         named.ok_or_else(|| {
-            let names = site.nodes.iter().map(|node| blueprint.node_name(*node));
-            let message = format!("`{}` has no member `{name}`", site.name);
+            let names = ctx.nodes.iter().map(|node| blueprint.node_name(*node));
+            let message = format!("`{}` has no member `{name}`", ctx.name);
             ScenarioError::at(origin, message, "unknown member").maybe_help(suggestion(name, names))
         })
     };
-    let standby = site.nodes_or("standby_cluster.on", NodeSet::EMPTY, blueprint)?;
+    let standby = ctx.nodes_or("standby_cluster.on", NodeSet::EMPTY, blueprint)?;
     let mut sources = vec![None; blueprint.nodes()];
     for entry in &table.entries {
         let node = member(&entry.key, &entry.key_origin)?;

@@ -6,7 +6,7 @@ use crate::automaton::{
     State, Step, Timer,
 };
 use crate::protocol::hosted::{Hosted, change, keep, least_loaded};
-use crate::protocol::{Site, by_node};
+use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -41,12 +41,15 @@ variables! {
 }
 
 impl<const W: usize> Guest<W> {
-    pub fn new(site: &Site<'_>, name: &str, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, members) = (site.parameters, site.members());
+    pub fn new(
+        ctx: &ProtocolContext<'_>,
+        name: &str,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let (params, members) = (ctx.parameters, ctx.members());
         let path = |what: &str| format!("guest.{name}.{what}");
-        let listed = site.nodes_or(&path("nodes"), members, blueprint)? & members;
-        let priority =
-            by_node::numbers_or(site, blueprint, &path("priority"), &site.nodes, 1000, 0)?;
+        let listed = ctx.nodes_or(&path("nodes"), members, blueprint)? & members;
+        let priority = by_node::numbers_or(ctx, blueprint, &path("priority"), &ctx.nodes, 1000, 0)?;
         let (mut ranks, mut rest) = (Vec::new(), listed);
         while let Some(top) = rest.iter().map(|node| priority[node.index()]).max() {
             let rank = rest.filter(|node| priority[node.index()] == top);
@@ -56,15 +59,15 @@ impl<const W: usize> Guest<W> {
         let others = (members - listed).when(!params.flag(&path("strict"))?);
         ranks.push(others);
         Ok(Guest {
-            hosted: Hosted::new(site, "guest", name, blueprint)?,
+            hosted: Hosted::new(ctx, "guest", name, blueprint)?,
             ranks,
             allowed: listed | others,
-            first_node: site.nodes_or(&path("node"), members, blueprint)?,
+            first_node: ctx.nodes_or(&path("node"), members, blueprint)?,
             failback: params.flag(&path("failback"))?,
             max_restart: params.integer(&path("max_restart"), 0, 1000)? as u64,
             max_relocate: params.integer(&path("max_relocate"), 0, 1000)? as u64,
-            migration: site.delay(&path("migration"), blueprint)?,
-            vars: Variables::register(&format!("{}.{name}", site.name), blueprint),
+            migration: ctx.delay(&path("migration"), blueprint)?,
+            vars: Variables::register(&format!("{}.{name}", ctx.name), blueprint),
         })
     }
 

@@ -54,7 +54,7 @@ mod vms;
 
 use super::hosted::{self, Hosted};
 use super::membership::Membership;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
@@ -202,9 +202,9 @@ pub(crate) const ABOUT: About = About {
 
 impl<const W: usize> Proxmox<W> {
     /// Reads the parameters, and registers signals and timers.
-    pub(crate) fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, members) = (site.parameters, site.name, site.members());
-        let membership = site.membership("cluster")?;
+    pub(crate) fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
+        let membership = ctx.membership("cluster")?;
         let cluster = params.text("cluster")?;
         let of_cluster = |what: &str| {
             let signal = blueprint.signal_named(&format!("{cluster}.{what}"));
@@ -221,21 +221,21 @@ impl<const W: usize> Proxmox<W> {
         let (answering, forming) = (of_cluster("member")?, of_cluster("forming")?);
         let signals = Signals::register(name, members, blueprint);
         let mut guests = Vec::new();
-        let vms = site.vms(blueprint);
-        for guest in hosted::names(site, "guest", Signals::MEANINGS, vms.is_some())? {
-            guests.push(Guest::new(site, guest, blueprint)?);
+        let vms = ctx.vms(blueprint);
+        for guest in hosted::names(ctx, "guest", Signals::MEANINGS, vms.is_some())? {
+            guests.push(Guest::new(ctx, guest, blueprint)?);
         }
-        site.may_need_somebody(blueprint);
+        ctx.may_need_somebody(blueprint);
         Ok(Proxmox {
             name: name.to_owned(),
             cluster: cluster.to_owned(),
             members,
-            world: site.signals,
+            world: ctx.signals,
             membership,
             answering,
             forming,
-            lrm: site.process("process")?,
-            crm: site.process("crm_process")?,
+            lrm: ctx.process("process")?,
+            crm: ctx.process("crm_process")?,
             policy: params.word("shutdown_policy", &POLICIES)?,
             hardware_watchdog: params
                 .word("watchdog", &[("softdog", false), ("hardware", true)])?,

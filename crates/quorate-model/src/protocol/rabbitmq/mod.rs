@@ -40,7 +40,7 @@ mod partitions;
 
 use super::daemons::Daemons;
 use super::start_deadline::StartDeadline;
-use super::{About, Protocol, Site, names};
+use super::{About, Protocol, ProtocolContext, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Nanos, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
@@ -148,8 +148,8 @@ variables! {
 
 impl<const W: usize> Rabbitmq<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name) = (site.parameters, site.name);
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name) = (ctx.parameters, ctx.name);
         let quarter = Nanos(params.positive_duration("net_ticktime")?.0 / 4);
         let has_khepri = params.word("metadata_store", &[("mnesia", false), ("khepri", true)])?;
         let recovers = params.word(
@@ -166,10 +166,10 @@ impl<const W: usize> Rabbitmq<W> {
             ],
         )?;
         let listed = match pause {
-            Pause::IfAllDown => site.fixed_nodes("pause_if_all_down.nodes", blueprint)?,
+            Pause::IfAllDown => ctx.fixed_nodes("pause_if_all_down.nodes", blueprint)?,
             _ => NodeSet::EMPTY,
         };
-        if !listed.is_subset(site.members()) {
+        if !listed.is_subset(ctx.members()) {
             let message = format!("`pause_if_all_down.nodes` must be members of `{name}`");
             return Err(params.error("pause_if_all_down.nodes", message));
         }
@@ -181,8 +181,8 @@ impl<const W: usize> Rabbitmq<W> {
         } else {
             one_try.times(tries)
         };
-        let nodes = Daemons::of(site, "process")?;
-        site.may_need_somebody(blueprint);
+        let nodes = Daemons::of(ctx, "process")?;
+        ctx.may_need_somebody(blueprint);
         Ok(Rabbitmq {
             name: name.to_owned(),
             nodes,
@@ -192,10 +192,10 @@ impl<const W: usize> Rabbitmq<W> {
             autoheals,
             always_forces_boot: params.flag("force_boot")?,
             tick: Delay::after(quarter.times(3), quarter.times(2)),
-            resume: site.delay("resume", blueprint)?,
-            signals: Signals::register(name, site.members(), blueprint),
+            resume: ctx.delay("resume", blueprint)?,
+            signals: Signals::register(name, ctx.members(), blueprint),
             vars: Variables::register(name, blueprint),
-            boot: StartDeadline::new(site, nodes, limit, blueprint)?,
+            boot: StartDeadline::new(ctx, nodes, limit, blueprint)?,
         })
     }
 

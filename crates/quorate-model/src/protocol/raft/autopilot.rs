@@ -10,7 +10,7 @@
 
 use super::Raft;
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Step, Timer, Timers};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
 
@@ -35,18 +35,21 @@ variables! {
 }
 
 impl Autopilot {
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
         let threshold = params.duration("autopilot.last_contact_threshold")?;
-        let is_healthy = params.distribution("message", site.files)?.mean() <= threshold.seconds();
+        let is_healthy = params.distribution("message", ctx.files)?.mean() <= threshold.seconds();
         let stable = params.duration("autopilot.server_stabilization_time")?;
         Ok(Autopilot {
             cleanup_dead_servers: params.flag("autopilot.cleanup_dead_servers")?,
             min_quorum: params.integer("autopilot.min_quorum", 0, 1024)? as usize,
-            removes_after: site.delay("autopilot.removes_after", blueprint)?,
+            removes_after: ctx.delay("autopilot.removes_after", blueprint)?,
             promotes_after: is_healthy.then_some(Delay::after(stable, RECONCILE)),
             leave_on_terminate: params.flag("leave_on_terminate")?,
-            timers: AutopilotTimers::register(site.name, blueprint),
+            timers: AutopilotTimers::register(ctx.name, blueprint),
         })
     }
 }

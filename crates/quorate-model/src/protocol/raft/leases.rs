@@ -11,7 +11,7 @@
 use super::Raft;
 use crate::automaton::gray::Gray;
 use crate::automaton::{Blueprint, Delay, Nanos, Reason, SetId, Step, Timer, Waits};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use quorate_core::{signals, variables};
 
 pub(super) struct Leases<const W: usize> {
@@ -48,7 +48,7 @@ variables! {
 
 impl<const W: usize> Leases<W> {
     /// None unless the scenario names the signal or has disk faults.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Option<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Option<Self> {
         let gray = blueprint.gray.clone();
         let has_bug = |numbers: &[u32]| match *numbers {
             [3, 4, patch, ..] => patch < 31,
@@ -58,9 +58,9 @@ impl<const W: usize> Leases<W> {
         };
         (gray.has_signals || !gray.disk_reads().is_empty()).then(|| Leases {
             gray,
-            revokes: (site.parameters.release()).is_some_and(|release| has_bug(release.order().1)),
-            signals: Signals::register(site.name, site.members(), blueprint),
-            vars: Variables::register(site.name, blueprint),
+            revokes: (ctx.parameters.release()).is_some_and(|release| has_bug(release.order().1)),
+            signals: Signals::register(ctx.name, ctx.members(), blueprint),
+            vars: Variables::register(ctx.name, blueprint),
         })
     }
 

@@ -52,7 +52,7 @@ mod timing;
 use super::generations::Generations;
 use super::optional_set::OptionalSet;
 use super::placement::RandomPlacement;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::gray::Detector;
 use crate::automaton::voting::Voting;
 use crate::automaton::{
@@ -226,39 +226,39 @@ variables! {
 
 impl<const W: usize> Raft<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (name, servers) = (site.name, site.members());
-        let settings = Settings::read(site, blueprint)?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (name, servers) = (ctx.name, ctx.members());
+        let settings = Settings::read(ctx, blueprint)?;
         let mut raft = Raft {
             name: name.to_owned(),
             servers,
             timers: RaftTimers::register(name, blueprint),
-            timing: Timing::read(site, settings.system, blueprint)?,
-            quorum: Quorum::read(site, settings.voters, blueprint)?,
+            timing: Timing::read(ctx, settings.system, blueprint)?,
+            quorum: Quorum::read(ctx, settings.voters, blueprint)?,
             autopilot: match settings.system {
-                System::Consul => Some(Autopilot::read(site, blueprint)?),
+                System::Consul => Some(Autopilot::read(ctx, blueprint)?),
                 _ => None,
             },
             settings,
             impairments: None,
             leases: None,
             placement: None,
-            alive: OptionalSet::read(site, "alive", servers)?,
-            world: site.signals,
-            process: site.process("process")?,
+            alive: OptionalSet::read(ctx, "alive", servers)?,
+            world: ctx.signals,
+            process: ctx.process("process")?,
             signals: Signals::register(name, servers, blueprint),
             vars: Variables::register(name, blueprint),
         };
         let (system, mut hears) = (raft.settings.system, [raft.world.reach; 2]);
         if let Some(detector) = raft.timing.detector {
-            let channel = site.channel("heartbeat", detector, servers, blueprint);
+            let channel = ctx.channel("heartbeat", detector, servers, blueprint);
             (raft.world.reach, hears) = (channel.reach, [channel.hears; 2]);
             if system == System::Etcd {
                 let busy = Detector {
                     interval: Detector::BUSY_INTERVAL.min(detector.interval),
                     ..detector
                 };
-                hears[1] = site.channel("entries", busy, servers, blueprint).hears;
+                hears[1] = ctx.channel("entries", busy, servers, blueprint).hears;
             }
         }
         raft.impairments = Impairments::new(
@@ -269,8 +269,8 @@ impl<const W: usize> Raft<W> {
             blueprint,
         );
         if system == System::Etcd {
-            raft.leases = Leases::new(site, blueprint);
-            let mut colocated = site
+            raft.leases = Leases::new(ctx, blueprint);
+            let mut colocated = ctx
                 .protocols
                 .iter()
                 .filter(|other| servers.intersects(NodeSet::of_indices(&other.nodes)));
@@ -281,7 +281,7 @@ impl<const W: usize> Raft<W> {
                         .as_ref()
                         .is_some_and(|role| role.is_independent)
                 })
-                .then(|| RandomPlacement::new(site.name, blueprint));
+                .then(|| RandomPlacement::new(ctx.name, blueprint));
         }
         Ok(raft)
     }

@@ -2,7 +2,7 @@
 //! (`QuorumHierarchical.containsQuorum`).
 
 use crate::automaton::{Blueprint, Node, NodeSet};
-use crate::protocol::{Site, by_node};
+use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::Result;
 use std::collections::BTreeMap;
 
@@ -13,22 +13,26 @@ pub(super) struct Quorum<const W: usize> {
 }
 
 impl<const W: usize> Quorum<W> {
-    pub fn read(site: &Site<'_>, voters: NodeSet<W>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read(
+        ctx: &ProtocolContext<'_>,
+        voters: NodeSet<W>,
+        blueprint: &Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
         if !params.is_own("group") && !params.is_own("weight") {
             return Ok(Quorum {
                 groups: Vec::new(),
                 weights: Vec::new(),
             });
         }
-        let numbers = |path| by_node::numbers(site, blueprint, path, &site.nodes, 1_000_000);
+        let numbers = |path| by_node::numbers(ctx, blueprint, path, &ctx.nodes, 1_000_000);
         let (group_of, weights) = (numbers("group")?, numbers("weight")?);
         if voters.iter().all(|node| weights[node.index()] == 0) {
             let error = params.error("weight", "every voter has the weight 0");
             return Err(error.help("give at least one voter a weight of 1 or more"));
         }
         let mut groups: BTreeMap<u64, Vec<Node>> = BTreeMap::new();
-        for node in &site.nodes {
+        for node in &ctx.nodes {
             groups
                 .entry(group_of[node.index()])
                 .or_default()

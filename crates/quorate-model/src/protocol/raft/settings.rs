@@ -1,7 +1,7 @@
 //! The rules and the initial members of an instance.
 
 use crate::automaton::{Blueprint, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// The implementation whose rules apply.
@@ -31,8 +31,8 @@ pub(super) struct Settings<const W: usize> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
         let system = match params.preset() {
             "consul" => System::Consul,
             "zookeeper" => System::ZooKeeper,
@@ -40,7 +40,7 @@ impl<const W: usize> Settings<W> {
             "quorum_queue" => System::QuorumQueue,
             _ => System::Etcd,
         };
-        let (voters, learners) = initial_members(site, system, blueprint)?;
+        let (voters, learners) = initial_members(ctx, system, blueprint)?;
         let is_consul = system == System::Consul;
         let pre_vote =
             params.flag("pre_vote")? && !(is_consul && params.flag("raft_prevote_disabled")?);
@@ -71,29 +71,29 @@ impl<const W: usize> Settings<W> {
 
 /// The voters and the learners; all other servers are spare.
 fn initial_members<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     system: System,
     blueprint: &Blueprint<W>,
 ) -> Result<(NodeSet<W>, NodeSet<W>)> {
-    let (params, servers) = (site.parameters, site.members::<W>());
-    let learners = site.nodes_or("learners", NodeSet::EMPTY, blueprint)?;
+    let (params, servers) = (ctx.parameters, ctx.members::<W>());
+    let learners = ctx.nodes_or("learners", NodeSet::EMPTY, blueprint)?;
     let mut size = usize::MAX;
     if system == System::QuorumQueue
         && (params.is_own("initial_group_size") || !params.names_its_nodes())
     {
         size = params.integer("initial_group_size", 1, 1024)? as usize;
     }
-    let others = site.nodes.iter().filter(|node| !learners.contains(**node));
-    let voters = site.nodes_or("voters", others.take(size).copied().collect(), blueprint)?;
+    let others = ctx.nodes.iter().filter(|node| !learners.contains(**node));
+    let voters = ctx.nodes_or("voters", others.take(size).copied().collect(), blueprint)?;
     for (path, nodes) in [("voters", voters), ("learners", learners)] {
         if let Some(node) = (nodes - servers).first() {
-            let (name, node) = (site.name, blueprint.node_name(node));
+            let (name, node) = (ctx.name, blueprint.node_name(node));
             let error = params.error(path, format!("`{name}` does not run on `{node}`"));
             return Err(error.help(format!("add it to `on`, or remove it from `{path}`")));
         }
     }
     if (voters - learners).is_empty() {
-        let error = params.error("learners", format!("`{}` has no voter", site.name));
+        let error = params.error("learners", format!("`{}` has no voter", ctx.name));
         return Err(error.help("leave at least one member out of `learners`"));
     }
     Ok((voters - learners, learners))

@@ -3,7 +3,7 @@
 use super::settings::System;
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::{Blueprint, Delay, Distribution, Nanos};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::ages::Ages;
 use crate::scenario::error::Result;
 use crate::scenario::parameters::Parameters;
@@ -76,11 +76,11 @@ fn base_times(params: &Parameters, system: System) -> Result<(Nanos, Nanos)> {
 
 impl Timing {
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         system: System,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let (timeout, heartbeat) = base_times(params, system)?;
         let wait = Delay::after(timeout, timeout);
         // The timeout began with the last heartbeat, one interval before the missed one.
@@ -90,7 +90,7 @@ impl Timing {
             timeout,
             detector: None,
             rest_of_wait: rest_of(timeout, timeout.times(2), blueprint),
-            message: site.delay("message", blueprint)?,
+            message: ctx.delay("message", blueprint)?,
             silence: Delay::phase(heartbeat),
             after_silence,
             after_crash: wait,
@@ -128,10 +128,10 @@ impl Timing {
             }
             System::QuorumQueue => timing.for_ra(params, timeout, blueprint)?,
         }
-        if let Some(silence) = site.delay_if_any("silence", blueprint)? {
+        if let Some(silence) = ctx.delay_if_any("silence", blueprint)? {
             (timing.silence, timing.after_silence) = (silence, after_silence);
         }
-        if let Some(resign) = site.delay_if_any("resigns_after", blueprint)? {
+        if let Some(resign) = ctx.delay_if_any("resigns_after", blueprint)? {
             timing.resign = resign;
         }
         Ok(timing)

@@ -1,7 +1,7 @@
 //! Which instance runs where, and which process it is.
 
 use crate::automaton::{Blueprint, Node, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
@@ -28,11 +28,14 @@ pub struct Layout {
 
 impl Layout {
     /// Reads `masters`, `replicas` and `process`.
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Layout> {
-        let mut homes = masters(site, blueprint)?;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &Blueprint<W>,
+    ) -> Result<Layout> {
+        let mut homes = masters(ctx, blueprint)?;
         let shards = homes.len();
         let mut shard_of: Vec<usize> = (0..shards).collect();
-        for (node, shard) in replicas(site, blueprint, &homes)? {
+        for (node, shard) in replicas(ctx, blueprint, &homes)? {
             homes.push(node);
             shard_of.push(shard);
         }
@@ -41,15 +44,15 @@ impl Layout {
                 "{} instances; at most {MAX_INSTANCES} can be modelled",
                 homes.len()
             );
-            return Err(site.parameters.error("masters", message));
+            return Err(ctx.parameters.error("masters", message));
         }
-        let processes = processes(site)?;
+        let processes = processes(ctx)?;
         let mut placed = vec![0; blueprint.nodes()];
         let mut instances = Vec::with_capacity(homes.len());
         for (node, shard) in homes.into_iter().zip(shard_of) {
             let nth = placed[node.index()];
             placed[node.index()] += 1;
-            let process = process_of(site, blueprint, &processes, node, nth)?;
+            let process = process_of(ctx, blueprint, &processes, node, nth)?;
             instances.push(Instance {
                 node,
                 process,
@@ -75,46 +78,49 @@ impl Layout {
 }
 
 /// The nodes of the masters: every member, the first N, or those named.
-fn masters<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Vec<Node>> {
+fn masters<const W: usize>(
+    ctx: &ProtocolContext<'_>,
+    blueprint: &Blueprint<W>,
+) -> Result<Vec<Node>> {
     const PATH: &str = "masters";
-    let item = site.parameters.item(PATH);
+    let item = ctx.parameters.item(PATH);
     let nodes = match &item.value {
-        Value::Array(list) if list.is_empty() => site.nodes.clone(),
+        Value::Array(list) if list.is_empty() => ctx.nodes.clone(),
         Value::Array(list) => list
             .iter()
-            .map(|item| member(site, blueprint, reader::text(item)?, item))
+            .map(|item| member(ctx, blueprint, reader::text(item)?, item))
             .collect::<Result<Vec<_>>>()?,
         _ => {
-            let count = reader::integer(item, 1, site.nodes.len().max(1) as i64)?;
-            site.nodes[..count as usize].to_vec()
+            let count = reader::integer(item, 1, ctx.nodes.len().max(1) as i64)?;
+            ctx.nodes[..count as usize].to_vec()
         }
     };
     if nodes.is_empty() {
-        return Err(site.parameters.error(PATH, "a cluster needs a master"));
+        return Err(ctx.parameters.error(PATH, "a cluster needs a master"));
     }
     Ok(nodes)
 }
 
 /// (node, shard) for each replica, in the order of the table.
 fn replicas<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     homes: &[Node],
 ) -> Result<Vec<(Node, usize)>> {
     const PATH: &str = "replicas";
-    let item = site.parameters.item(PATH);
+    let item = ctx.parameters.item(PATH);
     let Value::Table(table) = &item.value else {
-        return Err(site
+        return Err(ctx
             .parameters
             .error(PATH, "replicas must be a table with an entry for each node")
             .help("write { server2 = \"server1\", server3 = [\"server1\", \"server2\"] }"));
     };
     let mut replicas = Vec::new();
-    let per_master = site
+    let per_master = ctx
         .parameters
-        .integer("cluster_replicas", 0, site.nodes.len() as i64 - 1)? as usize;
+        .integer("cluster_replicas", 0, ctx.nodes.len() as i64 - 1)? as usize;
     if per_master > 0 && !table.entries.is_empty() {
-        return Err(site
+        return Err(ctx
             .parameters
             .error(
                 PATH,
@@ -123,16 +129,16 @@ fn replicas<const W: usize>(
             .help("keep one of them"));
     }
     for (shard, home) in homes.iter().enumerate() {
-        let following = site
+        let following = ctx
             .nodes
             .iter()
-            .chain(&site.nodes)
+            .chain(&ctx.nodes)
             .skip_while(|node| *node != home)
             .skip(1);
         replicas.extend(following.take(per_master).map(|node| (*node, shard)));
     }
     for entry in &table.entries {
-        let node = member(site, blueprint, &entry.key, &entry.item)?;
+        let node = member(ctx, blueprint, &entry.key, &entry.item)?;
         let masters = match &entry.item.value {
             Value::Array(list) => list.as_slice(),
             _ => std::slice::from_ref(&entry.item),
@@ -140,7 +146,7 @@ fn replicas<const W: usize>(
         let mut mentioned = vec![0; blueprint.nodes()];
         for item in masters {
             let name = reader::text(item)?;
-            let home = member(site, blueprint, name, item)?;
+            let home = member(ctx, blueprint, name, item)?;
             // The second mention of a node means its second master.
             let nth = mentioned[home.index()];
             mentioned[home.index()] += 1;
@@ -160,17 +166,17 @@ fn replicas<const W: usize>(
 }
 
 fn member<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     name: &str,
     item: &Item,
 ) -> Result<Node> {
     let is_named = |node: &Node| blueprint.node_name(*node) == name;
-    site.nodes.iter().copied().find(is_named).ok_or_else(|| {
-        let members = site.nodes.iter().map(|node| blueprint.node_name(*node));
+    ctx.nodes.iter().copied().find(is_named).ok_or_else(|| {
+        let members = ctx.nodes.iter().map(|node| blueprint.node_name(*node));
         ScenarioError::at(
             &item.origin,
-            format!("`{}` has no member `{name}`", site.name),
+            format!("`{}` has no member `{name}`", ctx.name),
             "unknown member",
         )
         .maybe_help(suggestion(name, members))
@@ -178,26 +184,26 @@ fn member<const W: usize>(
 }
 
 /// One process for all instances of a node, or a list: one for each.
-fn processes(site: &Site<'_>) -> Result<Vec<(String, ProcessSignals)>> {
+fn processes(ctx: &ProtocolContext<'_>) -> Result<Vec<(String, ProcessSignals)>> {
     const PATH: &str = "process";
-    let item = site.parameters.item(PATH);
+    let item = ctx.parameters.item(PATH);
     let names = match &item.value {
         Value::Array(list) => list.as_slice(),
         _ => std::slice::from_ref(item),
     };
     if names.is_empty() {
-        return Err(site.parameters.error(PATH, "an instance needs a process"));
+        return Err(ctx.parameters.error(PATH, "an instance needs a process"));
     }
     names
         .iter()
         .map(|item| {
             let name = reader::text(item)?;
-            let signals = site.processes.iter().find(|(other, _)| *other == name);
+            let signals = ctx.processes.iter().find(|(other, _)| *other == name);
             match signals {
                 Some((_, signals)) => Ok((name.to_owned(), *signals)),
-                None => Err(site
+                None => Err(ctx
                     .parameters
-                    .error(PATH, format!("`{}` needs a process `{name}`", site.name))
+                    .error(PATH, format!("`{}` needs a process `{name}`", ctx.name))
                     .maybe_help(Some(format!(
                         "add [process.{name}], or name others with {PATH} = \"...\""
                     )))),
@@ -207,7 +213,7 @@ fn processes(site: &Site<'_>) -> Result<Vec<(String, ProcessSignals)>> {
 }
 
 fn process_of<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     blueprint: &Blueprint<W>,
     processes: &[(String, ProcessSignals)],
     node: Node,
@@ -220,12 +226,12 @@ fn process_of<const W: usize>(
             "`{node_name}` runs more instances than there are processes ({})",
             processes.len()
         );
-        return Err(site.parameters.error("process", message));
+        return Err(ctx.parameters.error("process", message));
     };
     if blueprint.set_info(signals.works).domain.contains(node) {
         return Ok(*signals);
     }
-    Err(site.parameters.error(
+    Err(ctx.parameters.error(
         "process",
         format!("the process `{name}` does not run on `{node_name}`, which has an instance"),
     ))

@@ -93,7 +93,7 @@ use super::enough_replicas::GoodReplicas;
 use super::full_disks::FullDisks;
 use super::last_writes::LastWrites;
 use super::redis_persistence::Persistence;
-use super::{About, Protocol, Site, names};
+use super::{About, Protocol, ProtocolContext, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
@@ -348,35 +348,35 @@ impl AllTimers {
 
 impl<const W: usize> RedisCluster<W> {
     /// Sets up an instance of the protocol and its signals.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let layout = Layout::read(site, blueprint)?;
-        let settings = Settings::read(site, blueprint, &layout)?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let layout = Layout::read(ctx, blueprint)?;
+        let settings = Settings::read(ctx, blueprint, &layout)?;
         let count = layout.instances.len();
-        let persistence = Persistence::read(site)?;
+        let persistence = Persistence::read(ctx)?;
         for instance in &layout.instances {
             persistence.declare_disk_rule(instance.process.works, blueprint);
         }
-        let opinions = Opinions::register(site.name, &layout, blueprint);
-        let vars = Variables::register(site.name, blueprint);
-        let timers = AllTimers::register(site.name, blueprint, &layout);
-        let signals = Signals::register(site.name, layout.nodes(), blueprint);
+        let opinions = Opinions::register(ctx.name, &layout, blueprint);
+        let vars = Variables::register(ctx.name, blueprint);
+        let timers = AllTimers::register(ctx.name, blueprint, &layout);
+        let signals = Signals::register(ctx.name, layout.nodes(), blueprint);
         Ok(RedisCluster {
-            name: site.name.to_owned(),
-            bus: site
+            name: ctx.name.to_owned(),
+            bus: ctx
                 .channel("bus", settings.pings, layout.nodes(), blueprint)
                 .reach,
-            full_disks: FullDisks::new(site.name, blueprint),
+            full_disks: FullDisks::new(ctx.name, blueprint),
             persistence,
-            keeps_data: count > layout.shards || Persistence::is_stated(site),
-            last_writes: LastWrites::new(site.name, blueprint),
-            good_replicas: GoodReplicas::new(site, count, blueprint)?,
+            keeps_data: count > layout.shards || Persistence::is_stated(ctx),
+            last_writes: LastWrites::new(ctx.name, blueprint),
+            good_replicas: GoodReplicas::new(ctx, count, blueprint)?,
             settings,
-            reach: site.signals.reach,
-            up: site.signals.up,
-            frozen: site.signals.frozen,
+            reach: ctx.signals.reach,
+            up: ctx.signals.up,
+            frozen: ctx.signals.frozen,
             all: NodeSet::first_n(count),
             hosts: layout.nodes(),
-            never_promoted: site.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
+            never_promoted: ctx.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
             opinions,
             vars,
             views: blueprint.counters(count * layout.shards),

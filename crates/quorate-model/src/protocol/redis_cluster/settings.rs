@@ -4,7 +4,7 @@ use super::layout::Layout;
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::special::pow;
 use crate::automaton::{Blueprint, Delay, Distribution, DistributionId, Nanos};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::sort::sort_numbers;
 
@@ -60,11 +60,11 @@ pub struct Settings {
 impl Settings {
     /// Reads and checks the parameters.
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
         layout: &Layout,
     ) -> Result<Settings> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let timeout = params.positive_duration("cluster_node_timeout")?;
         let cron = params.positive_duration("cron.period")?.seconds();
         let ping = params.positive_duration("cron.random_ping")?.seconds();
@@ -95,7 +95,7 @@ impl Settings {
         let factor = params.integer("cluster_replica_validity_factor", 0, 1_000_000)? as u64;
         let period = params.duration("repl_ping_replica_period")?;
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
         let interval = Nanos::from_seconds(phase(peers));
         Ok(Settings {

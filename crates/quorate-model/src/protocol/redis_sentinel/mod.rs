@@ -64,7 +64,7 @@ use super::enough_replicas::GoodReplicas;
 use super::full_disks::FullDisks;
 use super::last_writes::LastWrites;
 use super::redis_persistence::Persistence;
-use super::{About, Protocol, Site, names};
+use super::{About, Protocol, ProtocolContext, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
@@ -209,10 +209,10 @@ fn claimed(config: u64) -> Node {
 
 impl<const W: usize> RedisSentinel<W> {
     /// Sets up an instance and its signals.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (name, params) = (site.name, site.parameters);
-        let (redis, sentinel) = (site.process("process")?, site.process("sentinel_process")?);
-        let members = site.members::<W>();
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (name, params) = (ctx.name, ctx.parameters);
+        let (redis, sentinel) = (ctx.process("process")?, ctx.process("sentinel_process")?);
+        let members = ctx.members::<W>();
         let data = members & blueprint.set_info(redis.works).domain;
         let sentinels = members & blueprint.set_info(sentinel.works).domain;
         if sentinels.is_empty() {
@@ -221,7 +221,7 @@ impl<const W: usize> RedisSentinel<W> {
         }
         let wanted = params.text("master")?;
         let first = if wanted.is_empty() {
-            site.nodes.iter().copied().find(|node| data.contains(*node))
+            ctx.nodes.iter().copied().find(|node| data.contains(*node))
         } else {
             let named = blueprint.node_named(wanted);
             named.filter(|node| data.contains(*node))
@@ -230,8 +230,8 @@ impl<const W: usize> RedisSentinel<W> {
             let message = format!("`{name}` has no member `{wanted}` that runs its process");
             return Err(params.error("master", message));
         };
-        let settings = Settings::read(site, blueprint, sentinels.len())?;
-        let persistence = Persistence::read(site)?;
+        let settings = Settings::read(ctx, blueprint, sentinels.len())?;
+        let persistence = Persistence::read(ctx)?;
         persistence.declare_disk_rule(redis.works, blueprint);
         let signals = Signals::register(name, data, blueprint);
         blueprint.set_domain(signals.suspecting, sentinels);
@@ -240,17 +240,17 @@ impl<const W: usize> RedisSentinel<W> {
             name: name.to_owned(),
             redis,
             sentinel,
-            up: site.signals.up,
-            reach: site.signals.reach,
-            pings: site.channel("pings", settings.pings, data, blueprint).reach,
+            up: ctx.signals.up,
+            reach: ctx.signals.reach,
+            pings: ctx.channel("pings", settings.pings, data, blueprint).reach,
             full_disks: FullDisks::new(name, blueprint),
             persistence,
             last_writes: LastWrites::new(name, blueprint),
-            good_replicas: GoodReplicas::new(site, blueprint.nodes(), blueprint)?,
+            good_replicas: GoodReplicas::new(ctx, blueprint.nodes(), blueprint)?,
             data,
             sentinels,
             first,
-            never_promoted: site.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
+            never_promoted: ctx.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
             settings,
             vars: Variables::register(name, blueprint),
             timers: SentinelTimers::register(name, blueprint),

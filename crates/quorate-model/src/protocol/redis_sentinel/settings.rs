@@ -2,7 +2,7 @@
 
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::{Blueprint, Delay, Nanos};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// How often a Sentinel asks each node for its role (`SENTINEL_INFO_PERIOD`).
@@ -43,11 +43,11 @@ pub struct Settings {
 impl Settings {
     /// Reads and checks the parameters.
     pub fn read<const W: usize>(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         blueprint: &mut Blueprint<W>,
         sentinels: usize,
     ) -> Result<Settings> {
-        let params = site.parameters;
+        let params = ctx.parameters;
         let after = params.positive_duration("down_after_milliseconds")?;
         // The ping period is capped at the timeout.
         let ping = params.positive_duration("ping_period")?.min(after);
@@ -61,7 +61,7 @@ impl Settings {
         let failover_timeout = params.positive_duration("failover_timeout")?;
         let retry = failover_timeout.times(2);
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
         Ok(Settings {
             lag: params.duration("lag")?,

@@ -46,7 +46,7 @@ use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::pool::{Forwarding, Members, Pool, Route};
 use super::refusals::Refusals;
-use super::{About, Protocol, Resolver, Site};
+use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::evaluate::Set;
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
@@ -117,10 +117,10 @@ variables! {
 
 impl<const W: usize> Router<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, members) = (site.parameters, site.name, site.members());
-        let mut servers = Daemons::of(site, "server_process")?;
-        servers.members = site.nodes_or(
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
+        let mut servers = Daemons::of(ctx, "server_process")?;
+        servers.members = ctx.nodes_or(
             "servers",
             blueprint.set_info(servers.process.works).domain,
             blueprint,
@@ -129,21 +129,21 @@ impl<const W: usize> Router<W> {
         blueprint.set_domain(signals.target, servers.members);
         let process = match params.text("process")? {
             "" => None,
-            _ => Some(site.process("process")?),
+            _ => Some(ctx.process("process")?),
         };
         Ok(Router {
             name: name.to_owned(),
             members,
-            works: process.map_or(site.signals.running, |process| process.works),
+            works: process.map_or(ctx.signals.running, |process| process.works),
             process,
             servers,
-            refusals: Refusals::of(site, &servers, blueprint),
+            refusals: Refusals::of(ctx, &servers, blueprint),
             primary: OptionalSet::required(
-                site,
+                ctx,
                 "primary",
                 "say which servers look like a primary: primary = \"db.primary\"",
             )?,
-            settings: Settings::read(site, blueprint)?,
+            settings: Settings::read(ctx, blueprint)?,
             retransmissions: Retransmissions::new(name, blueprint),
             signals,
             vars: Variables::register(name, blueprint),

@@ -1,7 +1,7 @@
 //! How a router finds the primary, and when it gives up on a server.
 
 use crate::automaton::{Blueprint, Delay, Nanos};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// What a router connects to.
@@ -34,8 +34,11 @@ const OFF: Delay = Delay::Fixed(Nanos::ZERO);
 const MAX_ATTEMPTS: i64 = 1000;
 
 impl Settings {
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
         let endpoints = [
             ("hosts", Endpoint::Hosts),
             ("virtual_ip", Endpoint::VirtualIp),
@@ -57,10 +60,10 @@ impl Settings {
             let check = check_timeout + connect_timeout;
             Delay::after(retry.max(check).times(earlier) + check, retry)
         });
-        let silent_timeout = site.delay_if_any("silent_timeout", blueprint)?.or(verdict);
-        let query_timeout = site.delay("query_timeout", blueprint)?;
-        let user_timeout = site.delay("tcp_user_timeout", blueprint)?;
-        let retries = site.delay("tcp_retransmission_timeout", blueprint)?;
+        let silent_timeout = ctx.delay_if_any("silent_timeout", blueprint)?.or(verdict);
+        let query_timeout = ctx.delay("query_timeout", blueprint)?;
+        let user_timeout = ctx.delay("tcp_user_timeout", blueprint)?;
+        let retries = ctx.delay("tcp_retransmission_timeout", blueprint)?;
         let syn_timeout = params.duration_if_any("tcp_syn_timeout")?;
         let (connect_to_dead, connect_to_hung) = match (
             syn_timeout.filter(|_| connect_timeout == Nanos::ZERO),

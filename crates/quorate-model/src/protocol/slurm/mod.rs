@@ -74,7 +74,7 @@ mod reasons;
 mod settings;
 
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site, names};
+use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, SetId, State, Step,
@@ -212,31 +212,31 @@ variables! {
 }
 
 /// The process that the parameter names, if it names one.
-fn optional_process(site: &Site<'_>, path: &str) -> Result<Option<ProcessSignals>> {
-    if site.parameters.text(path)?.trim().is_empty() {
+fn optional_process(ctx: &ProtocolContext<'_>, path: &str) -> Result<Option<ProcessSignals>> {
+    if ctx.parameters.text(path)?.trim().is_empty() {
         return Ok(None);
     }
-    site.process(path).map(Some)
+    ctx.process(path).map(Some)
 }
 
 impl<const W: usize> Slurm<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
-        let (name, members) = (site.name, site.members());
-        let compute_nodes = site.nodes_or("compute", members, blueprint)?;
-        let settings = Settings::read(site, blueprint)?;
-        site.may_need_somebody(blueprint);
-        let process = site.process("process")?;
-        let slurmd = optional_process(site, "slurmd")?;
-        let slurmdbd = optional_process(site, "slurmdbd")?;
+    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let params = ctx.parameters;
+        let (name, members) = (ctx.name, ctx.members());
+        let compute_nodes = ctx.nodes_or("compute", members, blueprint)?;
+        let settings = Settings::read(ctx, blueprint)?;
+        ctx.may_need_somebody(blueprint);
+        let process = ctx.process("process")?;
+        let slurmd = optional_process(ctx, "slurmd")?;
+        let slurmdbd = optional_process(ctx, "slurmdbd")?;
 
         let mut rank = vec![usize::MAX; blueprint.nodes()];
-        for (index, node) in site.nodes.iter().enumerate() {
+        for (index, node) in ctx.nodes.iter().enumerate() {
             rank[node.index()] = index;
         }
-        let before = (0..site.nodes.len())
-            .map(|rank| site.nodes[..rank].iter().copied().collect())
+        let before = (0..ctx.nodes.len())
+            .map(|rank| ctx.nodes[..rank].iter().copied().collect())
             .collect();
         let signals = Signals::register(name, members, blueprint);
         for id in [signals.compute, signals.down, signals.jobs_killed] {
@@ -245,16 +245,16 @@ impl<const W: usize> Slurm<W> {
         Ok(Slurm {
             name: name.to_owned(),
             process_name: params.text("process")?.to_owned(),
-            order: site.nodes.clone(),
+            order: ctx.nodes.clone(),
             before,
             rank,
             members,
             compute_nodes,
             clients: members,
             settings,
-            state: OptionalSet::read(site, "state", members)?,
-            accounting: OptionalSet::read(site, "accounting", members)?,
-            world: site.signals,
+            state: OptionalSet::read(ctx, "state", members)?,
+            accounting: OptionalSet::read(ctx, "accounting", members)?,
+            world: ctx.signals,
             process,
             slurmd,
             slurmdbd,

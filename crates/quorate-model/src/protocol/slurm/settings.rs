@@ -1,7 +1,7 @@
 //! The parameters of an instance, read and checked.
 
 use crate::automaton::{Blueprint, Delay, Nanos};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// The cap on the time between two heartbeats (SS heartbeat.c).
@@ -36,8 +36,11 @@ pub struct Settings {
 }
 
 impl Settings {
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Settings> {
-        let params = site.parameters;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Settings> {
+        let params = ctx.parameters;
         let timeout = params.positive_duration("slurmctld_timeout")?;
         if !timeout.0.is_multiple_of(Nanos::SECOND.0) {
             return Err(params
@@ -52,7 +55,7 @@ impl Settings {
         let message_timeout = params.positive_duration("message_timeout")?;
         let half = Nanos(message_timeout.0 / 2);
         let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, site.files)?))
+            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
         };
         Ok(Settings {
             timeout,
@@ -67,7 +70,7 @@ impl Settings {
             refuse_unreadable: params
                 .word("unreadable_state", &[("empty", false), ("refuse", true)])?,
             standby_delays: params.word("clients.standby", &[("wait", true), ("next", false)])?,
-            hang: hang_chances(site)?,
+            hang: hang_chances(ctx)?,
             hung_backup_wait: delay("give_back.patience")?,
             start: delay("overhead.start")?,
             control: delay("overhead.control")?,
@@ -78,8 +81,8 @@ impl Settings {
 }
 
 /// Converts the fractions of processes that hang at each give-back to conditional probabilities.
-fn hang_chances(site: &Site<'_>) -> Result<Vec<f64>> {
-    let params = site.parameters;
+fn hang_chances(ctx: &ProtocolContext<'_>) -> Result<Vec<f64>> {
+    let params = ctx.parameters;
     let shares = params.weights("give_back.hangs_at")?;
     if !params.flag("give_back.may_hang")? {
         return Ok(Vec::new());

@@ -1,7 +1,7 @@
 //! Synchronous commit: the standbys that a commit waits for.
 
 use crate::automaton::{Blueprint, Node, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::scenario::nearest::suggestion;
 use crate::scenario::standby_names::StandbyNames;
@@ -23,8 +23,11 @@ pub struct Standbys {
 const PATH: &str = "synchronous_standby_names";
 
 impl Standbys {
-    pub fn read<const W: usize>(site: &Site<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
-        let params = site.parameters;
+    pub fn read<const W: usize>(
+        ctx: &ProtocolContext<'_>,
+        blueprint: &Blueprint<W>,
+    ) -> Result<Self> {
+        let params = ctx.parameters;
         let written = StandbyNames::parse(params.text(PATH)?).ok_or_else(|| {
             params.error(PATH, "this is not a valid list of standbys").help("write it as PostgreSQL does: \"ANY 1 (db2, db3)\", \"FIRST 1 (db2, db3)\" or \"*\"")
         })?;
@@ -33,10 +36,10 @@ impl Standbys {
             let matches = |node: &&Node| {
                 name == "*" || blueprint.node_name(**node).eq_ignore_ascii_case(name)
             };
-            let mut named: Vec<Node> = site.nodes.iter().filter(matches).copied().collect();
+            let mut named: Vec<Node> = ctx.nodes.iter().filter(matches).copied().collect();
             if named.is_empty() {
-                let names = site.nodes.iter().map(|node| blueprint.node_name(*node));
-                let message = format!("`{}` has no member `{name}`", site.name);
+                let names = ctx.nodes.iter().map(|node| blueprint.node_name(*node));
+                let message = format!("`{}` has no member `{name}`", ctx.name);
                 return Err(params
                     .error(PATH, message)
                     .maybe_help(suggestion(name, names)));

@@ -29,7 +29,7 @@ use super::daemons::Daemons;
 use super::generations::Generations;
 use super::optional_set::OptionalSet;
 use super::refusals::Refusals;
-use super::{Resolver, Site};
+use super::{ProtocolContext, Resolver};
 use crate::automaton::gray::Gray;
 use crate::automaton::narration::Remark;
 use crate::automaton::{
@@ -118,30 +118,30 @@ variables! {
 impl<const W: usize> Streaming<W> {
     /// Reads the parameters that all streaming protocols share.
     pub fn new(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         servers: Daemons<W>,
         diverged: Diverged,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let params = site.parameters;
-        site.may_need_somebody(blueprint);
+        let params = ctx.parameters;
+        ctx.may_need_somebody(blueprint);
         Ok(Streaming {
             servers,
-            signals: Signals::register(site.name, servers.members, blueprint),
-            refusals: Refusals::of(site, &servers, blueprint),
+            signals: Signals::register(ctx.name, servers.members, blueprint),
+            refusals: Refusals::of(ctx, &servers, blueprint),
             disks: None,
-            remote: site.nodes_or("remote", NodeSet::EMPTY, blueprint)?,
-            written: OptionalSet::read(site, "written", servers.members)?,
+            remote: ctx.nodes_or("remote", NodeSet::EMPTY, blueprint)?,
+            written: OptionalSet::read(ctx, "written", servers.members)?,
             diverged,
             lag: params.duration("lag")?,
             remote_lag: params.duration("remote_lag")?,
-            catch_up: site.delay("catch_up", blueprint)?,
-            rewind: site.delay("rewind", blueprint)?,
-            rebuild: site.delay("rebuild", blueprint)?,
-            link_timeout: site.delay("link_timeout", blueprint)?,
-            log_kept: site.delay_if_any("log_kept", blueprint)?,
-            vars: Variables::register(site.name, blueprint),
-            waits: StreamingWaits::register(site.name, blueprint),
+            catch_up: ctx.delay("catch_up", blueprint)?,
+            rewind: ctx.delay("rewind", blueprint)?,
+            rebuild: ctx.delay("rebuild", blueprint)?,
+            link_timeout: ctx.delay("link_timeout", blueprint)?,
+            log_kept: ctx.delay_if_any("log_kept", blueprint)?,
+            vars: Variables::register(ctx.name, blueprint),
+            waits: StreamingWaits::register(ctx.name, blueprint),
         })
     }
 

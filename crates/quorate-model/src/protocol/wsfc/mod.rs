@@ -56,7 +56,7 @@ mod roles;
 
 use super::hosted::{self, Hosted};
 use super::optional_set::OptionalSet;
-use super::{About, Protocol, Resolver, Site, by_node, names};
+use super::{About, Protocol, ProtocolContext, Resolver, by_node, names};
 use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::voting::Voting;
@@ -199,22 +199,22 @@ pub(crate) const ABOUT: About = About {
 
 impl<const W: usize> Wsfc<W> {
     /// Reads the parameters, and registers signals and timers.
-    pub(crate) fn new(site: &Site<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, members) = (site.parameters, site.name, site.members());
-        let weights = by_node::numbers(site, blueprint, "node_weight", &site.nodes, 1)?;
+    pub(crate) fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+        let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
+        let weights = by_node::numbers(ctx, blueprint, "node_weight", &ctx.nodes, 1)?;
         let weighted = members.filter(|node| weights[node.index()] > 0);
         if weighted.is_empty() {
             let error = params.error("node_weight", format!("no node of `{name}` has a vote"));
             return Err(error.help("give at least one node the weight 1"));
         }
-        let host = site.nodes_or("witness_host", NodeSet::EMPTY, blueprint)?;
+        let host = ctx.nodes_or("witness_host", NodeSet::EMPTY, blueprint)?;
         if host.len() > 1 {
             let error = params.error("witness_host", "`witness_host` must be one node");
             return Err(error.help("describe a clustered file server with `witness_reach`"));
         }
         // Get-ClusterNode numbers the nodes from 1.
         let id =
-            params.integer("lower_quorum_priority_node_id", 0, site.nodes.len() as i64)? as usize;
+            params.integer("lower_quorum_priority_node_id", 0, ctx.nodes.len() as i64)? as usize;
         let regroup = params.duration("regroup")?;
         let detection = |subnet: &str| -> Result<Delay> {
             let delay = params.positive_duration(&format!("{subnet}_subnet_delay"))?;
@@ -224,31 +224,31 @@ impl<const W: usize> Wsfc<W> {
         };
         let signals = Signals::register(name, members, blueprint);
         let mut roles = Vec::new();
-        let vms = site.vms(blueprint);
-        for role in hosted::names(site, "role", Signals::MEANINGS, vms.is_some())? {
-            roles.push(Role::new(site, role, blueprint)?);
+        let vms = ctx.vms(blueprint);
+        for role in hosted::names(ctx, "role", Signals::MEANINGS, vms.is_some())? {
+            roles.push(Role::new(ctx, role, blueprint)?);
         }
         Ok(Wsfc {
             name: name.to_owned(),
             members,
-            world: site.signals,
-            process: site.process("process")?,
+            world: ctx.signals,
+            process: ctx.process("process")?,
             process_name: params.text("process")?.to_owned(),
             weighted,
-            lower_priority: site.nodes[..id].last().copied().into_iter().collect(),
-            other_subnet: site.nodes_or("other_subnet", NodeSet::EMPTY, blueprint)?,
+            lower_priority: ctx.nodes[..id].last().copied().into_iter().collect(),
+            other_subnet: ctx.nodes_or("other_subnet", NodeSet::EMPTY, blueprint)?,
             dynamic: params.flag("dynamic_quorum")?,
             drains: params.flag("drain_on_shutdown")?,
             witness: params.word("witness", &WITNESSES)?,
             witness_host: host.first(),
-            witness_reach: OptionalSet::read(site, "witness_reach", members)?,
+            witness_reach: OptionalSet::read(ctx, "witness_reach", members)?,
             quarantine_threshold: params.integer("quarantine_threshold", 0, i64::from(u32::MAX))?
                 as u64,
             times: Times {
                 same_subnet: detection("same")?,
                 cross_subnet: detection("cross")?,
                 regroup,
-                join: site.delay("join", blueprint)?,
+                join: ctx.delay("join", blueprint)?,
                 hang: params.positive_duration("hang_timeout")?,
                 witness_check: params.positive_duration("witness_check")?,
                 witness_retry: params.positive_duration("witness_retry")?,

@@ -4,7 +4,7 @@ use super::Wsfc;
 use crate::automaton::{
     Blueprint, Counter, Delay, Mark, Nanos, Node, NodeSet, Reason, Step, Timer,
 };
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::protocol::hosted::{Hosted, keep, least_loaded};
 use crate::scenario::error::Result;
 use quorate_core::variables;
@@ -62,15 +62,15 @@ impl Limit {
 
 /// The nodes of a set expression, in the order in which it names them or their groups.
 fn as_written<const W: usize>(
-    site: &Site<'_>,
+    ctx: &ProtocolContext<'_>,
     path: &str,
     blueprint: &Blueprint<W>,
 ) -> Result<Vec<Node>> {
-    let mut nodes = Vec::from_iter(site.nodes_or(path, NodeSet::EMPTY, blueprint)?);
-    let text = site.parameters.text(path)?;
+    let mut nodes = Vec::from_iter(ctx.nodes_or(path, NodeSet::EMPTY, blueprint)?);
+    let text = ctx.parameters.text(path)?;
     let words = text.split(|c: char| c.is_whitespace() || "{}(),|&".contains(c));
     let means = |word: &str, node: Node| {
-        let mut groups = site.groups.iter().filter(|group| group.name == word);
+        let mut groups = ctx.groups.iter().filter(|group| group.name == word);
         word == blueprint.node_name(node)
             || groups.any(|group| group.members.contains(&node.index()))
     };
@@ -80,20 +80,24 @@ fn as_written<const W: usize>(
 }
 
 impl<const W: usize> Role<W> {
-    pub fn new(site: &Site<'_>, name: &str, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, members) = (site.parameters, site.members());
+    pub fn new(
+        ctx: &ProtocolContext<'_>,
+        name: &str,
+        blueprint: &mut Blueprint<W>,
+    ) -> Result<Self> {
+        let (params, members) = (ctx.parameters, ctx.members());
         let path = |what: &str| format!("role.{name}.{what}");
-        let vars = Variables::register(&format!("{}.{name}", site.name), blueprint);
+        let vars = Variables::register(&format!("{}.{name}", ctx.name), blueprint);
         let max = i64::from(u32::MAX);
         let failovers = match params.integer(&path("failover_threshold"), -1, max)? {
             count if count < 0 || count == max => members.len().saturating_sub(1) as u64,
             count => count as u64,
         };
         Ok(Role {
-            hosted: Hosted::new(site, "role", name, blueprint)?,
+            hosted: Hosted::new(ctx, "role", name, blueprint)?,
             is_vm: params.flag(&path("virtual_machine"))?,
-            possible: site.nodes_or(&path("possible_owners"), members, blueprint)?,
-            preferred: as_written(site, &path("preferred_owners"), blueprint)?,
+            possible: ctx.nodes_or(&path("possible_owners"), members, blueprint)?,
+            preferred: as_written(ctx, &path("preferred_owners"), blueprint)?,
             failback: params.flag(&path("auto_failback"))?,
             looks_alive: params.positive_duration(&path("looks_alive_poll_interval"))?,
             restarts: Limit {

@@ -16,7 +16,7 @@ use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::placement::RandomPlacement;
 use crate::protocol::pool::{Members, Pool};
 use crate::protocol::software::Software;
-use crate::protocol::{Meanings, Resolver, Site};
+use crate::protocol::{Meanings, ProtocolContext, Resolver};
 use crate::scenario::error::Result;
 use ledger::{Ledger, Phase, Pod};
 use pods::Pods;
@@ -92,21 +92,21 @@ variables! {
 
 impl<const W: usize> Workload<W> {
     pub fn new(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         name: &str,
         workers: NodeSet<W>,
         zones: &Zones<W>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let full = format!("{}.{name}", site.name);
+        let full = format!("{}.{name}", ctx.name);
         if blueprint.signal_named(&full).is_some() {
             let message = format!("`{full}` is a signal of the cluster itself");
-            return Err(site
+            return Err(ctx
                 .parameters
                 .error(&format!("workload.{name}.replicas"), message)
                 .help("give the workload another name"));
         }
-        let settings = Settings::read(site, name, workers, zones, blueprint)?;
+        let settings = Settings::read(ctx, name, workers, zones, blueprint)?;
         let (nodes, replicas) = (settings.scheduler.nodes, settings.replicas);
         let signals = Signals::register(&full, nodes, blueprint);
         let [available, endpoints] = ["available", "endpoints"]
@@ -117,8 +117,8 @@ impl<const W: usize> Workload<W> {
             name: name.to_owned(),
             settings,
             entrances: workers | nodes,
-            passing: OptionalSet::read(site, &probe, nodes)?,
-            software: Software::of(site, name),
+            passing: OptionalSet::read(ctx, &probe, nodes)?,
+            software: Software::of(ctx, name),
             ledger: Ledger::new(identities, blueprint),
             signals,
             available,
@@ -130,7 +130,7 @@ impl<const W: usize> Workload<W> {
                 endpoints.changed,
             ],
             vars: Variables::register(&full, blueprint),
-            operator: (replicas == 1 && identities == 0 && operator::is_operator(site, &full))
+            operator: (replicas == 1 && identities == 0 && operator::is_operator(ctx, &full))
                 .then(|| RandomPlacement::new(&full, blueprint)),
         })
     }

@@ -2,12 +2,12 @@
 
 use super::{Cluster, Workload};
 use crate::automaton::Step;
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::expression::words;
 
 /// Whether a system names the `signal` of a workload among its managers.
-pub(super) fn is_operator(site: &Site<'_>, signal: &str) -> bool {
-    let managed = site
+pub(super) fn is_operator(ctx: &ProtocolContext<'_>, signal: &str) -> bool {
+    let managed = ctx
         .protocols
         .iter()
         .filter(|system| system.parameters.get("managers").is_some());

@@ -3,7 +3,7 @@
 use super::super::zones::Zones;
 use super::scheduler::{AntiAffinity, Scheduler, Spread, Topology};
 use crate::automaton::{Blueprint, Delay, Nanos, NodeSet};
-use crate::protocol::Site;
+use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -64,7 +64,7 @@ const TOPOLOGIES: [(&str, Topology); 4] = [
 
 /// Reads the parameters below `workload.NAME`.
 struct Reader<'a> {
-    site: &'a Site<'a>,
+    ctx: &'a ProtocolContext<'a>,
     name: &'a str,
 }
 
@@ -74,17 +74,17 @@ impl Reader<'_> {
     }
 
     fn count(&self, key: &str, min: i64) -> Result<u64> {
-        let params = self.site.parameters;
+        let params = self.ctx.parameters;
         Ok(params.integer(&self.path(key), min, MAX_REPLICAS)? as u64)
     }
 
     fn word<T: Copy>(&self, key: &str, words: &[(&str, T)]) -> Result<T> {
-        self.site.parameters.word(&self.path(key), words)
+        self.ctx.parameters.word(&self.path(key), words)
     }
 
     /// A number of pods, or a percentage of `replicas`, which is rounded up.
     fn pods(&self, key: &str, replicas: u64) -> Result<u64> {
-        let (params, path) = (self.site.parameters, self.path(key));
+        let (params, path) = (self.ctx.parameters, self.path(key));
         match params.text_if_any(&path) {
             Some(text) if text.trim().ends_with('%') => {
                 Ok((params.share(&path)? * replicas as f64 - 1e-9).ceil() as u64)
@@ -94,7 +94,7 @@ impl Reader<'_> {
     }
 
     fn budget(&self, replicas: u64) -> Result<u64> {
-        let (params, max_path) = (self.site.parameters, self.path("max_unavailable"));
+        let (params, max_path) = (self.ctx.parameters, self.path("max_unavailable"));
         match (
             params.is_own(&max_path),
             params.is_own(&self.path("min_available")),
@@ -141,7 +141,7 @@ impl Reader<'_> {
         ];
         match uses.iter().find(|(_, is_used)| *is_used) {
             Some((key, _)) if !scheduler.nodes.intersects(scheduler.zones.labelled) => {
-                let (name, params) = (self.name, self.site.parameters);
+                let (name, params) = (self.name, self.ctx.parameters);
                 let message = format!("`{key}` of `{name}` needs zones, but its nodes have none");
                 Err(params.error(&self.path(key), message).help(
                     "write zones = 3 in [[node]], or name one group per zone with zones = [\"east\", \"west\"] in this protocol",
@@ -154,15 +154,15 @@ impl Reader<'_> {
 
 impl<const W: usize> Settings<W> {
     pub fn read(
-        site: &Site<'_>,
+        ctx: &ProtocolContext<'_>,
         name: &str,
         workers: NodeSet<W>,
         zones: &Zones<W>,
         blueprint: &mut Blueprint<W>,
     ) -> Result<Self> {
-        let (params, reader) = (site.parameters, Reader { site, name });
+        let (params, reader) = (ctx.parameters, Reader { ctx, name });
         let mut scheduler = Scheduler {
-            nodes: site.nodes_or(&reader.path("on"), workers, blueprint)?,
+            nodes: ctx.nodes_or(&reader.path("on"), workers, blueprint)?,
             zones: zones.clone(),
             per_node: reader.count("per_node", 1)?,
             anti_affinity: reader.word("anti_affinity", &ANTI_AFFINITIES)?,
@@ -176,7 +176,7 @@ impl<const W: usize> Settings<W> {
             scheduler.one_per_node();
         }
         let policies = [("OrderedReady", true), ("Parallel", false)];
-        let detach = site.delay("force_detach", blueprint)?;
+        let detach = ctx.delay("force_detach", blueprint)?;
         let settings = Settings {
             kind,
             replicas,
@@ -185,8 +185,8 @@ impl<const W: usize> Settings<W> {
             volume,
             scheduler,
             budget: reader.budget(replicas)?,
-            start: site.delay(&reader.path("start"), blueprint)?,
-            toleration: site.delay(&reader.path("toleration"), blueprint)?,
+            start: ctx.delay(&reader.path("start"), blueprint)?,
+            toleration: ctx.delay(&reader.path("toleration"), blueprint)?,
             detach: (!params.flag("disable_force_detach_on_timeout")?).then_some(detach),
             probe_period: params.positive_duration(&reader.path("readiness_probe.period"))?,
             failure_threshold: reader.count("readiness_probe.failure_threshold", 1)?,
