@@ -61,7 +61,12 @@ pub fn rates(assumed: &Assumed, words: Words) -> Option<(String, String)> {
     ];
     let mut entries = grouped(&assumed.assumptions);
     entries.retain(|entry| codes.iter().any(|code| is_about(entry, code)));
-    let mut parts = Vec::from_iter(entries.iter().take(MAX_IN_ROW).map(|e| worded(e, words)));
+    let mut parts = Vec::from_iter(
+        entries
+            .iter()
+            .take(MAX_IN_ROW)
+            .map(|entry| worded(entry, words)),
+    );
     if entries.len() > MAX_IN_ROW {
         parts.push(message("report-others").value("count", entries.len() - MAX_IN_ROW));
     }
@@ -75,7 +80,7 @@ pub fn omitted(assumed: &Assumed, words: Words) -> Option<(String, String)> {
     for entry in &assumed.not_modelled {
         let (designs, mut cause) = (entry.values.get(DESIGNS), entry.clone());
         cause.values.remove(DESIGNS);
-        match groups.iter_mut().find(|(known, _)| *known == designs) {
+        match groups.iter_mut().find(|(key, _)| *key == designs) {
             Some((_, causes)) => causes.push(cause),
             None => groups.push((designs, vec![cause])),
         }
@@ -94,7 +99,10 @@ pub fn omitted(assumed: &Assumed, words: Words) -> Option<(String, String)> {
 
 /// How many inputs are ranges, and what the figures then mean.
 pub fn ranges(assumed: &Assumed, has_forecast: bool, words: Words) -> Option<(String, String)> {
-    let ranges = assumed.assumptions.iter().filter(|e| e.is("assumed-range"));
+    let ranges = assumed
+        .assumptions
+        .iter()
+        .filter(|entry| entry.is("assumed-range"));
     let mut names = Vec::from_iter(ranges.map(|entry| entry.values.get("name")));
     names.dedup();
     let text = match has_forecast {
@@ -108,7 +116,7 @@ pub fn ranges(assumed: &Assumed, has_forecast: bool, words: Words) -> Option<(St
 /// Adds everything to the pages after the first.
 pub fn add_details(sheet: &mut Sheet, assumed: &Assumed, words: Words) {
     let all = assumed.assumptions.iter().cloned();
-    let (ranges, others): (Vec<_>, Vec<_>) = all.partition(|one| one.is("assumed-range"));
+    let (ranges, others): (Vec<_>, Vec<_>) = all.partition(|entry| entry.is("assumed-range"));
     let list = |title: Diagnostic, entries: &[Diagnostic]| {
         let hidden = entries.len().saturating_sub(MAX_IN_LIST);
         let more = (hidden > 0).then(|| message("report-others").value("count", hidden));
@@ -128,7 +136,7 @@ pub fn add_details(sheet: &mut Sheet, assumed: &Assumed, words: Words) {
         },
         list(message("report-model-limits"), &effects(assumed)),
     ];
-    sheet.all_assumptions.retain(|one| !one.items.is_empty());
+    sheet.all_assumptions.retain(|list| !list.items.is_empty());
     if !ranges.is_empty() {
         sheet.appendix.push(table_of_ranges(&ranges, words));
     }

@@ -1,4 +1,4 @@
-//! The command that makes a result again, ready for a shell.
+//! Builds the shell command that reproduces a result.
 
 use super::saved::{Body, Header};
 use crate::report::escape::shell_word;
@@ -70,7 +70,7 @@ fn text(value: &Value) -> String {
         .map_or_else(|| value.to_string(), str::to_owned)
 }
 
-/// A file, which no name makes an option.
+/// Prefixes a file name that would be parsed as an option.
 fn file(name: &str) -> String {
     match name.starts_with('-') {
         true => format!("./{name}"),
@@ -88,10 +88,10 @@ fn options(settings: &Settings) -> Vec<String> {
                 continue;
             }
             Value::Array(values) => values.iter().map(text).collect(),
-            one => vec![text(one)],
+            value => vec![text(value)],
         };
         for value in values {
-            // A value that begins like an option has to hang on its own.
+            // A value that starts with `-` must be attached to its option.
             if value.starts_with('-') {
                 words.push(format!("--{name}={value}"));
             } else {
@@ -102,15 +102,15 @@ fn options(settings: &Settings) -> Vec<String> {
     words
 }
 
-/// For old results, which do not say how they were asked for: names of scenarios stand for
-/// their files, and what was changed is not there.
+/// Guesses the arguments of an old result without settings. Scenario names stand for their files,
+/// and overrides are missing.
 fn guessed(headers: &[&Header], body: &Body) -> Vec<String> {
     let (service, outage) = match body {
         Body::Claims(_) => return vec![".".to_owned()],
-        Body::Reasons(found) => (Some(found.service.clone()), None),
-        Body::Outage(found) => (
-            Some(found.service.clone()),
-            found.outage.as_ref().and_then(|one| one.number),
+        Body::Reasons(result) => (Some(result.service.clone()), None),
+        Body::Outage(result) => (
+            Some(result.service.clone()),
+            result.outage.as_ref().and_then(|outage| outage.number),
         ),
         _ => (None, None),
     };
@@ -120,14 +120,14 @@ fn guessed(headers: &[&Header], body: &Body) -> Vec<String> {
         ("outage", outage.map(text)),
         (
             "replications",
-            first.and_then(|one| one.replications).map(text),
+            first.and_then(|header| header.replications).map(text),
         ),
-        ("seed", first.and_then(|one| one.seed).map(text)),
+        ("seed", first.and_then(|header| header.seed).map(text)),
     ];
     let options = options
         .into_iter()
         .filter_map(|(name, value)| Some([format!("--{name}"), value?]));
-    let names = headers.iter().filter_map(|one| one.scenario.as_ref());
+    let names = headers.iter().filter_map(|header| header.scenario.as_ref());
     names
         .map(|name| format!("{name}.toml"))
         .chain(options.flatten())
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn old_results_give_what_they_know() {
+    fn the_command_of_an_old_result_is_guessed() {
         let run = json!({ "scenario": "a b", "replications": 12, "seed": 1 });
         assert_eq!(
             command("run", &run),

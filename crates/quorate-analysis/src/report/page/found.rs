@@ -34,7 +34,7 @@ pub struct Results {
     documents: Vec<Document>,
 }
 
-/// What one command has found.
+/// The result of one command.
 #[derive(Clone, Debug)]
 struct Document {
     kind: &'static str,
@@ -49,7 +49,7 @@ struct Document {
 pub(super) struct Design<'a> {
     pub name: String,
     pub document: usize,
-    /// Its place in a comparison.
+    /// Its index in a comparison.
     place: Option<usize>,
     pub run: &'a Run,
     /// The paired differences and the decision of its comparison.
@@ -89,15 +89,15 @@ impl<'a> Design<'a> {
 
     /// Whether both are results of one design. A comparison keeps all that it was asked to compare.
     fn repeats(&self, other: &Design<'_>) -> bool {
-        let (own, others) = (&self.run.header, &other.run.header);
-        let is_same = own.fingerprint.is_some() && own.fingerprint == others.fingerprint;
+        let (ours, theirs) = (&self.run.header, &other.run.header);
+        let is_same = ours.fingerprint.is_some() && ours.fingerprint == theirs.fingerprint;
         // An override to the scenario's own value changes the fingerprint, but no figure.
-        let is_variant = own.varied.is_empty() != others.varied.is_empty()
-            && own.option(FILES) == others.option(FILES)
-            && own.design == others.design
+        let is_variant = ours.varied.is_empty() != theirs.varied.is_empty()
+            && ours.option(FILES) == theirs.option(FILES)
+            && ours.design == theirs.design
             && self.headlines() == other.headlines();
-        (is_same || is_variant || own == others)
-            && own.revision == others.revision
+        (is_same || is_variant || ours == theirs)
+            && ours.revision == theirs.revision
             && self.document != other.document
     }
 
@@ -117,9 +117,10 @@ impl<'a> Design<'a> {
     /// the most precise.
     fn merit(&self) -> (bool, bool, f64) {
         let services = self.run.outcome.services.iter();
-        let widths = services.map(|(_, one)| {
-            one.failures_beyond_downtime()
-                .unwrap_or(one.unavailability)
+        let widths = services.map(|(_, service)| {
+            service
+                .failures_beyond_downtime()
+                .unwrap_or(service.unavailability)
                 .half_width()
         });
         (
@@ -136,8 +137,8 @@ impl Results {
         self.add_from("", kind, text)
     }
 
-    /// The same with the folder in which the file is, which tells results apart that differ
-    /// in nothing else. The same result twice counts once.
+    /// Like [`Results::add`], with the file's folder, which distinguishes results that differ in
+    /// nothing else. Duplicates are ignored.
     pub fn add_from(&mut self, folder: &str, kind: &str, text: &str) -> Result<(), String> {
         let value: Value = serde_json::from_str(text)
             .map_err(|error| format!("it is not valid JSON: {error}; run the command again"))?;
@@ -150,9 +151,9 @@ impl Results {
                  result; run the command again"
             ));
         }
-        let Some((rank, kind)) = kinds().enumerate().find(|(_, known)| *known == kind) else {
-            let known = kinds().collect::<Vec<_>>().join(", ");
-            return Err(format!("a report cannot show `{kind}`; it shows {known}"));
+        let Some((rank, kind)) = kinds().enumerate().find(|(_, name)| *name == kind) else {
+            let names = kinds().collect::<Vec<_>>().join(", ");
+            return Err(format!("a report cannot show `{kind}`; it shows {names}"));
         };
         // `load` saves several designs in one file.
         let several = value["designs"]
@@ -170,7 +171,7 @@ impl Results {
             let (header, body) = saved::read(kind, &value).map_err(|error| {
                 format!("it is no result of `{kind}`: {error}; run the command again")
             })?;
-            let before = |old: &Document| kinds().position(|k| k == old.kind) <= Some(rank);
+            let before = |old: &Document| kinds().position(|kind| kind == old.kind) <= Some(rank);
             let document = Document {
                 kind,
                 folder: folder.to_owned(),
@@ -184,7 +185,7 @@ impl Results {
         Ok(())
     }
 
-    /// Is there nothing?
+    /// Whether no result has been added.
     pub fn is_empty(&self) -> bool {
         self.documents.is_empty()
     }
@@ -192,8 +193,8 @@ impl Results {
     /// The first result of a kind.
     pub fn get(&self, kind: &str) -> Option<&Value> {
         let mut documents = self.documents.iter();
-        let found = documents.find(|document| document.kind == kind);
-        found.map(|document| &document.value)
+        let first = documents.find(|document| document.kind == kind);
+        first.map(|document| &document.value)
     }
 
     /// The data of the page: the first result of each kind under its name, all others under
@@ -230,7 +231,7 @@ impl Results {
         data
     }
 
-    /// Which of its kind a document is.
+    /// The index of a document among those of its kind.
     fn place_of(&self, index: usize) -> usize {
         let kind = self.documents[index].kind;
         let before = self.documents[..index].iter();
@@ -264,8 +265,8 @@ impl Results {
             .into_iter()
             .skip(self.runs().len())
             .zip(self.others());
-        named.filter_map(move |(name, (_, one))| {
-            (one.kind == kind).then_some((name, &one.header, &one.body))
+        named.filter_map(move |(name, (_, document))| {
+            (document.kind == kind).then_some((name, &document.header, &document.body))
         })
     }
 
@@ -290,7 +291,7 @@ impl Results {
 
     /// The designs under the names of their scenarios, each once.
     fn runs(&self) -> Vec<Design<'_>> {
-        let mut found: Vec<Design<'_>> = Vec::new();
+        let mut designs: Vec<Design<'_>> = Vec::new();
         for (document, Document { kind, body, .. }) in self.documents.iter().enumerate() {
             let Body::Runs {
                 runs,
@@ -300,23 +301,23 @@ impl Results {
             else {
                 continue;
             };
-            for (place, run) in runs.iter().enumerate() {
+            for (index, run) in runs.iter().enumerate() {
                 let design = Design {
                     name: run.outcome.scenario.clone(),
                     document,
-                    place: (*kind == "compare").then_some(place),
+                    place: (*kind == "compare").then_some(index),
                     run,
                     pairs,
                     decision: decision.as_deref(),
                 };
-                let mut repeated = found.iter().filter(|known| design.repeats(known));
-                if repeated.all(|known| design.merit() > known.merit()) {
-                    found.retain(|known| !design.repeats(known));
-                    found.push(design);
+                let mut repeated = designs.iter().filter(|other| design.repeats(other));
+                if repeated.all(|other| design.merit() > other.merit()) {
+                    designs.retain(|other| !design.repeats(other));
+                    designs.push(design);
                 }
             }
         }
-        found
+        designs
     }
 
     /// Names of the designs, then of the other results that are about one scenario.
@@ -353,8 +354,8 @@ impl Results {
     }
 
     pub(super) fn title(&self) -> String {
-        if let Some((_, _, Body::Claims(found))) = self.of_kind("claims").next()
-            && let Some(document) = found
+        if let Some((_, _, Body::Claims(report))) = self.of_kind("claims").next()
+            && let Some(document) = report
                 .claims
                 .first()
                 .and_then(|claim| claim.document.as_ref())
@@ -376,7 +377,7 @@ impl Results {
     pub(super) fn commands(&self) -> Vec<String> {
         let documents = self.documents.iter();
         let mut all: Vec<String> = documents
-            .map(|d| command(d.kind, &d.headers(), &d.body))
+            .map(|document| command(document.kind, &document.headers(), &document.body))
             .collect();
         all.dedup();
         all
@@ -401,7 +402,7 @@ impl Results {
         (!results.is_empty()).then(|| warning.value("results", results))
     }
 
-    /// Are there results that do not say with which settings they were made?
+    /// Whether any result lacks its settings.
     pub(super) fn has_old(&self) -> bool {
         let mut headers = self.documents.iter().flat_map(Document::headers);
         headers.any(|header| header.settings.is_none())
@@ -409,7 +410,7 @@ impl Results {
 }
 
 impl Document {
-    /// Those of its designs, or else its own.
+    /// The headers of its runs, or else its own header.
     fn headers(&self) -> Vec<&Header> {
         match &self.body {
             Body::Runs { runs, .. } => runs.iter().map(|run| &run.header).collect(),
@@ -423,8 +424,8 @@ impl Document {
 pub(super) fn results_in<'a>(data: &'a Value, kind: &'a str) -> impl Iterator<Item = &'a Value> {
     let more = data["more"].as_array().into_iter().flatten();
     let more = more
-        .filter(move |one| one["kind"] == kind)
-        .map(|one| &one["result"]);
+        .filter(move |entry| entry["kind"] == kind)
+        .map(|entry| &entry["result"]);
     data.get(kind).into_iter().chain(more)
 }
 
@@ -441,35 +442,35 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_result_is_refused_with_what_to_do() {
-        let mut found = Results::default();
+    fn invalid_results_are_rejected_with_advice() {
+        let mut report = Results::default();
         assert!(
-            found
+            report
                 .add("run", "{")
                 .is_err_and(|e| e.contains("not valid JSON"))
         );
         assert!(
-            found
+            report
                 .add("run", "{\"schema\": 99}")
                 .is_err_and(|e| e.contains("another version"))
         );
-        assert!(found.is_empty());
+        assert!(report.is_empty());
         assert!(
-            found
+            report
                 .add("run", "{\"schema\": 1, \"scenario\": \"pair\"}")
                 .is_ok()
         );
-        assert_eq!(found.title(), "pair");
+        assert_eq!(report.title(), "pair");
     }
 
     #[test]
     fn runs_of_one_scenario_are_both_there_and_the_same_run_is_there_once() {
-        let mut found = Results::default();
+        let mut report = Results::default();
         for (folder, nodes) in [("a", 3), ("b", 5), ("c", 5)] {
             let text = run("pair", nodes, "vip");
-            found.add_from(folder, "run", &text).expect("a result");
+            report.add_from(folder, "run", &text).expect("a result");
         }
-        let data = found.data();
+        let data = report.data();
         assert_eq!(data["designs"].as_array().map(Vec::len), Some(2));
         assert_eq!(data["designs"][0]["name"], "pair (3 nodes)");
         assert_eq!(data["designs"][1]["name"], "pair (5 nodes)");
@@ -477,17 +478,17 @@ mod tests {
     }
 
     #[test]
-    fn old_arithmetic_is_known_by_what_it_found() {
-        let mut found = Results::default();
-        found
+    fn old_static_models_are_recognised_by_their_attribution() {
+        let mut report = Results::default();
+        report
             .add("run", &run("sum", 4, "count(node.up) >= 2"))
             .expect("a result");
-        let alone = found.data();
+        let alone = report.data();
         assert_eq!(alone["designs"][0]["claim"], false, "it has no rival");
-        found
+        report
             .add("run", &run("real", 4, "vip & node.up"))
             .expect("a result");
-        let data = found.data();
+        let data = report.data();
         assert_eq!(data["designs"][0]["claim"], true);
         assert_eq!(data["designs"][1]["claim"], false);
     }

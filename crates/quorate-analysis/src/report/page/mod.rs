@@ -42,38 +42,38 @@ pub struct Settings {
 }
 
 /// All that the page shows, as data.
-pub fn data(found: &Results, figure: Option<&str>, settings: &Settings) -> Value {
-    data_with(found, figure, settings, None, Wording::NEUTRAL)
+pub fn data(results: &Results, figure: Option<&str>, settings: &Settings) -> Value {
+    data_with(results, figure, settings, None, Wording::NEUTRAL)
 }
 
 /// The page as text, from the results and a figure of the comparison (SVG), if there is one. It
 /// has no date of its own, and shows the day on which it is opened.
-pub fn render(found: &Results, figure: Option<&str>, settings: &Settings) -> String {
-    html(&data(found, figure, settings), settings.language, None)
+pub fn render(results: &Results, figure: Option<&str>, settings: &Settings) -> String {
+    html(&data(results, figure, settings), settings.language, None)
 }
 
 /// Like [`data`], with a price list and a spelling of options.
 pub fn data_with(
-    found: &Results,
+    results: &Results,
     figure: Option<&str>,
     settings: &Settings,
     costs: Option<&Costs>,
     wording: Wording,
 ) -> Value {
-    let mut data = found.data();
-    let title = settings.title.clone().unwrap_or_else(|| found.title());
+    let mut data = results.data();
+    let title = settings.title.clone().unwrap_or_else(|| results.title());
     data.insert("title".to_owned(), json!(title));
-    data.insert("commands".to_owned(), json!(found.commands()));
-    data.insert("old".to_owned(), json!(found.has_old()));
+    data.insert("commands".to_owned(), json!(results.commands()));
+    data.insert("old".to_owned(), json!(results.has_old()));
     data.insert("service".to_owned(), json!(settings.service));
     data.insert("figure".to_owned(), json!(figure));
     for (key, language) in [("english", Language::English), ("korean", Language::Korean)] {
-        let phrases = phrases::of(found.bodies(), language);
+        let phrases = phrases::of(results.bodies(), language);
         data.insert(key.to_owned(), Value::Object(phrases));
     }
     let sheets = sheet::in_each_language(wording, |words| {
         let page = first::Composer {
-            found,
+            found: results,
             words,
             service: settings.service.as_deref(),
             costs,

@@ -8,19 +8,19 @@ const LONGEST: usize = 60;
 
 /// A result that needs a name.
 pub struct Subject<'a> {
-    /// What a command has found about one scenario.
+    /// The result of a command for one scenario.
     pub result: &'a Header,
-    /// Where it lies, if it has to have a name of its own.
+    /// The result's folder, if it needs a unique name.
     pub folder: Option<&'a str>,
 }
 
-/// The name of each: that of its scenario and, where several have it, what they do not share.
+/// Names each subject by its scenario and, if several share that, by what differs.
 pub fn names(subjects: &[Subject<'_>]) -> Vec<String> {
     let mut labels: Vec<Vec<String>> = vec![Vec::new(); subjects.len()];
     tell_apart(subjects, &mut labels, |subject| {
         Some(design(subject.result))
     });
-    // What makes no other design is told only of runs, and only where they need it.
+    // File and run settings label only runs, and only those that are still ambiguous.
     for parts in [file, effort] {
         tell_apart(subjects, &mut labels, |subject| {
             subject.folder.map(|_| parts(subject.result))
@@ -45,7 +45,7 @@ fn scenario<'a>(subject: &Subject<'a>) -> &'a str {
     subject.result.scenario.as_deref().unwrap_or_default()
 }
 
-/// Adds to the labels of subjects that are still called the same what not all of them have.
+/// Extends the labels of subjects that still share a name with the parts that differ among them.
 fn tell_apart(
     subjects: &[Subject<'_>],
     labels: &mut [Vec<String>],
@@ -53,26 +53,26 @@ fn tell_apart(
 ) {
     let before = labels.to_vec();
     let parts: Vec<Option<Vec<String>>> = subjects.iter().map(parts).collect();
-    for (index, own) in parts.iter().enumerate() {
-        let is_rival = |other: &usize| {
+    for (index, of_subject) in parts.iter().enumerate() {
+        let is_namesake = |other: &usize| {
             scenario(&subjects[*other]) == scenario(&subjects[index])
                 && before[*other] == before[index]
         };
-        let rivals: Vec<&Vec<String>> = (0..subjects.len())
-            .filter(is_rival)
+        let namesakes: Vec<&Vec<String>> = (0..subjects.len())
+            .filter(is_namesake)
             .filter_map(|other| parts[other].as_ref())
             .collect();
-        let differs = |part: &&String| !rivals.iter().all(|rival| rival.contains(part));
-        let own = own.iter().flatten().filter(differs).cloned();
-        labels[index].extend(own);
+        let differs = |part: &&String| !namesakes.iter().all(|other| other.contains(part));
+        let distinct = of_subject.iter().flatten().filter(differs).cloned();
+        labels[index].extend(distinct);
     }
 }
 
-/// What makes it another design than the file alone.
+/// The overrides and the profile that were applied to the file.
 fn design(result: &Header) -> Vec<String> {
     let profile = |name: &str| format!("profile {}", short(name));
     if result.settings.is_none() {
-        // Old results do not say how they were asked for; this much they show.
+        // Old results have no settings, only a profile and a node count.
         let nodes = result.nodes.map(|nodes| format!("{nodes} nodes"));
         return result
             .profile
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn what_differs_in_nothing_that_is_known_goes_by_its_folder() {
+    fn identical_results_are_named_by_their_folders() {
         let same = || of(json!({}));
         assert_eq!(named(&[same(), same()]), ["pair (a)", "pair (b)"]);
     }

@@ -41,33 +41,33 @@ impl Phrases {
                     }
                 }
             }
-            Body::Reasons(found) => {
-                self.add_causes(&found.causes, &found.risks, &found.attribution);
-                if let Some(parts) = &found.expected {
+            Body::Reasons(report) => {
+                self.add_causes(&report.causes, &report.risks, &report.attribution);
+                if let Some(parts) = &report.expected {
                     self.add_causes(&parts.causes, &parts.risks, &parts.attribution);
                 }
-                for setting in found.sensitivity.iter().chain(&found.flips) {
+                for setting in report.sensitivity.iter().chain(&report.flips) {
                     self.add(
                         &setting.parameter,
                         settings::name(&setting.parameter, language),
                     );
                 }
             }
-            Body::Outage(found) => {
-                if let Some(root) = &found.root_cause {
+            Body::Outage(report) => {
+                if let Some(root) = &report.root_cause {
                     self.add(&root.cause, causes::root(root, language));
                 }
-                for wait in &found.waited_for {
+                for wait in &report.waited_for {
                     let saved = wait.words.as_deref().unwrap_or_default();
                     self.add(saved, causes::wait(&wait.mechanism, language));
                 }
             }
             // An entry without a cost is a whole design, whose name may equal the id of a change.
-            Body::Advice(found) => {
-                for change in found
+            Body::Advice(report) => {
+                for change in report
                     .changes
                     .iter()
-                    .filter(|one| one.cost_per_year.is_some())
+                    .filter(|change| change.cost_per_year.is_some())
                 {
                     let title = changes::title(&change.id, &change.set, language);
                     self.add(&change.text, title.unwrap_or_default());
@@ -77,15 +77,15 @@ impl Phrases {
         }
     }
 
-    fn add_causes(&mut self, found: &Causes, risks: &[Risk], attribution: &[CauseShare]) {
+    fn add_causes(&mut self, causes: &Causes, risks: &[Risk], attribution: &[CauseShare]) {
         let language = self.language;
-        for root in &found.root_causes {
+        for root in &causes.root_causes {
             self.add(&root.cause, causes::root(root, language));
         }
         for risk in risks {
             self.add(&risk.cause, risk.text().get(language).to_owned());
         }
-        for wait in &found.mechanisms {
+        for wait in &causes.mechanisms {
             self.add(&wait.mechanism, causes::wait(wait, language));
         }
         for share in attribution {

@@ -18,14 +18,14 @@ pub fn downtime(spread: Spread, words: Words) -> String {
 
 /// Two quantities; a unit that they share is named once.
 fn between(low: String, high: String, words: Words) -> String {
-    let least = match (low.rsplit_once(' '), high.rsplit_once(' ')) {
+    let start = match (low.rsplit_once(' '), high.rsplit_once(' ')) {
         _ if low == high => return words.with_unit(low),
         (Some((number, unit)), Some((_, other))) if unit == other && unit != "us" => {
             number.to_owned()
         }
         _ => words.with_unit(low),
     };
-    let text = message("report-between").value("least", least);
+    let text = message("report-between").value("least", start);
     words.text(text.value("most", words.with_unit(high)))
 }
 
@@ -44,12 +44,12 @@ pub fn input_range(input: &InputShare, words: Words) -> String {
 }
 
 /// The value of one input at which a decision flips.
-pub fn break_even(found: &BreakEven, words: Words) -> Diagnostic {
-    let condition = match found.above {
+pub fn break_even(threshold: &BreakEven, words: Words) -> Diagnostic {
+    let condition = match threshold.above {
         true => message("report-input-above"),
         false => message("report-input-below"),
     };
-    (condition.value("input", input_name(&found.input, words)))
-        .value("value", input_value(&found.value, words))
-        .value("probability", forecast::probability(found.probability))
+    (condition.value("input", input_name(&threshold.input, words)))
+        .value("value", input_value(&threshold.value, words))
+        .value("probability", forecast::probability(threshold.probability))
 }

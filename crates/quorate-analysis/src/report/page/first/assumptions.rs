@@ -40,9 +40,11 @@ pub fn add(
             .filter(|(name, _)| chosen.is_none_or(|chosen| chosen == name))
             .cloned(),
     );
-    let described = subjects.iter().map(|(name, one)| (name, with_sources(one)));
+    let described = subjects
+        .iter()
+        .map(|(name, header)| (name, with_sources(header)));
     let described: Vec<(&String, Option<Description>)> = described.collect();
-    let all: Vec<&Description> = described.iter().flat_map(|(_, one)| one).collect();
+    let all: Vec<&Description> = described.iter().flat_map(|(_, design)| design).collect();
     // Designs that share an assumption are named together, and not at all if all share it.
     let by_design = |text: &dyn Fn(&Description) -> Option<Diagnostic>| {
         let mut groups: Vec<(Diagnostic, Vec<&String>)> = Vec::new();
@@ -50,7 +52,7 @@ pub fn add(
             let Some(text) = design.as_ref().and_then(text) else {
                 continue;
             };
-            match groups.iter_mut().find(|(known, _)| *known == text) {
+            match groups.iter_mut().find(|(key, _)| *key == text) {
                 Some((_, names)) => names.push(name),
                 None => groups.push((text, vec![name])),
             }
@@ -89,31 +91,31 @@ pub fn add(
         false => message("report-uncertainty"),
     };
     // Earlier releases recorded only which causes a design has.
-    let is_recorded = subjects.iter().all(|(_, one)| one.assumed.is_some());
+    let is_recorded = subjects.iter().all(|(_, header)| header.assumed.is_some());
     let excluded = match is_recorded {
         true => assumed::omitted(&recorded, words),
         false => row(
             message("report-term-excluded"),
-            by_design(&|one| listed(sources(one, false))),
+            by_design(&|design| listed(sources(design, false))),
         ),
     };
     let rows = [
         row(
             message("report-term-servers"),
-            by_design(&|one| servers(one, words)),
+            by_design(&|design| servers(design, words)),
         )
         .or_else(|| assumed::rates(&recorded, words)),
         row(
             message("report-term-shared"),
-            by_design(&|one| shared(one, &all, words)),
+            by_design(&|design| shared(design, &all, words)),
         ),
         row(
             message("report-term-dependencies"),
-            by_design(&|one| dependencies(one, words)),
+            by_design(&|design| dependencies(design, words)),
         ),
         row(
             message("report-term-operators"),
-            by_design(&|one| operators(one, words)),
+            by_design(&|design| operators(design, words)),
         ),
         row(
             message("report-term-demand"),
@@ -121,7 +123,7 @@ pub fn add(
         ),
         row(
             message("report-term-included"),
-            by_design(&|one| listed(sources(one, true))),
+            by_design(&|design| listed(sources(design, true))),
         ),
         excluded,
         assumed::ranges(&recorded, has_forecast, words),
@@ -143,16 +145,16 @@ fn has_forecast(result: &Body) -> bool {
         Body::Plan(report) => report.forecast.is_some(),
         Body::Advice(report) => report.forecast.is_some(),
         Body::Slo(report) => !report.forecasts.is_empty(),
-        Body::Reasons(found) => found.forecast.is_some(),
+        Body::Reasons(report) => report.forecast.is_some(),
         _ => false,
     }
 }
 
 /// The date for which a growing demand was evaluated.
 fn date_of_demand(recorded: &Assumed, words: Words) -> String {
-    let is_date = |one: &&Diagnostic| one.code.starts_with("assumed-demand-");
+    let is_date = |entry: &&Diagnostic| entry.code.starts_with("assumed-demand-");
     let dates = recorded.assumptions.iter().filter(is_date);
-    Vec::from_iter(dates.map(|one| words.sentence(readable(one)))).join(" ")
+    Vec::from_iter(dates.map(|entry| words.sentence(readable(entry)))).join(" ")
 }
 
 /// The lists of the designs on the page, or else those of the claims.
@@ -213,7 +215,7 @@ fn servers(design: &Description, words: Words) -> Option<Diagnostic> {
             rates(nodes.mtbf_s, nodes.mttr_s, words),
             quoted(&nodes.group),
         );
-        match groups.iter_mut().find(|(known, _)| *known == text) {
+        match groups.iter_mut().find(|(key, _)| *key == text) {
             Some((_, names)) if names.contains(&group) => {}
             Some((_, names)) => names.push(group),
             None => groups.push((text, vec![group])),
@@ -226,8 +228,8 @@ fn servers(design: &Description, words: Words) -> Option<Diagnostic> {
     });
     let text = limited(parts.collect())?;
     Some(match (&design.profile, &design.own_rates) {
-        (Some(profile), Some(own)) => (message("report-with-own-rates").value("text", text))
-            .value("own", own)
+        (Some(profile), Some(rates)) => (message("report-with-own-rates").value("text", text))
+            .value("own", rates)
             .value("profile", profile),
         (Some(profile), None) => with_profile(text, profile),
         (None, _) => text,
@@ -236,55 +238,60 @@ fn servers(design: &Description, words: Words) -> Option<Diagnostic> {
 
 /// The rate of an event often grows with the number of nodes, so it is given as its range in `all`.
 fn shared(design: &Description, all: &[&Description], words: Words) -> Option<Diagnostic> {
-    let failing = design.components.iter().filter(|one| one.mtbf_s.is_some());
-    let parts = failing.map(|one| {
-        let part = message("report-rates-of").value("part", components(&one.kind, one.count));
-        part.value("text", rates(one.mtbf_s, one.mttr_s, words))
+    let failing = design
+        .components
+        .iter()
+        .filter(|component| component.mtbf_s.is_some());
+    let parts = failing.map(|component| {
+        let part =
+            message("report-rates-of").value("part", components(&component.kind, component.count));
+        part.value("text", rates(component.mtbf_s, component.mttr_s, words))
     });
-    let every = |text: Diagnostic, one: &Recurring| {
-        let events = (all.iter()).flat_map(|d| d.correlated_failures.iter().chain(&d.partitions));
-        let times = events.filter(|other| other.name == one.name);
-        let (least, most) = times.fold((one.every_s, one.every_s), |(least, most), other| {
-            (least.min(other.every_s), most.max(other.every_s))
+    let every = |text: Diagnostic, event: &Recurring| {
+        let events = (all.iter())
+            .flat_map(|design| design.correlated_failures.iter().chain(&design.partitions));
+        let times = events.filter(|other| other.name == event.name);
+        let (min, max) = times.fold((event.every_s, event.every_s), |(min, max), other| {
+            (min.min(other.every_s), max.max(other.every_s))
         });
-        let text = text.value("name", &one.name);
-        match [least, most].map(|seconds| words.time(seconds)) {
-            [least, most] if least == most => text.value("time", least),
-            [least, most] => {
-                let range = message("report-between").value("least", least);
-                text.value("time", range.value("most", most))
+        let text = text.value("name", &event.name);
+        match [min, max].map(|seconds| words.time(seconds)) {
+            [min, max] if min == max => text.value("time", min),
+            [min, max] => {
+                let range = message("report-between").value("least", min);
+                text.value("time", range.value("most", max))
             }
         }
     };
     let correlated = design.correlated_failures.iter();
-    let correlated = correlated.map(|one| every(message("report-correlated-every"), one));
+    let correlated = correlated.map(|event| every(message("report-correlated-every"), event));
     let partitions = design.partitions.iter();
-    let partitions = partitions.map(|one| every(message("report-partition-every"), one));
+    let partitions = partitions.map(|event| every(message("report-partition-every"), event));
     let all = parts.chain(correlated).chain(partitions);
     limited(all.collect()).or_else(|| Some(message("report-independent")))
 }
 
 fn dependencies(design: &Description, words: Words) -> Option<Diagnostic> {
-    let parts = design.dependencies.iter().map(|one| {
-        let part = message("report-rates-of").value("part", quoted(&one.name));
-        part.value("text", rates(one.mtbf_s, one.mttr_s, words))
+    let parts = design.dependencies.iter().map(|dependency| {
+        let part = message("report-rates-of").value("part", quoted(&dependency.name));
+        part.value("text", rates(dependency.mtbf_s, dependency.mttr_s, words))
     });
     limited(parts.collect())
 }
 
 fn operators(design: &Description, words: Words) -> Option<Diagnostic> {
     let times = || design.operator_response_s.iter().copied();
-    let (least, most) = (times().reduce(f64::min)?, times().reduce(f64::max)?);
-    let text = match least == most {
+    let (min, max) = (times().reduce(f64::min)?, times().reduce(f64::max)?);
+    let text = match min == max {
         true => message("report-response"),
-        false => message("report-response-range").value("most", words.time(most)),
+        false => message("report-response-range").value("most", words.time(max)),
     };
-    Some(text.value("time", words.time(least)))
+    Some(text.value("time", words.time(min)))
 }
 
 /// The sources of downtime that a design includes, or those that it leaves out.
 fn sources(design: &Description, included: bool) -> Vec<Diagnostic> {
-    let has = |key: &str| design.includes.iter().any(|one| one == key);
+    let has = |key: &str| design.includes.iter().any(|source| source == key);
     let all = [
         ("process_crashes", message("report-process-crashes")),
         ("hangs", Diagnostic::note("not-modelled-hangs")),
@@ -312,8 +319,9 @@ fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
     let is_priced = (0..designs.all.len()).any(|index| designs.cost(index).is_some());
     if let Some(costs) = designs.costs.as_ref().filter(|_| is_priced) {
         let price = |is_witness| costs.per_year(&[(costs.machine_item("", is_witness), 1.0)]);
-        let is_own = (designs.decision.as_ref())
-            .map_or(designs.has_own_prices, |one| !one.has_example_prices);
+        let is_own = (designs.decision.as_ref()).map_or(designs.has_own_prices, |decision| {
+            !decision.has_example_prices
+        });
         let site = costs.per_year(&[(SITE.to_owned(), 1.0)]);
         sentences.push(match (is_own, price(false), price(true), site) {
             (false, Ok(node), Ok(witness), Ok(site)) => message("report-built-in-prices")
@@ -327,6 +335,6 @@ fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
     if priced.any(|(_, header, _)| header.option("cost").is_empty()) {
         sentences.push(message("report-built-in-change-prices"));
     }
-    let sentences = sentences.into_iter().map(|one| page.words.sentence(one));
+    let sentences = sentences.into_iter().map(|text| page.words.sentence(text));
     sentences.collect::<Vec<_>>().join(" ")
 }

@@ -12,13 +12,13 @@ const MAX_QUOTED: usize = 6;
 pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
     let words = page.words;
     let claims = Vec::from_iter(page.found.bodies().flat_map(|result| match result {
-        Body::Claims(found) => &found.claims[..],
+        Body::Claims(report) => &report.claims[..],
         _ => &[],
     }));
     if claims.is_empty() {
         return;
     }
-    let with = |verdict: Verdict| claims.iter().filter(move |one| one.verdict == verdict);
+    let with = |verdict: Verdict| claims.iter().filter(move |claim| claim.verdict == verdict);
     let verdicts = [
         (Verdict::Refuted, message("report-claims-refuted")),
         (Verdict::Supported, message("report-claims-supported")),
@@ -33,7 +33,9 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
         _ => Tone::Bad,
     };
     let parts = counts.into_iter().filter(|(count, _)| *count > 0);
-    let parts: Vec<_> = parts.map(|(n, text)| text.value("count", n)).collect();
+    let parts: Vec<_> = parts
+        .map(|(count, text)| text.value("count", count))
+        .collect();
     let answer = message("report-claims").value("count", claims.len());
     (sheet.answers).push(words.answer(tone, answer.value("parts", parts)));
     if sheet.tables.is_empty() {
@@ -75,7 +77,7 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
             text_columns: 3,
             rows,
             foot: Vec::new(),
-            legend: more.into_iter().map(|one| words.sentence(one)).collect(),
+            legend: more.into_iter().map(|text| words.sentence(text)).collect(),
         });
     }
 }

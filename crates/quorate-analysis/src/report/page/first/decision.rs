@@ -37,14 +37,14 @@ pub fn add_verdict(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>
     let findings = summary.findings.iter().cloned();
     sheet
         .answers
-        .extend(findings.map(|one| words.answer(Tone::Plain, one)));
+        .extend(findings.map(|text| words.answer(Tone::Plain, text)));
     sheet
         .cautions
-        .extend(summary.cautions().map(|one| words.sentence(one.clone())));
+        .extend(summary.cautions().map(|text| words.sentence(text.clone())));
     let has_several_sources = designs
         .all
         .iter()
-        .any(|one| one.document != designs.all[0].document);
+        .any(|design| design.document != designs.all[0].document);
     sheet
         .cautions
         .extend(has_several_sources.then(|| words.sentence(message("report-not-paired"))));

@@ -19,7 +19,7 @@ pub struct Designs<'a> {
     pub all: Vec<Design<'a>>,
     /// Their results, under the names that they have on the page.
     pub outcomes: Vec<RunOutcome>,
-    /// Those that fit on the first page.
+    /// Indices of the designs that fit on the first page.
     pub shown: Vec<usize>,
     /// The services that the report or the commands were asked for; empty for all.
     pub asked: Vec<String>,
@@ -37,24 +37,26 @@ pub struct Designs<'a> {
 impl<'a> Designs<'a> {
     pub fn new(page: &Composer<'a>) -> Designs<'a> {
         let all = page.found.designs();
-        let (mut services, mut asked): (Vec<&str>, Vec<String>) = Default::default();
+        let (mut services, mut requested): (Vec<&str>, Vec<String>) = Default::default();
         for design in &all {
-            let own = design.run.header.option("service");
+            let options = design.run.header.option("service");
             for (name, _) in &design.run.outcome.services {
-                let is_asked = own.is_empty() || own.contains(&name.as_str());
-                if (is_asked || page.service == Some(name)) && !services.contains(&name.as_str()) {
+                let is_requested = options.is_empty() || options.contains(&name.as_str());
+                if (is_requested || page.service == Some(name))
+                    && !services.contains(&name.as_str())
+                {
                     services.push(name);
                 }
             }
-            if asked.is_empty() {
-                asked.extend(own.into_iter().map(str::to_owned));
+            if requested.is_empty() {
+                requested.extend(options.into_iter().map(str::to_owned));
             }
         }
         if let Some(chosen) = page.service.filter(|name| services.contains(name)) {
             let others = services
                 .iter()
                 .filter(|name| **name != chosen && all.len() > 1);
-            asked = [&chosen]
+            requested = [&chosen]
                 .into_iter()
                 .chain(others)
                 .map(|name| (*name).to_owned())
@@ -63,12 +65,12 @@ impl<'a> Designs<'a> {
         let mut by_requests = services.clone();
         by_requests.retain(|name| {
             all.iter()
-                .filter_map(|one| one.service(name))
+                .filter_map(|design| design.service(name))
                 .any(ServiceOutcome::hides_failures)
         });
         let has_own_prices = page
             .costs
-            .is_some_and(|costs| all.iter().all(|one| one.cost(costs).is_some()));
+            .is_some_and(|costs| all.iter().all(|design| design.cost(costs).is_some()));
         let mut designs = Designs {
             outcomes: outcomes(&all),
             shown: Vec::from_iter(0..all.len()),
@@ -80,7 +82,7 @@ impl<'a> Designs<'a> {
                 .or_else(|| Costs::built_in().ok()),
             has_own_prices,
             all,
-            asked,
+            asked: requested,
             services,
             by_requests,
         };
@@ -88,7 +90,7 @@ impl<'a> Designs<'a> {
         let order = designs.best_first();
         designs
             .shown
-            .retain(|index| order.iter().take(MAX_DESIGNS).any(|one| one == index));
+            .retain(|index| order.iter().take(MAX_DESIGNS).any(|best| best == index));
         designs
     }
 
@@ -97,20 +99,23 @@ impl<'a> Designs<'a> {
         let first = self.all.first()?;
         let is_whole = |decision: &&Decision| {
             decision.designs.len() == self.all.len()
-                && self.all.iter().all(|one| one.document == first.document)
+                && self
+                    .all
+                    .iter()
+                    .all(|design| design.document == first.document)
         };
         first.decision.filter(is_whole)
     }
 
-    /// That decision, unless the page has other designs, prices or another service.
+    /// Reuses the saved decision, or decides again for other designs, prices or another service.
     fn decide(&self, page: &Composer<'a>) -> Option<Decision> {
         (self.all.len() > 1).then_some(())?;
         let saved = self.saved_decision();
-        let is_asked = |saved: &&Decision| {
+        let is_requested = |saved: &&Decision| {
             page.service
                 .is_none_or(|name| name == saved.service && saved.recommended.is_some())
         };
-        if let Some(saved) = saved.filter(is_asked).filter(|_| !self.has_own_prices) {
+        if let Some(saved) = saved.filter(is_requested).filter(|_| !self.has_own_prices) {
             return Some(saved.clone());
         }
         let mut costs = self.costs.clone()?;
@@ -142,13 +147,13 @@ impl<'a> Designs<'a> {
     pub fn best_first(&self) -> Vec<usize> {
         let mut order = Vec::from_iter(0..self.all.len());
         if let Some(decision) = &self.decision {
-            let key = |one: &DesignFigures| {
-                let downtime = one
+            let key = |design: &DesignFigures| {
+                let downtime = design
                     .downtime_s_per_year
                     .map_or(u64::MAX, |time| time.estimate.abs().to_bits());
                 (
-                    decision.recommended.as_ref() != Some(&one.name),
-                    !one.is_ranked,
+                    decision.recommended.as_ref() != Some(&design.name),
+                    !design.is_ranked,
                     downtime,
                 )
             };
@@ -163,7 +168,7 @@ impl<'a> Designs<'a> {
         let deciding = self
             .decision
             .as_ref()
-            .map(|one| self.outcomes[design].own_name(&one.service));
+            .map(|decision| self.outcomes[design].own_name(&decision.service));
         let services = self.worst_services(&self.all[design]);
         let named = services
             .iter()
@@ -171,7 +176,7 @@ impl<'a> Designs<'a> {
         Some((design, named.or(services.first())?.0))
     }
 
-    /// The recommended one of more sizes than the first page can describe.
+    /// The recommended design, if there are more sizes than the first page can describe.
     pub fn chosen_size(&self) -> Option<usize> {
         let decision = self
             .decision
@@ -187,8 +192,8 @@ impl<'a> Designs<'a> {
         let mut results = self
             .all
             .iter()
-            .flat_map(|one| self.services.iter().filter_map(|name| one.service(name)));
-        results.any(|one| one.forecast.is_some())
+            .flat_map(|design| self.services.iter().filter_map(|name| design.service(name)));
+        results.any(|service| service.forecast.is_some())
     }
 
     /// The share of time or of requests by which a service is ranked: its forecast if it has one.
@@ -205,8 +210,8 @@ impl<'a> Designs<'a> {
             .map(|load| load.failed_share)
             .filter(|_| by_requests);
         Some(
-            forecast.map_or(failed.unwrap_or(service.unavailability), |one| {
-                Spread::from(one).as_interval()
+            forecast.map_or(failed.unwrap_or(service.unavailability), |forecast| {
+                Spread::from(forecast).as_interval()
             }),
         )
     }
@@ -215,29 +220,29 @@ impl<'a> Designs<'a> {
     fn pair(&self, [a, b]: [usize; 2], service: &str) -> Option<&'a Pair> {
         let (a, b) = (&self.all[a], &self.all[b]);
         let names = [&a.run.outcome.scenario, &b.run.outcome.scenario];
-        let is_it = |pair: &&Pair| {
+        let matches = |pair: &&Pair| {
             [&pair.difference.a, &pair.difference.b] == names && pair.difference.service == service
         };
         a.pairs
             .iter()
-            .find(is_it)
+            .find(matches)
             .filter(|_| a.document == b.document)
     }
 
     /// The paired difference at the central values, in whichever order it was saved.
     fn difference(&self, [a, b]: [usize; 2], service: &str, by_requests: bool) -> Option<Estimate> {
         let of = |order| {
-            let found = &self.pair(order, service)?.difference;
+            let difference = &self.pair(order, service)?.difference;
             if by_requests {
-                found.failed_share
+                difference.failed_share
             } else {
-                Some(found.unavailability)
+                Some(difference.unavailability)
             }
         };
         of([a, b]).or_else(|| Some(of([b, a])?.scaled(-1.0)))
     }
 
-    /// The same over the ranges, for the measure by which the service is ranked.
+    /// The paired comparison over the ranges, for the measure that ranks the service.
     pub fn odds(&self, order: [usize; 2], service: &str) -> Option<&'a Odds> {
         let pair = self.pair(order, service)?;
         if self.by_requests.contains(&service) {
@@ -260,8 +265,8 @@ impl<'a> Designs<'a> {
             // A difference at the central values does not decide between uncertain designs.
             let mut results = [a, b]
                 .into_iter()
-                .filter_map(|one| self.all[one].service(service));
-            match results.any(|one| one.forecast.is_some()) {
+                .filter_map(|index| self.all[index].service(service));
+            match results.any(|service| service.forecast.is_some()) {
                 true => Some(self.odds([a, b], service)?.forecast.as_interval()),
                 false => self.difference([a, b], service, self.by_requests.contains(&service)),
             }
@@ -300,10 +305,10 @@ fn outcomes(all: &[Design<'_>]) -> Vec<RunOutcome> {
         outcome
     };
     let mut outcomes = Vec::from_iter(all.iter().map(named));
-    if outcomes.len() > 1 && outcomes.iter().any(|one| one.service(MAIN).is_none()) {
+    if outcomes.len() > 1 && outcomes.iter().any(|run| run.service(MAIN).is_none()) {
         let mains = all
             .iter()
-            .map(|one| one.run.header.design.as_ref()?.main_service.as_deref());
+            .map(|design| design.run.header.design.as_ref()?.main_service.as_deref());
         main_service::add(&mut outcomes, mains);
     }
     outcomes

@@ -28,11 +28,12 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
             .all
             .iter()
             .flat_map(|design| &design.run.outcome.services);
-        let title =
-            match services.any(|(_, found)| found.forecast.is_some() && found.expected.is_none()) {
-                true => message("report-causes-at-central-values"),
-                false => message("report-causes"),
-            };
+        let title = match services
+            .any(|(_, outcome)| outcome.forecast.is_some() && outcome.expected.is_none())
+        {
+            true => message("report-causes-at-central-values"),
+            false => message("report-causes"),
+        };
         sheet.lists.push(List {
             title: words.text(title),
             items,
@@ -44,29 +45,33 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
 
 /// The downtime that `explain` started from, where nothing else gives an answer.
 fn baseline(page: &Composer<'_>) -> Option<Cell> {
-    let (design, found) = page.found.reasons().next()?;
-    let downtime = match &found.forecast {
+    let (design, report) = page.found.reasons().next()?;
+    let downtime = match &report.forecast {
         Some(forecast) => uncertain::downtime(forecast.into(), page.words),
-        None => page.words.duration(&found.downtime_s_per_year?),
+        None => page.words.duration(&report.downtime_s_per_year?),
     };
     let text = (message("report-baseline").value("design", design))
-        .value("service", page.named(&found.service))
+        .value("service", page.named(&report.service))
         .value("downtime", downtime);
     Some(page.words.answer(Tone::Plain, text))
 }
 
 /// The outage that `explain` has followed, where nothing else gives an answer.
 fn outage(page: &Composer<'_>) -> Option<Cell> {
-    let (design, _, Body::Outage(found)) = page.found.of_kind("explain").next()? else {
+    let (design, _, Body::Outage(report)) = page.found.of_kind("explain").next()? else {
         return None;
     };
-    let seconds = found.outage.as_ref().filter(|one| one.is_over)?.lasted_s?;
+    let seconds = report
+        .outage
+        .as_ref()
+        .filter(|outage| outage.is_over)?
+        .lasted_s?;
     let answer = (message("report-one-outage").value("design", design))
-        .value("service", page.named(&found.service))
+        .value("service", page.named(&report.service))
         .value("time", page.words.time(seconds))
         .value(
             "cause",
-            causes::root(found.root_cause.as_ref()?, page.words.language()),
+            causes::root(report.root_cause.as_ref()?, page.words.language()),
         );
     Some(page.words.answer(Tone::Plain, answer))
 }
@@ -96,10 +101,10 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
             services
                 .into_iter()
                 .take(each)
-                .map(|(service, found)| Subject {
+                .map(|(service, outcome)| Subject {
                     design: design.name.clone(),
                     service,
-                    causes: found.expected_causes(),
+                    causes: outcome.expected_causes(),
                     excess: design.run.outcome.excess_failures(service),
                 }),
         );
@@ -127,13 +132,14 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
             ));
         }
     }
-    subjects.extend(page.found.reasons().map(|(design, one)| {
+    subjects.extend(page.found.reasons().map(|(design, report)| {
         subject(
             design,
-            &one.service,
-            one.expected
+            &report.service,
+            report
+                .expected
                 .as_ref()
-                .map_or(&one.causes, |parts| &parts.causes),
+                .map_or(&report.causes, |parts| &parts.causes),
         )
     }));
     subjects
@@ -141,7 +147,9 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
 
 fn main_causes<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Cell> {
     let subjects = subjects(page, designs);
-    let is_one_design = subjects.iter().all(|one| one.design == subjects[0].design);
+    let is_one_design = subjects
+        .iter()
+        .all(|subject| subject.design == subjects[0].design);
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for Subject {
         design,
@@ -159,7 +167,7 @@ fn main_causes<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Cell> {
             continue;
         }
         let design = (!is_one_design).then_some(design);
-        match groups.iter_mut().find(|(known, _)| *known == cause) {
+        match groups.iter_mut().find(|(key, _)| *key == cause) {
             Some((_, designs)) => designs.extend(design),
             None => groups.push((cause, Vec::from_iter(design))),
         }
@@ -174,10 +182,10 @@ fn main_causes<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Cell> {
 /// Quotes the name of a service in a sentence, unless another word there is spelled the same.
 fn with_marked_name(sentence: String, name: &str) -> String {
     let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '\u{201c}';
-    let mut places = sentence.match_indices(name).filter(|(at, _)| {
+    let mut matches = sentence.match_indices(name).filter(|(at, _)| {
         !sentence[..*at].ends_with(is_part) && !sentence[at + name.len()..].starts_with(is_part)
     });
-    match (places.next(), places.next()) {
+    match (matches.next(), matches.next()) {
         (Some((at, _)), None) => {
             [&sentence[..at], &quoted(name), &sentence[at + name.len()..]].concat()
         }
@@ -200,7 +208,7 @@ fn next_command(page: &Composer<'_>, designs: &Designs<'_>) -> Option<List> {
     Some(List {
         title: page.words.text(message("report-changes")),
         remark: page.words.text(message("report-not-advised")),
-        command: advise_command(&best.find(|one| !one.is_static())?.run.header),
+        command: advise_command(&best.find(|design| !design.is_static())?.run.header),
         ..List::default()
     })
 }

@@ -1,4 +1,4 @@
-//! What only forecasts can say: how likely one design is to beat another, and what to measure next.
+//! The forecast parts of the first page: the odds between designs, and what to measure next.
 
 use super::Composer;
 use super::designs::Designs;
@@ -24,8 +24,9 @@ pub fn add<'a>(sheet: &mut Sheet, page: &Composer<'a>, designs: &Designs<'a>) {
         Some((design.name.clone(), service, &basis.inputs))
     });
     let explained = page.found.reasons();
-    let explained = explained
-        .filter_map(|(name, one)| Some((name, &*one.service, &one.uncertainty.as_ref()?.inputs)));
+    let explained = explained.filter_map(|(name, report)| {
+        Some((name, &*report.service, &report.uncertainty.as_ref()?.inputs))
+    });
     let mut subjects = of_design.into_iter().chain(explained);
     if let Some((design, service, inputs)) = subjects.find(|(.., all)| !all.is_empty()) {
         let next = measure_next(page, &inputs[0]).value("service", page.named(service));
@@ -35,7 +36,7 @@ pub fn add<'a>(sheet: &mut Sheet, page: &Composer<'a>, designs: &Designs<'a>) {
     let explained = page.found.reasons().next();
     sheet
         .answers
-        .extend(explained.and_then(|(name, found)| target_odds(page, &name, found)));
+        .extend(explained.and_then(|(name, report)| target_odds(page, &name, report)));
     sheet.appendix.extend(pairs(page, designs));
 }
 
@@ -77,14 +78,14 @@ fn measure_next(page: &Composer<'_>, input: &InputShare) -> Diagnostic {
 }
 
 /// How likely the service of `explain` is to meet the target that the user gave or claimed.
-fn target_odds(page: &Composer<'_>, name: &str, found: &Reasons) -> Option<Cell> {
-    let odds = &found.uncertainty.as_ref()?.decision;
+fn target_odds(page: &Composer<'_>, name: &str, report: &Reasons) -> Option<Cell> {
+    let odds = &report.uncertainty.as_ref()?.decision;
     let is_judged = odds.target_source == TargetSource::Claimed && !page.found.designs().is_empty();
     if is_judged || odds.target_source == TargetSource::Nines {
         return None;
     }
     let mut answer = (message("report-target-probability").value("design", name))
-        .value("service", page.named(&found.service))
+        .value("service", page.named(&report.service))
         .value("target", target(odds.target))
         .value("probability", probability(odds.target_probability));
     if let Some(flip) = odds.break_evens.first() {
@@ -130,8 +131,8 @@ fn pairs(page: &Composer<'_>, designs: &Designs<'_>) -> Option<Table> {
     let mut shown = designs.shown.clone();
     shown.retain(|index| !designs.outcomes[*index].is_claim_among(&designs.outcomes));
     for service in &designs.services {
-        for (place, &a) in shown.iter().enumerate() {
-            for &b in &shown[place + 1..] {
+        for (index, &a) in shown.iter().enumerate() {
+            for &b in &shown[index + 1..] {
                 let Some(p) = designs
                     .odds([a, b], service)
                     .map(|odds| odds.probability_a_better)

@@ -17,8 +17,8 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
     let words = page.words;
     let all = designs.all.iter().flat_map(|design| {
         let services = design.run.outcome.services.iter();
-        services.filter_map(move |(name, found)| {
-            Some((design, name, found.load.as_ref()?, found.has_ranges))
+        services.filter_map(move |(name, service)| {
+            Some((design, name, service.load.as_ref()?, service.has_ranges))
         })
     });
     let all =
@@ -50,7 +50,7 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
     ];
     header.extend(
         of_objective
-            .map(|one| words.cell(one))
+            .map(|label| words.cell(label))
             .into_iter()
             .filter(|_| has_objective),
     );
@@ -74,8 +74,8 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
 }
 
 fn percentiles(load: &DemandOutcome, words: Words) -> [Cell; 3] {
-    let times = load.latency_s().map_or([f64::INFINITY; 3], |found| {
-        [found.p50, found.p95, found.p99]
+    let times = load.latency_s().map_or([f64::INFINITY; 3], |times| {
+        [times.p50, times.p95, times.p99]
     });
     times.map(|seconds| match seconds.is_finite() {
         true => Cell::new(words.duration(&forecast::rough(seconds))),
@@ -85,17 +85,17 @@ fn percentiles(load: &DemandOutcome, words: Words) -> [Cell; 3] {
 
 /// The objective, and the share of requests that meet it.
 fn objective(load: &DemandOutcome, words: Words) -> [Cell; 2] {
-    let Some(found) = &load.latency_objective else {
+    let Some(objective) = &load.latency_objective else {
         return [NONE; 2].map(Cell::new);
     };
-    let tone = match is_met(found) {
+    let tone = match is_met(objective) {
         Some(true) => Tone::Good,
         Some(false) => Tone::Bad,
         None => Tone::Open,
     };
-    let stated = message("report-target-latency").value("target", target(found.share));
+    let stated = message("report-target-latency").value("target", target(objective.share));
     [
-        words.cell(stated.value("time", words.time(found.under_s))),
-        Cell::new(availability(&found.judged_share(), found.share)).tone(tone),
+        words.cell(stated.value("time", words.time(objective.under_s))),
+        Cell::new(availability(&objective.judged_share(), objective.share)).tone(tone),
     ]
 }

@@ -160,16 +160,16 @@ impl<'a> Composer<'a> {
     fn subjects(&self, designs: &Designs<'a>) -> Vec<(String, &'a Header)> {
         let shown = designs.shown.iter().map(|&index| &designs.all[index]);
         let mut subjects: Vec<_> = shown
-            .map(|one| (one.name.clone(), &one.run.header))
+            .map(|design| (design.name.clone(), &design.run.header))
             .collect();
         for (name, result) in self.found.all() {
-            let is_same = |known: &Header| {
-                known.scenario == result.scenario
-                    && (result.design.is_none() || known.design == result.design)
+            let is_same = |other: &Header| {
+                other.scenario == result.scenario
+                    && (result.design.is_none() || other.design == result.design)
             };
             let runs = designs.all.iter().map(|design| &design.run.header);
-            let mut known = runs.chain(subjects.iter().map(|(_, result)| *result));
-            if result.scenario.is_some() && !known.any(is_same) {
+            let mut seen = runs.chain(subjects.iter().map(|(_, result)| *result));
+            if result.scenario.is_some() && !seen.any(is_same) {
                 subjects.push((name, result));
             }
         }
@@ -179,15 +179,15 @@ impl<'a> Composer<'a> {
     fn diagram(&self, title: String, design: Description) -> Diagram {
         let mut shared = Vec::new();
         for kind in ["switch", "power", "site", "region"] {
-            let of_kind = design.components.iter().filter(|one| one.kind == kind);
-            let count: u64 = of_kind.map(|one| one.count).sum();
-            let is_drawn = kind == "site" && design.nodes.iter().any(|one| one.site.is_some());
+            let of_kind = design.components.iter().filter(|part| part.kind == kind);
+            let count: u64 = of_kind.map(|part| part.count).sum();
+            let is_drawn = kind == "site" && design.nodes.iter().any(|group| group.site.is_some());
             if count > 0 && !is_drawn {
                 shared.push(self.words.text(assumptions::components(kind, count)));
             }
         }
-        shared.extend(design.dependencies.iter().map(|one| {
-            let text = message("dependency-named").value("name", &one.name);
+        shared.extend(design.dependencies.iter().map(|dependency| {
+            let text = message("dependency-named").value("name", &dependency.name);
             self.words.text(text)
         }));
         Diagram {
@@ -204,14 +204,14 @@ impl<'a> Composer<'a> {
         for (name, result) in self.found.all() {
             let texts: Vec<String> = match &result.diagnostics {
                 Some(all) => (all.iter())
-                    .filter(|one| (one.severity == Severity::Note) == notes && shown(one))
-                    .map(|one| self.words.text(one.clone()))
+                    .filter(|note| (note.severity == Severity::Note) == notes && shown(note))
+                    .map(|note| self.words.text(note.clone()))
                     .collect(),
                 None if notes => result.notes.clone(),
                 None => result.warnings.clone(),
             };
             for text in texts {
-                match remarks.iter_mut().find(|(known, _)| *known == text) {
+                match remarks.iter_mut().find(|(key, _)| *key == text) {
                     Some((_, names)) if names.contains(&name) => {}
                     Some((_, names)) => names.push(name.clone()),
                     None => remarks.push((text, vec![name.clone()])),
@@ -221,7 +221,7 @@ impl<'a> Composer<'a> {
         let designs = self.found.designs();
         let sentences = remarks.into_iter().map(|(text, mut names)| {
             let is_shared =
-                designs.len() > 1 && designs.iter().all(|one| names.contains(&one.name));
+                designs.len() > 1 && designs.iter().all(|design| names.contains(&design.name));
             names.retain(|name| !is_shared && !name.is_empty());
             let remark = message("report-about").value("designs", names);
             self.words.sentence(remark.value("text", text))
@@ -237,13 +237,13 @@ impl<'a> Composer<'a> {
         for (kind, results) in unsummarised {
             let diagnostics =
                 results.flat_map(|(_, header, _)| header.diagnostics.iter().flatten());
-            kinds.extend(diagnostics.map(|one| (kind, one)));
+            kinds.extend(diagnostics.map(|note| (kind, note)));
         }
-        let is_left_out = |one: &Diagnostic| match kinds.iter().find(|(_, own)| *own == one) {
+        let is_left_out = |note: &Diagnostic| match kinds.iter().find(|(_, other)| *other == note) {
             // `claims` also warns about variants that it invented, which are not on this page.
-            Some(("claims", _)) => !one.is_about_input(),
+            Some(("claims", _)) => !note.is_about_input(),
             Some(_) => true,
-            None => one.is_about_input(),
+            None => note.is_about_input(),
         };
         for warning in self.remarks(false, &is_left_out) {
             if !all.contains(&warning) {

@@ -47,7 +47,10 @@ impl<'a> Designs<'a> {
     /// The services with the most downtime in their own order, and the number of the others.
     fn listed_services(&self, chosen: Option<&str>) -> (Vec<&'a str>, usize) {
         let worst = |name: &str| {
-            let all = self.all.iter().filter_map(|one| self.measure(one, name));
+            let all = self
+                .all
+                .iter()
+                .filter_map(|design| self.measure(design, name));
             let bonus = f64::from(u8::from(chosen == Some(name)));
             bonus + all.map(|down| down.estimate).fold(0.0, f64::max)
         };
@@ -62,8 +65,8 @@ impl<'a> Designs<'a> {
     fn table_of_one(&self, page: &Composer<'_>, design: &Design<'_>, services: &[&str]) -> Table {
         let words = page.words;
         let row = |name: &&str| {
-            let found = design.service(name)?;
-            let down = found.unavailability;
+            let outcome = design.service(name)?;
+            let down = outcome.unavailability;
             Some(vec![
                 Cell::new(page.label(name)),
                 match self.cell(page, design, name) {
@@ -72,7 +75,7 @@ impl<'a> Designs<'a> {
                 },
                 Cell::new(words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR))),
                 Cell::new(digits::availability(&down)),
-                words.cell(digits::frequency(&found.outages_per_year)),
+                words.cell(digits::frequency(&outcome.outages_per_year)),
             ])
         };
         let confidence = design.run.outcome.confidence;
@@ -100,9 +103,9 @@ impl<'a> Designs<'a> {
     ) -> Table {
         let words = page.words;
         let row = |name: &&str| {
-            let found = design.service(name)?;
-            let down = found.unavailability;
-            let (downtime, availability) = match found.forecast.as_ref().map(Spread::from) {
+            let outcome = design.service(name)?;
+            let down = outcome.unavailability;
+            let (downtime, availability) = match outcome.forecast.as_ref().map(Spread::from) {
                 Some(forecast) => (
                     uncertain::downtime(forecast, words),
                     forecast.availability(words.language()),
@@ -116,7 +119,7 @@ impl<'a> Designs<'a> {
                 Cell::new(availability),
                 Cell::new(words.downtime(&down))
                     .note(words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR))),
-                words.cell(digits::frequency(&found.outages_per_year)),
+                words.cell(digits::frequency(&outcome.outages_per_year)),
             ])
         };
         let confidence = design.run.outcome.confidence;
@@ -140,10 +143,10 @@ impl<'a> Designs<'a> {
     fn table_of_several(&self, page: &Composer<'_>, services: &[&str]) -> Table {
         let (words, ranking) = (page.words, self.ranking());
         let row = |name: &&str| {
-            let ranked = ranking.service(name).filter(|one| one.is_decided());
+            let ranked = ranking.service(name).filter(|service| service.is_decided());
             let cell = |index: &usize| {
                 let cell = self.cell(page, &self.all[*index], name);
-                match ranked.is_some_and(|one| one.best.contains(index)) {
+                match ranked.is_some_and(|service| service.best.contains(index)) {
                     true => cell.tone(Tone::Best),
                     false => cell,
                 }
@@ -152,13 +155,13 @@ impl<'a> Designs<'a> {
             label.chain(self.shown.iter().map(cell)).collect()
         };
         let heading = |index: &usize| match &self.all[*index] {
-            one if one.is_static() => {
-                Cell::new(&one.name).note(words.text(message("report-static")))
+            design if design.is_static() => {
+                Cell::new(&design.name).note(words.text(message("report-static")))
             }
-            one => Cell::new(&one.name),
+            design => Cell::new(&design.name),
         };
         let first = [words.cell(message("report-service"))].into_iter();
-        let is_marked = ranking.services.iter().any(|one| one.is_decided());
+        let is_marked = ranking.services.iter().any(|service| service.is_decided());
         let (title, legend) = match self.has_forecasts() {
             true => (
                 message("report-table-of-forecasts"),
@@ -181,12 +184,12 @@ impl<'a> Designs<'a> {
     }
 
     fn cell(&self, page: &Composer<'_>, design: &Design<'_>, service: &str) -> Cell {
-        let Some(found) = design.service(service) else {
+        let Some(outcome) = design.service(service) else {
             return Cell::new("\u{2013}");
         };
-        let down = found.unavailability;
+        let down = outcome.unavailability;
         let (words, failed) = (page.words, self.failed_requests(page, design, service));
-        let Some(forecast) = found.forecast.as_ref().map(Spread::from) else {
+        let Some(forecast) = outcome.forecast.as_ref().map(Spread::from) else {
             let cell = Cell::new(words.downtime(&down));
             return cell.note(failed.unwrap_or(digits::availability(&down)));
         };
@@ -207,10 +210,10 @@ impl<'a> Designs<'a> {
         service: &str,
     ) -> Option<String> {
         self.by_requests.contains(&service).then_some(())?;
-        let found = design.service(service)?;
-        let share = match &found.request_forecast {
+        let outcome = design.service(service)?;
+        let share = match &outcome.request_forecast {
             Some(forecast) => Spread::from(forecast).percent(page.words.language()),
-            None => digits::percent(&found.load.as_ref()?.failed_share),
+            None => digits::percent(&outcome.load.as_ref()?.failed_share),
         };
         Some(
             page.words
@@ -229,9 +232,8 @@ impl<'a> Designs<'a> {
                 return Cell::new("\u{2013}");
             };
             let verdict = match (claim.deciding().1.claim_probability, claim.status) {
-                (Some(least), _) => {
-                    message("report-likely").value("probability", forecast::probability_cell(least))
-                }
+                (Some(probability), _) => message("report-likely")
+                    .value("probability", forecast::probability_cell(probability)),
                 (None, ClaimStatus::Holds) => message("report-holds"),
                 (None, ClaimStatus::Undecided) => message("report-undecided"),
                 (None, ClaimStatus::Fails) => message("report-fails"),
@@ -240,8 +242,8 @@ impl<'a> Designs<'a> {
                 .design
                 .services
                 .iter()
-                .filter_map(|(_, one)| one.claimed);
-            let cell = match claimed.all(|own| own == claim.availability) {
+                .filter_map(|(_, service)| service.claimed);
+            let cell = match claimed.all(|value| value == claim.availability) {
                 true => Cell::new(target(claim.availability)).note(words.text(verdict)),
                 false => words.cell(verdict),
             };

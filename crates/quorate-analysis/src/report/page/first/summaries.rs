@@ -65,7 +65,7 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, kind: &'static str) {
         if let Some(first) = answers.first_mut() {
             first.text = page.about(&name, &first.text);
         }
-        let cautions = summary.cautions().map(|one| words.sentence(one.clone()));
+        let cautions = summary.cautions().map(|text| words.sentence(text.clone()));
         sheet
             .cautions
             .extend(cautions.map(|text| page.about(&name, &text)));
@@ -74,7 +74,7 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, kind: &'static str) {
         if index >= MAX_RESULTS {
             table
                 .legend
-                .splice(0..0, answers.into_iter().map(|one| one.text));
+                .splice(0..0, answers.into_iter().map(|answer| answer.text));
             sheet.appendix.push(table);
             continue;
         }
@@ -110,7 +110,7 @@ fn table(summary: &Summary, title: String, words: Words) -> Table {
     let findings = summary
         .findings
         .iter()
-        .map(|one| words.sentence(one.clone()));
+        .map(|text| words.sentence(text.clone()));
     Table {
         title,
         header: cells(shown.header),
@@ -121,7 +121,7 @@ fn table(summary: &Summary, title: String, words: Words) -> Table {
     }
 }
 
-/// On the first page if it has room; a long table is cut there, and whole on a later page.
+/// Adds a table to the first page if it fits. A long one is cut there and repeated in the appendix.
 fn place(sheet: &mut Sheet, mut table: Table, kept: Option<usize>, words: Words) {
     if sheet.tables.len() >= MAX_TABLES {
         return sheet.appendix.push(table);
@@ -139,8 +139,9 @@ fn place(sheet: &mut Sheet, mut table: Table, kept: Option<usize>, words: Words)
 /// Says that a result is for a later demand, since others on the page may be for today's.
 fn later_demand(header: &Header) -> Option<Diagnostic> {
     let Assumed { assumptions, .. } = header.assumed.as_ref()?;
-    let is_later =
-        |one: &&Diagnostic| one.is("assumed-demand-after") || one.is("assumed-demand-series-after");
+    let is_later = |entry: &&Diagnostic| {
+        entry.is("assumed-demand-after") || entry.is("assumed-demand-series-after")
+    };
     assumptions.iter().find(is_later).cloned()
 }
 
@@ -151,7 +152,7 @@ fn planned(report: &PlanReport) -> Option<Description> {
         .get(report.best?)
         .filter(|best| best.changes.is_empty())?;
     let mut design = report.design.clone()?;
-    let has_shared_parts_only = design.components.iter().all(|one| one.count == 1);
+    let has_shared_parts_only = design.components.iter().all(|part| part.count == 1);
     if !has_shared_parts_only || design.nodes.len() != best.groups.len() {
         return None;
     }

@@ -126,8 +126,8 @@ fn planned_design(design: &mut Value) {
     });
 }
 
-/// Derives what an earlier release did not say of a run: its main causes, and that it is of a static
-/// k-of-n model.
+/// Derives what earlier releases did not record: a run's main causes, and whether its model is a
+/// static k-of-n one.
 pub(super) fn complete_run(outcome: &mut RunOutcome, header: &Header) {
     for (name, service) in &mut outcome.services {
         let label = service.label.clone().unwrap_or_else(|| Text::same(name));
@@ -142,12 +142,12 @@ pub(super) fn add_main_cause(causes: &mut Causes, attribution: &[CauseShare], se
     if causes.main_cause.is_some() {
         return;
     }
-    let condition = attribution.first().map(|one| {
+    let condition = attribution.first().map(|top| {
         (
-            one.text
+            top.text
                 .clone()
-                .unwrap_or_else(|| conditions::infer(&one.cause)),
-            one.share,
+                .unwrap_or_else(|| conditions::infer(&top.cause)),
+            top.share,
         )
     });
     let Some(root) = causes
@@ -182,9 +182,9 @@ pub(super) fn add_main_cause(causes: &mut Causes, attribution: &[CauseShare], se
 fn looks_arithmetic(outcome: &RunOutcome) -> bool {
     let mut services = outcome.services.iter().map(|(_, service)| service);
     !outcome.services.is_empty()
-        && services.all(|one| {
-            one.failover_s.is_none()
-                && one
+        && services.all(|service| {
+            service.failover_s.is_none()
+                && service
                     .attribution
                     .iter()
                     .all(|share| speaks_of_nodes(&share.cause))
@@ -221,9 +221,9 @@ mod tests {
 
     #[test]
     fn a_result_without_root_causes_is_explained_by_its_attribution() {
-        let found = read(json!({ "attribution": [{ "cause": "redis.whole", "share": 0.97 }] }));
+        let migrated = read(json!({ "attribution": [{ "cause": "redis.whole", "share": 0.97 }] }));
         assert_eq!(
-            causes::main_cause(&found, Language::English).as_deref(),
+            causes::main_cause(&migrated, Language::English).as_deref(),
             Some(
                 "For 97% of the downtime of sessions, Redis Cluster does not serve all hash slots"
             )
@@ -240,9 +240,9 @@ mod tests {
             "cause": "shock flood", "kind": "shock", "subject": "flood", "share": 0.7,
             "mechanisms": [waited],
         });
-        let found =
+        let migrated =
             read(json!({ "label": { "en": "Shop", "ko": "상점" }, "root_causes": [shock] }));
-        let root = &found.root_causes[0];
+        let root = &migrated.root_causes[0];
         assert_eq!(
             causes::root(root, Language::English),
             "correlated failure flood"
@@ -252,7 +252,7 @@ mod tests {
             "페일오버 완료"
         );
         assert_eq!(
-            causes::main_cause(&found, Language::English).as_deref(),
+            causes::main_cause(&migrated, Language::English).as_deref(),
             Some(
                 "A correlated failure (flood) causes about 70% of the Shop service's downtime. \
                  Most of that time is spent waiting for the failover to complete"
@@ -263,11 +263,14 @@ mod tests {
     #[test]
     fn kinds_of_later_releases_keep_their_stored_text() {
         let later = json!({ "cause": "meteor", "mechanism": "dust", "kind": "space" });
-        let found = read(json!({ "root_causes": [later], "mechanisms": [later] }));
+        let migrated = read(json!({ "root_causes": [later], "mechanisms": [later] }));
         assert_eq!(
-            causes::root(&found.root_causes[0], Language::Korean),
+            causes::root(&migrated.root_causes[0], Language::Korean),
             "meteor"
         );
-        assert_eq!(causes::wait(&found.mechanisms[0], Language::Korean), "dust");
+        assert_eq!(
+            causes::wait(&migrated.mechanisms[0], Language::Korean),
+            "dust"
+        );
     }
 }

@@ -20,7 +20,7 @@ use others::{Claims, Outage, Reasons};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Error, Value};
 
-/// What results of all kinds may record. What an earlier release did not is none, never zero.
+/// Fields common to all kinds of results. One that an earlier release did not record is `None`.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]
 pub struct Header {
@@ -178,8 +178,8 @@ pub fn read(kind: &str, saved: &Value) -> Result<(Header, Body), Error> {
 fn plan(result: Value) -> Result<Box<PlanReport>, Error> {
     let mut report = Box::<PlanReport>::deserialize(result)?;
     report.has_ranges = report.assumed.has_ranges();
-    let mut places = report.best_with_spares.iter().flatten().chain(&report.best);
-    match places.all(|place| *place < report.designs.len()) {
+    let mut indices = report.best_with_spares.iter().flatten().chain(&report.best);
+    match indices.all(|index| *index < report.designs.len()) {
         true => Ok(report),
         false => Err(serde::de::Error::custom(
             "it recommends a design that it does not list",

@@ -24,40 +24,45 @@ const MAX_FRONT: usize = 100;
 /// More values of a setting are given as a range.
 const LISTED_VALUES: usize = 5;
 
-pub fn sheet(found: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet {
-    let writer = Writer { found, words };
+pub fn sheet(findings: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet {
+    let writer = Writer {
+        found: findings,
+        words,
+    };
     let mut sheet = Sheet::default();
-    let mut answers = match found.services.first() {
+    let mut answers = match findings.services.first() {
         None => vec![(Tone::Open, message("study-page-no-values"))],
-        Some(_) if found.recommendation_leads => Vec::new(),
-        Some(service) if found.cost_unit.is_some() => trade_offs(&mut sheet, &writer, service),
+        Some(_) if findings.recommendation_leads => Vec::new(),
+        Some(service) if findings.cost_unit.is_some() => trade_offs(&mut sheet, &writer, service),
         Some(service) => best(&mut sheet, &writer, service),
     };
     answers.extend(
-        found
+        findings
             .recommendation
             .iter()
             .map(|sentence| (Tone::Plain, sentence.clone())),
     );
-    if found.done < found.study.count() {
+    if findings.done < findings.study.count() {
         let partial = (message("study-page-partial").value("answer", &answers[0].1))
-            .value("done", found.done)
-            .value("points", found.study.count());
+            .value("done", findings.done)
+            .value("points", findings.study.count());
         answers[0] = (Tone::Open, partial);
     }
     answers.extend(
-        found
+        findings
             .exclusions
             .iter()
-            .filter(|_| !found.recommendation_leads)
+            .filter(|_| !findings.recommendation_leads)
             .map(|reason| (Tone::Plain, reason.clone())),
     );
     let answers = answers.into_iter();
-    sheet.answers = answers.map(|(tone, one)| words.answer(tone, one)).collect();
-    for service in found
+    sheet.answers = answers
+        .map(|(tone, text)| words.answer(tone, text))
+        .collect();
+    for service in findings
         .services
         .iter()
-        .filter(|_| !found.recommendation_leads)
+        .filter(|_| !findings.recommendation_leads)
     {
         let best = &service.designs[..service.designs.len().min(BEST)];
         let title = message("study-page-best-designs");
@@ -67,12 +72,14 @@ pub fn sheet(found: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet {
     let rows = [
         assumed::rates(recorded, words),
         assumed::omitted(recorded, words),
-        assumed::ranges(recorded, found.has_forecasts(), words),
+        assumed::ranges(recorded, findings.has_forecasts(), words),
     ];
     let before_last = sheet.assumptions.len() - 1;
     (sheet.assumptions).splice(before_last..before_last, rows.into_iter().flatten());
     assumed::add_details(&mut sheet, recorded, words);
-    sheet.cautions = cautions(found).map(|one| words.sentence(one)).collect();
+    sheet.cautions = cautions(findings)
+        .map(|text| words.sentence(text))
+        .collect();
     sheet
 }
 
@@ -104,8 +111,8 @@ fn trade_offs(
     writer: &Writer<'_>,
     service: &Service,
 ) -> Vec<(Tone, Diagnostic)> {
-    let (found, words, front) = (writer.found, writer.words, service.front());
-    let mut cheapest = match found.is_availability() {
+    let (findings, words, front) = (writer.found, writer.words, service.front());
+    let mut cheapest = match findings.is_availability() {
         true => service.cheapest_by_nines(),
         false => Vec::new(),
     };
@@ -117,14 +124,18 @@ fn trade_offs(
         answers.push((Tone::Good, headline));
         answers.push((Tone::Plain, about(message("study-page-it-is"))));
         let allowed = 10f64.powi(-nines);
-        let is_cheaper = |one: &&Point| one.cost < point.cost && one.value.estimate <= allowed;
+        let is_cheaper =
+            |other: &&Point| other.cost < point.cost && other.value.estimate <= allowed;
         if let Some(cheaper) = front.iter().find(is_cheaper) {
             let text = message("study-page-cheaper-unconfirmed");
             answers.push((Tone::Plain, text.value("cost", writer.cost(cheaper))));
         }
         let next = 10f64.powi(-nines - 1);
-        let least = |one: &Point| one.bounds()[0];
-        let open = service.designs.iter().filter(|one| least(one) <= next);
+        let lower_bound = |other: &Point| other.bounds()[0];
+        let open = service
+            .designs
+            .iter()
+            .filter(|other| lower_bound(other) <= next);
         let beyond = match open.count() {
             0 => message("study-page-none-reaches"),
             count => message("study-page-none-confirmed").value("count", count),
@@ -146,17 +157,17 @@ fn trade_offs(
         sheet.tables.push(table);
     } else {
         let about = |text, point| about(writer, text, service, point);
-        let (least, best) = (&front[0], &front[front.len() - 1]);
+        let (frugal, best) = (&front[0], &front[front.len() - 1]);
         answers.push((
             Tone::Plain,
             about(message("study-page-best-for-cost"), best),
         ));
         answers.push((Tone::Plain, about(message("study-page-it-is"), best)));
         if front.len() > 1 {
-            answers.push((Tone::Plain, about(message("study-page-least-cost"), least)));
+            answers.push((Tone::Plain, about(message("study-page-least-cost"), frugal)));
         }
     }
-    if found.services.len() > 1 {
+    if findings.services.len() > 1 {
         let text = message("study-page-worst-service").value("service", quoted(&service.name));
         answers.push((Tone::Plain, text));
     }
@@ -176,12 +187,17 @@ fn trade_offs(
 }
 
 fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone, Diagnostic)> {
-    let found = writer.found;
-    let tied = |one: &Service| BTreeSet::from_iter(one.tied().map(|point| found.design_of(point)));
-    let tied: Vec<_> = found.services.iter().map(tied).collect();
-    let is_tied = |point: &&Point| tied.iter().all(|one| one.contains(&found.design_of(point)));
+    let findings = writer.found;
+    let tied = |service: &Service| {
+        BTreeSet::from_iter(service.tied().map(|point| findings.design_of(point)))
+    };
+    let tied: Vec<_> = findings.services.iter().map(tied).collect();
+    let is_tied = |point: &&Point| {
+        tied.iter()
+            .all(|designs| designs.contains(&findings.design_of(point)))
+    };
     let winners: Vec<&Point> = service.designs.iter().filter(is_tied).collect();
-    match found.services.len() {
+    match findings.services.len() {
         1 => {
             let best = &service.designs[..service.designs.len().min(FIRST_ROWS)];
             (sheet.tables).push(writer.table(message("study-page-best-designs"), service, best));
@@ -232,10 +248,11 @@ fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone,
 }
 
 fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
-    let (found, words, study) = (writer.found, writer.words, writer.found.study);
+    let (findings, words, study) = (writer.found, writer.words, writer.found.study);
     let varied = |(path, mut values): (&str, Vec<String>)| {
         let shown = |value: &String| writer.setting(path, value);
-        let is_range = values.len() > LISTED_VALUES && values.iter().all(|v| amount(v).is_some());
+        let is_range =
+            values.len() > LISTED_VALUES && values.iter().all(|value| amount(value).is_some());
         let text = match is_range {
             true => {
                 let size = |value: &String| amount(value).unwrap_or_default();
@@ -260,13 +277,13 @@ fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
         let varied = message("report-parts").value("parts", varied);
         all.push((message("study-page-term-varied"), varied));
     }
-    if !found.conditions.is_empty() {
+    if !findings.conditions.is_empty() {
         all.push((
             message("study-page-term-ranking"),
             message("study-page-worst-case"),
         ));
     }
-    if found.cost_unit.is_some() {
+    if findings.cost_unit.is_some() {
         all.push((
             message("report-term-cost"),
             message("study-page-cost-formula"),
@@ -274,7 +291,7 @@ fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
     }
     all.push((
         message("report-term-uncertainty"),
-        match found.has_forecasts() {
+        match findings.has_forecasts() {
             true => message("report-uncertainty-of-forecasts"),
             false => message("report-uncertainty"),
         },
@@ -283,24 +300,24 @@ fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
     all.into_iter().map(in_words).collect()
 }
 
-fn cautions(found: &Findings<'_>) -> impl Iterator<Item = Diagnostic> {
+fn cautions(findings: &Findings<'_>) -> impl Iterator<Item = Diagnostic> {
     let failed =
-        message("study-page-failed-requests").value("share", percent(found.hidden_failures));
+        message("study-page-failed-requests").value("share", percent(findings.hidden_failures));
     let is_noisy = |point: &Point| point.value.relative_half_width() > 0.1;
-    let leaders = found
+    let leaders = findings
         .services
         .iter()
-        .flat_map(|one| one.designs.iter().take(BEST));
-    let is_selected = found.study.count() > BEST && leaders.into_iter().any(is_noisy);
-    let unranked = |one: &Service| one.points.len() < found.done;
+        .flat_map(|service| service.designs.iter().take(BEST));
+    let is_selected = findings.study.count() > BEST && leaders.into_iter().any(is_noisy);
+    let unranked = |service: &Service| service.points.len() < findings.done;
     let all = [
-        (found.hidden_failures > 0.0, failed),
+        (findings.hidden_failures > 0.0, failed),
         (
-            found.measure.starts_with("failover"),
+            findings.measure.starts_with("failover"),
             message("study-page-failovers-only"),
         ),
         (
-            found.services.iter().any(unranked),
+            findings.services.iter().any(unranked),
             message("study-page-without-value"),
         ),
         (is_selected, message("study-page-selection")),

@@ -15,7 +15,7 @@ use crate::report::pictures::study::Samples;
 use points::Findings;
 use serde_json::json;
 
-/// The page, when so many points are done.
+/// Renders the page of a study with `done` finished points.
 pub fn page(
     samples: &Samples<'_>,
     done: usize,
@@ -24,7 +24,7 @@ pub fn page(
     page_assuming(samples, done, figures, &Assumed::default(), None)
 }
 
-/// The same with what its points assume, and a warning about their rows.
+/// Like [`page`], with the assumptions of its points and a warning about their rows.
 pub fn page_assuming(
     samples: &Samples<'_>,
     done: usize,

@@ -14,7 +14,7 @@ const ROUNDING: f64 = 1e-6;
 pub struct Point {
     /// Counted from 0.
     pub index: usize,
-    /// Of an availability, its complement.
+    /// The measure; for an availability, its complement.
     pub value: Estimate,
     /// The value with a sign that makes less better.
     loss: Estimate,
@@ -55,20 +55,20 @@ pub struct Service {
     pub name: String,
     /// All points that have a value, best first by the unfavourable end of the interval.
     pub points: Vec<Point>,
-    /// The same with each design once: under the fault script or profile that is worst for it.
+    /// One point per design, in that order: the one under its worst fault script or profile.
     pub designs: Vec<Point>,
 }
 
 impl Service {
     /// The designs that are not significantly worse than the first.
     pub fn tied(&self) -> impl Iterator<Item = &Point> {
-        (self.designs.iter()).filter(|one| !one.is_worse_than(&self.designs[0]))
+        (self.designs.iter()).filter(|point| !point.is_worse_than(&self.designs[0]))
     }
 
     fn by_cost(&self) -> Vec<Point> {
         let mut all = self.designs.clone();
         all.order_by(|a, b| {
-            let cost = |one: &Point| one.cost.unwrap_or(f64::INFINITY);
+            let cost = |point: &Point| point.cost.unwrap_or(f64::INFINITY);
             (cost(a).total_cmp(&cost(b))).then(a.expected_loss().total_cmp(&b.expected_loss()))
         });
         all
@@ -85,13 +85,13 @@ impl Service {
     pub fn cheapest_by_nines(&self) -> Vec<(i32, Point)> {
         let all = self.by_cost();
         let cheapest = |nines: i32| {
-            let found = all.iter().find(|one| one.meets(10f64.powi(-nines)));
-            found.map(|one| (nines, *one))
+            let first = all.iter().find(|point| point.meets(10f64.powi(-nines)));
+            first.map(|point| (nines, *point))
         };
-        let mut found: Vec<_> = (2..=11).rev().filter_map(cheapest).collect();
-        found.dedup_by_key(|(_, point)| point.index);
-        found.reverse();
-        found
+        let mut by_nines: Vec<_> = (2..=11).rev().filter_map(cheapest).collect();
+        by_nines.dedup_by_key(|(_, point)| point.index);
+        by_nines.reverse();
+        by_nines
     }
 }
 
@@ -174,7 +174,7 @@ impl<'a> Findings<'a> {
     }
 
     pub fn has_forecasts(&self) -> bool {
-        (self.services.iter()).any(|one| one.designs[0].forecast.is_some())
+        (self.services.iter()).any(|service| service.designs[0].forecast.is_some())
     }
 
     pub fn is_availability(&self) -> bool {
@@ -183,9 +183,9 @@ impl<'a> Findings<'a> {
 
     /// The values of a point that are choices.
     pub fn design_of(&self, point: &Point) -> Vec<u32> {
-        let places = self.study.places(point.index).iter().enumerate();
-        let chosen = places.filter(|(path, _)| !self.conditions.contains(path));
-        chosen.map(|(_, place)| *place).collect()
+        let indices = self.study.places(point.index).iter().enumerate();
+        let chosen = indices.filter(|(path, _)| !self.conditions.contains(path));
+        chosen.map(|(_, index)| *index).collect()
     }
 
     /// The last point of each design in a ranking. A design that lacks a value under some condition

@@ -91,10 +91,13 @@ impl Writer<'_> {
             .strip_suffix(" a year")
             .or(unit.strip_suffix(" per year"));
         let yearly = |currency| message("study-page-yearly").value("cost", money(cost, currency));
-        Some(currency.map_or_else(|| money(cost, unit), |one| self.words.text(yearly(one))))
+        Some(currency.map_or_else(
+            || money(cost, unit),
+            |currency| self.words.text(yearly(currency)),
+        ))
     }
 
-    /// The value of a path; of a file its name.
+    /// The value of a path for display; a file is shown by its name.
     pub fn setting(&self, path: &str, value: &str) -> String {
         match [SCENARIO, PROFILE, FAULTS].contains(&path) {
             true if path == FAULTS => {
@@ -132,8 +135,11 @@ impl Writer<'_> {
 
     /// One row for each point.
     pub fn table(&self, title: Diagnostic, service: &Service, points: &[Point]) -> Table {
-        let (words, found) = (self.words, self.found);
-        let paths: Vec<&str> = self.choices(&service.designs[0]).map(|one| one.0).collect();
+        let (words, findings) = (self.words, self.found);
+        let paths: Vec<&str> = self
+            .choices(&service.designs[0])
+            .map(|choice| choice.0)
+            .collect();
         let has_columns = (1..=MAX_COLUMNS).contains(&paths.len());
         let mut header = vec![words.cell(message("study-page-point"))];
         match has_columns {
@@ -141,14 +147,16 @@ impl Writer<'_> {
             false => header.push(words.cell(message("report-design"))),
         }
         let text_columns = header.len();
-        let cost = found.cost_unit.map(|_| message("study-page-cost"));
-        let nines = found.is_availability().then(|| message("study-page-nines"));
-        let interval = match found.is_availability() {
+        let cost = findings.cost_unit.map(|_| message("study-page-cost"));
+        let nines = findings
+            .is_availability()
+            .then(|| message("study-page-nines"));
+        let interval = match findings.is_availability() {
             true => message("study-page-nines-interval"),
             false => message("report-interval"),
         };
-        let interval = interval.value("level", target(found.confidence));
-        let forecast = found
+        let interval = interval.value("level", target(findings.confidence));
+        let forecast = findings
             .has_forecasts()
             .then(|| message("study-page-forecast"));
         let labels = [cost, forecast, Some(self.measure()), nines, Some(interval)];
@@ -161,7 +169,9 @@ impl Writer<'_> {
                 ),
                 false => cells.push(Cell::new(self.design(point))),
             }
-            let nines = found.is_availability().then(|| digits::nines(&point.value));
+            let nines = findings
+                .is_availability()
+                .then(|| digits::nines(&point.value));
             let numbers = [
                 self.cost(point),
                 self.forecast(point),
@@ -192,8 +202,8 @@ impl Writer<'_> {
         let &column = self.found.conditions.last()?;
         let path = study.paths().nth(column)?;
         let values = study.values().swap_remove(column);
-        let row = |(place, value): (usize, &String)| {
-            let is_under = |point: &&Point| study.places(point.index)[column] as usize == place;
+        let row = |(index, value): (usize, &String)| {
+            let is_under = |point: &&Point| study.places(point.index)[column] as usize == index;
             let best = service.points.iter().find(is_under)?;
             let worst = service.points.iter().rfind(is_under)?;
             let design = match worst.is_worse_than(best) {
@@ -218,7 +228,7 @@ impl Writer<'_> {
         let rows = values.iter().enumerate().filter_map(row);
         Some(Table {
             title: words.text(title.value("service", quoted(&service.name))),
-            header: first.chain(labels.map(|one| words.cell(one))).collect(),
+            header: first.chain(labels.map(|text| words.cell(text))).collect(),
             text_columns: 2,
             rows: rows.take(MAX_ROWS).collect(),
             ..Table::default()
@@ -251,7 +261,7 @@ impl Writer<'_> {
             text_columns: 2,
             rows: self.found.services.iter().take(MAX_ROWS).map(row).collect(),
             foot: Vec::new(),
-            legend: more.into_iter().map(|one| words.sentence(one)).collect(),
+            legend: more.into_iter().map(|text| words.sentence(text)).collect(),
         }
     }
 }
