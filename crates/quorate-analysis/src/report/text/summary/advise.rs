@@ -31,7 +31,7 @@ pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
         helpful: report
             .changes
             .iter()
-            .filter(|one| one.helps() || one.net_saving_per_year > Some(0.0))
+            .filter(|change| change.helps() || change.net_saving_per_year > Some(0.0))
             .collect(),
     };
     let best = report.recommended();
@@ -56,7 +56,7 @@ pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
     if let Some(omitted) = advice.omitted() {
         summary.finding(&omitted);
     }
-    if (report.diagnostics.iter()).any(|one| one.is("advise-default-service")) {
+    if (report.diagnostics.iter()).any(|note| note.is("advise-default-service")) {
         summary.finding(&message("target-chosen-service").value("service", advice.service()));
     }
     if let Some(best) = best {
@@ -147,10 +147,10 @@ impl Advice<'_> {
 
     /// Names the inputs that decide whether changes help. The verdict does so for the best one.
     fn add_conditional(&self, summary: &mut Summary) {
-        let is_best = |one: &ChangeReport| {
+        let is_best = |change: &ChangeReport| {
             self.helpful
                 .first()
-                .is_some_and(|it| std::ptr::eq(*it, one))
+                .is_some_and(|best| std::ptr::eq(*best, change))
         };
         let conditional = self.report.changes.iter().filter_map(|change| {
             let effect = change.over_ranges.as_ref()?;
@@ -227,11 +227,11 @@ impl Advice<'_> {
             let verdict = message("advise-nothing-worthwhile").value("service", self.service());
             return summary.verdict(Tone::Neutral, &verdict);
         }
-        let rivals = |other: &&ChangeReport| {
+        let is_tied = |other: &&ChangeReport| {
             let gains = other.gain.zip(best.gain);
             other.is_safe() && gains.is_some_and(|(other, best)| other.high >= best.low)
         };
-        let headline = match self.helpful[1..].iter().any(rivals) {
+        let headline = match self.helpful[1..].iter().any(is_tied) {
             true => message("advise-one-of-the-best"),
             false => message("advise-best"),
         };
@@ -316,12 +316,12 @@ impl Advice<'_> {
         for change in self.helpful.iter().take(ROWS) {
             let mut title = self.title(change);
             for effect in self.side_effects(change, summary) {
-                let place = notes.iter().position(|known| *known == effect);
-                let place = place.unwrap_or_else(|| {
+                let index = notes.iter().position(|note| *note == effect);
+                let index = index.unwrap_or_else(|| {
                     notes.push(effect);
                     notes.len() - 1
                 });
-                title += &format!(" [{}]", place + 1);
+                title += &format!(" [{}]", index + 1);
             }
             let [saved, after] = match has_ranges {
                 true => self.effect_over_ranges(change, summary),
@@ -346,7 +346,7 @@ impl Advice<'_> {
         ];
         SummaryTable {
             numeric: (1..header.len()).collect(),
-            header: header.iter().map(|one| summary.text(one)).collect(),
+            header: header.iter().map(|label| summary.text(label)).collect(),
             rows,
             legend: legend.into_iter().filter(|line| !line.is_empty()).collect(),
         }
@@ -355,8 +355,11 @@ impl Advice<'_> {
     /// Counts the changes that the table does not show.
     fn omitted(&self) -> Option<Diagnostic> {
         let all = &self.report.changes;
-        let is_shown =
-            |change: &ChangeReport| self.helpful.iter().any(|one| std::ptr::eq(*one, change));
+        let is_shown = |change: &ChangeReport| {
+            self.helpful
+                .iter()
+                .any(|other| std::ptr::eq(*other, change))
+        };
         let harmful = all
             .iter()
             .filter(|change| change.hurts() && !is_shown(change))

@@ -37,12 +37,12 @@ pub fn of(result: &Backtest, scenario: &Scenario, wording: Wording) -> Summary {
         let causes = some_of(result.not_replayed.iter().cloned());
         summary.finding(&message("backtest-left-out").value("causes", causes));
     }
-    let applies = |one: &&Diagnostic| services.iter().any(|(name, _)| one.concerns(name));
+    let applies = |note: &&Diagnostic| services.iter().any(|(name, _)| note.concerns(name));
     let diagnostics = result.diagnostics.iter().filter(applies);
-    let diagnostics = diagnostics.filter(|one| !one.is("backtest-interrupted"));
+    let diagnostics = diagnostics.filter(|note| !note.is("backtest-interrupted"));
     // Which rows count as outages decides every figure, and there is room for few cautions.
     let mut diagnostics = Vec::from_iter(diagnostics);
-    diagnostics.order_by_key(|one| !one.code.starts_with("record-severities"));
+    diagnostics.order_by_key(|note| !note.code.starts_with("record-severities"));
     let design = Description::of(scenario);
     targets::add_cautions(&mut summary, diagnostics, &design, language);
     targets::caution_if_static(&mut summary, &design);
@@ -69,7 +69,7 @@ fn compare(summary: &mut Summary, result: &Backtest) {
     let count = |verdict| {
         let with_verdict = services
             .iter()
-            .filter(|(_, one)| one.verdict == Some(verdict));
+            .filter(|(_, service)| service.verdict == Some(verdict));
         with_verdict.count()
     };
     let (within, above) = (
@@ -136,18 +136,21 @@ fn table(
     language: Language,
 ) -> SummaryTable {
     let services = result.ranked();
-    // A forecast is of failures alone.
-    let downtime = |one: &BacktestService| -> Estimate {
+    // A forecast covers only unplanned downtime.
+    let downtime = |service: &BacktestService| -> Estimate {
         match result.split {
-            Some(_) => one.unplanned_unavailability.scaled(Nanos::SECONDS_PER_YEAR),
-            None => one.downtime_s_per_year,
+            Some(_) => service
+                .unplanned_unavailability
+                .scaled(Nanos::SECONDS_PER_YEAR),
+            None => service.downtime_s_per_year,
         }
     };
-    let interval = |one: &BacktestService| digits::duration_interval(&downtime(one), language);
+    let interval =
+        |service: &BacktestService| digits::duration_interval(&downtime(service), language);
     let (mut columns, mut legend) = (Vec::new(), vec![method(result)]);
     if let Some(split) = &result.split {
-        columns.push(column(message("backtest-column-forecast"), |one| {
-            let range = one.forecast.as_ref().map(Spread::from);
+        columns.push(column(message("backtest-column-forecast"), |service| {
+            let range = service.forecast.as_ref().map(Spread::from);
             range.map_or(NONE.to_owned(), |range| range.downtime(language))
         }));
         legend.push(message("backtest-legend-forecast").value("failures", split.failures));
@@ -157,8 +160,13 @@ fn table(
         Some(_) => message("backtest-column-replayed"),
         None => message("column-downtime"),
     };
-    columns.push(column(header, |one| digits::duration(&downtime(one))));
-    if services.iter().any(|(_, one)| !interval(one).is_empty()) {
+    columns.push(column(header, |service| {
+        digits::duration(&downtime(service))
+    }));
+    if services
+        .iter()
+        .any(|(_, service)| !interval(service).is_empty())
+    {
         let level = digits::number(&digits::exact(100.0 * scenario.run.confidence));
         columns.push(column(
             message("column-interval").value("level", level),
@@ -166,28 +174,30 @@ fn table(
         ));
     }
     if result.split.is_some() {
-        columns.push(column(message("backtest-column-verdict"), |one| {
-            summary.text(&verdict(one.verdict.unwrap_or(BacktestVerdict::Unknown)))
+        columns.push(column(message("backtest-column-verdict"), |service| {
+            summary.text(&verdict(
+                service.verdict.unwrap_or(BacktestVerdict::Unknown),
+            ))
         }));
     } else {
-        columns.push(column(message("column-availability"), |one| {
-            match one.unavailability.high > 0.0 {
-                true => digits::availability(&one.unavailability),
+        columns.push(column(message("column-availability"), |service| {
+            match service.unavailability.high > 0.0 {
+                true => digits::availability(&service.unavailability),
                 false => NONE.to_owned(),
             }
         }));
-        columns.push(column(message("column-outages"), |one| {
-            digits::number(&one.outages_per_year)
+        columns.push(column(message("column-outages"), |service| {
+            digits::number(&service.outages_per_year)
         }));
     }
     if result.planned_outages > 0 && result.split.is_none() {
-        columns.push(column(message("column-planned"), |one| {
-            digits::duration(&one.planned_downtime_s_per_year)
+        columns.push(column(message("column-planned"), |service| {
+            digits::duration(&service.planned_downtime_s_per_year)
         }));
     }
     if result.method != BacktestMethod::Named {
-        columns.push(column(message("backtest-column-spared"), |one| {
-            digits::percent(&one.share_without_downtime)
+        columns.push(column(message("backtest-column-spared"), |service| {
+            digits::percent(&service.share_without_downtime)
         }));
         legend.push(message("backtest-legend-spared"));
     }
@@ -199,7 +209,7 @@ fn table(
     let first = message("column-service");
     let header = std::iter::once(&first).chain(columns.iter().map(|(header, _)| header));
     SummaryTable {
-        header: header.map(|one| summary.text(one)).collect(),
+        header: header.map(|label| summary.text(label)).collect(),
         rows: services.iter().map(row).collect(),
         numeric: (1..=columns.len()).collect(),
         legend: legend.iter().map(|line| summary.text(line)).collect(),

@@ -11,13 +11,13 @@ pub fn of(plan: &CapacityPlan, wording: Wording) -> Summary {
     let design = &plan.design.clone().unwrap_or_default();
     let mut summary = Summary::new(wording, LINES);
     let is_sampled = plan.planned_loss().is_some_and(|row| row.is_sampled);
-    let is_late = plan.purchases.iter().any(|one| one.order_days < 0.0);
+    let is_late = plan.purchases.iter().any(|order| order.order_days < 0.0);
     let tone = match plan.first_shortfall_days {
         Some(days) if days == 0.0 || is_late => Tone::Bad,
         _ if is_sampled => Tone::Undecided,
         None if plan
             .shortfall_probability
-            .is_some_and(|one| one > 1.0 - DECISIVE) =>
+            .is_some_and(|share| share > 1.0 - DECISIVE) =>
         {
             Tone::Undecided
         }

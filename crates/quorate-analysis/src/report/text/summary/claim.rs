@@ -36,9 +36,13 @@ pub fn to_explain<'a>(
 ) -> Option<&'a (String, ServiceOutcome)> {
     let is_listed = |(name, _): &&(String, _)| services.iter().any(|(listed, _)| listed == name);
     let mut listed = design.services.iter().filter(is_listed);
-    let worst = least_available(listed.clone().map(|(_, one)| experienced(one).estimate));
+    let worst = least_available(
+        listed
+            .clone()
+            .map(|(_, service)| experienced(service).estimate),
+    );
     worst
-        .and_then(|place| listed.nth(place))
+        .and_then(|index| listed.nth(index))
         .or(services.first().copied())
 }
 
@@ -132,14 +136,14 @@ impl<'a> Claim<'a> {
             .value("best_reached", self.reached(&best.1))
     }
 
-    /// Of [`Claim::services`], the one that is least likely to meet the claim.
+    /// The service among [`Claim::services`] that is least likely to meet the claim.
     pub fn deciding(&self) -> &'a (String, ServiceOutcome) {
         let services = self.services();
-        let probability = |one: &ServiceOutcome| one.claim_probability.unwrap_or(1.0);
-        let least = services
+        let probability = |service: &ServiceOutcome| service.claim_probability.unwrap_or(1.0);
+        let weakest = services
             .iter()
             .min_by(|a, b| probability(&a.1).total_cmp(&probability(&b.1)));
-        least.unwrap_or(&services[0])
+        weakest.unwrap_or(&services[0])
     }
 
     fn under_uncertainty(&self, language: Language) -> Diagnostic {
@@ -172,13 +176,13 @@ impl<'a> Claim<'a> {
     /// The value of one input at which an undecided claim is just met.
     pub fn break_even(&self, language: Language) -> Option<Diagnostic> {
         let service = (self.status == ClaimStatus::Undecided).then(|| &self.deciding().1)?;
-        let found = service
+        let flips = service
             .experienced_forecast()?
             .break_evens(1.0 - self.availability);
-        let found = found.first()?;
+        let flip = flips.first()?;
         Some(
-            (message("claim-break-even").value("input", settings::input(&found.input, language)))
-                .value("value", &found.value),
+            (message("claim-break-even").value("input", settings::input(&flip.input, language)))
+                .value("value", &flip.value),
         )
     }
 

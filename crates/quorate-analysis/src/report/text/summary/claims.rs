@@ -81,17 +81,17 @@ pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
         ..SummaryTable::default()
     };
     summary.table(table);
-    let mut room = REASONS_WIDTH;
-    for (place, claim) in claims.iter().take(REASONS).enumerate() {
+    let mut budget = REASONS_WIDTH;
+    for (index, claim) in claims.iter().take(REASONS).enumerate() {
         let reason = match wording.language() {
             Language::Korean => &claim.reason.ko,
             _ => &claim.reason.en,
         };
-        if place > 0 && display_width(reason) > room {
+        if index > 0 && display_width(reason) > budget {
             break;
         }
-        let reason = clipped(reason, room);
-        room -= display_width(&reason);
+        let reason = clipped(reason, budget);
+        budget -= display_width(&reason);
         summary.finding(
             &message("claims-reason")
                 .value("id", id(claim))
@@ -99,7 +99,7 @@ pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
         );
     }
     for claim in &claims {
-        let warnings = (claim.diagnostics.iter()).filter(|one| one.severity != Severity::Note);
+        let warnings = (claim.diagnostics.iter()).filter(|note| note.severity != Severity::Note);
         for text in claim.what_decides.iter().chain(warnings) {
             summary.caution(
                 &message("claims-reason")
@@ -111,13 +111,13 @@ pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
     let fragile = report
         .claims
         .iter()
-        .filter(|one| one.gray_failure.is_some());
-    let ids = Vec::from_iter(fragile.map(|one| clipped(&one.id, ID_WIDTH)));
+        .filter(|claim| claim.gray_failure.is_some());
+    let ids = Vec::from_iter(fragile.map(|claim| clipped(&claim.id, ID_WIDTH)));
     if !ids.is_empty() {
         let ids = super::timeline::at_most(ids, wording.language());
         summary.finding(&message("claims-broken-by-gray-failure").value("ids", ids));
     }
-    for warning in (report.diagnostics.iter()).filter(|one| one.severity != Severity::Note) {
+    for warning in (report.diagnostics.iter()).filter(|note| note.severity != Severity::Note) {
         summary.caution(warning);
     }
     summary

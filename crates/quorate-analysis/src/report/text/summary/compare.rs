@@ -43,8 +43,8 @@ impl<'a> Compared<'a> {
     /// The claims of the real designs with their indices, most important first.
     fn claims(&self) -> Vec<(usize, Claim<'a>)> {
         let all = self.designs.iter().enumerate();
-        let real = all.filter(|(_, one)| !one.is_claim_among(self.designs));
-        let mut claims = Vec::from_iter(real.filter_map(|(at, one)| Some((at, Claim::of(one)?))));
+        let real = all.filter(|(_, run)| !run.is_claim_among(self.designs));
+        let mut claims = Vec::from_iter(real.filter_map(|(at, run)| Some((at, Claim::of(run)?))));
         claims.order_by(|(_, a), (_, b)| b.by_importance(a));
         claims
     }
@@ -59,13 +59,13 @@ impl<'a> Compared<'a> {
         }
         let decision = self.decision?;
         let key = |index: &usize| {
-            let one = &decision.designs[*index];
-            let downtime = one
+            let design = &decision.designs[*index];
+            let downtime = design
                 .downtime_s_per_year
-                .map(|it| it.estimate.abs().to_bits());
+                .map(|time| time.estimate.abs().to_bits());
             (
-                decision.featured().map(|(place, _)| place) != Some(*index),
-                !one.is_ranked,
+                decision.featured().map(|(featured, _)| featured) != Some(*index),
+                !design.is_ranked,
                 downtime,
             )
         };
@@ -81,7 +81,8 @@ impl<'a> Compared<'a> {
 
     /// Whether more simulation could change the choice.
     pub fn is_undecided(&self) -> bool {
-        self.decision.is_some_and(|one| one.close_rival.is_some())
+        self.decision
+            .is_some_and(|decision| decision.close_rival.is_some())
     }
 
     /// Whether a caution about a design bears on the choice. `--details` has the others too.
@@ -125,9 +126,9 @@ impl<'a> Compared<'a> {
                 .downtime_s_per_year
                 .zip(decision.featured()?.1.downtime_s_per_year)
         };
-        downtimes().is_some_and(|(own, chosen)| {
+        downtimes().is_some_and(|(downtime, chosen)| {
             is_materially_worse(
-                own.low / Nanos::SECONDS_PER_YEAR,
+                downtime.low / Nanos::SECONDS_PER_YEAR,
                 chosen.high / Nanos::SECONDS_PER_YEAR,
             )
         })
@@ -138,21 +139,23 @@ impl<'a> Compared<'a> {
     }
 
     fn names(&self, designs: &[usize]) -> Diagnostic {
-        listed(&Vec::from_iter(designs.iter().map(|one| self.name(*one))))
+        listed(&Vec::from_iter(
+            designs.iter().map(|index| self.name(*index)),
+        ))
     }
 }
 
-/// The results with the services that were `asked` for; without any, all of them, or `main` alone if
+/// The results with only the `requested` services; without any, all of them, or `main` alone if
 /// that is all they share.
-pub fn shown(designs: &[RunOutcome], asked: &[String]) -> Vec<RunOutcome> {
-    if asked.is_empty() && designs.iter().any(|one| one.repeated_service().is_some()) {
+pub fn shown(designs: &[RunOutcome], requested: &[String]) -> Vec<RunOutcome> {
+    if requested.is_empty() && designs.iter().any(|run| run.repeated_service().is_some()) {
         return designs.iter().map(RunOutcome::only_main).collect();
     }
     let mut shown = designs.to_vec();
     for design in &mut shown {
         design
             .services
-            .retain(|(name, _)| asked.is_empty() || asked.contains(name));
+            .retain(|(name, _)| requested.is_empty() || requested.contains(name));
     }
     shown
 }
@@ -161,7 +164,7 @@ pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
     with_table(compared, wording, fitted_table)
 }
 
-/// The same as a first look, which leaves out rows that do not decide until it fits a small screen.
+/// Like [`of`], but drops rows that do not decide until it fits a small screen.
 pub fn brief(compared: &Compared<'_>, wording: Wording) -> Summary {
     let mut summary = of(compared, wording);
     if let Some((decision, table)) = compared.decision.zip(summary.table.as_ref()) {
@@ -169,15 +172,15 @@ pub fn brief(compared: &Compared<'_>, wording: Wording) -> Summary {
         // The verdict states the lost writes and the risks that decide.
         spare.retain(|row| row.weight > Weight::Plain || row.weight == Weight::Safety);
         spare.order_by_key(|row| (row.weight, !row.is_cost));
-        let place = |row: &Row| {
+        let index_of = |row: &Row| {
             table.rows.iter().position(|cells| {
                 [&row.title, &row.brief]
                     .iter()
                     .any(|title| cells[0].trim().starts_with(*title))
             })
         };
-        summary.spare_rows = Some(spare.iter().rev().filter_map(place).collect());
-        // Of the steps, only the last: the way to the next size.
+        summary.spare_rows = Some(spare.iter().rev().filter_map(index_of).collect());
+        // Keep only the last step, which leads to the next size.
         let is_step =
             |(_, sentence): &(Tone, Diagnostic)| sentence.code.starts_with("decision-step-");
         if has_step_row(decision)
@@ -195,7 +198,7 @@ pub fn brief(compared: &Compared<'_>, wording: Wording) -> Summary {
     summary
 }
 
-/// The same for a page, which has room for all figures.
+/// Like [`of`], for a page, which has room for all figures.
 pub fn for_page(compared: &Compared<'_>, wording: Wording) -> Summary {
     with_table(compared, wording, |_, document| whole_table(document))
 }
@@ -232,7 +235,7 @@ fn with_table(
         }
     }
     let mut remarks = designs.iter().flat_map(RunOutcome::remarks);
-    if remarks.any(|one| one.is("compare-spared-causes")) {
+    if remarks.any(|note| note.is("compare-spared-causes")) {
         summary.verdict(tone, &message("compare-unequal-causes"));
     }
     let mut table = table(&summary, &document);
@@ -331,8 +334,8 @@ fn fitted_table(summary: &Summary, document: &DecisionText) -> SummaryTable {
         let columns = lines(&main, true);
         // The end of a long table may be cut.
         let mut order = Vec::from_iter(0..=names.len());
-        order[1..].order_by_key(|place| Some(place - 1) != document.chosen);
-        let row = |place: usize| Vec::from_iter(columns.iter().map(|cells| cells[place].clone()));
+        order[1..].order_by_key(|index| Some(index - 1) != document.chosen);
+        let row = |index: usize| Vec::from_iter(columns.iter().map(|cells| cells[index].clone()));
         let mut rows = Vec::from_iter(order.into_iter().map(row));
         let mut fitting = design::fitting_columns(&rows).max(2);
         // How often writes are lost misleads without the amount.
@@ -382,19 +385,20 @@ fn main_cause(summary: &mut Summary, compared: &Compared<'_>, language: Language
 
 fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) {
     let designs = compared.designs;
-    let real = (0..designs.len()).filter(|one| !designs[*one].is_claim_among(designs));
+    let real = (0..designs.len()).filter(|index| !designs[*index].is_claim_among(designs));
     let mut order = Vec::from_iter(0..designs.len());
     let focus = compared.focus().map(|(index, _)| index);
-    order.order_by_key(|one| Some(*one) != focus);
-    let is_missing_designs = |one: &&Diagnostic| one.is("compare-interrupted");
+    order.order_by_key(|index| Some(*index) != focus);
+    let is_missing_designs = |note: &&Diagnostic| note.is("compare-interrupted");
     let remarks = designs.iter().flat_map(RunOutcome::remarks);
     remarks
         .filter(is_missing_designs)
-        .for_each(|one| summary.caution(one));
+        .for_each(|note| summary.caution(note));
     let is_certain = |index: &usize| {
         let mut services = designs[*index].services.iter();
-        services.all(|(_, one)| {
-            one.experienced_forecast()
+        services.all(|(_, service)| {
+            service
+                .experienced_forecast()
                 .is_some_and(|range| range.low == range.high)
         })
     };
@@ -406,11 +410,11 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
     // Designs with the same caution share a line.
     let mut cautions: Vec<(Diagnostic, Vec<usize>)> = Vec::new();
     for index in order {
-        let own = design::cautions(&designs[index], language).into_iter();
-        for caution in
-            own.filter(|one| !is_missing_designs(&one) && compared.could_change_choice(index, one))
+        let notes = design::cautions(&designs[index], language).into_iter();
+        for caution in notes
+            .filter(|note| !is_missing_designs(&note) && compared.could_change_choice(index, note))
         {
-            match cautions.iter_mut().find(|(known, _)| *known == caution) {
+            match cautions.iter_mut().find(|(other, _)| *other == caution) {
                 Some((_, concerned)) => concerned.push(index),
                 None => cautions.push((caution, vec![index])),
             }
@@ -421,12 +425,12 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
         line.value("text", caution)
     };
     // These say that the designs do not answer the same question.
-    let (unequal, others): (Vec<_>, Vec<_>) = cautions.into_iter().partition(|(one, _)| {
-        design::is_unplaced_demand(one) || UNEQUAL.iter().any(|code| one.is(code))
+    let (unequal, others): (Vec<_>, Vec<_>) = cautions.into_iter().partition(|(note, _)| {
+        design::is_unplaced_demand(note) || UNEQUAL.iter().any(|code| note.is(code))
     });
     unequal
         .iter()
-        .for_each(|one| summary.grave_caution(&line(one)));
+        .for_each(|note| summary.grave_caution(&line(note)));
     let is_delayed = |index: &usize| {
         let figures = compared.decision.map(|decision| &decision.designs[*index]);
         let downtime = figures.map_or(0.0, |figures| figures.judged_s() / Nanos::SECONDS_PER_YEAR);
@@ -439,17 +443,17 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
     if !delayed.is_empty() {
         summary.caution(&message("compare-delayed").value("designs", compared.names(&delayed)));
     }
-    others.iter().for_each(|one| summary.caution(&line(one)));
-    let mut said: Vec<&Diagnostic> = Vec::new();
+    others.iter().for_each(|note| summary.caution(&line(note)));
+    let mut seen: Vec<&Diagnostic> = Vec::new();
     for service in all_services(designs) {
         let demands = designs
             .iter()
-            .filter_map(|one| one.service(service)?.load.as_ref());
+            .filter_map(|run| run.service(service)?.load.as_ref());
         let judged = demands.filter(|load| load.latency_objective.is_some());
         for caution in judged.flat_map(|load| &load.latency_cautions) {
-            if !said.contains(&caution) {
+            if !seen.contains(&caution) {
                 summary.caution(caution);
-                said.push(caution);
+                seen.push(caution);
             }
         }
     }

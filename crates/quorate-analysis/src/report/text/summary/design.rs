@@ -18,7 +18,7 @@ use crate::sort::Sort;
 
 /// Columns of the longest name in a table.
 const NAME_WIDTH: usize = 30;
-/// The same for the title of a row, which may contain a name.
+/// Columns of the longest row title, which may contain a name.
 pub(super) const TITLE_WIDTH: usize = 44;
 /// Columns between two cells.
 const GAP: usize = 3;
@@ -50,12 +50,12 @@ pub(super) fn shortened_together(names: &[String]) -> Vec<String> {
             .map(|name| Vec::from_iter(name.split_inclusive([' ', '=', '-', '/']))),
     );
     let is_shared =
-        |(place, word): &(usize, &str)| words.iter().all(|own| own.get(*place) == Some(word));
-    let shorten = |(name, own): (&String, &Vec<&str>)| {
+        |(index, word): &(usize, &str)| words.iter().all(|tokens| tokens.get(*index) == Some(word));
+    let shorten = |(name, tokens): (&String, &Vec<&str>)| {
         if display_width(name) <= NAME_WIDTH {
             return name.clone();
         }
-        let numbered = Vec::from_iter(own.iter().copied().enumerate());
+        let numbered = Vec::from_iter(tokens.iter().copied().enumerate());
         let parts = numbered
             .chunk_by(|a, b| is_shared(a) == is_shared(b))
             .map(|run| {
@@ -71,13 +71,13 @@ pub(super) fn shortened_together(names: &[String]) -> Vec<String> {
     names.iter().zip(&words).map(shorten).collect()
 }
 
-pub(super) fn clipped(name: &str, most: usize) -> String {
-    if display_width(name) <= most {
+pub(super) fn clipped(name: &str, max_width: usize) -> String {
+    if display_width(name) <= max_width {
         return name.to_owned();
     }
-    // What tells namesakes apart stands in brackets.
+    // Keep a suffix in brackets: it distinguishes designs of the same name.
     if let Some(at) = name.rfind(" (").filter(|_| name.ends_with(')'))
-        && let Some(room @ 6..) = most.checked_sub(display_width(&name[at..]))
+        && let Some(room @ 6..) = max_width.checked_sub(display_width(&name[at..]))
     {
         return clipped(&name[..at], room) + &name[at..];
     }
@@ -85,7 +85,7 @@ pub(super) fn clipped(name: &str, most: usize) -> String {
         let mut width = 0;
         let fits = |character: &char| {
             width += display_width(character.encode_utf8(&mut [0; 4]));
-            width < most / 2
+            width < max_width / 2
         };
         characters.take_while(fits).collect()
     };
@@ -172,7 +172,7 @@ pub(super) fn forecast_figures(
     service: &ServiceOutcome,
     language: Language,
 ) -> Vec<String> {
-    let Some(found) = &service.forecast else {
+    let Some(forecast) = &service.forecast else {
         let central =
             message("cell-central").value("time", digits::duration(&service.downtime_s_per_year));
         let dash = || "-".to_owned();
@@ -184,12 +184,12 @@ pub(super) fn forecast_figures(
             dash(),
         ];
     };
-    let range = Spread::from(found);
+    let range = Spread::from(forecast);
     vec![
         range.availability(language),
         range.nines(language),
         range.downtime(language),
-        forecast::mean_downtime(found),
+        forecast::mean_downtime(forecast),
         digits::duration_interval(&service.expected_s_per_year(), language),
     ]
 }
@@ -208,17 +208,17 @@ pub(super) fn largest_uncertainty(
     service: &ServiceOutcome,
     language: Language,
 ) -> Option<Diagnostic> {
-    let found = service.experienced_forecast()?;
-    let shares = found.input_shares();
+    let forecast = service.experienced_forecast()?;
+    let shares = forecast.input_shares();
     let name = |input: &InputShare| settings::input(&input.input, language);
     match InputShare::leading(&shares)[..] {
-        _ if !found.has_significant_width() => None,
+        _ if !forecast.has_significant_width() => None,
         [largest] => {
             let sentence = message("run-largest-uncertainty")
                 .value("input", forecast::input(&name(largest), &largest.between));
             Some(sentence.value("share", forecast::input_share(largest, language)))
         }
-        // With more rivals the sample supports no ranking.
+        // With more tied inputs, the sample supports no ranking.
         ref tied @ ([_, _] | [_, _, _]) => {
             let with_share = |input: &&InputShare| {
                 format!(
@@ -286,28 +286,28 @@ pub(super) fn yearly(share: Estimate) -> Estimate {
 
 /// The warnings and important notes about the services that `design` shows, in short forms.
 pub(super) fn cautions(design: &RunOutcome, language: Language) -> Vec<Diagnostic> {
-    let is_shown = |one: &&Diagnostic| {
-        one.services.is_empty() || design.services.iter().any(|(name, _)| one.concerns(name))
+    let is_shown = |note: &&Diagnostic| {
+        note.services.is_empty() || design.services.iter().any(|(name, _)| note.concerns(name))
     };
-    let matters = |one: &&Diagnostic| {
-        one.severity != Severity::Note || IMPORTANT_NOTES.contains(&one.code.as_str())
+    let matters = |note: &&Diagnostic| {
+        note.severity != Severity::Note || IMPORTANT_NOTES.contains(&note.code.as_str())
     };
     // The verdict says that a run was interrupted.
-    let remarks = design.remarks().filter(|one| !one.is("run-interrupted"));
+    let remarks = design.remarks().filter(|note| !note.is("run-interrupted"));
     let mut merged: Vec<Diagnostic> = Vec::new();
     let unplaced = design
         .diagnostics
         .iter()
-        .filter(|one| is_unplaced_demand(one));
-    let remarks = remarks.filter(|one| !is_superseded(one, design));
+        .filter(|note| is_unplaced_demand(note));
+    let remarks = remarks.filter(|note| !is_superseded(note, design));
     for remark in unplaced.chain(remarks).filter(is_shown).filter(matters) {
-        let is_alike = |known: &&mut Diagnostic| known.code == remark.code;
+        let has_same_code = |other: &&mut Diagnostic| other.code == remark.code;
         match merged
             .iter_mut()
-            .find(is_alike)
+            .find(has_same_code)
             .filter(|_| short_form(remark).is_some())
         {
-            Some(known) => known.services.extend(remark.services.iter().cloned()),
+            Some(other) => other.services.extend(remark.services.iter().cloned()),
             None => merged.push(remark.clone()),
         }
     }
@@ -385,14 +385,14 @@ pub(super) fn delayed_without_limit(design: &RunOutcome) -> Option<Estimate> {
 
 /// The systems that lost acknowledged writes, with their losses per year, most frequent first.
 pub(super) fn losses(design: &RunOutcome) -> Vec<(&str, LostWrites)> {
-    let per_year = design.data_loss.iter().filter_map(|(name, found)| {
+    let per_year = design.data_loss.iter().filter_map(|(name, loss)| {
         let expected = design
             .services
             .iter()
             .find_map(|(_, service)| service.expected.as_ref()?.data_loss.get(name));
-        let lost = *expected.unwrap_or(&found.per_year);
+        let lost = *expected.unwrap_or(&loss.per_year);
         let events = lost.data_loss_events;
-        (found.rpo_s.is_some() || !digits::is_bound(&events) && events.estimate > 0.0)
+        (loss.rpo_s.is_some() || !digits::is_bound(&events) && events.estimate > 0.0)
             .then_some((name.as_str(), lost))
     });
     let mut losses = Vec::from_iter(per_year);

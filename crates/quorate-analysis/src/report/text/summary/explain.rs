@@ -76,7 +76,7 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
         }
         _ => summary.verdict(Tone::Neutral, &about(message("explain-never-down"))),
     }
-    let is_default = |one: &Diagnostic| one.is("first-service-explained");
+    let is_default = |note: &Diagnostic| note.is("first-service-explained");
     if explanation.diagnostics.iter().any(is_default) {
         summary.finding(&message("explain-other-services"));
     }
@@ -153,9 +153,9 @@ fn rough(estimate: f64) -> Estimate {
 
 /// The strongest MTBF or MTTR, and the strongest of the other settings.
 fn strongest(explanation: &Explanation, language: Language) -> impl Iterator<Item = Diagnostic> {
-    let is_notable = |one: &&Sensitivity| {
-        let is_significant = one.elasticity.low > 0.0 || one.elasticity.high < 0.0;
-        is_significant && one.elasticity.estimate.abs() >= NOTABLE_ELASTICITY
+    let is_notable = |input: &&Sensitivity| {
+        let is_significant = input.elasticity.low > 0.0 || input.elasticity.high < 0.0;
+        is_significant && input.elasticity.estimate.abs() >= NOTABLE_ELASTICITY
     };
     let all = explanation
         .uncertainty
@@ -164,17 +164,17 @@ fn strongest(explanation: &Explanation, language: Language) -> impl Iterator<Ite
             &over_ranges.sensitivity
         });
     let notable = || all.iter().filter(is_notable);
-    let assumption = notable().find(|found| found.is_assumption());
-    let setting = notable().find(|found| !found.is_assumption());
+    let assumption = notable().find(|input| input.is_assumption());
+    let setting = notable().find(|input| !input.is_assumption());
     let sentences = [
-        assumption.map(|one| effect(message("explain-assumption"), one, language)),
-        setting.map(|one| effect(message("explain-setting"), one, language)),
+        assumption.map(|input| effect(message("explain-assumption"), input, language)),
+        setting.map(|input| effect(message("explain-setting"), input, language)),
     ];
     sentences.into_iter().flatten()
 }
 
-fn effect(sentence: Diagnostic, one: &Sensitivity, language: Language) -> Diagnostic {
-    let elasticity = &one.elasticity;
+fn effect(sentence: Diagnostic, input: &Sensitivity, language: Language) -> Diagnostic {
+    let elasticity = &input.elasticity;
     let is_precise = elasticity.high - elasticity.low < 0.2 * elasticity.estimate.abs();
     // Near a probability of 1 there is no value that is 1% higher.
     let effect = match is_precise && elasticity.estimate > -100.0 {
@@ -182,7 +182,7 @@ fn effect(sentence: Diagnostic, one: &Sensitivity, language: Language) -> Diagno
         false => message("explain-direction"),
     };
     sentence
-        .value("name", settings::name(&one.parameter, language))
+        .value("name", settings::name(&input.parameter, language))
         .value("effect", effect.value("is_more", elasticity.estimate > 0.0))
 }
 
@@ -192,7 +192,9 @@ fn component(explanation: &Explanation) -> Option<Diagnostic> {
         return None;
     };
     let share = &first.fussell_vesely;
-    let is_ahead = others.iter().all(|one| one.fussell_vesely.high < share.low);
+    let is_ahead = others
+        .iter()
+        .all(|part| part.fussell_vesely.high < share.low);
     (is_ahead && !others.is_empty()).then(|| {
         let sentence = match first.kind == DEPENDENCY {
             true => message("explain-dependency"),
@@ -219,10 +221,10 @@ fn cautions(explanation: &Explanation, service: &str) -> Vec<Diagnostic> {
             .iter()
             .filter(|remark| !is_replaced(remark))
     };
-    let is_warning = |one: &&Diagnostic| {
-        let is_repeated = !one.is_about_input()
-            || design::is_unplaced_demand(one) && one.concerns(&explanation.service);
-        one.severity != Severity::Note && is_repeated && !one.is("run-interrupted")
+    let is_warning = |note: &&Diagnostic| {
+        let is_repeated = !note.is_about_input()
+            || design::is_unplaced_demand(note) && note.concerns(&explanation.service);
+        note.severity != Severity::Note && is_repeated && !note.is("run-interrupted")
     };
     let warnings = listed().filter(is_warning).map(|warning| {
         let short = design::short_form(warning);

@@ -24,7 +24,7 @@ const HARM_LINES: usize = 10;
 /// How many node failures a service tolerates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Tolerance {
-    /// Every loss of so many nodes was tried, and leaves it up.
+    /// Every loss of this many nodes was tried, and leaves the service up.
     count: usize,
     /// False if no loss of one more node is known to stop it.
     is_exact: bool,
@@ -54,19 +54,19 @@ impl Tolerance {
 
 /// `harm` is `None` if only node losses were tried.
 pub fn of(
-    found: &Exploration,
+    report: &Exploration,
     harm: Option<&HarmSearch>,
     labels: Labels<'_>,
     wording: Wording,
 ) -> Summary {
-    let (up, down): (Vec<_>, Vec<_>) = (found.start.iter()).partition(|(_, state)| !stops(*state));
+    let (up, down): (Vec<_>, Vec<_>) = (report.start.iter()).partition(|(_, state)| !stops(*state));
     let mut services = Vec::from_iter(
         up.iter()
-            .map(|(name, _)| (name.as_str(), tolerance(found, name))),
+            .map(|(name, _)| (name.as_str(), tolerance(report, name))),
     );
     services.order_by_key(|(_, tolerance)| *tolerance);
     let view = View {
-        found,
+        found: report,
         services,
         labels,
         language: wording.language(),
@@ -87,28 +87,36 @@ pub fn of(
     if let Some(harm) = harm {
         view.add_harm(&mut summary, harm);
     }
-    for remark in found.diagnostics.iter().filter(|one| is_of_overload(one)) {
+    for remark in report
+        .diagnostics
+        .iter()
+        .filter(|note| is_of_overload(note))
+    {
         let mut remark = remark.clone();
         remark.services = view.list(remark.services.iter().map(String::as_str));
         summary.verdict(Tone::Undecided, &remark);
     }
-    if found.interrupted {
+    if report.interrupted {
         summary.verdict(Tone::Undecided, &message("explore-interrupted"));
-    } else if !found.complete {
+    } else if !report.complete {
         summary.verdict(Tone::Undecided, &message("explore-incomplete"));
     }
-    for mut warning in DeadEnd::warnings(&found.dead_ends) {
+    for mut warning in DeadEnd::warnings(&report.dead_ends) {
         warning.services = view.list(warning.services.iter().map(String::as_str));
         summary.caution(&warning);
     }
     // The verdict stands for the omissions after a loss and return, which nearly every search has.
-    let is_omission = |one: &Diagnostic| {
-        found.left_out.contains(&one.to_string()) && !one.code.starts_with("histories")
+    let is_omission = |note: &Diagnostic| {
+        report.left_out.contains(&note.to_string()) && !note.code.starts_with("histories")
     };
-    let own = found.diagnostics.iter().filter(|one| !one.is_about_input());
-    own.filter(|one| !is_of_overload(one))
-        .filter(|one| one.severity != Severity::Note || is_omission(one))
-        .for_each(|one| summary.caution(one));
+    let remarks = report
+        .diagnostics
+        .iter()
+        .filter(|note| !note.is_about_input());
+    remarks
+        .filter(|note| !is_of_overload(note))
+        .filter(|note| note.severity != Severity::Note || is_omission(note))
+        .for_each(|note| summary.caution(note));
     summary
 }
 
@@ -117,8 +125,8 @@ fn is_of_overload(remark: &Diagnostic) -> bool {
 }
 
 /// Whether overload, which the search does not model, can stop a service.
-pub fn misses_outages(found: &Exploration) -> bool {
-    (found.diagnostics.iter()).any(|one| one.is("explore-overload-can-stop"))
+pub fn misses_outages(report: &Exploration) -> bool {
+    (report.diagnostics.iter()).any(|note| note.is("explore-overload-can-stop"))
 }
 
 fn stops(state: Condition) -> bool {
@@ -126,54 +134,57 @@ fn stops(state: Condition) -> bool {
 }
 
 /// The fewest nodes whose loss in one of these ways stops a service, also after an earlier loss.
-fn fewest_lost(found: &Exploration, service: &str, ways: &[LossOrder]) -> Option<usize> {
-    let is_meant = |how: &str| ways.iter().any(|way| way.words() == how);
-    let fresh = found.survivability.iter();
-    let fresh = fresh.filter(|row| is_meant(row.how) && row.worst(service).is_some_and(stops));
-    let later = found.after_return.iter();
-    let later = later.filter(|row| is_meant(row.how) && row.service == service && stops(row.ends));
+fn fewest_lost(report: &Exploration, service: &str, ways: &[LossOrder]) -> Option<usize> {
+    let is_selected = |how: &str| ways.iter().any(|way| way.words() == how);
+    let fresh = report.survivability.iter();
+    let fresh = fresh.filter(|row| is_selected(row.how) && row.worst(service).is_some_and(stops));
+    let later = report.after_return.iter();
+    let later =
+        later.filter(|row| is_selected(row.how) && row.service == service && stops(row.ends));
     (fresh.map(|row| row.lost.len()))
         .chain(later.map(|row| row.lost.len()))
         .min()
 }
 
-fn tolerance(found: &Exploration, service: &str) -> Tolerance {
+fn tolerance(report: &Exploration, service: &str) -> Tolerance {
     let of_nodes = |cut: &&CutSequence| cut.kinds.iter().flatten().all(String::is_empty);
-    let cuts = cuts_of(found, service).map(|(_, cut)| cut).filter(of_nodes);
-    let losses = fewest_lost(found, service, &FAILURES);
-    let slow = late_losses(found, service).map(Vec::len);
+    let cuts = cuts_of(report, service)
+        .map(|(_, cut)| cut)
+        .filter(of_nodes);
+    let losses = fewest_lost(report, service, &FAILURES);
+    let slow = late_losses(report, service).map(Vec::len);
     let fatal = cuts.map(|cut| cut.order).chain(losses).chain(slow).min();
     let is_complete = |lost: &usize| {
         FAILURES.map(LossOrder::words).iter().all(|how| {
-            let rows = select(found, how, *lost).into_iter();
-            rows.filter(|row| row.worst(service).is_some()).count() == sets(found, how, *lost)
+            let rows = select(report, how, *lost).into_iter();
+            rows.filter(|row| row.worst(service).is_some()).count() == sets(report, how, *lost)
         })
     };
-    let tried = (1..=found.lost).take_while(is_complete).count();
+    let tried = (1..=report.lost).take_while(is_complete).count();
     let count = fatal.map_or(tried, |fatal| tried.min(fatal.saturating_sub(1)));
     Tolerance {
         count,
-        is_exact: fatal == Some(count + 1) || count == found.nodes.len(),
+        is_exact: fatal == Some(count + 1) || count == report.nodes.len(),
     }
 }
 
 /// The cut sequences of a service, each with the loss and return that it needs first.
 fn cuts_of<'a>(
-    found: &'a Exploration,
+    report: &'a Exploration,
     service: &'a str,
 ) -> impl Iterator<Item = (Option<&'a Return>, &'a CutSequence)> {
-    let minimal = found.minimal_cut_sequences.iter().map(|cut| (None, cut));
-    let further = found.further_cut_sequences.iter();
-    let all = minimal.chain(further.map(|one| (one.after.as_ref(), &one.cut)));
+    let minimal = report.minimal_cut_sequences.iter().map(|cut| (None, cut));
+    let further = report.further_cut_sequences.iter();
+    let all = minimal.chain(further.map(|entry| (entry.after.as_ref(), &entry.cut)));
     all.filter(move |(_, cut)| cut.service == service)
 }
 
 /// The cut with the fewest faults; of those, one that always stops the service.
 pub fn smallest_cut<'a>(
-    found: &'a Exploration,
+    report: &'a Exploration,
     service: &'a str,
 ) -> Option<(Option<&'a Return>, &'a CutSequence)> {
-    cuts_of(found, service).min_by_key(|(after, cut)| {
+    cuts_of(report, service).min_by_key(|(after, cut)| {
         (
             cut.order + usize::from(after.is_some()),
             cut.depends_on_chance(),
@@ -195,18 +206,18 @@ impl View<'_> {
     }
 
     /// The first finding of each kind of harm, and the extent of the search.
-    fn add_harm(&self, summary: &mut Summary, found: &HarmSearch) {
+    fn add_harm(&self, summary: &mut Summary, search: &HarmSearch) {
         let list = |names: &[String]| self.list(names.iter().map(String::as_str));
-        let (mut harms, mut hidden) = (Vec::new(), found.findings.len());
-        for findings in found.findings.chunk_by(|a, b| a.harm == b.harm) {
+        let (mut harms, mut hidden) = (Vec::new(), search.findings.len());
+        for findings in search.findings.chunk_by(|a, b| a.harm == b.harm) {
             let first = &findings[0];
             let is_same =
-                |one: &&HarmFinding| one.script == first.script && one.reason == first.reason;
+                |case: &&HarmFinding| case.script == first.script && case.reason == first.reason;
             let subjects = Vec::from_iter(
                 findings
                     .iter()
                     .filter(is_same)
-                    .map(|one| one.subject.clone()),
+                    .map(|case| case.subject.clone()),
             );
             hidden -= subjects.len();
             summary.finding(&harm::finding(first, &list(&subjects)));
@@ -223,10 +234,10 @@ impl View<'_> {
             summary.verdict(Tone::Bad, &message("harm-verdict").value("harms", harms));
         }
         let more = (hidden > 0).then(|| message("harm-more").value("count", hidden));
-        let extent = harm::extent(found, self.found.nodes.len(), &list);
+        let extent = harm::extent(search, self.found.nodes.len(), &list);
         for sentence in more
             .into_iter()
-            .chain(harm::no_lost_writes(found))
+            .chain(harm::no_lost_writes(search))
             .chain(extent)
         {
             summary.finding(&sentence);
@@ -236,9 +247,9 @@ impl View<'_> {
     fn add_verdict(&self, summary: &mut Summary, harm: Option<&HarmSearch>) {
         let has_cuts = harm.is_some();
         let is_harmed =
-            (harm.iter().flat_map(|all| &all.findings)).any(|one| one.not_modelled.is_empty());
+            (harm.iter().flat_map(|all| &all.findings)).any(|case| case.not_modelled.is_empty());
         let is_known = |all: &HarmSearch| {
-            all.complete && all.faults.iter().all(|one| one.not_modelled.is_empty())
+            all.complete && all.faults.iter().all(|fault| fault.not_modelled.is_empty())
         };
         let (points, events) = (self.single_faults(false), self.single_faults(true));
         let tone = match (
@@ -256,7 +267,7 @@ impl View<'_> {
         };
         let groups: Vec<_> = self.services.chunk_by(|a, b| a.1 == b.1).collect();
         let shared = self.services[0].1.failures().filter(|_| groups.len() == 1);
-        let is_fragile = |(_, one): &(&str, Tolerance)| one.is_exact && one.count == 0;
+        let is_fragile = |(_, limit): &(&str, Tolerance)| limit.is_exact && limit.count == 0;
         let sentence = match (shared, &self.services[..]) {
             _ if self.found.nodes.is_empty() => message("explore-without-nodes"),
             (_, [only]) if is_fragile(only) => {
@@ -296,7 +307,7 @@ impl View<'_> {
         } else if has_cuts && events.is_empty() {
             let mut findings = harm.iter().flat_map(|all| &all.findings);
             let sentence =
-                match findings.any(|one| one.harm == HarmKind::Outage && one.kinds.len() == 1) {
+                match findings.any(|case| case.harm == HarmKind::Outage && case.kinds.len() == 1) {
                     true => message("explore-no-single-crash"),
                     false => message("explore-no-single-point"),
                 };
@@ -413,7 +424,7 @@ impl View<'_> {
         }
     }
 
-    /// Services of which the same is to be said share a row.
+    /// Services with identical cells share a row.
     fn table(&self, summary: &Summary) -> SummaryTable {
         let mut rows: Vec<Vec<String>> = Vec::new();
         for (service, tolerance) in &self.services {
@@ -427,8 +438,8 @@ impl View<'_> {
                 cut,
                 why,
             ];
-            match rows.iter_mut().find(|known| known[1..] == row[1..]) {
-                Some(known) => known[0] += &format!(", {}", row[0]),
+            match rows.iter_mut().find(|other| other[1..] == row[1..]) {
+                Some(other) => other[0] += &format!(", {}", row[0]),
                 None => rows.push(row),
             }
         }
@@ -462,15 +473,15 @@ impl View<'_> {
                 let lost = fewest_lost(self.found, service, &[way])?;
                 (lost <= tolerance.count).then_some((lost, *service))
             });
-            let Some((fewest, _)) = worse.clone().min() else {
+            let Some((min_lost, _)) = worse.clone().min() else {
                 continue;
             };
             let names = worse
-                .filter(|(lost, _)| *lost == fewest)
+                .filter(|(lost, _)| *lost == min_lost)
                 .map(|(_, name)| name);
             summary.finding(
                 &sentence
-                    .value("count", fewest)
+                    .value("count", min_lost)
                     .value("list", self.list(names)),
             );
         }

@@ -9,7 +9,7 @@ use crate::report::text::fit::{self as text, hours, hours_range};
 use crate::report::text::forecast::{number, percent};
 
 const NAMED_CAUSES: usize = 3;
-/// The notes that say what was read as what.
+/// The codes of the notes that describe how an input file was interpreted.
 const LAYOUTS: [&str; 3] = ["record-columns", "json-events", "nagios-read"];
 
 pub fn of(fit: &Fit, wording: Wording) -> Summary {
@@ -30,7 +30,7 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
             match fit
                 .diagnostics
                 .iter()
-                .any(|one| one.is("record-no-severity"))
+                .any(|note| note.is("record-no-severity"))
             {
                 true => message("fit-legend-service-unweighted"),
                 false => message("fit-legend-service"),
@@ -55,17 +55,17 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
     let base = fit
         .diagnostics
         .iter()
-        .filter(|one| one.is("fit-base-profile"));
+        .filter(|note| note.is("fit-base-profile"));
     base.for_each(|note| summary.finding(&message("fit-base").value("text", note)));
-    let is_warning = |one: &&Diagnostic| one.severity == Severity::Warning;
+    let is_warning = |note: &&Diagnostic| note.severity == Severity::Warning;
     for warning in fit.diagnostics.iter().filter(is_warning) {
         match warning.is("record-often-down") {
             true => summary.grave_caution(warning),
             false => summary.caution(warning),
         }
     }
-    let is_from_reading = |one: &&Diagnostic| {
-        !is_warning(one) && !one.is("fit-rate-varies") && !one.is("fit-base-profile")
+    let is_from_reading = |note: &&Diagnostic| {
+        !is_warning(note) && !note.is("fit-rate-varies") && !note.is("fit-base-profile")
     };
     let notes = fit.diagnostics.iter().filter(is_from_reading).count();
     if notes > 0 {
@@ -74,9 +74,9 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
     summary
 }
 
-/// How the first file was read, and the rows that all files lost.
+/// How the first file was read, and the rows skipped in all files.
 fn reading(fit: &Fit) -> Vec<Diagnostic> {
-    let is_layout = |one: &&Diagnostic| LAYOUTS.iter().any(|code| one.is(code));
+    let is_layout = |note: &&Diagnostic| LAYOUTS.iter().any(|code| note.is(code));
     let Some(layout) = fit.diagnostics.iter().find(is_layout) else {
         return Vec::new();
     };
@@ -112,12 +112,12 @@ fn reading(fit: &Fit) -> Vec<Diagnostic> {
         ),
     ];
     let counted = |(codes, reason): (&[&str], Diagnostic)| {
-        let found = fit
+        let notes = fit
             .diagnostics
             .iter()
-            .filter(|one| codes.contains(&&*one.code));
-        let count: u64 = found
-            .filter_map(|one| one.values.get("count")?.as_u64())
+            .filter(|note| codes.contains(&&*note.code));
+        let count: u64 = notes
+            .filter_map(|note| note.values.get("count")?.as_u64())
             .sum();
         (count > 0).then(|| reason.value("count", count))
     };
@@ -139,8 +139,8 @@ fn overlap(fit: &Fit) -> Option<Diagnostic> {
     if fit.is_service {
         return None;
     }
-    let is_seen = fit.fleet_wide.is_some() || fit.correlated.iter().any(|one| one.is_recorded);
-    let pair = fit.together.iter().find(|one| one.group == 2);
+    let is_seen = fit.fleet_wide.is_some() || fit.correlated.iter().any(|entry| entry.is_recorded);
+    let pair = fit.together.iter().find(|entry| entry.group == 2);
     Some(match pair.filter(|pair| is_seen && pair.recorded > 0.0) {
         Some(pair) => (message("fit-overlap").value("time", hours(pair.recorded / 60.0)))
             .value("factor", number(pair.recorded / pair.independent)),
@@ -150,8 +150,8 @@ fn overlap(fit: &Fit) -> Option<Diagnostic> {
 }
 
 fn causes(fit: &Fit) -> Option<Diagnostic> {
-    let named = fit.causes.iter().filter_map(|one| {
-        let (name, share) = (one.name.as_deref()?, one.downtime_share.estimate);
+    let named = fit.causes.iter().filter_map(|cause| {
+        let (name, share) = (cause.name.as_deref()?, cause.downtime_share.estimate);
         (share > 0.0).then(|| format!("{} {}", shortened(name), percent(share)))
     });
     let causes: Vec<String> = named.take(NAMED_CAUSES).collect();

@@ -16,14 +16,14 @@ pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
     summary.verdict(Tone::Neutral, &today);
     let trend = fit
         .growth
-        .map_or(message("demand-growth-unknown"), |found| {
-            let trend = match found.recorded {
+        .map_or(message("demand-growth-unknown"), |fitted| {
+            let trend = match fitted.recorded {
                 range if range.low > 0.0 => message("demand-grows"),
                 range if range.high < 0.0 => message("demand-falls"),
                 _ => message("demand-flat"),
             };
-            (trend.value("growth", growth(found.estimate)))
-                .value("range", growth_range(found.future, language))
+            (trend.value("growth", growth(fitted.estimate)))
+                .value("range", growth_range(fitted.future, language))
         });
     summary.verdict(Tone::Neutral, &trend);
     let table = SummaryTable {
@@ -33,7 +33,7 @@ pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
         legend: vec![summary.text(&message("demand-legend"))],
     };
     summary.table(table);
-    let shown = |code: &str| fit.diagnostics.iter().find(|one| one.is(code));
+    let shown = |code: &str| fit.diagnostics.iter().find(|note| note.is(code));
     let findings = [
         Some(text::source(fit)),
         shown("series-summed").cloned(),
@@ -42,15 +42,15 @@ pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
     findings
         .iter()
         .flatten()
-        .for_each(|one| summary.finding(one));
+        .for_each(|note| summary.finding(note));
     let (warnings, notes): (Vec<_>, Vec<_>) =
-        (fit.diagnostics.iter()).partition(|one| one.severity == Severity::Warning);
+        (fit.diagnostics.iter()).partition(|note| note.severity == Severity::Warning);
     if !notes.is_empty() {
         summary.finding(&message("demand-notes").value("count", notes.len()));
     }
     if let Some(series) = series {
         summary.finding(&message("demand-use").value("series", series));
     }
-    warnings.into_iter().for_each(|one| summary.caution(one));
+    warnings.into_iter().for_each(|note| summary.caution(note));
     summary
 }

@@ -23,7 +23,7 @@ pub fn of(report: &GateReport, wording: Wording) -> Summary {
     words
         .downtime()
         .iter()
-        .for_each(|one| summary.verdict(tone, one));
+        .for_each(|text| summary.verdict(tone, text));
     let (header, mut rows) = words.table(false);
     rows.iter_mut().for_each(|row| row[0] = shortened(&row[0]));
     let legend = words.legend().into_iter();
@@ -33,7 +33,10 @@ pub fn of(report: &GateReport, wording: Wording) -> Summary {
         rows,
         legend: legend.map(|line| words.text(&line) + ".").collect(),
     });
-    words.advice().iter().for_each(|one| summary.finding(one));
-    words.cautions().iter().for_each(|one| summary.caution(one));
+    words.advice().iter().for_each(|text| summary.finding(text));
+    words
+        .cautions()
+        .iter()
+        .for_each(|text| summary.caution(text));
     summary
 }

@@ -31,7 +31,8 @@ fn too_slow(row: &Row) -> Option<Diagnostic> {
 /// the factor on the demand at which it does.
 fn latency_limit(row: &Row) -> Option<(&str, f64)> {
     let all = row.services.iter();
-    let all = all.filter_map(|one| Some((one.service.as_str(), one.latency_objective?.factor?)));
+    let all = all
+        .filter_map(|service| Some((service.service.as_str(), service.latency_objective?.factor?)));
     let first = all.min_by(|a, b| a.1.total_cmp(&b.1));
     first.filter(|(_, factor)| *factor < row.capacity.factor)
 }
@@ -136,29 +137,29 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
     }
     summary.table(table(analysis, &summary));
     if let Some(row) = last.or(analysis.rows.first())
-        && let (Some(room), Some(bottleneck)) = (headroom(row), bottleneck(row))
+        && let (Some(margin), Some(bottleneck)) = (headroom(row), bottleneck(row))
     {
-        let finding = match (room < 0.0, row.lost) {
+        let finding = match (margin < 0.0, row.lost) {
             (true, _) => "load-must-fall",
-            (false, 0) if room == 0.0 => "load-no-headroom",
-            (false, _) if room == 0.0 => "load-no-headroom-after-loss",
+            (false, 0) if margin == 0.0 => "load-no-headroom",
+            (false, _) if margin == 0.0 => "load-no-headroom-after-loss",
             (false, 0) => "load-headroom",
             (false, _) => "load-headroom-after-loss",
         };
-        let finding = about(finding, row).value("percent", room.abs());
+        let finding = about(finding, row).value("percent", margin.abs());
         summary.finding(&finding.value("bottleneck", bottleneck));
     }
     (analysis
         .diagnostics
         .iter()
-        .filter(|one| one.is("load-vm-allocation")))
-    .for_each(|one| summary.finding(one));
+        .filter(|note| note.is("load-vm-allocation")))
+    .for_each(|note| summary.finding(note));
     let judged = last.map_or(0, |row| row.lost);
     if let Some(year) = year.filter(|_| in_year.is_none() && last.is_some())
         && let Some(row) = year.rows.get(judged)
-        && let Some(room) = headroom(row)
+        && let Some(margin) = headroom(row)
     {
-        let text = about("load-holds-in-year", row).value("percent", room);
+        let text = about("load-holds-in-year", row).value("percent", margin);
         summary.finding(&on_busiest_day(year.busiest, text));
     }
     for range in analysis.over_ranges.iter().take(2) {
@@ -240,15 +241,15 @@ fn table(analysis: &CapacityAnalysis, summary: &Summary) -> SummaryTable {
             Some(row.lost.to_string()),
             Some(busy(row.cpu.peak_worst)),
             has_memory.then(|| busy(row.memory.peak_worst)),
-            has_latency.then(|| p99.map_or(NONE.to_owned(), |one| summary.text(&one))),
-            Some(headroom(row).map_or(NONE.to_owned(), |room| format!("{room:+}%"))),
-            Some(bottleneck(row).map_or(NONE.to_owned(), |one| summary.text(&one))),
+            has_latency.then(|| p99.map_or(NONE.to_owned(), |text| summary.text(&text))),
+            Some(headroom(row).map_or(NONE.to_owned(), |margin| format!("{margin:+}%"))),
+            Some(bottleneck(row).map_or(NONE.to_owned(), |text| summary.text(&text))),
             Some(summary.text(&label(row.state(analysis.limit)))),
         ];
         cells.into_iter().flatten().collect()
     };
     let mut services = analysis.rows.iter().flat_map(|row| &row.services);
-    let headroom_legend = match services.any(|one| one.latency_objective.is_some()) {
+    let headroom_legend = match services.any(|service| service.latency_objective.is_some()) {
         true => message("load-legend-headroom-latency"),
         false => message("load-legend-headroom"),
     };

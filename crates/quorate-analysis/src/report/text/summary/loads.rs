@@ -13,7 +13,10 @@ pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {
     let (tone, verdict) = verdict(analyses);
     summary.verdict(tone, &verdict);
     summary.table(table(analyses, &summary));
-    if let Some(year) = analyses.iter().find_map(|one| one.planning_year.as_ref()) {
+    if let Some(year) = analyses
+        .iter()
+        .find_map(|design| design.planning_year.as_ref())
+    {
         summary.finding(&targets::busiest_day(year.busiest));
     }
     for analysis in analyses {
@@ -26,7 +29,7 @@ pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {
         analysis
             .latency_cautions
             .iter()
-            .for_each(|one| summary.caution(one));
+            .for_each(|note| summary.caution(note));
         targets::add_cautions(
             &mut summary,
             &analysis.diagnostics,
@@ -38,8 +41,8 @@ pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {
 }
 
 fn verdict(analyses: &[CapacityAnalysis]) -> (Tone, Diagnostic) {
-    let with_spare = analyses.iter().filter(|one| one.spares >= Some(1));
-    let names = Vec::from_iter(with_spare.map(|one| one.scenario.as_str()));
+    let with_spare = analyses.iter().filter(|design| design.spares >= Some(1));
+    let names = Vec::from_iter(with_spare.map(|design| design.scenario.as_str()));
     match names.len() {
         0 => (Tone::Bad, message("loads-none")),
         count => (
@@ -55,10 +58,10 @@ fn verdict(analyses: &[CapacityAnalysis]) -> (Tone, Diagnostic) {
 fn table(analyses: &[CapacityAnalysis], summary: &Summary) -> SummaryTable {
     let losses = analyses
         .iter()
-        .map(|one| one.rows.len())
+        .map(|design| design.rows.len())
         .max()
         .unwrap_or_default();
-    let has_year = analyses.iter().any(|one| one.planning_year.is_some());
+    let has_year = analyses.iter().any(|design| design.planning_year.is_some());
     let first = [
         Some(message("column-design")),
         Some(message("plan-column-spares")),

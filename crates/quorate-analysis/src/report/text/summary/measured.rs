@@ -21,7 +21,7 @@ pub fn of(result: &MeasuredReplay, service: &str, wording: Wording) -> Summary {
         &faults,
         wording,
     ));
-    warnings(result).for_each(|one| summary.grave_caution(one));
+    warnings(result).for_each(|note| summary.grave_caution(note));
     summary
 }
 
@@ -39,20 +39,20 @@ pub fn details(result: &MeasuredReplay, service: &str, wording: Wording) -> Summ
 
 fn warnings(result: &MeasuredReplay) -> impl Iterator<Item = &Diagnostic> {
     let all = result.diagnostics.iter();
-    all.filter(|one| one.severity != Severity::Note && !one.is_about_input())
+    all.filter(|note| note.severity != Severity::Note && !note.is_about_input())
 }
 
 fn add_answer(summary: &mut Summary, result: &MeasuredReplay, service: &str) {
-    let found = &result.comparison;
+    let comparison = &result.comparison;
     let count = |wanted| {
-        found
+        comparison
             .rows
             .iter()
             .filter(|row| row.agreement == wanted)
             .count()
     };
-    let (tone, verdict) = match found.verdict {
-        Agreement::Agrees if found.rows.is_empty() => {
+    let (tone, verdict) = match comparison.verdict {
+        Agreement::Agrees if comparison.rows.is_empty() => {
             (Tone::Good, message("measured-agrees-without-outage"))
         }
         Agreement::Agrees => (Tone::Good, message("measured-agrees")),
@@ -72,20 +72,20 @@ fn add_answer(summary: &mut Summary, result: &MeasuredReplay, service: &str) {
         Agreement::Undecided => (Tone::Undecided, message("measured-undecided")),
     };
     let verdict = (verdict.value("service", service))
-        .value("why", &found.undecided_because)
-        .value("count", count(found.verdict));
-    summary.verdict(tone, &verdict.value("all", found.rows.len()));
-    if found.from_s >= found.to_s {
+        .value("why", &comparison.undecided_because)
+        .value("count", count(comparison.verdict));
+    summary.verdict(tone, &verdict.value("all", comparison.rows.len()));
+    if comparison.from_s >= comparison.to_s {
         return;
     }
     let in_range = count(Agreement::InRange);
-    if found.verdict == Agreement::Disagrees && in_range > 0 {
+    if comparison.verdict == Agreement::Disagrees && in_range > 0 {
         summary.finding(&message("measured-others-in-range").value("count", in_range));
     }
-    let total = (message("measured-total").value("measured", found.measured_s))
-        .value("median", found.predicted.median_s)
-        .value("low", found.predicted.low_s);
-    summary.finding(&total.value("high", found.predicted.high_s));
+    let total = (message("measured-total").value("measured", comparison.measured_s))
+        .value("median", comparison.predicted.median_s)
+        .value("low", comparison.predicted.low_s);
+    summary.finding(&total.value("high", comparison.predicted.high_s));
     if let Some(partial) = &result.partial_failure {
         summary.finding(
             &message("measured-partial-failure")
@@ -97,10 +97,10 @@ fn add_answer(summary: &mut Summary, result: &MeasuredReplay, service: &str) {
         );
     }
     let method = (message("measured-method").value("runs", result.replications))
-        .value("from", found.from_s)
-        .value("to", found.to_s)
-        .value("interval", found.probe_interval_s);
-    summary.finding(&method.value("threshold", found.threshold_s));
+        .value("from", comparison.from_s)
+        .value("to", comparison.to_s)
+        .value("interval", comparison.probe_interval_s);
+    summary.finding(&method.value("threshold", comparison.threshold_s));
 }
 
 fn table(
@@ -112,7 +112,7 @@ fn table(
     let length = |seconds, recovered| numbers::length(seconds) + if recovered { "" } else { "+" };
     let cells = |row: &&ComparedOutage| {
         let faults = row.step.faults.iter();
-        let faults = Vec::from_iter(faults.map(|one| result.fault_in(one, wording.language())));
+        let faults = Vec::from_iter(faults.map(|fault| result.fault_in(fault, wording.language())));
         let range = message("measured-range").value("low", row.predicted.low_s);
         vec![
             format!("{:.1} s", row.step.at_s),
@@ -154,10 +154,13 @@ fn word(row: &ComparedOutage) -> Diagnostic {
     }
 }
 
-fn legend(found: &OutageComparison, wording: Wording) -> Vec<String> {
+fn legend(comparison: &OutageComparison, wording: Wording) -> Vec<String> {
     let rule = message("measured-legend").value("share", TOLERANCE);
-    let mut lines = vec![rule.value("least", found.least_tolerance_s()).text(wording)];
-    if (found.rows.iter()).any(|row| !row.measured_recovered || !row.predicted_recovered()) {
+    let mut lines = vec![
+        rule.value("least", comparison.least_tolerance_s())
+            .text(wording),
+    ];
+    if (comparison.rows.iter()).any(|row| !row.measured_recovered || !row.predicted_recovered()) {
         lines.push(message("measured-legend-open").text(wording));
     }
     lines

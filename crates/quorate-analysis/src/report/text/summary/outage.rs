@@ -40,9 +40,9 @@ pub fn of(report: &OutageReport, labels: Labels<'_>, wording: Wording) -> Summar
         .as_ref()
         .map_or(began, |root| root.t_s.min(began));
     let incidents = report.timeline.incidents();
-    let earlier = incidents.partition_point(|one| one.t_s < since - ROUNDING_S);
+    let earlier = incidents.partition_point(|event| event.t_s < since - ROUNDING_S);
     timeline::add_damage(&mut summary, &incidents[earlier..]);
-    let over = incidents.partition_point(|one| one.t_s <= began + outage.lasted_s + ROUNDING_S);
+    let over = incidents.partition_point(|event| event.t_s <= began + outage.lasted_s + ROUNDING_S);
     timeline::add_fencing(&mut summary, &incidents[earlier..over], language);
     let waits = outage.waited_for.iter();
     if let Some(longest) = waits.max_by(|a, b| a.lasted_s.total_cmp(&b.lasted_s)) {
@@ -91,7 +91,10 @@ fn hardware(report: &OutageReport, language: Language) -> Vec<Entry> {
 fn rank_by_time(entries: &mut [Entry], report: &OutageReport) {
     let began = report.outage.began_s - report.outage.from_s;
     let ended = began + report.outage.lasted_s;
-    for entry in entries.iter_mut().filter(|one| one.rank > Rank::Essential) {
+    for entry in entries
+        .iter_mut()
+        .filter(|entry| entry.rank > Rank::Essential)
+    {
         let is_at = |t_s: f64| (entry.t_s - t_s).abs() < ROUNDING_S;
         if is_at(began) || is_at(ended) {
             entry.rank = Rank::Essential;

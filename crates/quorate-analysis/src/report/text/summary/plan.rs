@@ -38,7 +38,8 @@ pub fn of(report: &PlanReport, wording: Wording) -> Summary {
     }
     plan.add_verdict(&mut summary, service);
     summary.table(plan.table(&summary));
-    let is_featured = |row: &&DesignReport| plan.featured.is_some_and(|it| std::ptr::eq(it, *row));
+    let is_featured =
+        |row: &&DesignReport| plan.featured.is_some_and(|best| std::ptr::eq(best, *row));
     summary.keep_row(plan.rows.iter().position(is_featured));
     if let Some(kind) = report.binding.filter(|_| plan.targets().len() > 1) {
         summary.finding(&targets::binding(kind));
@@ -59,8 +60,11 @@ pub fn of(report: &PlanReport, wording: Wording) -> Summary {
     }
     plan.add_cautions(&mut summary);
     targets::caution_if_static(&mut summary, design);
-    let of_design = plan.featured.into_iter().flat_map(|one| &one.diagnostics);
-    let of_plan = (report.diagnostics.iter()).filter(|one| !one.is("plan-target-unknown"));
+    let of_design = plan
+        .featured
+        .into_iter()
+        .flat_map(|design| &design.diagnostics);
+    let of_plan = (report.diagnostics.iter()).filter(|note| !note.is("plan-target-unknown"));
     targets::add_cautions(&mut summary, of_design.chain(of_plan), design, language);
     summary
 }
@@ -71,12 +75,12 @@ struct Plan<'a> {
     /// The recommended design, or else the closest.
     featured: Option<&'a DesignReport>,
     rows: Vec<&'a DesignReport>,
-    /// The changes of the rows with their titles. Their places give them their letters.
+    /// The changes of the rows with their titles. A change's index determines its letter.
     changes: Vec<(&'a str, String)>,
 }
 
-fn letter(place: usize) -> char {
-    ('A'..='Z').nth(place).unwrap_or('?')
+fn letter(index: usize) -> char {
+    ('A'..='Z').nth(index).unwrap_or('?')
 }
 
 fn target_name(kind: TargetKind) -> Diagnostic {
@@ -96,16 +100,16 @@ fn target_name(kind: TargetKind) -> Diagnostic {
 impl<'a> Plan<'a> {
     fn new(report: &'a PlanReport, design: &Description, wording: Wording) -> Plan<'a> {
         let featured = report.featured();
-        let is_featured = |one: &DesignReport| featured.is_some_and(|it| std::ptr::eq(it, one));
-        let budget = featured.map_or(0.0, |one| one.cost_per_year);
+        let is_featured = |row: &DesignReport| featured.is_some_and(|best| std::ptr::eq(best, row));
+        let budget = featured.map_or(0.0, |row| row.cost_per_year);
         let (mut rows, changed): (Vec<_>, Vec<_>) =
-            (report.shown().into_iter()).partition(|one| one.changes.is_empty());
+            (report.shown().into_iter()).partition(|row| row.changes.is_empty());
         let sizes = Inventory::from(design).sizes();
-        let is_current = |one: &&DesignReport| one.changes.is_empty() && one.groups == sizes;
+        let is_current = |row: &&DesignReport| row.changes.is_empty() && row.groups == sizes;
         if !rows.iter().any(is_current) {
             rows.extend(report.designs.iter().find(is_current));
         }
-        let is_alternative = |one: &&DesignReport| !is_featured(one) && one.cost_per_year <= budget;
+        let is_alternative = |row: &&DesignReport| !is_featured(row) && row.cost_per_year <= budget;
         rows.extend(
             changed
                 .into_iter()
@@ -113,7 +117,7 @@ impl<'a> Plan<'a> {
                 .rev()
                 .take(ALTERNATIVES),
         );
-        rows.extend(featured.filter(|one| !one.changes.is_empty()));
+        rows.extend(featured.filter(|row| !row.changes.is_empty()));
         for design in report
             .best_with_spares
             .iter()
@@ -128,7 +132,7 @@ impl<'a> Plan<'a> {
         let mut changes: Vec<(&str, String)> = Vec::new();
         for design in featured.iter().chain(&rows) {
             for (id, text) in design.changes.iter().zip(&design.change_texts) {
-                if changes.iter().all(|(known, _)| known != id) {
+                if changes.iter().all(|(seen, _)| seen != id) {
                     let title = changes::title(id, &design.set, wording.language());
                     changes.push((id, title.unwrap_or_else(|| text.clone())));
                 }
@@ -146,8 +150,10 @@ impl<'a> Plan<'a> {
     /// The letters of the changes of a design.
     fn letters(&self, design: &DesignReport) -> Vec<String> {
         let all = self.changes.iter().enumerate();
-        let own = all.filter(|(_, (id, _))| design.changes.iter().any(|own| own == id));
-        own.map(|(place, _)| letter(place).to_string()).collect()
+        let applied = all.filter(|(_, (id, _))| design.changes.iter().any(|applied| applied == id));
+        applied
+            .map(|(index, _)| letter(index).to_string())
+            .collect()
     }
 
     fn size(&self, design: &DesignReport) -> String {
@@ -168,12 +174,14 @@ impl<'a> Plan<'a> {
         self.with_changes(design, self.letters(design))
     }
 
-    /// The same with the titles of its changes, for a sentence that may stand without the table.
+    /// Like `name`, with the titles of its changes, for a sentence that may stand without the
+    /// table.
     fn full_name(&self, design: &DesignReport) -> String {
         let all = self.changes.iter().enumerate();
-        let own = all.filter(|(_, (id, _))| design.changes.iter().any(|own| own == id));
-        let titles =
-            Vec::from_iter(own.map(|(place, (_, title))| format!("{} ({title})", letter(place))));
+        let applied = all.filter(|(_, (id, _))| design.changes.iter().any(|applied| applied == id));
+        let titles = Vec::from_iter(
+            applied.map(|(index, (_, title))| format!("{} ({title})", letter(index))),
+        );
         self.with_changes(design, titles)
     }
 
@@ -230,10 +238,10 @@ impl<'a> Plan<'a> {
     /// The share of requests that meet the latency objective.
     fn in_time(&self, design: &DesignReport, goal: &LatencyGoal) -> String {
         let forecast =
-            (design.forecast.as_ref()).and_then(|one| one.design.latency_forecast.as_ref());
+            (design.forecast.as_ref()).and_then(|odds| odds.design.latency_forecast.as_ref());
         match (forecast, design.missed_share) {
-            (Some(found), _) => targets::availability(
-                &forecast::rough(found.missed_share.mean),
+            (Some(latency), _) => targets::availability(
+                &forecast::rough(latency.missed_share.mean),
                 goal.objective.share,
             ),
             (None, Some(missed)) => {
@@ -248,7 +256,7 @@ impl<'a> Plan<'a> {
         let report = self.report;
         let Some(best) = self
             .featured
-            .filter(|one| one.meets && !one.busiest_hour.is_empty())
+            .filter(|design| design.meets && !design.busiest_hour.is_empty())
         else {
             return;
         };
@@ -268,7 +276,7 @@ impl<'a> Plan<'a> {
                 .value("currency", &report.currency),
             None => message("plan-spares-none").value("spares", spares),
         };
-        // Where a cheaper size has these spares, it is another target that takes the nodes.
+        // If a cheaper size has these spares too, the extra nodes are due to another target.
         let is_the_reason = |spares: &usize| {
             let at = report.best_with_spares[*spares].unwrap_or(0);
             (report.designs[..at].iter()).all(|cheaper| cheaper.spares < Some(*spares))
@@ -282,18 +290,18 @@ impl<'a> Plan<'a> {
 
     /// The availability target and the latency objective.
     fn stated(&self) -> Vec<Diagnostic> {
-        let asked = &self.report.target;
-        let stated = || targets::stated(asked.availability, asked.means, self.report.latency);
+        let goals = &self.report.target;
+        let stated = || targets::stated(goals.availability, goals.means, self.report.latency);
         self.has_target().then(stated).unwrap_or_default()
     }
 
     fn targets(&self) -> Vec<Diagnostic> {
-        let asked = &self.report.target;
-        let failover = asked.failover_p99_s.map(|limit| {
+        let goals = &self.report.target;
+        let failover = goals.failover_p99_s.map(|limit| {
             message("plan-failover-limit").value("time", digits::duration(&digits::exact(limit)))
         });
-        let utilisation = asked.utilisation.map(|limit| {
-            let phrase = match self.report.loss_scope.as_ref().zip(asked.lost) {
+        let utilisation = goals.utilisation.map(|limit| {
+            let phrase = match self.report.loss_scope.as_ref().zip(goals.lost) {
                 Some((scope, lost)) => {
                     message("plan-utilisation-limit-of").value("nodes", scope.nodes(lost))
                 }
@@ -304,12 +312,12 @@ impl<'a> Plan<'a> {
             });
             phrase
                 .value("limit", digits::exact_percent(limit))
-                .value("lost", asked.lost)
+                .value("lost", goals.lost)
         });
         let qualified = |target: Diagnostic| match self.report.required_probability {
-            Some(least) => message("plan-with-probability")
+            Some(min) => message("plan-with-probability")
                 .value("target", target)
-                .value("percent", trimmed_percent(least)),
+                .value("percent", trimmed_percent(min)),
             None => target,
         };
         let mut stated = self.stated();
@@ -320,7 +328,7 @@ impl<'a> Plan<'a> {
             .report
             .design
             .as_ref()
-            .filter(|one| one.has_recovery_targets))
+            .filter(|design| design.has_recovery_targets))
         .map(|_| message("plan-recovery-targets"));
         [stated.pop(), last, at_peak, failover, utilisation, recovery]
             .into_iter()
@@ -407,13 +415,13 @@ impl<'a> Plan<'a> {
     }
 
     fn table(&self, summary: &Summary) -> SummaryTable {
-        let asked = &self.report.target;
-        let (is_time, has_ranges) = (asked.means == Meaning::Time, self.report.has_ranges);
+        let goals = &self.report.target;
+        let (is_time, has_ranges) = (goals.means == Meaning::Time, self.report.has_ranges);
         let (latency, shows_peak) = (self.report.latency, self.report.shows_peak());
         let (has_availability, lost) =
             (targets::has_availability(latency), self.report.lost_shown());
         // Forecasts and limits leave no room for all columns.
-        let has_p99 = shows_peak && !has_ranges && asked.utilisation.is_none();
+        let has_p99 = shows_peak && !has_ranges && goals.utilisation.is_none();
         let (has_odds, is_priced) = (
             has_ranges && self.has_target(),
             self.report.downtime_cost_per_hour.is_some(),
@@ -424,7 +432,7 @@ impl<'a> Plan<'a> {
             is_priced.then(|| message("plan-column-total")),
             has_availability.then(|| match shows_peak {
                 true => message("column-availability"),
-                false => targets::availability_header(asked.means),
+                false => targets::availability_header(goals.means),
             }),
             latency.map(|goal| goal.objective.about("target-column-in-time")),
             is_time.then(|| message("column-downtime")),
@@ -432,21 +440,22 @@ impl<'a> Plan<'a> {
             has_p99.then(|| message("plan-column-p99")),
             shows_peak.then(|| message("plan-column-peak").value("lost", lost)),
             shows_peak.then(|| message("plan-column-spares")),
-            asked
+            goals
                 .failover_p99_s
                 .map(|_| message("plan-column-failover")),
-            asked
+            goals
                 .utilisation
                 .map(|_| message("plan-column-utilisation")),
             Some(message("target-column-result")),
         ];
-        let header = Vec::from_iter(header.iter().flatten().map(|one| summary.text(one)));
+        let header = Vec::from_iter(header.iter().flatten().map(|text| summary.text(text)));
         let row = |design: &&DesignReport| {
             let cell = |text: Option<String>| text.unwrap_or(NONE.to_owned());
             let total = design
                 .total_cost_per_year
                 .map(|total| money(digits::rounded(total, 3)));
-            let is_known = (design.unknown.iter()).all(|one| one.target != TargetKind::Failover);
+            let is_known =
+                (design.unknown.iter()).all(|entry| entry.target != TargetKind::Failover);
             let failover = design
                 .failover_p99_s
                 .filter(|_| is_known)
@@ -463,16 +472,16 @@ impl<'a> Plan<'a> {
                 has_p99.then(|| target::latency(design.latency_p99_s)),
                 shows_peak.then(|| design.peak_cell(lost, self.wording)),
                 shows_peak.then(|| design.spares_cell(self.wording)),
-                (asked.failover_p99_s).map(|_| cell(failover.as_ref().map(digits::duration))),
-                (asked.utilisation).map(|_| cell(busiest.as_ref().map(digits::percent))),
+                (goals.failover_p99_s).map(|_| cell(failover.as_ref().map(digits::duration))),
+                (goals.utilisation).map(|_| cell(busiest.as_ref().map(digits::percent))),
                 Some(summary.text(&self.result(design))),
             ];
             cells.into_iter().flatten().collect()
         };
-        let explained = self.changes.iter().enumerate().map(|(place, (id, title))| {
+        let explained = self.changes.iter().enumerate().map(|(index, (id, title))| {
             let risk = changes::risk(id, self.wording.language());
             let risk = risk.map_or(String::new(), |risk| format!(" ({risk})"));
-            format!("{}: {title}{risk}", letter(place))
+            format!("{}: {title}{risk}", letter(index))
         });
         let legend = match has_ranges {
             true => message("plan-legend-ranges").value("odds", has_odds),
@@ -484,13 +493,13 @@ impl<'a> Plan<'a> {
             header,
             rows: self.rows.iter().map(row).collect(),
             legend: explained
-                .chain(peak.iter().chain([&legend]).map(|one| summary.text(one)))
+                .chain(peak.iter().chain([&legend]).map(|text| summary.text(text)))
                 .collect(),
         }
     }
 
     fn result(&self, design: &DesignReport) -> Diagnostic {
-        let best = self.report.best.map(|place| &self.report.designs[place]);
+        let best = self.report.best.map(|index| &self.report.designs[index]);
         let missed = Vec::from_iter(design.missed.iter().copied().map(target_name));
         // With a column for each target, there is no room to name them again.
         let is_crowded = self.report.latency.is_some_and(|goal| !goal.is_only_target);
@@ -518,14 +527,14 @@ impl<'a> Plan<'a> {
     /// What could make another design the right one.
     fn add_cautions(&self, summary: &mut Summary) {
         let report = self.report;
-        let best = report.best.map(|place| &report.designs[place]);
+        let best = report.best.map(|index| &report.designs[index]);
         let budget = best.map_or(f64::INFINITY, |best| best.cost_per_year);
-        let is_open = |one: &&DesignReport| {
-            one.verdict == Verdict::Unknown && one.has_effect && one.cost_per_year < budget
+        let is_open = |row: &&DesignReport| {
+            row.verdict == Verdict::Unknown && row.has_effect && row.cost_per_year < budget
         };
         let open = report.designs.iter().find(is_open);
         let open = self.featured.filter(is_open).or(open);
-        for unknown in open.iter().flat_map(|one| &one.unknown) {
+        for unknown in open.iter().flat_map(|row| &row.unknown) {
             let caution = match best {
                 Some(_) => message("plan-cheaper-undecided"),
                 None => message("plan-undecided-because"),

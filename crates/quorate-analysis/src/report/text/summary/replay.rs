@@ -64,7 +64,7 @@ struct View<'a> {
     language: Language,
 }
 
-/// The display name of a service, and how it fared.
+/// The display name of a service, and its outages during the replay.
 type Fate = (String, Course);
 
 impl View<'_> {
@@ -128,32 +128,32 @@ impl View<'_> {
         let busiest = instants.filter_map(|all| {
             (all.iter().rev()).max_by(|a, b| a.sample.utilisation.total_cmp(&b.sample.utilisation))
         });
-        let is_overloaded = |one: &Moment<'_>| exceeds(one.sample.utilisation, 1.0);
-        let entry = |one: &Moment<'_>| Entry {
-            t_s: one.sample.t_s,
-            rank: match is_overloaded(one) {
+        let is_overloaded = |moment: &Moment<'_>| exceeds(moment.sample.utilisation, 1.0);
+        let entry = |moment: &Moment<'_>| Entry {
+            t_s: moment.sample.t_s,
+            rank: match is_overloaded(moment) {
                 true => Rank::Explanation,
                 false => Rank::Detail,
             },
-            kind: one.kind.clone(),
+            kind: moment.kind.clone(),
             text: said(
-                &replay_load::sentence(&(self.labels)(one.service), one.sample),
+                &replay_load::sentence(&(self.labels)(moment.service), moment.sample),
                 self.language,
             ),
         };
-        let shown = busiest.filter(|one| others <= MAX_LINES / 3 || is_overloaded(one));
+        let shown = busiest.filter(|moment| others <= MAX_LINES / 3 || is_overloaded(moment));
         shown.map(entry).collect()
     }
 
     fn add_outages(&self, summary: &mut Summary, timeline: &Timeline) {
-        let fate = |service: &String| ((self.labels)(service), timeline.course(service));
-        let mut fates: Vec<Fate> = self.services.iter().map(fate).collect();
-        fates.order_by(|a, b| b.1.outage_s().total_cmp(&a.1.outage_s()));
+        let outcome = |service: &String| ((self.labels)(service), timeline.course(service));
+        let mut outcomes: Vec<Fate> = self.services.iter().map(outcome).collect();
+        outcomes.order_by(|a, b| b.1.outage_s().total_cmp(&a.1.outage_s()));
         let (hit, spared): (Vec<&Fate>, Vec<&Fate>) =
-            fates.iter().partition(|one| one.1.has_outage());
+            outcomes.iter().partition(|entry| entry.1.has_outage());
         let (left, recovered): (Vec<&Fate>, Vec<&Fate>) =
-            hit.iter().partition(|one| one.1.ends_in_outage);
-        let degraded = Vec::from_iter(spared.into_iter().filter(|one| one.1.degraded_s > 0.0));
+            hit.iter().partition(|entry| entry.1.ends_in_outage);
+        let degraded = Vec::from_iter(spared.into_iter().filter(|entry| entry.1.degraded_s > 0.0));
         let is_damaged = !lost_writes(timeline.incidents()).is_empty()
             || !split_brains(timeline.incidents()).is_empty();
         let tone = match (is_damaged || !left.is_empty(), hit.len() + degraded.len()) {
@@ -161,11 +161,16 @@ impl View<'_> {
             (false, 0) if self.failed_requests().is_empty() => Tone::Good,
             (false, _) => Tone::Neutral,
         };
-        let counted =
-            |sentence: Diagnostic| sentence.value("count", hit.len()).value("all", fates.len());
+        let counted = |sentence: Diagnostic| {
+            sentence
+                .value("count", hit.len())
+                .value("all", outcomes.len())
+        };
         let sentence = match hit[..] {
             [] if self.replay.services.is_empty() => message("replay-no-outage"),
-            [] => message("replay-no-selected-outage").services(fates.iter().map(|one| &one.0)),
+            [] => {
+                message("replay-no-selected-outage").services(outcomes.iter().map(|entry| &entry.0))
+            }
             [(label, course)] => only_outage(label, course),
             _ if left.is_empty() => {
                 counted(message("replay-all-recovered")).value("list", self.list(&hit))
@@ -255,7 +260,7 @@ impl View<'_> {
                 .value("service", (self.labels)(service))
                 .value(
                     "share",
-                    spans.iter().fold(0.0, |most, (_, share)| share.max(most)),
+                    spans.iter().fold(0.0, |max, (_, share)| share.max(max)),
                 )
                 .value(
                     "time",
@@ -270,7 +275,7 @@ impl View<'_> {
     }
 
     /// Services with the length of their outages, or else of their degradation.
-    fn list(&self, fates: &[&Fate]) -> Vec<String> {
+    fn list(&self, outcomes: &[&Fate]) -> Vec<String> {
         let item = |(label, course): &&Fate| {
             let item = match course.has_outage() && course.down_s == 0.0 {
                 true => message("replay-read-only-time-of-service"),
@@ -282,14 +287,14 @@ impl View<'_> {
                 self.language,
             )
         };
-        at_most(fates.iter().map(item).collect(), self.language)
+        at_most(outcomes.iter().map(item).collect(), self.language)
     }
 
     fn add_cautions(&self, summary: &mut Summary) {
         let all = self.replay.diagnostics.iter();
-        for warning in all
-            .filter(|one| one.is("replay-interrupted") || one.code.starts_with("overload-assumes-"))
-        {
+        for warning in all.filter(|note| {
+            note.is("replay-interrupted") || note.code.starts_with("overload-assumes-")
+        }) {
             summary.verdict(
                 Tone::Undecided,
                 &message("summary-caution").value("text", warning),
@@ -331,7 +336,7 @@ impl View<'_> {
 
     fn several_runs(&self, timelines: &[Timeline], wording: Wording) -> Summary {
         let mut summary = Summary::new(wording, MAX_LINES);
-        let of_service = |name: &String| timelines.iter().map(|one| one.course(name)).collect();
+        let of_service = |name: &String| timelines.iter().map(|run| run.course(name)).collect();
         let courses: Vec<Vec<Course>> = self.services.iter().map(of_service).collect();
         let runs_with = |test: fn(&Course) -> bool| {
             let has = |run: &usize| courses.iter().any(|runs| test(&runs[*run]));
@@ -339,7 +344,7 @@ impl View<'_> {
         };
         let (hit, left) = (
             runs_with(Course::has_outage),
-            runs_with(|one| one.ends_in_outage),
+            runs_with(|run| run.ends_in_outage),
         );
         let damage = damage(timelines);
         let (tone, sentence) = match (hit, left) {
@@ -354,20 +359,20 @@ impl View<'_> {
         let sentence = sentence.value("runs", timelines.len()).value("count", hit);
         summary.verdict(tone, &sentence.value("left", left));
         self.add_failed_requests(&mut summary);
-        damage.iter().for_each(|one| summary.verdict(tone, one));
+        damage.iter().for_each(|note| summary.verdict(tone, note));
         self.add_intact_data(&mut summary, timelines);
-        let fencings = |one: &Timeline| timeline::fenced(one.incidents()).count();
+        let fencings = |run: &Timeline| timeline::fenced(run.incidents()).count();
         let repeated = Vec::from_iter(timelines.iter().map(fencings).filter(|count| *count > 1));
-        if let Some(most) = repeated.iter().max() {
+        if let Some(max) = repeated.iter().max() {
             let sentence = message("replay-runs-fencing").value("count", repeated.len());
-            summary.verdict(tone, &sentence.value("most", *most));
+            summary.verdict(tone, &sentence.value("most", *max));
         }
         self.add_cautions(&mut summary);
         summary.table(self.figures(&summary, &courses));
         let mut rules: Vec<&RuleLine> = Vec::new();
-        for rule in timelines.iter().flat_map(|one| self.final_reasons(one)) {
+        for rule in timelines.iter().flat_map(|run| self.final_reasons(run)) {
             let is_known =
-                |known: &&RuleLine| known.says == rule.says && known.services == rule.services;
+                |other: &&RuleLine| other.says == rule.says && other.services == rule.services;
             if !rules.iter().any(is_known) {
                 rules.push(rule);
             }
@@ -387,7 +392,7 @@ impl View<'_> {
             let last = times.len() - 1;
             let median = (times[last / 2] + times[times.len() / 2]) / 2.0;
             let count = |test: fn(&Course) -> bool| runs.iter().filter(|run| test(run)).count();
-            let counts = [count(Course::has_outage), count(|one| one.ends_in_outage)];
+            let counts = [count(Course::has_outage), count(|run| run.ends_in_outage)];
             let mut cells = vec![(self.labels)(service)];
             cells.extend(counts.map(|count| count.to_string()));
             cells.extend([times[0], median, times[last]].map(numbers::length));
@@ -443,18 +448,18 @@ fn damage(timelines: &[Timeline]) -> Vec<Diagnostic> {
     let mut losses: BTreeMap<&str, (usize, f64)> = BTreeMap::new();
     for (part, lost_s) in timelines
         .iter()
-        .flat_map(|one| lost_writes(one.incidents()))
+        .flat_map(|run| lost_writes(run.incidents()))
     {
-        let (runs, most) = losses.entry(part).or_default();
-        (*runs, *most) = (*runs + 1, most.max(lost_s));
+        let (runs, max) = losses.entry(part).or_default();
+        (*runs, *max) = (*runs + 1, max.max(lost_s));
     }
-    let lost = losses.into_iter().map(|(part, (runs, most))| {
+    let lost = losses.into_iter().map(|(part, (runs, max))| {
         let sentence = message("replay-runs-lost-writes").value("part", part);
-        sentence.value("count", runs).value("lost", most)
+        sentence.value("count", runs).value("lost", max)
     });
     let split = timelines
         .iter()
-        .filter(|one| !split_brains(one.incidents()).is_empty());
+        .filter(|run| !split_brains(run.incidents()).is_empty());
     let split = Some(split.count()).filter(|runs| *runs > 0);
     lost.chain(split.map(|runs| message("replay-runs-split-brain").value("count", runs)))
         .collect()

@@ -52,13 +52,13 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
         None => without_services(&mut summary, outcome),
     }
     let of_latency = latency::add_findings(&mut summary, outcome, language);
-    for found in &outcome.disaster_recovery {
-        (disaster::sentences(found, wording).iter()).for_each(|one| summary.finding(one));
+    for recovery in &outcome.disaster_recovery {
+        (disaster::sentences(recovery, wording).iter()).for_each(|text| summary.finding(text));
     }
     other_findings(&mut summary, outcome);
     let cautions = design::cautions(outcome, language).into_iter();
     let (unplaced, cautions): (Vec<_>, Vec<_>) = cautions.partition(design::is_unplaced_demand);
-    unplaced.iter().for_each(|one| summary.caution(one));
+    unplaced.iter().for_each(|text| summary.caution(text));
     if let Some(delayed) = design::delayed_without_limit(outcome) {
         summary.caution(&message("run-delayed").value("share", digits::percent(&delayed)));
     }
@@ -98,8 +98,8 @@ fn headline(
     let subject = subject
         .value("design", &outcome.scenario)
         .value("service", outcome.label(name, language));
-    if let Some(found) = &service.forecast {
-        let time = Spread::from(found);
+    if let Some(forecast) = &service.forecast {
+        let time = Spread::from(forecast);
         let (tone, sentence, mean) = match service.forecast_beyond_downtime() {
             Some(failed) => {
                 let range = Spread::from(failed).percent(language);
@@ -114,12 +114,12 @@ fn headline(
             None if is_stated => (
                 Tone::Neutral,
                 message("run-forecast-downtime"),
-                forecast::mean_downtime(found),
+                forecast::mean_downtime(forecast),
             ),
             None => (
                 Tone::Neutral,
                 message("run-forecast"),
-                forecast::mean_downtime(found),
+                forecast::mean_downtime(forecast),
             ),
         };
         let sentence = (sentence.value("subject", subject).value("mean", mean))
@@ -198,7 +198,7 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
     for (title, cell) in extras {
         let cells: Vec<_> = services
             .iter()
-            .map(|(_, one)| cell(summary, one, language))
+            .map(|(_, service)| cell(summary, service, language))
             .collect();
         if cells.iter().any(Option::is_some) {
             header.push(title);
@@ -206,8 +206,8 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
         }
     }
     rows.insert(0, header.iter().map(|title| summary.text(title)).collect());
-    // Nines repeat the availability, so they go first where the line is too narrow; then outages.
-    // Of a forecast, the availability is the wider of the two; then the interval goes.
+    // If the line is too narrow, drop the nines, which repeat the availability, then the outages.
+    // For a forecast, drop the availability, which is the wider of the two, then the interval.
     design::drop_to_fit(&mut rows, if has_forecast { &[1, 4, 1] } else { &[2, 4] });
     SummaryTable {
         header: rows.remove(0),
@@ -238,8 +238,8 @@ fn without_services(summary: &mut Summary, outcome: &RunOutcome) {
         design::interval_header(outcome.confidence),
     ];
     let rows = outcome.tally_means.iter();
-    let rows = rows.map(|(name, found)| {
-        let (mean, interval) = numbers::plain(&found.mean);
+    let rows = rows.map(|(name, tally)| {
+        let (mean, interval) = numbers::plain(&tally.mean);
         vec![shortened(name), mean, interval]
     });
     summary.table(SummaryTable {
@@ -253,7 +253,7 @@ fn without_services(summary: &mut Summary, outcome: &RunOutcome) {
 /// What availability does not show: overload, lost writes and statistics.
 fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
     let mut services = outcome.services.iter();
-    let loses_requests = services.any(|(_, one)| one.failures_beyond_downtime().is_some());
+    let loses_requests = services.any(|(_, service)| service.failures_beyond_downtime().is_some());
     let overload = outcome.load.as_ref().map(|nodes| nodes.overload);
     if let Some(share) = overload.filter(|share| loses_requests && share.estimate > 0.0) {
         summary.finding(&message("run-overload").value("share", digits::percent(&share)));
@@ -273,7 +273,7 @@ fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
     }
     if !outcome.services.is_empty() && !outcome.tally_means.is_empty() {
         let means = outcome.tally_means.iter();
-        let means = means.map(|(name, found)| format!("{name} {}", numbers::plain(&found.mean).0));
+        let means = means.map(|(name, tally)| format!("{name} {}", numbers::plain(&tally.mean).0));
         summary.finding(&message("run-means").value("list", listed(&Vec::from_iter(means))));
     }
 }

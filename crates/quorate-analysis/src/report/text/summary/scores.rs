@@ -31,7 +31,7 @@ pub struct Space<'a> {
     pub values: &'a dyn Fn(usize) -> Vec<String>,
 }
 
-/// A column of the rows, turned so that less is better.
+/// A column of the rows, oriented so that lower is better.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Measure(&'static str);
 
@@ -57,7 +57,7 @@ impl Measure {
         self.0 == REQUESTS
     }
 
-    /// Its name if, of `all` services, so many have no requests to count.
+    /// Its name when `without_demand` of `all` services have no requests to count.
     pub fn name_among(self, without_demand: usize, all: usize) -> Diagnostic {
         match without_demand {
             0 => self.name(),
@@ -128,7 +128,7 @@ pub fn key(value: &Estimate) -> f64 {
 
 /// The larger of two uncertain values: either may be the larger one in truth.
 fn maximum(a: Estimate, b: Estimate) -> Estimate {
-    match [a, b].into_iter().find(|one| key(one).is_infinite()) {
+    match [a, b].into_iter().find(|value| key(value).is_infinite()) {
         Some(unknown) => unknown,
         None => Estimate {
             estimate: a.estimate.max(b.estimate),
@@ -210,12 +210,12 @@ impl<'a> Scores<'a> {
             lacks_means: false,
             hides_failed_requests,
         };
-        let mut known: HashMap<Vec<String>, usize> = HashMap::new();
+        let mut indices: HashMap<Vec<String>, usize> = HashMap::new();
         let mut current = None;
         each(&mut |point, row| {
             let setting = match current {
                 Some((last, setting)) if last == point => setting,
-                _ => scores.begin_point(row, &mut known),
+                _ => scores.begin_point(row, &mut indices),
             };
             current = Some((point, setting));
             scores.add(setting, point, row);
@@ -224,7 +224,7 @@ impl<'a> Scores<'a> {
     }
 
     /// Counts a point, and returns the index of its setting, which may be the next free one.
-    fn begin_point(&mut self, row: &Row, known: &mut HashMap<Vec<String>, usize>) -> usize {
+    fn begin_point(&mut self, row: &Row, indices: &mut HashMap<Vec<String>, usize>) -> usize {
         self.finished += 1;
         self.lacks_means |= row.lacks_mean();
         self.points_with_warnings += usize::from(row.has_warnings());
@@ -237,14 +237,19 @@ impl<'a> Scores<'a> {
             .enumerate()
             .filter(|(path, _)| !self.conditions.contains(path));
         let chosen = chosen.map(|(_, value)| value.to_owned()).collect();
-        *known.entry(chosen).or_insert(self.settings.len())
+        *indices.entry(chosen).or_insert(self.settings.len())
     }
 
     fn add(&mut self, setting: usize, point: usize, row: &Row) {
-        let known = self.services.iter().position(|name| name == row.service());
-        let service = known.unwrap_or_else(|| {
-            let mut all = self.space.scenarios.iter().flat_map(|one| &one.services);
-            let has_demand = all.any(|one| one.name == row.service() && one.demand.is_some());
+        let index = self.services.iter().position(|name| name == row.service());
+        let service = index.unwrap_or_else(|| {
+            let mut all = self
+                .space
+                .scenarios
+                .iter()
+                .flat_map(|design| &design.services);
+            let has_demand =
+                all.any(|service| service.name == row.service() && service.demand.is_some());
             (self.lacks_requests).push(self.measure.is_of_requests() && !has_demand);
             self.services.push(row.service().to_owned());
             self.services.len() - 1
@@ -264,8 +269,9 @@ impl<'a> Scores<'a> {
         if setting.results.len() <= service {
             setting.results.resize(service + 1, None);
         }
-        let known = setting.results[service];
-        setting.results[service] = Some(known.map_or(value, |known| maximum(known, value)));
+        let previous = setting.results[service];
+        setting.results[service] =
+            Some(previous.map_or(value, |previous| maximum(previous, value)));
         if key(&value) > key(&setting.worst.0) {
             (setting.point, setting.worst.1) = (point, service);
             (setting.forecast, setting.recovery) = (self.measure.forecast(row), recovery(row));
@@ -282,7 +288,8 @@ impl<'a> Scores<'a> {
     pub fn label(&self, service: usize, language: Language) -> &str {
         let of = |service: usize| {
             let name = self.services[service].as_str();
-            let mut labels = (self.space.scenarios.iter()).map(|one| one.label(name, language));
+            let mut labels =
+                (self.space.scenarios.iter()).map(|design| design.label(name, language));
             labels.find(|label| *label != name).unwrap_or(name)
         };
         let label = of(service);
@@ -310,7 +317,9 @@ impl<'a> Scores<'a> {
     }
 
     pub fn has_forecast(&self) -> bool {
-        self.settings.iter().any(|one| one.forecast.is_some())
+        self.settings
+            .iter()
+            .any(|setting| setting.forecast.is_some())
     }
 
     pub fn is_complete(&self) -> bool {
@@ -326,11 +335,13 @@ impl<'a> Scores<'a> {
         };
         let bar = results()
             .flatten()
-            .map(|one| one.high)
+            .map(|value| value.high)
             .fold(f64::INFINITY, f64::min);
         // Exact results that differ by rounding are equal.
-        let is_unbeaten = |one: Estimate| one.low * (1.0 - 1e-6) <= bar;
-        results().map(|one| one.is_some_and(is_unbeaten)).collect()
+        let is_unbeaten = |value: Estimate| value.low * (1.0 - 1e-6) <= bar;
+        results()
+            .map(|value| value.is_some_and(is_unbeaten))
+            .collect()
     }
 
     pub fn cost(&self, setting: &Setting) -> Option<f64> {

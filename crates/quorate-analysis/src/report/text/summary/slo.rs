@@ -39,13 +39,13 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
         .first()
         .and_then(|line| Some((line.service, report.latency(line.service)?)));
     if let Some((service, budget)) = worst {
-        let found = budget.target.about("slo-in-time");
-        let found = found.value(
+        let sentence = budget.target.about("slo-in-time");
+        let sentence = sentence.value(
             "in_time",
             targets::availability(&budget.missed_share, budget.target.share),
         );
         summary.finding(
-            &found
+            &sentence
                 .value("p99", latency(budget.p99_s))
                 .value("is_central", has_ranges),
         );
@@ -79,11 +79,11 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
     };
     summary.table(table);
     let diagnostics = || report.diagnostics.iter();
-    for note in diagnostics().filter(|one| one.is("horizon-below-month")) {
+    for note in diagnostics().filter(|note| note.is("horizon-below-month")) {
         summary.caution(note);
     }
     targets::caution_if_static(&mut summary, design);
-    let applies = |one: &&Diagnostic| lines.iter().any(|line| one.concerns(line.service));
+    let applies = |note: &&Diagnostic| lines.iter().any(|line| note.concerns(line.service));
     targets::add_cautions(
         &mut summary,
         diagnostics().filter(applies),
@@ -105,7 +105,7 @@ fn at_central_values(
 ) -> Table {
     if let Some(objective) = lines.first() {
         let name = objective.service;
-        let budgets = || lines.iter().map(|one| one.month.budget_used);
+        let budgets = || lines.iter().map(|line| line.month.budget_used);
         let exceeded = budgets().filter(|used| used.low > 1.0).count();
         let is_known = objective.month.breach_probability.estimate.is_finite();
         let tone = match exceeded {
@@ -210,8 +210,8 @@ fn over_ranges(
         }
         let headline = match objective.expected(language) {
             Some((range, odds)) => (objective.latency)
-                .map_or(message("slo-forecast"), |one| {
-                    one.about("slo-forecast-latency")
+                .map_or(message("slo-forecast"), |goal| {
+                    goal.about("slo-forecast-latency")
                 })
                 .value("is_time", objective.measure == TIME)
                 .value("range", range)
@@ -231,7 +231,9 @@ fn over_ranges(
     let row = |objective: &Line<'_>| {
         let name = objective.service;
         let (range, odds) = objective.expected(language).unzip();
-        let [month, _, year] = objective.risks().map(|it| it.as_ref().map(digits::percent));
+        let [month, _, year] = objective
+            .risks()
+            .map(|risk| risk.as_ref().map(digits::percent));
         let cells = [
             Some(shortened(design.label(name, language))),
             Some(target_cell(objective)),

@@ -21,7 +21,7 @@ pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summ
     let language = wording.language();
     let design = &report.design.clone().unwrap_or_default();
     let service = design.label(&report.service, language);
-    let has = |code: &str| report.diagnostics.iter().any(|one| one.is(code));
+    let has = |code: &str| report.diagnostics.iter().any(|note| note.is(code));
     let about = |code: &str| {
         message(code)
             .value("service", service)
@@ -76,7 +76,7 @@ pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summ
         _ => (Tone::Undecided, about("solve-undecided"), closest),
     };
     summary.verdict(tone, &headline);
-    figures.iter().for_each(|one| summary.verdict(tone, one));
+    figures.iter().for_each(|text| summary.verdict(tone, text));
     summary.table(table(report, &summary, wording));
     if let Some(kind) = report
         .binding
@@ -125,14 +125,14 @@ fn value(written: &str) -> String {
 /// The settings of the answer, each with its present value.
 fn new_values(report: &SolveForReport, wording: Wording) -> Diagnostic {
     let mut values = Vec::new();
-    for one in &report.turned {
-        let then = one.then.as_deref().unwrap_or(&one.now);
-        let sentence = match then == one.now {
+    for setting in &report.turned {
+        let then = setting.then.as_deref().unwrap_or(&setting.now);
+        let sentence = match then == setting.now {
             true => message("solve-value-unchanged"),
-            false => message("solve-value").value("now", value(&one.now)),
+            false => message("solve-value").value("now", value(&setting.now)),
         };
-        let sentence = sentence.value("setting", settings::name(&one.path, wording.language()));
-        values.push((then == one.now, sentence.value("value", value(then))));
+        let sentence = sentence.value("setting", settings::name(&setting.path, wording.language()));
+        values.push((then == setting.now, sentence.value("value", value(then))));
     }
     values.order_by_key(|(is_unchanged, _)| *is_unchanged);
     let values = Vec::from_iter(values.into_iter().map(|(_, sentence)| sentence));
@@ -152,17 +152,17 @@ fn cell<'a>(
     let values = report
         .turned
         .iter()
-        .map(|one| (one, value_of(&one.path).unwrap_or(&one.now)));
+        .map(|setting| (setting, value_of(&setting.path).unwrap_or(&setting.now)));
     let values = Vec::from_iter(values);
     match &values[..] {
-        [(one, _)] if one.path == LOAD_SCALE => {
+        [(setting, _)] if setting.path == LOAD_SCALE => {
             let scaled = message("solve-factor").value("factor", solve_for::rate(factor));
             scaled.text(wording)
         }
         [(_, only)] => value(only),
         _ if report.is_count() => {
-            let sizes = values.iter().map(|(one, count)| {
-                let group = one
+            let sizes = values.iter().map(|(setting, count)| {
+                let group = setting
                     .path
                     .trim_start_matches("node.")
                     .trim_end_matches(".count");
@@ -179,16 +179,19 @@ fn cell<'a>(
 fn tried_value(report: &SolveForReport, tried: &TriedReport, wording: Wording) -> String {
     let value_of = |path: &str| {
         let mut set = tried.set.iter();
-        set.find_map(|one| one.strip_prefix(path)?.strip_prefix('='))
+        set.find_map(|entry| entry.strip_prefix(path)?.strip_prefix('='))
     };
     cell(report, tried.at, value_of, wording)
 }
 
 /// The least and the greatest factor by which the answer changes a setting.
 fn applied_factors(report: &SolveForReport) -> Option<(f64, f64)> {
-    let changed = report.turned.iter().filter_map(|one| {
-        let then = one.then.as_deref().filter(|then| *then != one.now)?;
-        Some(settings::ratio(&one.now, then))
+    let changed = report.turned.iter().filter_map(|setting| {
+        let then = setting
+            .then
+            .as_deref()
+            .filter(|then| *then != setting.now)?;
+        Some(settings::ratio(&setting.now, then))
     });
     let factors: Vec<f64> = changed.collect::<Option<_>>()?;
     let extreme = |pick: fn(f64, f64) -> f64| factors.iter().copied().reduce(pick);
@@ -200,9 +203,9 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
     let row = |value: String,
                [bad, down]: [Estimate; 2],
                missed: Option<Estimate>,
-               known: Option<Diagnostic>| {
+               verdict: Option<Diagnostic>| {
         let status = TargetStatus::of(&report.judged(bad, missed), report.target);
-        let result = known.unwrap_or_else(|| match status {
+        let result = verdict.unwrap_or_else(|| match status {
             TargetStatus::Met => message("target-met"),
             TargetStatus::Missed => message("target-not-met"),
             TargetStatus::Undecided => message("target-undecided"),
@@ -221,7 +224,7 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
     let answer = report.at.zip(report.unavailability).map(|(at, down)| {
         let value_of = |path: &str| {
             let mut turned = report.turned.iter();
-            turned.find(|one| one.path == path)?.then.as_deref()
+            turned.find(|setting| setting.path == path)?.then.as_deref()
         };
         let factors = applied_factors(report).filter(|_| !report.is_count() && !report.is_of_load);
         let at = factors.map_or(at.estimate, |(low, high)| (low + high) / 2.0);
@@ -254,8 +257,8 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
         // The search ends with several runs at almost the same value.
         let is_near = |at: f64| !report.is_count() && (tried.at / at - 1.0).abs() < near;
         let value = tried_value(report, tried, wording);
-        let mut known = rows.iter().chain(&answer);
-        if !known.any(|(at, row)| is_near(*at) || row[0] == value) {
+        let mut listed = rows.iter().chain(&answer);
+        if !listed.any(|(at, row)| is_near(*at) || row[0] == value) {
             rows.push((
                 tried.at,
                 row(
@@ -272,7 +275,7 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
     }
     let centre = answer.as_ref().map(|(at, _)| *at);
     let centre = centre
-        .or(report.closest().map(|(one, _)| one.at))
+        .or(report.closest().map(|(trial, _)| trial.at))
         .unwrap_or(1.0);
     rows.order_by(|(a, _), (b, _)| (a / centre).ln().abs().total_cmp(&(b / centre).ln().abs()));
     rows.truncate(ROWS);
@@ -285,7 +288,7 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
         Some(message("column-downtime")),
         Some(message("target-column-result")),
     ];
-    let header = Vec::from_iter(header.iter().flatten().map(|one| summary.text(one)));
+    let header = Vec::from_iter(header.iter().flatten().map(|text| summary.text(text)));
     SummaryTable {
         numeric: (1..header.len() - 1).collect(),
         header,

@@ -75,7 +75,9 @@ pub(super) fn busiest_day(busiest: BusiestDay) -> Diagnostic {
 
 /// The reason why a latency objective cannot be met, if there is one.
 pub(super) fn unreachable(diagnostics: &[Diagnostic]) -> Option<&Diagnostic> {
-    diagnostics.iter().find(|one| one.is("latency-unreachable"))
+    diagnostics
+        .iter()
+        .find(|note| note.is("latency-unreachable"))
 }
 
 /// The header of a column of availabilities.
@@ -109,22 +111,22 @@ pub(super) fn add_cautions<'a>(
     design: &Description,
     language: Language,
 ) {
-    let matters = |one: &&Diagnostic| {
+    let matters = |note: &&Diagnostic| {
         // The verdict has said that an objective is unreachable.
-        one.severity != Severity::Note && !one.is("latency-unreachable")
-            || one.is("target-service-applies")
-            || IMPORTANT_NOTES.contains(&one.code.as_str()) && !one.is_about_input()
+        note.severity != Severity::Note && !note.is("latency-unreachable")
+            || note.is("target-service-applies")
+            || IMPORTANT_NOTES.contains(&note.code.as_str()) && !note.is_about_input()
     };
     let mut merged: Vec<Diagnostic> = Vec::new();
     for warning in diagnostics.into_iter().filter(matters) {
-        let alike = merged.iter_mut().find(|known| known.code == warning.code);
-        match alike.filter(|_| short_form(warning).is_some()) {
-            Some(known) => known.services.extend(warning.services.iter().cloned()),
+        let same_code = merged.iter_mut().find(|other| other.code == warning.code);
+        match same_code.filter(|_| short_form(warning).is_some()) {
+            Some(other) => other.services.extend(warning.services.iter().cloned()),
             None => merged.push(warning.clone()),
         }
     }
     // Warnings about the input were printed when it was read.
-    merged.order_by_key(|one| one.is_about_input() && !is_unplaced_demand(one));
+    merged.order_by_key(|note| note.is_about_input() && !is_unplaced_demand(note));
     for warning in merged {
         let names = warning.services.iter();
         let mut labels: Vec<&str> = names.map(|name| design.label(name, language)).collect();
@@ -143,8 +145,8 @@ pub(super) fn add_cautions<'a>(
 
 /// Says that the load may be on the wrong nodes, ahead of what follows from that.
 pub(super) fn caution_if_demand_unplaced(summary: &mut Summary, diagnostics: &[Diagnostic]) {
-    let warnings = diagnostics.iter().filter(|one| is_unplaced_demand(one));
-    warnings.for_each(|one| summary.caution(one));
+    let warnings = diagnostics.iter().filter(|note| is_unplaced_demand(note));
+    warnings.for_each(|note| summary.caution(note));
 }
 
 /// Says that the figures of a static k-of-n model are no basis for a decision.

@@ -21,7 +21,7 @@ const ONE_LINE: usize = 68;
 /// The display name of a service.
 pub type Labels<'a> = &'a dyn Fn(&str) -> String;
 
-/// The order in which entries get a place, if not all fit.
+/// The priority of an entry, if not all fit.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
     /// The last change of a service. It is shown even if it does not fit.
@@ -50,29 +50,29 @@ pub(super) fn entries(
 ) -> Vec<Entry> {
     let mut entries = Vec::new();
     let mut kinds = Vec::new();
-    for one in timeline.incidents() {
-        let rank = match kinds.iter().filter(|kind| **kind == one.kind).count() {
-            _ if one.kind == IncidentKind::SplitBrainEnd => Rank::Detail,
+    for event in timeline.incidents() {
+        let rank = match kinds.iter().filter(|kind| **kind == event.kind).count() {
+            _ if event.kind == IncidentKind::SplitBrainEnd => Rank::Detail,
             0 => Rank::Essential,
             1..LEADING => Rank::Explanation,
             _ => Rank::Detail,
         };
-        kinds.extend((rank != Rank::Detail).then_some(one.kind));
+        kinds.extend((rank != Rank::Detail).then_some(event.kind));
         entries.push(Entry {
-            t_s: one.t_s,
+            t_s: event.t_s,
             rank,
-            kind: incident_kind(one),
-            text: incident(one, language),
+            kind: incident_kind(event),
+            text: incident(event, language),
         });
     }
     entries.extend(service_entries(timeline, services, labels, language));
-    let mut told = Vec::new();
+    let mut reported = Vec::new();
     for rule in timeline.rules(services).filter(|rule| !rule.at_end) {
-        let is_leading = told.len() < LEADING && !told.contains(&&rule.says);
-        told.extend(is_leading.then_some(&rule.says));
+        let is_leading = reported.len() < LEADING && !reported.contains(&&rule.says);
+        reported.extend(is_leading.then_some(&rule.says));
         entries.push(Entry {
             t_s: rule.t_s,
-            rank: match (is_leading, told.len()) {
+            rank: match (is_leading, reported.len()) {
                 (true, 1) => Rank::Change,
                 (true, _) => Rank::Explanation,
                 (false, _) => Rank::Detail,
@@ -94,15 +94,15 @@ fn service_entries(
     let mut changes: Vec<ServiceChange<'_>> = Vec::new();
     let mut final_times = Vec::new();
     for service in services {
-        let own = timeline.changes_of(service);
-        let begins_up = own.first().is_some_and(|first| first.state == "up");
-        let own = &own[usize::from(begins_up)..];
-        final_times.extend(own.last().map(|last| last.t_s));
-        changes.extend(own);
+        let history = timeline.changes_of(service);
+        let begins_up = history.first().is_some_and(|first| first.state == "up");
+        let history = &history[usize::from(begins_up)..];
+        final_times.extend(history.last().map(|last| last.t_s));
+        changes.extend(history);
     }
     changes.order_by(|a, b| a.t_s.total_cmp(&b.t_s).then(a.state.cmp(b.state)));
     let of_state = |group: &[ServiceChange<'_>]| {
-        let names = group.iter().map(|one| labels(one.service)).collect();
+        let names = group.iter().map(|change| labels(change.service)).collect();
         let state = said(&state(group[0].state, group[0].success), language);
         format!("{}: {state}", at_most(names, language).join(", "))
     };
@@ -167,18 +167,18 @@ pub(super) fn add_fencing(summary: &mut Summary, incidents: &[Incident], languag
 /// The target of each fencing action. Assuming that a watchdog has acted is no action.
 pub(super) fn fenced(incidents: &[Incident]) -> impl Iterator<Item = &String> {
     let all = incidents.iter();
-    all.filter(|one| one.kind == IncidentKind::Fencing && !one.sentence.is("fencing-assumed"))
-        .flat_map(|one| &one.nodes)
+    all.filter(|event| event.kind == IncidentKind::Fencing && !event.sentence.is("fencing-assumed"))
+        .flat_map(|event| &event.nodes)
 }
 
 /// The seconds of writes that each part has lost, if any.
 pub(super) fn lost_writes(incidents: &[Incident]) -> Vec<(&str, f64)> {
     let mut totals: Vec<(&str, f64)> = Vec::new();
-    for one in incidents {
-        let Some(lost_s) = one.lost_s else { continue };
-        match totals.iter_mut().find(|(part, _)| *part == one.part) {
+    for event in incidents {
+        let Some(lost_s) = event.lost_s else { continue };
+        match totals.iter_mut().find(|(part, _)| *part == event.part) {
             Some((_, total)) => *total += lost_s,
-            None => totals.push((&one.part, lost_s)),
+            None => totals.push((&event.part, lost_s)),
         }
     }
     totals
@@ -187,8 +187,8 @@ pub(super) fn lost_writes(incidents: &[Incident]) -> Vec<(&str, f64)> {
 /// The parts in which a split brain has occurred.
 pub(super) fn split_brains(incidents: &[Incident]) -> Vec<&str> {
     let all = incidents.iter();
-    let all = all.filter(|one| one.kind == IncidentKind::SplitBrain);
-    let mut parts: Vec<&str> = all.map(|one| one.part.as_str()).collect();
+    let all = all.filter(|event| event.kind == IncidentKind::SplitBrain);
+    let mut parts: Vec<&str> = all.map(|event| event.part.as_str()).collect();
     parts.order();
     parts.dedup();
     parts
@@ -214,29 +214,29 @@ impl Layout {
         entries.order_by(|a, b| a.t_s.total_cmp(&b.t_s));
         let mut order: Vec<usize> = (0..entries.len()).collect();
         order.order_by_key(|index| entries[*index].rank);
-        let least = entries.iter().filter(|one| one.rank == Rank::Final);
-        let least = least.count().max(1);
-        order.truncate(self.max_lines.max(least));
+        let min_rows = entries.iter().filter(|entry| entry.rank == Rank::Final);
+        let min_rows = min_rows.count().max(1);
+        order.truncate(self.max_lines.max(min_rows));
         loop {
             let mut is_shown = vec![false; entries.len()];
             order.iter().for_each(|index| is_shown[*index] = true);
             summary.table(self.table(&summary, &entries, &is_shown));
             let lines = summary.render(Some("quorate"), false).lines().count();
-            if lines <= self.max_lines || order.len() <= least {
+            if lines <= self.max_lines || order.len() <= min_rows {
                 return summary;
             }
             // Entries are rarely taller than 8 lines, and a long timeline takes few rounds.
             let surplus = (lines - self.max_lines).div_ceil(8);
-            order.truncate(order.len().saturating_sub(surplus).max(least));
+            order.truncate(order.len().saturating_sub(surplus).max(min_rows));
         }
     }
 
     fn table(&self, summary: &Summary, entries: &[&Entry], is_shown: &[bool]) -> SummaryTable {
-        let row = |one: &&Entry| {
+        let row = |entry: &&Entry| {
             vec![
-                (self.time)(one.t_s),
-                summary.text(&one.kind),
-                one.text.clone(),
+                (self.time)(entry.t_s),
+                summary.text(&entry.kind),
+                entry.text.clone(),
             ]
         };
         let (mut rows, mut hidden, mut rest) = (Vec::new(), 0, entries);

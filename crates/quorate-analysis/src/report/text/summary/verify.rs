@@ -9,38 +9,39 @@ use crate::sort::Sort;
 
 const MAX_LINES: usize = 30;
 
-pub fn of(found: &Verification, wording: Wording) -> Summary {
+pub fn of(result: &Verification, wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, MAX_LINES);
-    let (answering, silent): (Vec<&EngineReport>, Vec<_>) = found
+    let (answering, silent): (Vec<&EngineReport>, Vec<_>) = result
         .engines
         .iter()
         .partition(|report| report.method.is_some());
-    let names = |reports: &[&EngineReport]| Vec::from_iter(reports.iter().map(|one| one.engine));
-    let disputed = found
+    let names =
+        |reports: &[&EngineReport]| Vec::from_iter(reports.iter().map(|report| report.engine));
+    let disputed = result
         .comparisons
         .iter()
-        .filter(|one| !one.disagree.is_empty());
-    let (tone, verdict) = if !found.agrees {
+        .filter(|check| !check.disagree.is_empty());
+    let (tone, verdict) = if !result.agrees {
         (
             Tone::Bad,
             message("verify-disagree").value("count", disputed.count()),
         )
-    } else if found.comparisons.is_empty() {
+    } else if result.comparisons.is_empty() {
         (Tone::Undecided, message("verify-nothing"))
-    } else if found.interrupted {
+    } else if result.interrupted {
         (Tone::Undecided, message("verify-agree"))
     } else {
         (Tone::Good, message("verify-agree"))
     };
     let verdict = verdict
-        .value("design", &found.scenario)
+        .value("design", &result.scenario)
         .value("engines", names(&answering));
-    summary.verdict(tone, &verdict.value("total", found.comparisons.len()));
-    if found.interrupted {
+    summary.verdict(tone, &verdict.value("total", result.comparisons.len()));
+    if result.interrupted {
         summary.verdict(Tone::Undecided, &message("verify-partial"));
     }
-    summary.table(table(&summary, found, &names(&answering)));
-    if !found.agrees {
+    summary.table(table(&summary, result, &names(&answering)));
+    if !result.agrees {
         summary.finding(&message("verify-report-it"));
     }
     if !silent.is_empty() {
@@ -51,7 +52,7 @@ pub fn of(found: &Verification, wording: Wording) -> Summary {
     }
     for report in answering {
         let matters =
-            |one: &&Diagnostic| one.severity != Severity::Note || one.is("chain-approximate");
+            |note: &&Diagnostic| note.severity != Severity::Note || note.is("chain-approximate");
         for warning in report.diagnostics.iter().filter(matters) {
             let short = design::short_form(warning).filter(|_| !warning.services.is_empty());
             let short = short.map(|short| short.value("subject", listed(&warning.services)));
@@ -62,9 +63,9 @@ pub fn of(found: &Verification, wording: Wording) -> Summary {
     summary
 }
 
-fn table(summary: &Summary, found: &Verification, engines: &[&str]) -> SummaryTable {
-    let mut comparisons: Vec<&Comparison> = found.comparisons.iter().collect();
-    comparisons.order_by_key(|one| one.disagree.is_empty());
+fn table(summary: &Summary, result: &Verification, engines: &[&str]) -> SummaryTable {
+    let mut comparisons: Vec<&Comparison> = result.comparisons.iter().collect();
+    comparisons.order_by_key(|check| check.disagree.is_empty());
     let row = |comparison: &Comparison| {
         let is_downtime = comparison.quantity == "unavailability";
         let quantity = match comparison.quantity {
@@ -73,7 +74,10 @@ fn table(summary: &Summary, found: &Verification, engines: &[&str]) -> SummaryTa
             _ => message("column-mean"),
         };
         let cell = |engine: &&str| {
-            let finding = comparison.found.iter().find(|one| one.engine == *engine);
+            let finding = comparison
+                .found
+                .iter()
+                .find(|entry| entry.engine == *engine);
             finding.map_or("-".to_owned(), |finding| match is_downtime {
                 true => digits::duration(&design::yearly(finding.value)),
                 false => digits::number(&finding.value),
@@ -97,7 +101,7 @@ fn table(summary: &Summary, found: &Verification, engines: &[&str]) -> SummaryTa
             .map(|&engine| engine.to_owned())
             .chain([String::new()]),
     );
-    let level = trimmed_percent((found.confidence * 1e4).floor() / 1e4);
+    let level = trimmed_percent((result.confidence * 1e4).floor() / 1e4);
     SummaryTable {
         header,
         rows: comparisons.into_iter().map(row).collect(),
