@@ -49,7 +49,7 @@ pub struct AdviceReport {
     pub simulated_years: f64,
     /// Confidence level of all intervals.
     pub confidence: f64,
-    /// Was it stopped before it was complete?
+    /// Whether it was stopped before it was complete.
     pub interrupted: bool,
     /// The currency of costs.
     pub currency: String,
@@ -65,14 +65,13 @@ pub struct AdviceReport {
     /// Its forecasts without any change, if the design has ranges.
     #[serde(flatten)]
     pub forecast: Option<DesignForecast>,
-    /// How the downtime of that service was found, what is doubtful about it, and why it is the
-    /// one.
+    /// How that service was chosen and its downtime estimated, with any caveats.
     pub notes: Vec<String>,
     /// The services of the design as it is.
     #[serde(serialize_with = "in_order")]
     #[serde(default, deserialize_with = "saved::in_order")]
     pub baseline: Vec<(String, Now)>,
-    /// The changes, the most worth first; then those that could not be tried.
+    /// The changes, the largest saving first; then those that could not be tried.
     pub changes: Vec<ChangeReport>,
     /// The id of [`Self::recommended`], for programs that read JSON.
     #[serde(default)]
@@ -123,11 +122,11 @@ pub struct ChangeReport {
     pub set: Vec<String>,
     /// Where nodes were added or removed.
     pub placement: Vec<String>,
-    /// Could it be tried?
+    /// Whether it could be tried.
     pub applies: bool,
     /// Replications simulated for it: fewer if they already decided its saving.
     pub replications: u64,
-    /// Why not, where it could not.
+    /// The reason if it could not be tried.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub because: Option<String>,
     /// The service by which it is ranked.
@@ -184,8 +183,7 @@ impl AdviceReport {
         Some(&self.forecast.as_ref()?.expected.as_ref()?.causes)
     }
 
-    /// A report that ranks by one service: the one that is down for the longest time where
-    /// none is asked for.
+    /// Ranks the changes by one service; by default, the one with the most downtime.
     pub fn new(advice: Advice, service: Option<&str>, currency: &str) -> AdviceReport {
         let run = &advice.baseline;
         let is_chosen = service.is_none();
@@ -252,19 +250,28 @@ impl AdviceReport {
         if ranking.is_default_service {
             report.note_default_service();
         }
-        for one in &ranking.alternatives {
-            for change in report.changes.iter_mut().filter(|c| c.id == one.id) {
-                change.set = assignments(&one.set);
-                change.rejection = one.rejection().cloned();
-                change.data_risk.clone_from(&one.data_risk);
-                change.placement = one.placement.iter().map(ToString::to_string).collect();
+        for alternative in &ranking.alternatives {
+            for change in report
+                .changes
+                .iter_mut()
+                .filter(|change| change.id == alternative.id)
+            {
+                change.set = assignments(&alternative.set);
+                change.rejection = alternative.rejection().cloned();
+                change.data_risk.clone_from(&alternative.data_risk);
+                change.placement = alternative
+                    .placement
+                    .iter()
+                    .map(ToString::to_string)
+                    .collect();
             }
         }
         report.forecast = ranking.over_ranges.baseline;
         report.diagnose(ranking.over_ranges.diagnostics);
         for (id, effect) in ranking.over_ranges.changes {
-            let is_it = |one: &&mut ChangeReport| one.id == id && one.over_ranges.is_none();
-            if let Some(change) = report.changes.iter_mut().find(is_it) {
+            let matches =
+                |change: &&mut ChangeReport| change.id == id && change.over_ranges.is_none();
+            if let Some(change) = report.changes.iter_mut().find(matches) {
                 change.over_ranges = Some(effect);
             }
         }
@@ -276,8 +283,8 @@ impl AdviceReport {
         if !report.interrupted {
             let is_needed = ranking.is_selection || !report.changes.iter().any(ChangeReport::helps);
             let alternatives = ranking.alternatives.iter();
-            let mut required = alternatives.filter(|one| one.has_to_run(is_needed));
-            report.failure = required.find_map(|one| report.failure_of(one));
+            let mut required = alternatives.filter(|alternative| alternative.has_to_run(is_needed));
+            report.failure = required.find_map(|alternative| report.failure_of(alternative));
         }
         report
     }
@@ -299,7 +306,10 @@ impl AdviceReport {
     }
 
     fn failure_of(&self, alternative: &Alternative) -> Option<Diagnostic> {
-        let mut changes = self.changes.iter().filter(|one| one.id == alternative.id);
+        let mut changes = self
+            .changes
+            .iter()
+            .filter(|change| change.id == alternative.id);
         let reason = changes.find_map(|change| change.because.as_deref())?;
         let failure = Diagnostic::error("advise-change-failed").value("id", &alternative.id);
         Some(match alternative.rejection() {
@@ -323,9 +333,9 @@ pub(crate) fn gain(
 
 impl ChangeReport {
     fn of(tried: &Tried, service: &str, ranked_by: Meaning) -> ChangeReport {
-        let worth: &[Worth] = tried.found.as_deref().unwrap_or_default();
-        let asked = worth.iter().find(|worth| worth.service == service);
-        let saved = asked.map(|worth| worth.saved_minutes);
+        let effects: &[Worth] = tried.found.as_deref().unwrap_or_default();
+        let ranked = effects.iter().find(|effect| effect.service == service);
+        let saved = ranked.map(|effect| effect.saved_minutes);
         let saved_failed_share = tried.requests.map(|requests| requests.saved_share);
         let gain = gain(ranked_by, saved, saved_failed_share);
         let per_minute = gain
@@ -347,25 +357,25 @@ impl ChangeReport {
             replications: tried.replications,
             because: tried.found.as_ref().err().cloned(),
             service: service.to_owned(),
-            downtime_minutes_per_year: asked.map(|worth| worth.downtime_minutes),
+            downtime_minutes_per_year: ranked.map(|effect| effect.downtime_minutes),
             saved_minutes_per_year: saved,
             cost_per_year: tried.cost_per_year,
             net_saving_per_year: None,
             cost_per_minute: per_minute.map(|(saved, cost)| cost / saved.estimate),
-            services: worth
+            services: effects
                 .iter()
-                .map(|worth| {
+                .map(|effect| {
                     let change = ServiceChange {
-                        downtime_minutes_per_year: worth.downtime_minutes,
-                        saved_minutes_per_year: worth.saved_minutes,
+                        downtime_minutes_per_year: effect.downtime_minutes,
+                        saved_minutes_per_year: effect.saved_minutes,
                     };
-                    (worth.service.clone(), change)
+                    (effect.service.clone(), change)
                 })
                 .collect(),
         }
     }
 
-    /// Where it stands: by what it saves; what could not be tried comes last.
+    /// The sort key. Changes that could not be tried come last.
     fn saved(&self) -> f64 {
         self.gain.map_or(f64::NEG_INFINITY, |saved| saved.estimate)
     }
@@ -382,13 +392,13 @@ impl ChangeReport {
     }
 
     /// The other services whose saving passes a test.
-    pub(crate) fn names<'c>(&'c self, what: impl Fn(&Estimate) -> bool + 'c) -> Vec<&'c str> {
+    pub(crate) fn names<'c>(&'c self, test: impl Fn(&Estimate) -> bool + 'c) -> Vec<&'c str> {
         let others = self
             .services
             .iter()
             .filter(|(name, _)| *name != self.service);
         others
-            .filter(|(_, change)| what(&change.saved_minutes_per_year))
+            .filter(|(_, change)| test(&change.saved_minutes_per_year))
             .map(|(name, _)| name.as_str())
             .collect()
     }
@@ -409,10 +419,10 @@ pub fn csv(report: &AdviceReport) -> String {
         "failed_high",
     ]);
     for change in &report.changes {
-        for (service, worth) in &change.services {
+        for (service, effect) in &change.services {
             let mut row = Vec::from([&change.id, service].map(|text| csv_cell(text).into_owned()));
-            row.push(worth.downtime_minutes_per_year.estimate.to_string());
-            row.extend(target::cells(Some(worth.saved_minutes_per_year)));
+            row.push(effect.downtime_minutes_per_year.estimate.to_string());
+            row.extend(target::cells(Some(effect.saved_minutes_per_year)));
             row.push(
                 change
                     .cost_per_year

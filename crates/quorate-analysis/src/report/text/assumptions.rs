@@ -55,7 +55,7 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
     for entry in entries {
         let mut entry = entry.clone();
         let name = entry.values.remove("name");
-        match groups.iter_mut().find(|(known, _)| *known == entry) {
+        match groups.iter_mut().find(|(key, _)| *key == entry) {
             Some((_, names)) => names.extend(name),
             None => groups.push((entry, Vec::from_iter(name))),
         }
@@ -75,7 +75,7 @@ pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
     lines.chain(omitted(assumed, "", wording)).collect()
 }
 
-/// The same with the source of the rates and the omitted causes on one line.
+/// Like [`brief`], with the source of the rates and the omitted causes on one line.
 pub(crate) fn one_line(assumed: &Assumed, wording: Wording) -> Vec<String> {
     let Some(source) = source_of_rates(assumed) else {
         return brief(assumed, wording);
@@ -100,7 +100,7 @@ fn line(text: &Diagnostic, wording: Wording) -> String {
 fn omitted(assumed: &Assumed, start: &str, wording: Wording) -> Option<String> {
     use super::layout::{WIDTH, display_width};
     // Causes that only some designs lack come last.
-    let is_partial = |one: &&Diagnostic| one.values.contains_key(DESIGNS);
+    let is_partial = |entry: &&Diagnostic| entry.values.contains_key(DESIGNS);
     let (partial, common): (Vec<_>, Vec<_>) = assumed.not_modelled.iter().partition(is_partial);
     let causes = Vec::from_iter(common.into_iter().chain(partial).map(readable));
     let first = |count: usize| {
@@ -115,20 +115,20 @@ fn omitted(assumed: &Assumed, start: &str, wording: Wording) -> Option<String> {
         )
     };
     let fits = |line: &String| display_width(line) <= usize::from(WIDTH);
-    let fewest = usize::from(start.is_empty());
+    let min_count = usize::from(start.is_empty());
     let fitting = (1..=causes.len()).rev().map(first).find(fits);
-    fitting.or_else(|| (!causes.is_empty()).then(|| first(fewest)))
+    fitting.or_else(|| (!causes.is_empty()).then(|| first(min_count)))
 }
 
 /// The date of a growing demand, and a peak beyond the planning year, if all designs share them.
 fn dates_of_demand(assumed: &Assumed) -> impl Iterator<Item = Diagnostic> {
     let entries = assumed.assumptions.iter();
-    let common = entries.filter(|one| !one.values.contains_key(DESIGNS));
-    common.filter_map(|one| match one.code.as_str() {
-        "assumed-demand-today" => Some(message("assumptions-demand-today").value("text", one)),
-        "assumed-demand-series" => Some(message("assumptions-demand-series").value("text", one)),
+    let common = entries.filter(|entry| !entry.values.contains_key(DESIGNS));
+    common.filter_map(|entry| match entry.code.as_str() {
+        "assumed-demand-today" => Some(message("assumptions-demand-today").value("text", entry)),
+        "assumed-demand-series" => Some(message("assumptions-demand-series").value("text", entry)),
         "assumed-demand-after" | "assumed-demand-series-after" | "assumed-demand-later-peak" => {
-            Some(readable(one))
+            Some(readable(entry))
         }
         _ => None,
     })
@@ -137,7 +137,7 @@ fn dates_of_demand(assumed: &Assumed) -> impl Iterator<Item = Diagnostic> {
 /// How clients connect, if any service has a path.
 pub(crate) fn clients(assumed: &Assumed) -> Option<Diagnostic> {
     let mut entries = assumed.assumptions.clone();
-    entries.retain(|one| one.code.starts_with("assumed-clients-"));
+    entries.retain(|entry| entry.code.starts_with("assumed-clients-"));
     match &grouped(&entries)[..] {
         [] => None,
         [only] => Some(message("assumptions-clients").value("text", readable(only))),
@@ -147,9 +147,14 @@ pub(crate) fn clients(assumed: &Assumed) -> Option<Diagnostic> {
 
 /// Where the failure rates come from, if anything fails at random.
 fn source_of_rates(assumed: &Assumed) -> Option<Diagnostic> {
-    let with = |code: &'static str| assumed.assumptions.iter().filter(move |one| one.is(code));
+    let with = |code: &'static str| {
+        assumed
+            .assumptions
+            .iter()
+            .filter(move |entry| entry.is(code))
+    };
     let has = |code| with(code).next().is_some();
-    let profiles = with("assumed-profile-rates").filter_map(|one| one.values.get("profile"));
+    let profiles = with("assumed-profile-rates").filter_map(|entry| entry.values.get("profile"));
     let (profiles, mixed) = (
         Vec::from_iter(profiles),
         Vec::from_iter(with("assumed-mixed-rates")),
@@ -167,15 +172,20 @@ fn source_of_rates(assumed: &Assumed) -> Option<Diagnostic> {
     )
 }
 
-/// The same, and what the intervals cover.
+/// The source of the failure rates, and what the intervals cover.
 fn rates(assumed: &Assumed) -> Option<Diagnostic> {
-    let with = |code: &'static str| assumed.assumptions.iter().filter(move |one| one.is(code));
+    let with = |code: &'static str| {
+        assumed
+            .assumptions
+            .iter()
+            .filter(move |entry| entry.is(code))
+    };
     let has = |code| with(code).next().is_some();
     let Some(source) = source_of_rates(assumed) else {
         return has("assumed-central-values").then(|| message("assumptions-central-values-only"));
     };
     let text = if has("assumed-other-inputs-exact") {
-        let mut names = Vec::from_iter(with("assumed-range").map(|one| one.values.get("name")));
+        let mut names = Vec::from_iter(with("assumed-range").map(|entry| entry.values.get("name")));
         names.dedup();
         message("assumptions-with-ranges").value("count", names.len())
     } else if has("assumed-central-values") {

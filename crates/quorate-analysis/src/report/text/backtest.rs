@@ -30,10 +30,10 @@ pub(crate) fn some_of(names: impl IntoIterator<Item = String>) -> String {
 /// The nodes whose outages lie behind an outage of a service, each with its cause.
 pub(crate) fn causes(outage: &BacktestOutage) -> String {
     let mut causes: Vec<String> = Vec::new();
-    for one in &outage.caused_by {
-        let text = match &one.cause {
-            Some(cause) => format!("{} ({cause})", one.node),
-            None => one.node.clone(),
+    for fault in &outage.caused_by {
+        let text = match &fault.cause {
+            Some(cause) => format!("{} ({cause})", fault.node),
+            None => fault.node.clone(),
         };
         if !causes.contains(&text) {
             causes.push(text);
@@ -80,9 +80,9 @@ pub(crate) fn verdict(verdict: BacktestVerdict) -> Diagnostic {
 pub fn csv(result: &Backtest) -> String {
     let mut rows = Rows::new(["service", "start", "duration_s", "planned", "caused_by"]);
     for (name, service) in &result.services {
-        for one in &service.example.outages {
-            let (length, planned) = (one.duration_s.to_string(), one.planned.to_string());
-            let cells = [name, &one.start, &length, &planned, &causes(one)];
+        for outage in &service.example.outages {
+            let (length, planned) = (outage.duration_s.to_string(), outage.planned.to_string());
+            let cells = [name, &outage.start, &length, &planned, &causes(outage)];
             rows.add(cells.map(|cell| csv_cell(cell)));
         }
     }

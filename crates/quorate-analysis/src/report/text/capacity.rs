@@ -52,24 +52,24 @@ pub(crate) fn loss_label(lost: Lost) -> Diagnostic {
     }
 }
 
-fn bottleneck(one: &Bottleneck) -> Diagnostic {
-    match one.resource {
-        LimitedResource::Latency => message("capacity-of-latency").value("service", &one.service),
-        resource => (message("capacity-of-node").value("tier", &one.tier))
-            .value("node", &one.node)
+fn bottleneck(limit: &Bottleneck) -> Diagnostic {
+    match limit.resource {
+        LimitedResource::Latency => message("capacity-of-latency").value("service", &limit.service),
+        resource => (message("capacity-of-node").value("tier", &limit.tier))
+            .value("node", &limit.node)
             .value("is_cpu", resource == LimitedResource::Cpu),
     }
 }
 
-fn expansion(one: &Expansion) -> Diagnostic {
-    let text = match one.kind {
+fn expansion(step: &Expansion) -> Diagnostic {
+    let text = match step.kind {
         ExpansionKind::AddServers => message("capacity-add-servers"),
         ExpansionKind::LargerServers => message("capacity-larger-servers"),
         ExpansionKind::RaiseAutoscaleMax => message("capacity-raise-max"),
     };
-    (text.value("group", &one.group).value("total", one.total))
-        .value("servers", one.servers)
-        .value("size", one.size)
+    (text.value("group", &step.group).value("total", step.total))
+        .value("servers", step.servers)
+        .value("size", step.size)
 }
 
 fn nodes(names: &[String]) -> Diagnostic {
@@ -124,7 +124,7 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
         (ShortfallReason::ServiceDown, _) => (message("capacity-verdict-down").services(&row.down))
             .value("nodes", nodes(&row.lost_nodes)),
         (ShortfallReason::UnknownGrowth, _) => message("capacity-verdict-unknown-growth"),
-        (ShortfallReason::NoGrowth, _) if plan.growth_per_year.is_some_and(|one| one < 0.0) => {
+        (ShortfallReason::NoGrowth, _) if plan.growth_per_year.is_some_and(|rate| rate < 0.0) => {
             message("capacity-verdict-falls")
         }
         (ShortfallReason::NoGrowth, _) => message("capacity-verdict-no-growth"),
@@ -155,11 +155,11 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
             ..=0.0 => message("capacity-order-now"),
             days => message("capacity-order-by").value("days", days),
         };
-        let is_due = |one: &&Purchase| one.order_days <= first.order_days.max(0.0);
+        let is_due = |purchase: &&Purchase| purchase.order_days <= first.order_days.max(0.0);
         let due = plan.purchases.iter().filter(is_due).take(MOST_NAMED);
         all.push(order.value(
             "what",
-            Vec::from_iter(due.map(|one| expansion(&one.expansion))),
+            Vec::from_iter(due.map(|purchase| expansion(&purchase.expansion))),
         ));
     }
     let has_dates = plan.growth_per_year.is_some() || plan.first_shortfall_days > Some(0.0);
@@ -183,35 +183,35 @@ fn rate(per_s: f64) -> String {
 pub(crate) fn findings(plan: &CapacityPlan) -> Vec<Diagnostic> {
     let mut all = Vec::from_iter(plan.losses.iter().map(finding));
     let objectives = plan.planned_loss().into_iter().flat_map(|row| &row.latency);
-    if let Some(one) = objectives.min_by(|a, b| a.headroom.total_cmp(&b.headroom)) {
-        let text = match one.shortfall_days {
-            _ if percent(one.headroom) < 0.0 => message("capacity-latency-missed"),
+    if let Some(objective) = objectives.min_by(|a, b| a.headroom.total_cmp(&b.headroom)) {
+        let text = match objective.shortfall_days {
+            _ if percent(objective.headroom) < 0.0 => message("capacity-latency-missed"),
             Some(days) => message("capacity-latency-until").value("days", day(days)),
             None => message("capacity-latency-holds"),
         };
-        let today = match one.latency_s {
+        let today = match objective.latency_s {
             Some(seconds) => message("capacity-latency-time").value("time", seconds),
             None => message("capacity-latency-unbounded"),
         };
-        let text = (text.value("loss", loss(plan.lost))).value("service", &one.service);
-        all.push((text.value("today", today)).value("percent", trimmed_percent(one.share)));
+        let text = (text.value("loss", loss(plan.lost))).value("service", &objective.service);
+        all.push((text.value("today", today)).value("percent", trimmed_percent(objective.share)));
     }
     // A warning explains the groups that cannot be resized.
-    let refusals = (plan.diagnostics.iter()).filter(|one| one.is("capacity-cannot-resize"));
-    let mut named = Vec::from_iter(refusals.filter_map(|one| one.values.get("group")?.as_str()));
-    for one in &plan.purchases {
-        let Expansion { kind, group, .. } = &one.expansion;
+    let refusals = (plan.diagnostics.iter()).filter(|note| note.is("capacity-cannot-resize"));
+    let mut named = Vec::from_iter(refusals.filter_map(|note| note.values.get("group")?.as_str()));
+    for purchase in &plan.purchases {
+        let Expansion { kind, group, .. } = &purchase.expansion;
         if *kind == ExpansionKind::LargerServers && !named.contains(&group.as_str()) {
             named.push(group);
             let larger = message("capacity-more-do-not-help").value("group", group);
-            all.push(larger.value("days", day(one.needed_days)));
+            all.push(larger.value("days", day(purchase.needed_days)));
         }
     }
     let differs = |days: [Option<f64>; 2]| days[0].map(day) != days[1].map(day);
     let main = plan
         .inputs
         .first()
-        .filter(|one| differs(one.shortfall_days));
+        .filter(|input| differs(input.shortfall_days));
     if let Some(input) = main.filter(|_| plan.inputs.len() > 1) {
         let named = forecast::input(&input.input, &input.between);
         all.push(message("capacity-main-input").value("input", named));
@@ -265,14 +265,16 @@ pub(crate) fn schedule(plan: &CapacityPlan, wording: Wording) -> Cells {
         (_, 0.0) => text(message("capacity-day-now")),
         (_, days) => text(message("capacity-day").value("day", days)),
     };
-    let row = |one: &Purchase| {
+    let row = |purchase: &Purchase| {
         let cells = [
-            Some(text(expansion(&one.expansion))),
-            Some(date(one.order_days)),
-            one.order_range_days.map(|range| text(days_range(&range))),
-            Some(date(one.needed_days)),
-            Some(one.cost.map_or(NONE.to_owned(), whole)),
-            Some(whole(one.cumulative_cost)),
+            Some(text(expansion(&purchase.expansion))),
+            Some(date(purchase.order_days)),
+            purchase
+                .order_range_days
+                .map(|range| text(days_range(&range))),
+            Some(date(purchase.needed_days)),
+            Some(purchase.cost.map_or(NONE.to_owned(), whole)),
+            Some(whole(purchase.cumulative_cost)),
         ];
         cells.into_iter().flatten().collect()
     };
@@ -282,7 +284,10 @@ pub(crate) fn schedule(plan: &CapacityPlan, wording: Wording) -> Cells {
 
 /// What the dates and costs of the schedule mean.
 pub(crate) fn legend(plan: &CapacityPlan) -> Vec<Diagnostic> {
-    let lead_times = plan.purchases.iter().map(|one| one.lead_time_days);
+    let lead_times = plan
+        .purchases
+        .iter()
+        .map(|purchase| purchase.lead_time_days);
     let mut lead_times = Vec::from_iter(lead_times.map(f64::ceil));
     sort_numbers(&mut lead_times);
     lead_times.dedup();
@@ -300,8 +305,8 @@ pub(crate) fn legend(plan: &CapacityPlan) -> Vec<Diagnostic> {
         false => message("capacity-legend-cost"),
     };
     all.push(costs.value("years", plan.years));
-    let notes = plan.diagnostics.iter().filter(|one| is_in_legend(one));
-    all.extend(notes.map(|one| message("capacity-legend-note").value("text", one)));
+    let notes = plan.diagnostics.iter().filter(|note| is_in_legend(note));
+    all.extend(notes.map(|note| message("capacity-legend-note").value("text", note)));
     all
 }
 
@@ -318,9 +323,9 @@ pub(crate) fn basis(plan: &CapacityPlan) -> Diagnostic {
     };
     let objectives = plan.losses.iter().take(1).flat_map(|row| &row.latency);
     let mut limits = vec![message("capacity-limit").value("percent", trimmed_percent(plan.limit))];
-    limits.extend(objectives.take(2).map(|one| {
-        (message("capacity-objective").value("percent", trimmed_percent(one.share)))
-            .value("under", one.under_s)
+    limits.extend(objectives.take(2).map(|objective| {
+        (message("capacity-objective").value("percent", trimmed_percent(objective.share)))
+            .value("under", objective.under_s)
     }));
     (basis.value("demand", rate(plan.peak_per_s))).value("limits", limits)
 }

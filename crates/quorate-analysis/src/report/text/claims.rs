@@ -31,7 +31,7 @@ pub struct ClaimsReport {
     pub schema: u32,
     /// Version of the program.
     pub version: &'static str,
-    /// Was the check stopped before it was complete?
+    /// Whether the check was stopped before it was complete.
     pub interrupted: bool,
     /// Claims by verdict.
     pub summary: BTreeMap<&'static str, usize>,
@@ -56,7 +56,7 @@ pub struct ClaimReport {
     pub id: String,
     /// The document.
     pub source: String,
-    /// The place in it.
+    /// The section of the document.
     pub section: String,
     /// The claim in words.
     pub text: String,
@@ -68,10 +68,10 @@ pub struct ClaimReport {
     pub because: String,
     /// The whole reason in plain sentences.
     pub(crate) reason: Reason,
-    /// Where it depends: on what.
+    /// The condition, if the verdict is `depends`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub condition: Option<String>,
-    /// Where it is undecided: what would decide.
+    /// What would decide an undecided claim.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub decided_by: Option<String>,
     /// What was measured.
@@ -80,7 +80,7 @@ pub struct ClaimReport {
     pub cases: Vec<CaseReport>,
     /// A replay that shows why it does not hold.
     pub counterexample: Option<ExampleReport>,
-    /// The nearest change of the circumstances that breaks it, where it holds as it is said.
+    /// The nearest change of circumstances that breaks a claim which holds as stated.
     pub nearest_change: Option<NearestReport>,
     /// The changes that it withstands, each as a clause that follows "if".
     pub withstands: Vec<String>,
@@ -112,7 +112,7 @@ pub struct NearestReport {
     pub words: String,
     /// Whether it is common enough to make the verdict `depends`.
     pub ordinary: bool,
-    /// What is found then.
+    /// The evidence under that change.
     pub because: String,
     /// The design whose run shows it, if no fault script does.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -149,7 +149,7 @@ impl VariantReport {
 }
 
 impl NearestReport {
-    /// What was found, with a replay or the command of a run.
+    /// Reports a breaking change, with a replay or the command of a run.
     pub fn new(
         nearest: &Nearest,
         counterexample: Option<ExampleReport>,
@@ -171,7 +171,7 @@ impl NearestReport {
 pub struct CaseReport {
     /// Its name.
     pub case: String,
-    /// What became of it.
+    /// Its verdict.
     pub verdict: Verdict,
 }
 
@@ -198,7 +198,7 @@ pub struct ExampleReport {
     /// Its failure profile, where it is not its own.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub profile: Option<String>,
-    /// What is changed in it.
+    /// The overrides of the scenario.
     pub set: Vec<String>,
     /// The fault script.
     pub script: String,
@@ -209,9 +209,9 @@ pub struct ExampleReport {
     /// The shell command that replays it. Only the command line sets it, when it saves the script.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
-    /// Everything that happens.
+    /// The events of the replay.
     pub timeline: serde_json::Value,
-    /// The same for people.
+    /// The timeline as text.
     #[serde(skip)]
     pub lines: String,
 }
@@ -266,7 +266,7 @@ impl ClaimsReport {
 }
 
 impl ClaimReport {
-    /// What became of a claim of a document, with an example where there is one.
+    /// Reports the verdict on a claim, with its counterexample, if any.
     pub fn new(
         document: &str,
         answer: &Answer<'_>,
@@ -283,7 +283,10 @@ impl ClaimReport {
             }
         };
         let what_decides = (judged.verdict == Verdict::Undecided).then(|| decided_by(facts));
-        let notes = facts.iter().flat_map(measured).flat_map(|one| &one.note);
+        let notes = facts
+            .iter()
+            .flat_map(measured)
+            .flat_map(|value| &value.note);
         let mut diagnostics: Vec<Diagnostic> = Vec::new();
         for diagnostic in notes.chain(&what_decides) {
             if !diagnostics.contains(diagnostic) {
@@ -337,7 +340,7 @@ impl ClaimReport {
                 self.diagnostics.push(warning);
             }
         }
-        let missing = Vec::from_iter(self.diagnostics.iter().filter(|one| is_missing_rule(one)));
+        let missing = Vec::from_iter(self.diagnostics.iter().filter(|note| is_missing_rule(note)));
         if missing.is_empty() || self.verdict != Verdict::Undecided {
             return;
         }
@@ -347,31 +350,41 @@ impl ClaimReport {
         self.reason = Reason { en, ko };
         let decides = Diagnostic::note("claims-needs-gray-rule");
         let earlier = self.what_decides.replace(decides.clone());
-        self.diagnostics.retain(|one| Some(one) != earlier.as_ref());
+        self.diagnostics
+            .retain(|note| Some(note) != earlier.as_ref());
         self.decided_by = Some(decides.to_string());
         self.diagnostics.push(decides);
     }
 
     /// Its replays, each with the prefix of its file name.
     pub fn examples(&self) -> impl Iterator<Item = (&'static str, &ExampleReport)> {
-        let nearest = self.nearest_change.iter().flat_map(|n| &n.counterexample);
-        let own = self.counterexample.iter().map(|own| (COUNTEREXAMPLE, own));
-        let gray = self.gray_failure.iter().flat_map(|one| &one.counterexample);
-        own.chain(nearest.map(|nearest| (NEAREST, nearest)))
+        let nearest = self
+            .nearest_change
+            .iter()
+            .flat_map(|change| &change.counterexample);
+        let main = self
+            .counterexample
+            .iter()
+            .map(|main| (COUNTEREXAMPLE, main));
+        let gray = self
+            .gray_failure
+            .iter()
+            .flat_map(|change| &change.counterexample);
+        main.chain(nearest.map(|nearest| (NEAREST, nearest)))
             .chain(gray.map(|gray| (GRAY, gray)))
     }
 
     /// Like [`ClaimReport::examples`], mutably.
     pub fn examples_mut(&mut self) -> impl Iterator<Item = (&'static str, &mut ExampleReport)> {
         let nearest = self.nearest_change.iter_mut();
-        let nearest = nearest.flat_map(|n| &mut n.counterexample);
-        let own = self.counterexample.iter_mut();
-        let own = own.map(|own| (COUNTEREXAMPLE, own));
+        let nearest = nearest.flat_map(|change| &mut change.counterexample);
+        let main = self.counterexample.iter_mut();
+        let main = main.map(|main| (COUNTEREXAMPLE, main));
         let gray = self
             .gray_failure
             .iter_mut()
-            .flat_map(|one| &mut one.counterexample);
-        own.chain(nearest.map(|nearest| (NEAREST, nearest)))
+            .flat_map(|change| &mut change.counterexample);
+        main.chain(nearest.map(|nearest| (NEAREST, nearest)))
             .chain(gray.map(|gray| (GRAY, gray)))
     }
 }

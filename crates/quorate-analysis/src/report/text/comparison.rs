@@ -22,7 +22,7 @@ pub struct Comparison {
     pub differences: Vec<Difference>,
 }
 
-/// What one design has more of than another.
+/// The paired difference between two designs for one service.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Difference {
     /// The first design.
@@ -33,12 +33,12 @@ pub struct Difference {
     pub service: String,
     /// Unavailability of `a` minus unavailability of `b`.
     pub unavailability: Estimate,
-    /// The same for the share of failed requests, where both have a demand.
+    /// The difference in the share of failed requests, if both have a demand.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failed_share: Option<Estimate>,
 }
 
-/// How a design `a` fares against a design `b` when both have the same inputs in each plausible case.
+/// Compares designs `a` and `b` over the plausible cases, with the same inputs in each.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Odds {
     /// The share of cases in which `a` is better; a tie counts as half.
@@ -107,7 +107,10 @@ impl Comparison {
     #[doc(hidden)]
     pub fn odds(&self, difference: &Difference) -> [Option<Odds>; 2] {
         let service = |name: &String| {
-            let design = self.designs.iter().find(|one| one.scenario == *name)?;
+            let design = self
+                .designs
+                .iter()
+                .find(|design| design.scenario == *name)?;
             design.service(&difference.service)
         };
         let Some((a, b)) = service(&difference.a).zip(service(&difference.b)) else {
@@ -136,18 +139,17 @@ impl Comparison {
     }
 }
 
-/// Does a design only repeat an arithmetic of nodes, while another one has something in it that
-/// must react? Then it is the claim that the others are held against and does not compete.
-/// Where all are arithmetic, that is what is compared.
+/// Whether a design is a static k-of-n model among designs that are not all static. It then serves
+/// as the claim that the others are checked against, and does not compete.
 pub fn is_claim(design: &RunOutcome, designs: &[RunOutcome]) -> bool {
     design.is_claim_among(designs)
 }
 
 fn compare(a: &RunOutcome, b: &RunOutcome) -> Vec<Difference> {
-    let mut found = Vec::new();
+    let mut differences = Vec::new();
     for (service, _) in &a.services {
         if let Some(unavailability) = unavailability(a, b, service) {
-            found.push(Difference {
+            differences.push(Difference {
                 a: a.scenario.clone(),
                 b: b.scenario.clone(),
                 service: service.clone(),
@@ -156,5 +158,5 @@ fn compare(a: &RunOutcome, b: &RunOutcome) -> Vec<Difference> {
             });
         }
     }
-    found
+    differences
 }

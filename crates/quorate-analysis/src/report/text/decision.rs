@@ -32,7 +32,7 @@ pub enum Weight {
     /// It rules a design out, which the verdict also says.
     Safety,
     Plain,
-    /// A first look can do without it.
+    /// A summary can omit it.
     Minor,
     /// It says more about the row above.
     Detail,
@@ -42,7 +42,7 @@ pub enum Weight {
 #[derive(Clone, Debug)]
 pub struct Row {
     pub title: String,
-    /// The same where there is little room.
+    /// A shorter title.
     pub brief: String,
     pub weight: Weight,
     /// Whether its cells are amounts of money.
@@ -93,9 +93,13 @@ pub struct DecisionText {
 
 impl DecisionText {
     pub fn of(decision: &Decision, wording: Wording) -> DecisionText {
-        let is_chosen = |one: &DesignFigures| Some(&one.name) == decision.recommended.as_ref();
+        let is_chosen =
+            |design: &DesignFigures| Some(&design.name) == decision.recommended.as_ref();
         let (standing, verdict) = verdict::of(decision, wording.language());
-        let names = decision.designs.iter().map(|one| name(one).text(wording));
+        let names = decision
+            .designs
+            .iter()
+            .map(|design| name(design).text(wording));
         DecisionText {
             standing,
             verdict,
@@ -127,7 +131,7 @@ impl Details for Decision {
 
 /// Sentences with their full stops, on one line.
 pub fn sentences(all: &[Diagnostic], wording: Wording) -> String {
-    let sentence = |one: &Diagnostic| format!("{}.", one.text(wording).trim_end_matches('.'));
+    let sentence = |text: &Diagnostic| format!("{}.", text.text(wording).trim_end_matches('.'));
     Vec::from_iter(all.iter().map(sentence)).join(" ")
 }
 

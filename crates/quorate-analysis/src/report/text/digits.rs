@@ -209,7 +209,8 @@ pub(crate) fn frequency(per_year: &Estimate) -> Diagnostic {
     message("frequency-once").value("years", number(&years))
 }
 
-/// The same for a narrow cell: `43 a year`, `1 in 360 years`. A bound stops at 10,000 years.
+/// Like [`frequency`], for a narrow cell: `43 a year`, `1 in 360 years`. A bound stops at 10,000
+/// years.
 pub(crate) fn brief_frequency(per_year: &Estimate) -> Diagnostic {
     let high = match is_bound(per_year) {
         true => per_year.high.max(1e-4),
@@ -231,8 +232,8 @@ pub(crate) fn exact_percent(share: f64) -> String {
 
 /// A utilisation in whole percent. An overload never reads `100%`.
 pub(crate) fn utilisation(share: f64) -> String {
-    let least = if share > 1.0 { 101.0 } else { 0.0 };
-    format!("{}%", Place(0).nearest((100.0 * share).max(least)))
+    let min = if share > 1.0 { 101.0 } else { 0.0 };
+    format!("{}%", Place(0).nearest((100.0 * share).max(min)))
 }
 
 /// A factor: `×1.33`.
@@ -249,7 +250,7 @@ pub fn money(amount: f64) -> String {
     }
 }
 
-/// The same with its currency, which may be empty.
+/// An amount of money with its currency, which may be empty.
 pub(crate) fn money_in(amount: f64, currency: &str) -> String {
     format!("{} {currency}", money(amount))
         .trim_end()

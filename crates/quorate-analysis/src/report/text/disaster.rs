@@ -14,7 +14,7 @@ fn time(seconds: f64) -> String {
     digits::duration(&digits::exact(seconds))
 }
 
-/// Below this probability, what the model leaves out decides.
+/// Smaller probabilities are shown as a bound, because unmodelled causes dominate them.
 const LEAST_SHOWN: f64 = 1e-9;
 
 /// A probability, to two digits.
@@ -48,22 +48,22 @@ fn value(cause: &DisasterCause, objective: Objective, wording: Wording) -> Strin
     }
 }
 
-/// The same after the worst cause.
-pub(crate) fn worst(found: &DisasterRecovery, objective: Objective, wording: Wording) -> String {
-    (found.worst(objective)).map_or(NONE.to_owned(), |cause| value(cause, objective, wording))
+/// An objective after the worst cause.
+pub(crate) fn worst(recovery: &DisasterRecovery, objective: Objective, wording: Wording) -> String {
+    (recovery.worst(objective)).map_or(NONE.to_owned(), |cause| value(cause, objective, wording))
 }
 
 /// The findings of a summary: the objectives with their causes, and the targets that are not met.
-pub(crate) fn sentences(found: &DisasterRecovery, wording: Wording) -> Vec<Diagnostic> {
-    let with_cause = |objective: Objective| match found.worst(objective) {
+pub(crate) fn sentences(recovery: &DisasterRecovery, wording: Wording) -> Vec<Diagnostic> {
+    let with_cause = |objective: Objective| match recovery.worst(objective) {
         Some(cause) => (message("disaster-with-cause").value("cause", cause_name(cause)))
             .value("time", value(cause, objective, wording))
             .text(wording),
         None => NONE.to_owned(),
     };
-    let sentence = match found.worst(Objective::Rpo) {
-        _ if found.is_of_service() => {
-            message("disaster-of-service").value("rpo", worst(found, Objective::Rpo, wording))
+    let sentence = match recovery.worst(Objective::Rpo) {
+        _ if recovery.is_of_service() => {
+            message("disaster-of-service").value("rpo", worst(recovery, Objective::Rpo, wording))
         }
         None => message("disaster-only-rare"),
         Some(cause) if cause.is_unprotected() => (message("disaster-unprotected")
@@ -72,17 +72,21 @@ pub(crate) fn sentences(found: &DisasterRecovery, wording: Wording) -> Vec<Diagn
         _ => (message("disaster-objectives").value("rpo", with_cause(Objective::Rpo)))
             .value("rto", with_cause(Objective::Rto)),
     };
-    let sentence = sentence.value("probability", probability(found.permanent_loss_per_year));
-    let open = found.targets().filter_map(|(objective, target_s, status)| {
-        let text = match status {
-            TargetStatus::Met => return None,
-            TargetStatus::Undecided => message("disaster-target-unknown"),
-            TargetStatus::Missed => message("disaster-target-missed"),
-        };
-        Some((text.value("objective", objective_name(objective))).value("limit", time(target_s)))
-    });
+    let sentence = sentence.value("probability", probability(recovery.permanent_loss_per_year));
+    let open = recovery
+        .targets()
+        .filter_map(|(objective, target_s, status)| {
+            let text = match status {
+                TargetStatus::Met => return None,
+                TargetStatus::Undecided => message("disaster-target-unknown"),
+                TargetStatus::Missed => message("disaster-target-missed"),
+            };
+            Some(
+                (text.value("objective", objective_name(objective))).value("limit", time(target_s)),
+            )
+        });
     let all = [sentence].into_iter().chain(open);
-    all.map(|one| one.value("data", &found.data)).collect()
+    all.map(|text| text.value("data", &recovery.data)).collect()
 }
 
 /// A row for each cause of each data set.
@@ -98,12 +102,12 @@ pub(super) fn add_table(document: &mut Document, designs: &[RunOutcome]) {
     ];
 
     for design in designs {
-        for found in &design.disaster_recovery {
+        for recovery in &design.disaster_recovery {
             rows.push(vec![match designs.len() {
-                1 => found.data.clone(),
-                _ => format!("{}: {}", design.scenario, found.data),
+                1 => recovery.data.clone(),
+                _ => format!("{}: {}", design.scenario, recovery.data),
             }]);
-            rows.extend(found.causes.iter().map(|cause| {
+            rows.extend(recovery.causes.iter().map(|cause| {
                 vec![
                     format!(" {}", cause_name(cause).text(wording)),
                     numbers::significant(cause.per_year, 2),

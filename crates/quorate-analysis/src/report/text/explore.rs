@@ -10,37 +10,37 @@ use std::fmt::Write;
 
 /// The nodes of each loss from which a service recovers too late, or only in a new cluster.
 pub(super) fn late_losses<'a>(
-    found: &'a Exploration,
+    report: &'a Exploration,
     service: &'a str,
 ) -> impl Iterator<Item = &'a Vec<serde_json::Value>> {
-    let warnings = found.diagnostics.iter().filter(|warning| {
+    let warnings = report.diagnostics.iter().filter(|warning| {
         (warning.is("explore-slow-recovery") || warning.is("loss-fatal-after-maintenance"))
             && warning.concerns(service)
     });
     warnings.filter_map(|warning| warning.values.get("nodes")?.as_array())
 }
 
-pub(super) fn select<'f>(found: &'f Exploration, how: &str, lost: usize) -> Vec<&'f Survival> {
-    found
+pub(super) fn select<'f>(report: &'f Exploration, how: &str, lost: usize) -> Vec<&'f Survival> {
+    report
         .survivability
         .iter()
         .filter(|row| row.how == how && row.lost.len() == lost)
         .collect()
 }
 
-/// How many sets of so many nodes can be lost in this way.
-pub(super) fn sets(found: &Exploration, how: &str, lost: usize) -> usize {
+/// The number of sets of `lost` nodes that can be lost in this way.
+pub(super) fn sets(report: &Exploration, how: &str, lost: usize) -> usize {
     let is_cut = [LossOrder::CutOff, LossOrder::WithUsers].map(LossOrder::words);
-    match lost == found.nodes.len() && is_cut.contains(&how) {
+    match lost == report.nodes.len() && is_cut.contains(&how) {
         true => 0,
-        false => binomial(found.nodes.len(), lost).round() as usize,
+        false => binomial(report.nodes.len(), lost).round() as usize,
     }
 }
 
 /// A file name and a fault script for each cut sequence.
-pub fn scripts(found: &Exploration) -> impl Iterator<Item = (String, &str)> {
-    let minimal = found.minimal_cut_sequences.iter().map(|cut| ("", cut));
-    let further = found.further_cut_sequences.iter().map(|further| {
+pub fn scripts(report: &Exploration) -> impl Iterator<Item = (String, &str)> {
+    let minimal = report.minimal_cut_sequences.iter().map(|cut| ("", cut));
+    let further = report.further_cut_sequences.iter().map(|further| {
         let kind = match further.after {
             Some(_) => "-after-return",
             None => "-killed",
@@ -50,13 +50,15 @@ pub fn scripts(found: &Exploration) -> impl Iterator<Item = (String, &str)> {
     let cuts = minimal.chain(further);
     let cuts = cuts.map(|(kind, cut)| (format!("cut-{}{kind}", cut.service), &cut.script));
     // A node that fails is a fault of the sequences as well.
-    let is_told = |row: &&AfterReturn| {
+    let is_distinct = |row: &&AfterReturn| {
         let fails = [LossOrder::AtOnce, LossOrder::InSequence].map(LossOrder::words);
-        found.further_cut_sequences.is_empty() || !fails.contains(&row.how)
+        report.further_cut_sequences.is_empty() || !fails.contains(&row.how)
     };
-    let losses = smallest(&found.after_return).into_iter().filter(is_told);
+    let losses = smallest(&report.after_return)
+        .into_iter()
+        .filter(is_distinct);
     let losses = losses.map(|row| (format!("loss-{}-after-return", row.service), &row.script));
-    let dead_ends = found.dead_ends.iter();
+    let dead_ends = report.dead_ends.iter();
     let dead_ends = dead_ends.map(|end| (format!("dead-end-{}", end.service), &end.script));
     let mut numbers: BTreeMap<String, usize> = BTreeMap::new();
     let all = cuts.chain(losses).chain(dead_ends);
@@ -67,7 +69,7 @@ pub fn scripts(found: &Exploration) -> impl Iterator<Item = (String, &str)> {
     })
 }
 
-/// The losses of which no part does as much harm after the same history.
+/// The minimal losses: no subset of their nodes does as much harm after the same history.
 fn smallest(rows: &[AfterReturn]) -> Vec<&AfterReturn> {
     let is_part = |part: &AfterReturn, whole: &AfterReturn| {
         part.lost.len() < whole.lost.len()
@@ -80,14 +82,14 @@ fn smallest(rows: &[AfterReturn]) -> Vec<&AfterReturn> {
 }
 
 /// One row for each loss and service.
-pub fn csv(found: &Exploration) -> String {
+pub fn csv(report: &Exploration) -> String {
     let mut text = String::from("lost,how,service,worst,possible,after_repair,exhaustive\n");
-    for row in &found.survivability {
+    for row in &report.survivability {
         for (service, worst) in &row.services {
             let mut possible = row.possible(service);
             possible.order();
             possible.dedup();
-            let possible: Vec<&str> = possible.iter().map(|c| c.word()).collect();
+            let possible: Vec<&str> = possible.iter().map(|state| state.word()).collect();
             let repaired = row
                 .stays_after_repair
                 .iter()

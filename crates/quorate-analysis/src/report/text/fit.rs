@@ -127,16 +127,16 @@ impl fmt::Display for Fit {
 pub fn csv(fit: &Fit) -> String {
     let mut text =
         "quantity,observed,estimate,recorded_low,recorded_high,future_low,future_high\n".to_owned();
-    for (name, one) in [
+    for (name, fitted) in [
         ("mtbf_hours", fit.mtbf_hours),
         ("mttr_hours", fit.mttr_hours),
         ("downtime_minutes_per_year", fit.downtime_minutes_per_year),
     ] {
-        let observed = one
+        let observed = fitted
             .observed
             .map_or(String::new(), |value| value.to_string());
-        let _ = write!(text, "{name},{observed},{}", one.estimate);
-        for Bounds { low, high } in [one.recorded, one.future] {
+        let _ = write!(text, "{name},{observed},{}", fitted.estimate);
+        for Bounds { low, high } in [fitted.recorded, fitted.future] {
             let _ = write!(text, ",{low},{high}");
         }
         text.push('\n');

@@ -44,11 +44,11 @@ pub(crate) fn rows(fit: &DemandFit, wording: Wording) -> Vec<Vec<String>> {
     let language = wording.language();
     let row =
         |label: Diagnostic, value: String, range: String| vec![label.text(wording), value, range];
-    let ranged = |label, one: Ranged| {
+    let ranged = |label, value: Ranged| {
         row(
             label,
-            rate(one.estimate),
-            range(&rate(one.low), &rate(one.high), language),
+            rate(value.estimate),
+            range(&rate(value.low), &rate(value.high), language),
         )
     };
     let mut rows = vec![ranged(message("demand-row-mean"), fit.mean_per_s)];
@@ -63,14 +63,14 @@ pub(crate) fn rows(fit: &DemandFit, wording: Wording) -> Vec<Vec<String>> {
     rows.push(ranged(peak, fit.peak_per_s));
     let highest = message("demand-row-highest").value("time", &fit.highest_sample_at);
     rows.push(row(highest, rate(fit.highest_sample_per_s), String::new()));
-    if let Some(found) = fit.growth {
-        let recorded = growth_range(found.recorded, language);
+    if let Some(trend) = fit.growth {
+        let recorded = growth_range(trend.recorded, language);
         rows.push(row(
             message("demand-row-growth"),
-            growth(found.estimate),
+            growth(trend.estimate),
             recorded,
         ));
-        let future = growth_range(found.future, language);
+        let future = growth_range(trend.future, language);
         rows.push(row(message("demand-row-future"), String::new(), future));
     }
     rows
@@ -81,7 +81,7 @@ pub(crate) fn round_length(seconds: f64) -> String {
     length(seconds).replace(".00 ", " ").replace(".0 ", " ")
 }
 
-/// What was read, and as what.
+/// Describes the samples and how their unit was interpreted.
 pub(crate) fn source(fit: &DemandFit) -> Diagnostic {
     let unit = match fit.unit.as_str() {
         "count" => message("demand-as-count"),
@@ -126,13 +126,14 @@ pub fn csv(fit: &DemandFit) -> String {
         ("mean_per_s", fit.mean_per_s),
         ("peak_per_s", fit.peak_per_s),
     ];
-    let mut rows = Vec::from_iter(rates.map(|(name, one)| (name, one.estimate, one.low, one.high)));
+    let mut rows =
+        Vec::from_iter(rates.map(|(name, ends)| (name, ends.estimate, ends.low, ends.high)));
     if let Some(growth) = fit.growth {
         let ranges = [
             ("growth", growth.recorded),
             ("future_growth", growth.future),
         ];
-        rows.extend(ranges.map(|(name, one)| (name, growth.estimate, one.low, one.high)));
+        rows.extend(ranges.map(|(name, ends)| (name, growth.estimate, ends.low, ends.high)));
     }
     let row = |(name, estimate, low, high)| format!("{name},{estimate},{low},{high}");
     let rows = Vec::from_iter(rows.into_iter().map(row));

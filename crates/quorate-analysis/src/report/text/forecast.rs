@@ -46,7 +46,7 @@ impl Spread {
         Spread { low, median, high }
     }
 
-    /// The same numbers, for code that ranks or draws intervals.
+    /// Converts to an [`Estimate`], for code that ranks or draws intervals.
     pub fn as_interval(self) -> Estimate {
         Estimate {
             low: self.low,
@@ -112,7 +112,7 @@ pub fn mean_downtime(forecast: &Forecast) -> String {
     )
 }
 
-/// The same in percent.
+/// The mean of a forecast in percent.
 pub(crate) fn mean_percent(forecast: &Forecast) -> String {
     digits::percent(&forecast.expected(FORECAST_CONFIDENCE))
 }
@@ -176,7 +176,7 @@ pub(crate) fn probability_cell(probability: f64) -> String {
     }
 }
 
-/// The same for a sentence: `73%`, `over 99%`, `under 1%`.
+/// Like [`probability_cell`], for a sentence: `73%`, `over 99%`, `under 1%`.
 pub(crate) fn probability(probability: f64) -> Diagnostic {
     match probability {
         p if p > 0.99 => message("probability-over-99"),
@@ -193,11 +193,11 @@ pub(crate) fn input(name: &str, between: &[String; 2]) -> Diagnostic {
 }
 
 /// The condition under which a decision flips: `node.db.mtbf is below 1.3y (12% likely)`.
-pub(crate) fn break_even(found: &BreakEven) -> Diagnostic {
-    (message("input-beyond").value("input", &found.input))
-        .value("above", found.above)
-        .value("value", &found.value)
-        .value("probability", probability(found.probability))
+pub(crate) fn break_even(threshold: &BreakEven) -> Diagnostic {
+    (message("input-beyond").value("input", &threshold.input))
+        .value("above", threshold.above)
+        .value("value", &threshold.value)
+        .value("probability", probability(threshold.probability))
 }
 
 /// The status of a statement that holds in this share of the plausible cases.

@@ -18,10 +18,11 @@ use crate::sort::Sort;
 const NONE: &str = "-";
 
 impl GateReport {
-    /// Whether growth may break the targets within the planning year, which no longer run decides.
+    /// Whether growth may break the targets within the planning year. A longer run cannot decide
+    /// that.
     #[doc(hidden)]
     pub fn is_outgrown(&self) -> bool {
-        (self.diagnostics.iter()).any(|one| one.is("year-overloaded") || one.is("year-too-slow"))
+        (self.diagnostics.iter()).any(|note| note.is("year-overloaded") || note.is("year-too-slow"))
     }
 
     /// A short summary for a pull request, in Markdown.
@@ -59,7 +60,9 @@ impl GateReport {
     pub fn junit(&self, wording: Wording) -> String {
         let words = Words::new(self, wording);
         let context = [words.subject()].into_iter().chain(words.legend());
-        let context = context.chain(words.cautions()).map(|one| words.text(&one));
+        let context = context
+            .chain(words.cautions())
+            .map(|line| words.text(&line));
         let case = |check: &GateCheck| {
             let advice = words
                 .advice()
@@ -78,7 +81,7 @@ impl GateReport {
                     GateVerdict::Fail => Outcome::Failure(kind),
                     GateVerdict::Undecided => Outcome::Error("undecided".to_owned()),
                 },
-                lines: lines.map(|one| words.text(&one)).collect(),
+                lines: lines.map(|line| words.text(&line)).collect(),
             }
         };
         let cases = Vec::from_iter(self.checks.iter().map(case));
@@ -176,7 +179,10 @@ impl<'a> Words<'a> {
             GateVerdict::Fail => message("gate-failed"),
             GateVerdict::Undecided => message("gate-undecided"),
         };
-        let count = checks.iter().filter(|one| one.verdict == *verdict).count();
+        let count = checks
+            .iter()
+            .filter(|check| check.verdict == *verdict)
+            .count();
         headline.value("count", count).value("total", checks.len())
     }
 
@@ -211,14 +217,14 @@ impl<'a> Words<'a> {
             (Regression, Fail, _) => message("gate-regression-found"),
             (Regression, Undecided, _) => message("gate-regression-open"),
         };
-        let found = match check.kind {
+        let figure = match check.kind {
             Target => self.value(check, check.value, true),
             _ => self.change(check, true),
         };
         sentence
             .value("service", self.label(check))
             .value("what", self.quantity(check))
-            .value("found", found)
+            .value("found", figure)
             .value("limit", self.limit(check))
     }
 
@@ -237,7 +243,8 @@ impl<'a> Words<'a> {
     /// Why checks are undecided, and what would decide them.
     pub fn advice(&self) -> Option<Diagnostic> {
         let report = self.report;
-        let open = || (report.checks.iter()).filter(|one| one.verdict == GateVerdict::Undecided);
+        let open =
+            || (report.checks.iter()).filter(|check| check.verdict == GateVerdict::Undecided);
         open().next()?;
         let needed = |check: &GateCheck| {
             let high = check.change?.high * Nanos::SECONDS_PER_YEAR;
@@ -284,7 +291,7 @@ impl<'a> Words<'a> {
                 self.value(check, check.value, in_full),
                 self.change(check, false),
                 self.limit(check),
-                method.map_or(NONE.to_owned(), |one| self.text(&method_name(one))),
+                method.map_or(NONE.to_owned(), |method| self.text(&method_name(method))),
             ]
         };
         let mut rows = Vec::from_iter(self.ranked().into_iter().map(row));
@@ -350,7 +357,7 @@ impl<'a> Words<'a> {
     fn budget(&self) -> Diagnostic {
         let report = self.report;
         let budget = match report.max_events {
-            Some(most) => message("gate-budget-events").value("max_events", most),
+            Some(max) => message("gate-budget-events").value("max_events", max),
             None => message("gate-budget"),
         };
         budget
@@ -362,10 +369,10 @@ impl<'a> Words<'a> {
 
     /// The warnings, and the notes without which the verdict would be misread.
     pub fn cautions(&self) -> Vec<Diagnostic> {
-        let matters = |one: &&Diagnostic| {
-            one.severity != Severity::Note
-                || one.is("gate-static-model")
-                || one.is("import-no-model")
+        let matters = |note: &&Diagnostic| {
+            note.severity != Severity::Note
+                || note.is("gate-static-model")
+                || note.is("import-no-model")
         };
         let all = self.report.diagnostics.iter();
         all.filter(matters).cloned().collect()
@@ -394,7 +401,7 @@ impl<'a> Words<'a> {
         name.value("time", digits::duration(&time))
     }
 
-    /// A bad share: as a good share beside a target, and otherwise as it is.
+    /// Formats a failure share: as a success rate beside a target, otherwise unchanged.
     fn value(&self, check: &GateCheck, value: Option<Estimate>, in_full: bool) -> String {
         let Some(value) = value else {
             return NONE.to_owned();

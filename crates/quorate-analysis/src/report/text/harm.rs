@@ -8,87 +8,87 @@ use crate::report::document::{Details, Document};
 use std::fmt;
 
 /// One finding, whose subjects have these display names.
-pub(super) fn finding(one: &HarmFinding, subjects: &[String]) -> Diagnostic {
-    let sentence = match one.harm {
+pub(super) fn finding(case: &HarmFinding, subjects: &[String]) -> Diagnostic {
+    let sentence = match case.harm {
         HarmKind::LostWrites => message("harm-lost-writes"),
-        HarmKind::SplitBrain => message("harm-split-brain").value("seconds", one.seconds),
+        HarmKind::SplitBrain => message("harm-split-brain").value("seconds", case.seconds),
         HarmKind::Outage => message("harm-outage"),
     };
     let sentence = (sentence.value("subjects", subjects))
-        .value("faults", &one.faults)
-        .value("reason", &one.reason);
-    match one.not_modelled.is_empty() {
+        .value("faults", &case.faults)
+        .value("reason", &case.reason);
+    match case.not_modelled.is_empty() {
         true => sentence,
         false => message("harm-uncertain")
             .value("text", sentence)
-            .value("systems", &one.not_modelled),
+            .value("systems", &case.not_modelled),
     }
 }
 
 /// What was tried, what was not, and what is unknown. `list` turns names into display names.
 pub(super) fn extent(
-    found: &HarmSearch,
+    search: &HarmSearch,
     nodes: usize,
     list: &dyn Fn(&[String]) -> Vec<String>,
 ) -> Vec<Diagnostic> {
-    let with_kinds = |sentence: Diagnostic, is_meant: &dyn Fn(&FaultCoverage) -> bool| {
-        let kinds = found.faults.iter().filter(|one| is_meant(one));
-        let names = Vec::from_iter(kinds.map(|one| &one.name));
+    let with_kinds = |sentence: Diagnostic, selects: &dyn Fn(&FaultCoverage) -> bool| {
+        let kinds = search.faults.iter().filter(|fault| selects(fault));
+        let names = Vec::from_iter(kinds.map(|fault| &fault.name));
         (!names.is_empty()).then(|| sentence.value("kinds", names))
     };
-    let is_begun = |one: &FaultCoverage| one.tried + one.unknown > 0;
+    let is_begun = |fault: &FaultCoverage| fault.tried + fault.unknown > 0;
     let mut subjects: Vec<&Vec<String>> = Vec::new();
-    for one in &found.faults {
-        if !one.not_modelled.is_empty() && !subjects.contains(&&one.not_modelled) {
-            subjects.push(&one.not_modelled);
+    for fault in &search.faults {
+        if !fault.not_modelled.is_empty() && !subjects.contains(&&fault.not_modelled) {
+            subjects.push(&fault.not_modelled);
         }
     }
     let unknown = Vec::from_iter(subjects.into_iter().filter_map(|names| {
         let reaction = message("harm-reaction").value("subjects", list(names));
-        with_kinds(reaction, &|one| one.not_modelled == *names)
+        with_kinds(reaction, &|fault| fault.not_modelled == *names)
     }));
     let sentences = [
-        with_kinds(message("harm-tried"), &|one| {
-            one.tried > 0 && one.unknown + one.skipped == 0
+        with_kinds(message("harm-tried"), &|fault| {
+            fault.tried > 0 && fault.unknown + fault.skipped == 0
         }),
-        with_kinds(message("harm-partly-tried"), &|one| {
-            is_begun(one) && one.skipped > 0
+        with_kinds(message("harm-partly-tried"), &|fault| {
+            is_begun(fault) && fault.skipped > 0
         }),
-        (found.nodes.len() < nodes).then(|| {
+        (search.nodes.len() < nodes).then(|| {
             message("harm-some-nodes")
-                .value("count", found.nodes.len())
+                .value("count", search.nodes.len())
                 .value("nodes", nodes)
         }),
-        with_kinds(message("harm-not-tried"), &|one| !is_begun(one)),
+        with_kinds(message("harm-not-tried"), &|fault| !is_begun(fault)),
         (!unknown.is_empty()).then(|| message("harm-unknown").value("reactions", &unknown)),
     ];
     sentences.into_iter().flatten().collect()
 }
 
-/// What is known of lost writes, if none were found.
-pub(super) fn no_lost_writes(found: &HarmSearch) -> Option<Diagnostic> {
-    let is_lost = found
+/// The sentence on lost writes for a search that found none.
+pub(super) fn no_lost_writes(search: &HarmSearch) -> Option<Diagnostic> {
+    let is_lost = search
         .findings
         .iter()
-        .any(|one| one.harm == HarmKind::LostWrites);
-    (!is_lost).then(|| match found.replicated.is_empty() {
+        .any(|case| case.harm == HarmKind::LostWrites);
+    (!is_lost).then(|| match search.replicated.is_empty() {
         true => message("harm-writes-not-modelled"),
-        false => message("harm-no-lost-writes").value("systems", &found.replicated),
+        false => message("harm-no-lost-writes").value("systems", &search.replicated),
     })
 }
 
 /// Each finding with the file name of its script.
-pub fn scripts(found: &FullExploration) -> impl Iterator<Item = (String, &HarmFinding)> {
-    let kinds = (found.harm.iter()).flat_map(|all| all.findings.chunk_by(|a, b| a.harm == b.harm));
+pub fn scripts(report: &FullExploration) -> impl Iterator<Item = (String, &HarmFinding)> {
+    let kinds = (report.harm.iter()).flat_map(|all| all.findings.chunk_by(|a, b| a.harm == b.harm));
     kinds
         .flat_map(|findings| findings.iter().enumerate())
-        .map(|(index, one)| {
-            let harm = match one.harm {
+        .map(|(index, case)| {
+            let harm = match case.harm {
                 HarmKind::LostWrites => "lost-writes",
                 HarmKind::SplitBrain => "split-brain",
                 HarmKind::Outage => "outage",
             };
-            (format!("harm-{harm}-{}.toml", index + 1), one)
+            (format!("harm-{harm}-{}.toml", index + 1), case)
         })
 }
 

@@ -4,7 +4,7 @@ pub use crate::diagnostic::wrap::{WIDTH, display_width, wrapped};
 use crate::diagnostic::{Diagnostic, message};
 use crate::runner::RunOutcome;
 
-/// Names in a sentence at most.
+/// Names listed in a sentence before the rest are counted.
 const LISTED: usize = 3;
 
 /// The first few items, and the number of the others.
@@ -15,7 +15,7 @@ pub(crate) fn listed(items: &[impl serde::Serialize]) -> Diagnostic {
     }
 }
 
-/// Lines no longer than a table, broken between words; what is continued is indented.
+/// Wraps lines at the table width, and indents the continuations.
 pub fn folded(text: &str) -> String {
     text.lines()
         .map(|line| wrapped(line, 0, 2) + "\n")

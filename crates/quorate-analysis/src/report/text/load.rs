@@ -12,7 +12,7 @@ pub fn csv(survey: &CapacityAnalysis) -> String {
     csv_of_all(std::slice::from_ref(survey))
 }
 
-/// The same for several designs.
+/// Like [`csv`], for several designs.
 pub fn csv_of_all(surveys: &[CapacityAnalysis]) -> String {
     let mut rows = Rows::new([
         "scenario",
@@ -52,7 +52,8 @@ pub fn csv_of_all(surveys: &[CapacityAnalysis]) -> String {
         .flat_map(|survey| survey.rows.iter().map(move |row| (survey, row)));
     for (survey, row) in all {
         for service in &row.services {
-            let number = |value: Option<f64>| value.map_or(String::new(), |v| v.to_string());
+            let number =
+                |value: Option<f64>| value.map_or(String::new(), |value| value.to_string());
             let busy = |busy: &Busy| {
                 [
                     busy.mean.to_string(),

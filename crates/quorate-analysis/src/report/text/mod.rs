@@ -1,4 +1,4 @@
-//! What people read: tables and sentences, one file for each command, and what they share.
+//! Tables and sentences: one file for each command, and the formatting that they share.
 
 pub mod advise;
 pub mod assumptions;

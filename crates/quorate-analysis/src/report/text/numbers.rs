@@ -46,8 +46,8 @@ pub(crate) fn one_line((value, interval): TwoLines) -> String {
     }
 }
 
-/// Digits after the point so that the unavailability shows two of its own, or one
-/// where even that is uncertain.
+/// The decimals needed to show two significant digits of the unavailability, or one if it is
+/// imprecise.
 fn percent_digits(unavailability: &Estimate) -> usize {
     let scale = if unavailability.estimate > 0.0 {
         unavailability.estimate
@@ -92,23 +92,23 @@ pub fn duration(seconds: &Estimate) -> TwoLines {
         seconds.high
     };
     let (unit, name) = unit_for(scale);
-    let one = |value: f64| significant(value / unit, 3);
+    let text = |value: f64| significant(value / unit, 3);
     if seconds.estimate == 0.0 && seconds.high < LEAST {
         return (length(seconds.high), String::new());
     }
     if seconds.estimate == 0.0 {
-        return (format!("< {} {name}", one(seconds.high)), String::new());
+        return (format!("< {} {name}", text(seconds.high)), String::new());
     }
     if seconds.estimate < LEAST {
         return (length(seconds.estimate), String::new());
     }
     (
-        format!("{} {name}", one(seconds.estimate)),
-        format!("{}..{}", one(seconds.low), one(seconds.high)),
+        format!("{} {name}", text(seconds.estimate)),
+        format!("{}..{}", text(seconds.low), text(seconds.high)),
     )
 }
 
-/// Downtime of a year in one piece: what was seen, or its bound where nothing was.
+/// Yearly downtime as one value: the estimate, or its upper bound if none was observed.
 pub fn yearly(seconds: &Estimate) -> String {
     match seconds.estimate > 0.0 {
         true => length(seconds.estimate),
@@ -129,42 +129,45 @@ pub fn plain(estimate: &Estimate) -> TwoLines {
         );
     }
     let digits = if estimate.estimate < 1e-2 { 2 } else { 3 };
-    let one = |value: f64| significant(value, digits);
+    let text = |value: f64| significant(value, digits);
     (
-        one(estimate.estimate),
-        format!("{}..{}", one(estimate.low), one(estimate.high)),
+        text(estimate.estimate),
+        format!("{}..{}", text(estimate.low), text(estimate.high)),
     )
 }
 
 /// Median and 99th percentile of a distribution, each with its interval.
 pub fn quantiles(quantiles: Option<&Quantiles>) -> TwoLines {
-    let Some(q) = quantiles else {
+    let Some(times) = quantiles else {
         return ("none seen".to_owned(), String::new());
     };
     let line = |value: f64, [low, high]: [f64; 2]| {
         let (unit, name) = unit_for(value);
-        let one = |seconds: f64| significant(seconds / unit, 3);
-        format!("{} {name} {}..{}", one(value), one(low), one(high))
+        let text = |seconds: f64| significant(seconds / unit, 3);
+        format!("{} {name} {}..{}", text(value), text(low), text(high))
     };
-    (line(q.p50, q.intervals.p50), line(q.p99, q.intervals.p99))
+    (
+        line(times.p50, times.intervals.p50),
+        line(times.p99, times.intervals.p99),
+    )
 }
 
 /// A difference of two lengths of time with its interval, both in one unit.
 pub fn signed_duration(seconds: &Estimate) -> TwoLines {
-    // Of a difference of long times nothing smaller than this is more than rounding.
-    let told = |value: f64| if value.abs() < LEAST { 0.0 } else { value };
+    // Smaller differences between long times are rounding error.
+    let denoised = |value: f64| if value.abs() < LEAST { 0.0 } else { value };
     let widest = seconds.low.abs().max(seconds.high.abs());
-    let (unit, name) = match told(seconds.estimate) {
+    let (unit, name) = match denoised(seconds.estimate) {
         0.0 => unit_for(widest),
         difference => unit_for(difference.abs()),
     };
-    let one = |value: f64| signed(told(value) / unit);
+    let text = |value: f64| signed(denoised(value) / unit);
     (
-        format!("{} {name}", one(seconds.estimate)),
+        format!("{} {name}", text(seconds.estimate)),
         format!(
             "{}..{}",
-            one(seconds.low.min(seconds.high)),
-            one(seconds.high.max(seconds.low))
+            text(seconds.low.min(seconds.high)),
+            text(seconds.high.max(seconds.low))
         ),
     )
 }

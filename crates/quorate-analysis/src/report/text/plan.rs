@@ -1,4 +1,4 @@
-//! Which design meets the targets for the least money: for people, as JSON, and as a figure.
+//! The result of `plan`, which is the cheapest design that meets the targets; its CSV and figure.
 
 mod capacity;
 mod forecasts;
@@ -55,11 +55,11 @@ pub struct PlanReport {
     pub seed: u64,
     /// Replications of each run.
     pub replications: u64,
-    /// Was it stopped before it was complete?
+    /// Whether it was stopped before it was complete.
     pub interrupted: bool,
     /// The currency of costs.
     pub currency: String,
-    /// What was asked for.
+    /// The targets.
     pub target: TargetReport,
     /// The latency objective, if the service has one.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -125,7 +125,7 @@ pub struct PlanReport {
     pub assumed: Assumed,
 }
 
-/// What was asked for.
+/// The targets of a plan.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct TargetReport {
     /// The service.
@@ -157,13 +157,13 @@ pub struct DesignReport {
     pub placement: Vec<String>,
     /// The changes that it has, by their names in the catalogue of advice.
     pub changes: Vec<String>,
-    /// The same in words.
+    /// The descriptions of those changes.
     pub change_texts: Vec<String>,
     /// False where its changes neither lower the unavailability nor meet another target.
     pub has_effect: bool,
     /// What it costs in a year.
     pub cost_per_year: f64,
-    /// The same with that of its expected downtime, if downtime has a price.
+    /// The yearly cost including expected downtime, if downtime has a price.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub total_cost_per_year: Option<f64>,
     /// The share of time or of requests by which it is judged. With ranges it is the mean over the
@@ -183,7 +183,7 @@ pub struct DesignReport {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[serde(default)]
     pub busiest_hour: Vec<BusiestHour>,
-    /// The k of N+k: the most of those losses that it bears. None if not even with all nodes up.
+    /// The k of N+k: the most lost nodes that it tolerates. None if it fails with all nodes up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub spares: Option<usize>,
     /// Its forecast, if it has ranges and is shown or was needed for the search.
@@ -197,15 +197,16 @@ pub struct DesignReport {
     pub failover_p99_s: Option<f64>,
     /// The busiest node at the daily peak after the losses.
     pub utilisation: Option<f64>,
-    /// Does it meet every target, with the safe ends of the intervals or the required probability?
+    /// Whether it meets every target, by the safe ends of the intervals or the required
+    /// probability.
     pub meets: bool,
-    /// The same in a word that tells a miss from an unknown.
+    /// Like `meets`, but distinguishes a miss from an unknown.
     pub verdict: Verdict,
     /// The targets that could not be evaluated, and why.
     pub unknown: Vec<Unknown>,
     /// The targets that it misses, or why it could not be run.
     pub why_not: Option<String>,
-    /// How the availability was found, and what is doubtful about it.
+    /// How the availability was estimated, with any caveats.
     pub remarks: Vec<String>,
     /// `remarks` as data.
     pub diagnostics: Vec<Diagnostic>,
@@ -220,7 +221,7 @@ pub struct DesignReport {
     pub(crate) missed: Vec<TargetKind>,
 }
 
-/// What became of a design.
+/// The outcome of evaluating a design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
@@ -241,8 +242,8 @@ impl Verdict {
         match &assessed.found {
             Err(_) if assessed.is_error => Verdict::Error,
             Err(_) => Verdict::Impossible,
-            Ok(found) if found.misses.is_empty() => Verdict::Met,
-            Ok(found) if found.misses.len() == found.unknown.len() => Verdict::Unknown,
+            Ok(result) if result.misses.is_empty() => Verdict::Met,
+            Ok(result) if result.misses.len() == result.unknown.len() => Verdict::Unknown,
             Ok(_) => Verdict::Missed,
         }
     }
@@ -258,7 +259,7 @@ impl Verdict {
     }
 }
 
-/// How the numbers were made.
+/// The run parameters that a report records.
 pub struct Making<'a> {
     /// The name of the scenario.
     pub scenario: &'a str,
@@ -280,11 +281,11 @@ impl PlanReport {
             let by_cost = a.cost_per_year.total_cmp(&b.cost_per_year);
             by_cost.then(a.down().total_cmp(&b.down()))
         });
-        let mut least = f64::INFINITY;
+        let mut lowest = f64::INFINITY;
         for design in designs.iter_mut().filter(|design| design.has_effect) {
-            design.pareto = design.down() < least * (1.0 - NEGLIGIBLE);
+            design.pareto = design.down() < lowest * (1.0 - NEGLIGIBLE);
             if design.pareto {
-                least = design.down();
+                lowest = design.down();
             }
         }
         let by_requests = designs.iter().any(|design| design.failed_share.is_some());
@@ -327,9 +328,9 @@ impl PlanReport {
             assumed: Assumed::default(),
         };
         report.diagnose(planned.diagnostics.iter().cloned());
-        let undecided = (report.designs.iter()).filter(|one| one.verdict == Verdict::Unknown);
+        let undecided = (report.designs.iter()).filter(|design| design.verdict == Verdict::Unknown);
         let unknown: Vec<_> = undecided
-            .flat_map(|one| &one.unknown)
+            .flat_map(|design| &design.unknown)
             .map(warning_of)
             .collect();
         report.diagnose(unknown);
@@ -347,7 +348,10 @@ impl PlanReport {
 
     /// The confidence level of the intervals; `None` if no design could be run.
     pub fn confidence(&self) -> Option<f64> {
-        let down = self.designs.iter().find_map(|one| one.unavailability)?;
+        let down = self
+            .designs
+            .iter()
+            .find_map(|design| design.unavailability)?;
         Some(down.confidence)
     }
 
@@ -359,26 +363,28 @@ impl PlanReport {
             return self.designs.get(best);
         }
         let evaluated =
-            (self.designs.iter()).filter(|one| one.has_effect && one.judged().is_some());
-        let misses = |one: &&DesignReport| {
+            (self.designs.iter()).filter(|design| design.has_effect && design.judged().is_some());
+        let misses = |design: &&DesignReport| {
             (
-                one.missed.contains(&TargetKind::DataSafety),
-                one.missed.len(),
-                one.unknown.len(),
+                design.missed.contains(&TargetKind::DataSafety),
+                design.missed.len(),
+                design.unknown.len(),
             )
         };
         let first = evaluated.clone().min_by_key(misses)?;
-        let figure = |one: &DesignReport| match first.missed.first() {
+        let figure = |design: &DesignReport| match first.missed.first() {
             None => 0.0,
-            Some(TargetKind::Failover) => one.failover_p99_s.unwrap_or(f64::INFINITY),
-            Some(TargetKind::Utilisation) => one.utilisation.unwrap_or(f64::INFINITY),
-            Some(TargetKind::Latency) => one.missed_share.map_or(f64::INFINITY, |it| it.estimate),
-            Some(TargetKind::PeakLatency) => one.missed_at_peak(self.latency_lost),
-            Some(_) => one.down(),
+            Some(TargetKind::Failover) => design.failover_p99_s.unwrap_or(f64::INFINITY),
+            Some(TargetKind::Utilisation) => design.utilisation.unwrap_or(f64::INFINITY),
+            Some(TargetKind::Latency) => design
+                .missed_share
+                .map_or(f64::INFINITY, |share| share.estimate),
+            Some(TargetKind::PeakLatency) => design.missed_at_peak(self.latency_lost),
+            Some(_) => design.down(),
         };
-        let mut rivals = evaluated.filter(|one| misses(one) == misses(&first));
-        let least = rivals.clone().map(figure).fold(f64::INFINITY, f64::min);
-        rivals.find(|one| figure(one) * (1.0 - NEGLIGIBLE) <= least)
+        let mut tied = evaluated.filter(|design| misses(design) == misses(&first));
+        let lowest = tied.clone().map(figure).fold(f64::INFINITY, f64::min);
+        tied.find(|design| figure(design) * (1.0 - NEGLIGIBLE) <= lowest)
     }
 
     /// The designs worth comparing, the cheapest first.
@@ -388,7 +394,10 @@ impl PlanReport {
 
     fn find_failure(&self) -> Option<Diagnostic> {
         let mut designs = self.designs.iter();
-        let none_ran = self.designs.iter().all(|one| one.unavailability.is_none());
+        let none_ran = self
+            .designs
+            .iter()
+            .all(|design| design.unavailability.is_none());
         let failed = designs.find(|design| none_ran || design.verdict == Verdict::Error)?;
         let reason = failed.why_not.as_deref().unwrap_or_default();
         let failure = Diagnostic::error("plan-design-failed").value("name", failed.name());
@@ -423,10 +432,10 @@ impl Diagnosed for PlanReport {
 
 impl DesignReport {
     fn of(assessed: &Assessed) -> DesignReport {
-        let found = assessed.found.as_ref().ok();
-        let misses = found
-            .map(|found| found.misses.join(", "))
-            .filter(|m| !m.is_empty());
+        let result = assessed.found.as_ref().ok();
+        let misses = result
+            .map(|result| result.misses.join(", "))
+            .filter(|text| !text.is_empty());
         DesignReport {
             nodes: assessed.nodes,
             groups: assessed.groups.clone(),
@@ -435,20 +444,20 @@ impl DesignReport {
             change_texts: assessed
                 .changes
                 .iter()
-                .map(|one| one.text.clone())
+                .map(|change| change.text.clone())
                 .collect(),
             has_effect: assessed.has_effect,
-            failed_share: found.and_then(|found| found.failed_share),
-            missed_share: found
-                .and_then(|found| found.latency)
+            failed_share: result.and_then(|result| result.failed_share),
+            missed_share: result
+                .and_then(|result| result.latency)
                 .map(|missed| missed.share),
-            latency_p99_s: found.and_then(|found| found.latency_p99_s),
-            busiest_hour: found.map_or(Vec::new(), |found| found.peak.clone()),
-            spares: found.and_then(|found| peak::spares(&found.peak)),
-            forecast: found.and_then(|found| found.forecast.clone()),
-            central: found.and_then(|found| found.central.clone()),
+            latency_p99_s: result.and_then(|result| result.latency_p99_s),
+            busiest_hour: result.map_or(Vec::new(), |result| result.peak.clone()),
+            spares: result.and_then(|result| peak::spares(&result.peak)),
+            forecast: result.and_then(|result| result.forecast.clone()),
+            central: result.and_then(|result| result.central.clone()),
             verdict: Verdict::of(assessed),
-            unknown: found.map_or(Vec::new(), |found| found.unknown.clone()),
+            unknown: result.map_or(Vec::new(), |result| result.unknown.clone()),
             changes: assessed
                 .changes
                 .iter()
@@ -456,17 +465,19 @@ impl DesignReport {
                 .collect(),
             cost_per_year: assessed.cost_per_year,
             total_cost_per_year: None,
-            expected_share: found.and_then(|found| found.expected),
-            unavailability: found.map(|found| found.unavailability),
-            failover_p99_s: found.and_then(|found| found.failover_s).map(|(p99, _)| p99),
-            utilisation: found.and_then(|found| found.utilisation),
-            meets: found.is_some_and(|found| found.misses.is_empty()),
-            remarks: found.map_or(Vec::new(), |found| found.remarks.clone()),
+            expected_share: result.and_then(|result| result.expected),
+            unavailability: result.map(|result| result.unavailability),
+            failover_p99_s: result
+                .and_then(|result| result.failover_s)
+                .map(|(p99, _)| p99),
+            utilisation: result.and_then(|result| result.utilisation),
+            meets: result.is_some_and(|result| result.misses.is_empty()),
+            remarks: result.map_or(Vec::new(), |result| result.remarks.clone()),
             why_not: misses.or(assessed.found.as_ref().err().cloned()),
             pareto: false,
-            diagnostics: found.map_or(Vec::new(), |found| found.diagnostics.clone()),
-            missed: found.map_or(Vec::new(), |found| found.missed.clone()),
-            brief_misses: found.map_or(Vec::new(), |found| found.brief_misses.clone()),
+            diagnostics: result.map_or(Vec::new(), |result| result.diagnostics.clone()),
+            missed: result.map_or(Vec::new(), |result| result.missed.clone()),
+            brief_misses: result.map_or(Vec::new(), |result| result.brief_misses.clone()),
         }
     }
 

@@ -16,12 +16,12 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-/// Something that a scenario can name, with what it says.
+/// A signal, action or preset, with its description.
 #[derive(Clone, Debug, Serialize)]
 pub struct Entry {
     /// As scenarios write it; NAME is that of the instance.
     pub name: String,
-    /// What it is.
+    /// Its description.
     pub says: String,
 }
 
@@ -30,11 +30,11 @@ pub struct Entry {
 pub struct Default {
     /// As scenarios write it below `[protocol.NAME]`.
     pub name: String,
-    /// Other names of it.
+    /// Its aliases.
     pub also: Vec<String>,
     /// As TOML.
     pub default: String,
-    /// What it is, where its name and its source do not say it.
+    /// A description, if its name and source are not enough.
     pub says: String,
     /// Where the default comes from.
     pub source: String,
@@ -54,7 +54,7 @@ pub struct Later {
     pub since: Release,
     /// As TOML.
     pub default: String,
-    /// Where that stands.
+    /// The source of the new default.
     pub source: String,
 }
 
@@ -69,7 +69,7 @@ pub struct Protocol {
     pub version: &'static str,
     /// What is modelled.
     pub models: &'static str,
-    /// What is not.
+    /// What is not modelled.
     pub leaves_out: &'static str,
     /// Where the facts come from.
     pub evidence: &'static str,
@@ -79,7 +79,7 @@ pub struct Protocol {
     pub signals: Vec<Entry>,
     /// What operators and fault scripts can do.
     pub actions: Vec<Entry>,
-    /// All of them.
+    /// Every parameter, with its default.
     pub parameters: Vec<Default>,
     /// Other kinds with these rules and defaults of their own.
     pub presets: Vec<Entry>,
@@ -148,24 +148,24 @@ pub fn all() -> Result<Vec<Protocol>> {
 
 /// The kind of this name, which may be a preset of another one.
 pub fn named(name: &str) -> Result<Option<Protocol>> {
-    let found = CATALOGUE.iter().find_map(|(rules, model)| {
+    let described = CATALOGUE.iter().find_map(|(rules, model)| {
         let kind = presets(model).chain([*rules]).find(|kind| *kind == name)?;
         let about = protocol::about(rules)?;
         Some(describe(kind, rules, about, model))
     });
-    found.transpose()
+    described.transpose()
 }
 
 impl Protocol {
     fn basis_of(&self, kind: &str) -> Option<&Basis> {
-        self.basis.iter().find(|one| one.kind == kind)
+        self.basis.iter().find(|basis| basis.kind == kind)
     }
 
     /// Its kind, and those of its presets.
     pub fn kinds(&self) -> impl Iterator<Item = &str> {
         [self.kind]
             .into_iter()
-            .chain(self.presets.iter().map(|one| one.name.as_str()))
+            .chain(self.presets.iter().map(|preset| preset.name.as_str()))
     }
 }
 
@@ -190,20 +190,20 @@ fn describe(
         signals.iter().copied().map(entry)
     });
     let declared: BTreeMap<_, _> = parameters.templates().chain(parameters.iter()).collect();
-    let described = |(path, one)| {
-        let (place, mut default) = default(path, declared.get(path).unwrap_or(&one), one);
+    let described = |(path, param)| {
+        let (offset, mut default) = default(path, declared.get(path).unwrap_or(&param), param);
         default.unit = in_force.unit(path).map(str::to_owned);
         let options = texts.option.iter();
         let options = options.filter(|option| option.parameter == path && option.concerns(kind));
         default
             .limits
             .extend(options.map(|option| availability(option, kind)));
-        (place, default)
+        (offset, default)
     };
     let all = in_force.templates().chain(in_force.iter());
-    let mut found: Vec<(usize, Default)> = all.map(described).collect();
-    // In the order of the file, which puts together what belongs together.
-    found.order_by_key(|(place, _)| *place);
+    let mut ordered: Vec<(usize, Default)> = all.map(described).collect();
+    // The order of the file groups related parameters.
+    ordered.order_by_key(|(offset, _)| *offset);
     Ok(Protocol {
         kind,
         system: about.system,
@@ -222,7 +222,10 @@ fn describe(
             .iter()
             .map(|(name, says)| entry(name, says))
             .collect(),
-        parameters: found.into_iter().map(|(_, parameter)| parameter).collect(),
+        parameters: ordered
+            .into_iter()
+            .map(|(_, parameter)| parameter)
+            .collect(),
     })
 }
 
@@ -248,7 +251,7 @@ fn entry(name: &str, says: &str) -> Entry {
     }
 }
 
-/// A parameter with its place in the file of the model, where comments say what it is.
+/// A parameter with its byte offset in the model file, whose comments describe it.
 fn default(path: &str, declared: &Parameter, parameter: &Parameter) -> (usize, Default) {
     let origin = &declared.item.origin;
     let text = &origin.source.text;
@@ -288,13 +291,18 @@ fn comment_before(text: &str, value: usize) -> String {
 /// The kinds, one line or two each.
 pub fn list(protocols: &[Protocol]) -> String {
     let mut text = String::new();
-    for one in protocols {
+    for model in protocols {
         let tag = |kind| {
-            (one.basis_of(kind)).map_or(String::new(), |basis| format!("[{}] ", basis.word()))
+            (model.basis_of(kind)).map_or(String::new(), |basis| format!("[{}] ", basis.word()))
         };
-        let about = format!("{}{}: {}", tag(one.kind), full(one), one.models);
-        let _ = writeln!(text, "{:20} {}", one.kind, layout::wrapped(&about, 21, 21));
-        for preset in &one.presets {
+        let about = format!("{}{}: {}", tag(model.kind), full(model), model.models);
+        let _ = writeln!(
+            text,
+            "{:20} {}",
+            model.kind,
+            layout::wrapped(&about, 21, 21)
+        );
+        for preset in &model.presets {
             let _ = writeln!(
                 text,
                 "  {:18} {}",
@@ -303,46 +311,51 @@ pub fn list(protocols: &[Protocol]) -> String {
             );
         }
     }
-    if let Some(one) = protocols.first() {
+    if let Some(model) = protocols.first() {
         let _ = writeln!(
             text,
             "For signals, actions and parameters, run quorate protocols KIND, e.g. quorate protocols {}",
-            one.kind
+            model.kind
         );
     }
     text
 }
 
-fn full(one: &Protocol) -> String {
-    format!("{} {}", one.system, one.version).trim().to_owned()
+fn full(model: &Protocol) -> String {
+    format!("{} {}", model.system, model.version)
+        .trim()
+        .to_owned()
 }
 
-/// One kind with all that a scenario can say of it.
-pub fn detail(one: &Protocol) -> String {
+/// The full reference of one kind.
+pub fn detail(model: &Protocol) -> String {
     let mut text = String::new();
     let mut line = |indent: usize, line: &str| {
         let line = layout::wrapped(line, indent, indent + 4);
         let _ = writeln!(text, "{:indent$}{line}", "");
     };
     match (
-        one.presets.iter().find(|preset| preset.name == one.kind),
-        one.basis.first(),
+        model
+            .presets
+            .iter()
+            .find(|preset| preset.name == model.kind),
+        model.basis.first(),
     ) {
         (Some(preset), Some(rules)) => {
-            line(0, &format!("{}: {}", one.kind, preset.says));
+            line(0, &format!("{}: {}", model.kind, preset.says));
             line(2, &format!("a preset of the kind {}", rules.kind));
         }
-        _ => line(0, &format!("{}: {}", one.kind, full(one))),
+        _ => line(0, &format!("{}: {}", model.kind, full(model))),
     }
-    line(2, &format!("modelled: {}", one.models));
-    line(2, &format!("not modelled: {}", one.leaves_out));
-    if let Some(basis) = one.basis_of(one.kind) {
+    line(2, &format!("modelled: {}", model.models));
+    line(2, &format!("not modelled: {}", model.leaves_out));
+    if let Some(basis) = model.basis_of(model.kind) {
         line(2, &format!("evidence: {}", basis.sentence()));
         if !basis.releases.is_empty() {
             line(2, &format!("releases: {}", basis.releases.join(", ")));
         }
     }
-    line(2, &format!("supported faults: {}", one.faults));
+    line(2, &format!("supported faults: {}", model.faults));
     let mut part = |title: &str, entries: &[(String, Vec<String>)]| {
         if !entries.is_empty() {
             line(0, "");
@@ -354,41 +367,45 @@ pub fn detail(one: &Protocol) -> String {
         }
     };
     let named = |entries: &[Entry]| -> Vec<(String, Vec<String>)> {
-        let line = |one: &Entry| (format!("{}: {}", one.name, one.says), Vec::new());
+        let line = |entry: &Entry| (format!("{}: {}", entry.name, entry.says), Vec::new());
         entries.iter().map(line).collect()
     };
     part(
         "Presets: kinds that use this model with other defaults",
-        &named(&one.presets),
+        &named(&model.presets),
     );
     part(
         "Signals, for expressions such as any(NAME.SIGNAL); NAME comes from [protocol.NAME]",
-        &named(&one.signals),
+        &named(&model.signals),
     );
     part(
         "Actions for operators and fault scripts",
-        &named(&one.actions),
+        &named(&model.actions),
     );
-    let parameters = one.parameters.iter().map(|one| {
-        let more = [one.says.clone(), format!("source: {}", one.source)].into_iter();
-        let later = (one.later.iter()).map(|later| {
+    let parameters = model.parameters.iter().map(|param| {
+        let more = [param.says.clone(), format!("source: {}", param.source)].into_iter();
+        let later = (param.later.iter()).map(|later| {
             format!(
                 "since {}: {} ({})",
                 later.since, later.default, later.source
             )
         });
-        let also = one.also.iter().map(|name| format!("alias: {name}"));
+        let also = param.also.iter().map(|name| format!("alias: {name}"));
         let more = more
             .chain(also)
             .chain(
-                one.unit
+                param
+                    .unit
                     .iter()
                     .map(|unit| format!("a bare number is in {unit}")),
             )
             .chain(later)
-            .chain(one.limits.iter().cloned());
+            .chain(param.limits.iter().cloned());
         let more = more.filter(|text| !text.is_empty());
-        (format!("{} = {}", one.name, one.default), more.collect())
+        (
+            format!("{} = {}", param.name, param.default),
+            more.collect(),
+        )
     });
     part(
         "Parameters and their defaults (lab: measured by this project on the real software)",
@@ -401,20 +418,20 @@ pub fn detail(one: &Protocol) -> String {
 pub fn csv(protocols: &[Protocol]) -> String {
     let mut rows = Rows::new(["kind", "what", "name", "default", "says", "source"]);
     let mut write = |row: [&str; 6]| rows.add(row.map(csv_cell));
-    for one in protocols {
-        for signal in &one.signals {
-            write([one.kind, "signal", &signal.name, "", &signal.says, ""]);
+    for model in protocols {
+        for signal in &model.signals {
+            write([model.kind, "signal", &signal.name, "", &signal.says, ""]);
         }
-        for action in &one.actions {
-            write([one.kind, "action", &action.name, "", &action.says, ""]);
+        for action in &model.actions {
+            write([model.kind, "action", &action.name, "", &action.says, ""]);
         }
-        for found in &one.parameters {
-            let (says, source) = (&found.says, &found.source);
+        for param in &model.parameters {
+            let (says, source) = (&param.says, &param.source);
             write([
-                one.kind,
+                model.kind,
                 "parameter",
-                &found.name,
-                &found.default,
+                &param.name,
+                &param.default,
                 says,
                 source,
             ]);
@@ -428,43 +445,43 @@ pub fn markdown(protocols: &[Protocol]) -> String {
     let cell = markdown_cell;
     let mut text =
         "| kind | system | modelled | not modelled |\n| --- | --- | --- | --- |\n".to_owned();
-    for one in protocols {
-        let cells = [one.system, one.models, one.leaves_out];
+    for model in protocols {
+        let cells = [model.system, model.models, model.leaves_out];
         let cells = cells.map(cell).join(" | ");
-        let _ = writeln!(text, "| [`{0}`](#{0}) | {cells} |", one.kind);
+        let _ = writeln!(text, "| [`{0}`](#{0}) | {cells} |", model.kind);
     }
     text += "\n| kind or preset | evidence | releases |\n| --- | --- | --- |\n";
-    for basis in protocols.iter().flat_map(|one| &one.basis) {
+    for basis in protocols.iter().flat_map(|model| &model.basis) {
         let (evidence, releases) = (cell(&basis.sentence()), basis.releases.join(", "));
         let _ = writeln!(text, "| `{}` | {evidence} | {releases} |", basis.kind);
     }
-    for one in protocols {
-        let _ = write!(text, "\n### {}\n\n{}.\n\n", one.kind, full(one));
-        let _ = write!(text, "Supported faults: {}\n\n", one.faults);
+    for model in protocols {
+        let _ = write!(text, "\n### {}\n\n{}.\n\n", model.kind, full(model));
+        let _ = write!(text, "Supported faults: {}\n\n", model.faults);
         text += "| signal | meaning |\n| --- | --- |\n";
-        for signal in &one.signals {
+        for signal in &model.signals {
             let _ = writeln!(text, "| `{}` | {} |", signal.name, cell(&signal.says));
         }
-        if !one.actions.is_empty() {
+        if !model.actions.is_empty() {
             text += "\n| action | effect |\n| --- | --- |\n";
-            for action in &one.actions {
+            for action in &model.actions {
                 let _ = writeln!(text, "| `{}` | {} |", action.name, cell(&action.says));
             }
         }
-        if !one.presets.is_empty() {
+        if !model.presets.is_empty() {
             text += "\n| preset (`kind`) | has the defaults of |\n| --- | --- |\n";
-            for preset in &one.presets {
+            for preset in &model.presets {
                 let _ = writeln!(text, "| `{}` | {} |", preset.name, cell(&preset.says));
             }
         }
-        text += &releases(one);
+        text += &releases(model);
     }
     text
 }
 
 /// What `release = "..."` changes, if anything.
-fn releases(one: &Protocol) -> String {
-    let mut changes: Vec<(&Later, &Default)> = (one.parameters.iter())
+fn releases(model: &Protocol) -> String {
+    let mut changes: Vec<(&Later, &Default)> = (model.parameters.iter())
         .flat_map(|parameter| parameter.later.iter().map(move |later| (later, parameter)))
         .collect();
     if changes.is_empty() {
@@ -504,15 +521,15 @@ mod tests {
     fn every_protocol_says_what_its_signals_and_actions_are() {
         let all = all().expect("sound models");
         assert_eq!(all.len(), CATALOGUE.len());
-        for one in all {
+        for model in all {
             assert!(
-                !one.signals.is_empty() && !one.parameters.is_empty(),
+                !model.signals.is_empty() && !model.parameters.is_empty(),
                 "{}",
-                one.kind
+                model.kind
             );
-            for entry in one.signals.iter().chain(&one.actions) {
+            for entry in model.signals.iter().chain(&model.actions) {
                 let sentence = entry.says.ends_with('.') && !entry.says.contains("  ");
-                assert!(sentence, "{} {}: {}", one.kind, entry.name, entry.says);
+                assert!(sentence, "{} {}: {}", model.kind, entry.name, entry.says);
             }
         }
     }

@@ -53,10 +53,10 @@ fn human_in(
     language: Language,
 ) -> String {
     let mut more = String::new();
-    if (timelines.iter()).any(|one| one.rules(services).next().is_some()) {
+    if (timelines.iter()).any(|run| run.rules(services).next().is_some()) {
         more += &said(&message("timeline-key-reasons"), language);
     }
-    if timelines.iter().any(|one| !one.incidents().is_empty()) {
+    if timelines.iter().any(|run| !run.incidents().is_empty()) {
         more += &said(&message("timeline-key-incidents"), language);
     }
     let key = said(&message("timeline-key").value("more", more), language);

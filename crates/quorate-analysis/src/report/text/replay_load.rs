@@ -17,7 +17,7 @@ pub(crate) struct Moment<'a> {
 /// For each of these services (empty: all) that has a demand: its load before each step of the
 /// script and each change of its state, at the end, and at its peak if those miss it.
 pub(crate) fn moments<'a>(timeline: &'a Timeline, services: &[String]) -> Vec<Moment<'a>> {
-    let mut found = Vec::new();
+    let mut moments = Vec::new();
     for (service, samples) in
         (timeline.load().iter()).filter(|(name, _)| is_selected(services, name))
     {
@@ -27,27 +27,30 @@ pub(crate) fn moments<'a>(timeline: &'a Timeline, services: &[String]) -> Vec<Mo
             Event::Signal(..) => false,
         });
         let ends = ends.map(|(t_s, _)| t_s).chain([timeline.until_s()]);
-        let before = |end: f64| samples.get(samples.partition_point(|one| one.t_s < end));
-        let mut own: Vec<&Sample> = ends.filter(|end| *end > 0.0).filter_map(before).collect();
-        own.dedup();
-        let shown = own.iter().map(|one| one.utilisation).fold(0.0, f64::max);
+        let before = |end: f64| samples.get(samples.partition_point(|sample| sample.t_s < end));
+        let mut notable: Vec<&Sample> = ends.filter(|end| *end > 0.0).filter_map(before).collect();
+        notable.dedup();
+        let shown = notable
+            .iter()
+            .map(|sample| sample.utilisation)
+            .fold(0.0, f64::max);
         let peak = (samples.iter()).max_by(|a, b| a.utilisation.total_cmp(&b.utilisation));
         let peak = peak.filter(|peak| peak.utilisation > 1.1 * shown);
-        let kinds = own
+        let kinds = notable
             .into_iter()
             .map(|sample| match sample.t_s < timeline.until_s() {
                 true => (sample, message("replay-load-kind")),
                 false => (sample, message("replay-load-kind-final")),
             });
         let kinds = kinds.chain(peak.map(|peak| (peak, message("replay-load-kind-peak"))));
-        found.extend(kinds.map(|(sample, kind)| Moment {
+        moments.extend(kinds.map(|(sample, kind)| Moment {
             service,
             sample,
             kind,
         }));
     }
-    found.order_by(|a, b| a.sample.t_s.total_cmp(&b.sample.t_s));
-    found
+    moments.order_by(|a, b| a.sample.t_s.total_cmp(&b.sample.t_s));
+    moments
 }
 
 /// `api: utilisation 240%, queue 1,200, goodput 0 of 3,600/s`
@@ -87,15 +90,19 @@ pub fn csv(timeline: &Timeline) -> String {
         "latency_p99_s",
     ]);
     for (service, samples) in timeline.load() {
-        for one in samples {
-            let rates = [one.requests_per_s, one.attempts_per_s, one.goodput_per_s];
-            let numbers = [one.t_s]
+        for sample in samples {
+            let rates = [
+                sample.requests_per_s,
+                sample.attempts_per_s,
+                sample.goodput_per_s,
+            ];
+            let numbers = [sample.t_s]
                 .into_iter()
                 .chain(rates)
-                .chain([one.utilisation, one.queue]);
-            let latency = one
+                .chain([sample.utilisation, sample.queue]);
+            let latency = sample
                 .latency_s
-                .map(|all| [all.p50, all.p95, all.p99].map(|s| s.to_string()));
+                .map(|all| [all.p50, all.p95, all.p99].map(|time| time.to_string()));
             let cells = numbers
                 .map(|number| number.to_string())
                 .chain(latency.unwrap_or_default());

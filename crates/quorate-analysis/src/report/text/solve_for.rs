@@ -21,7 +21,7 @@ use crate::sort::Sort;
 use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-/// What was asked, and how it was answered.
+/// The inputs and the run parameters of a search.
 pub struct About<'a> {
     /// The name of the scenario.
     pub scenario: &'a str,
@@ -31,19 +31,19 @@ pub struct About<'a> {
     pub why_service: bool,
     /// Its availability.
     pub target: f64,
-    /// What is sought, as it was asked for.
+    /// The quantity to solve for, as the user named it.
     pub what: &'a str,
-    /// The paths that are varied, and their values as they are.
+    /// The varied paths with their current values.
     pub settings: Vec<(String, String)>,
-    /// The same as they reach the target.
+    /// The varied paths with the values that reach the target.
     pub set: Vec<(String, String)>,
-    /// The downtime with exactly these.
+    /// The unavailability with exactly those values.
     pub check: Option<Estimate>,
     /// The seed of all streams.
     pub seed: u64,
     /// Replications of each run.
     pub replications: u64,
-    /// Was it stopped before it was complete?
+    /// Whether it was stopped before it was complete.
     pub interrupted: bool,
 }
 
@@ -66,7 +66,7 @@ pub struct SolveForReport {
     pub target_means: Meaning,
     /// What was sought.
     pub what: String,
-    /// Does any value reach the target?
+    /// Whether any value reaches the target.
     pub reached: bool,
     /// The factor on the present value, or the count that is needed.
     pub at: Option<Estimate>,
@@ -108,9 +108,9 @@ pub struct SolveForReport {
     pub seed: u64,
     /// Replications of each run.
     pub replications: u64,
-    /// Was it stopped before it was complete?
+    /// Whether it was stopped before it was complete.
     pub interrupted: bool,
-    /// What a reader should know.
+    /// Caveats about the result.
     pub notes: Vec<String>,
     /// `notes` as data, and the diagnostics of the design.
     pub diagnostics: Vec<Diagnostic>,
@@ -162,7 +162,7 @@ impl<'de> Deserialize<'de> for SolveForReport {
 pub struct Turned {
     /// Its override path.
     pub path: String,
-    /// Its value as it is.
+    /// Its current value.
     pub now: String,
     /// Its value where the target is reached.
     pub then: Option<String>,
@@ -286,16 +286,16 @@ impl SolveForReport {
             .collect();
         let missed = trials.iter().filter_map(|trial| trial.missed);
         report.tried_missed_shares = missed.map(|missed| missed.share).collect();
-        if notes.iter().any(|one| one.is("latency-unreachable")) {
-            report.edit_diagnostics(|all| all.retain(|one| !one.is("solve-for-nothing-ran")));
+        if notes.iter().any(|entry| entry.is("latency-unreachable")) {
+            report.edit_diagnostics(|all| all.retain(|entry| !entry.is("solve-for-nothing-ran")));
         } else if report.binding == Some(TargetKind::Latency) {
             let note =
                 Diagnostic::note("solve-for-latency-not-reached").value("what", &report.what);
-            let is_about_downtime = |one: &&mut Diagnostic| one.is("solve-for-not-reached");
+            let is_about_downtime = |entry: &&mut Diagnostic| entry.is("solve-for-not-reached");
             report.edit_diagnostics(|all| {
                 all.iter_mut()
                     .filter(is_about_downtime)
-                    .for_each(|one| *one = note.clone())
+                    .for_each(|entry| *entry = note.clone())
             });
         }
         if let Some(chosen) = chosen {
@@ -325,13 +325,16 @@ impl SolveForReport {
 
     /// The trial that comes closest to the targets.
     pub(crate) fn closest(&self) -> Option<(&TriedReport, Option<Estimate>)> {
-        let down = |(one, missed): &(&TriedReport, _)| self.judged(one.judged(), *missed).estimate;
+        let down =
+            |(trial, missed): &(&TriedReport, _)| self.judged(trial.judged(), *missed).estimate;
         self.trials().min_by(|a, b| down(a).total_cmp(&down(b)))
     }
 
     /// Whether whole numbers were varied, rather than one factor on the present values.
     pub(crate) fn is_count(&self) -> bool {
-        self.turned.iter().all(|one| one.now.parse::<u64>().is_ok())
+        self.turned
+            .iter()
+            .all(|setting| setting.now.parse::<u64>().is_ok())
     }
 }
 
@@ -351,8 +354,8 @@ impl TriedReport {
     }
 }
 
-/// The target that is nearer to its limit in the nearest trial that does not meet them; without an
-/// answer, in the best. None without a latency objective.
+/// The target nearer to its limit in the failing trial closest to the answer, or in the best trial
+/// if there is no answer. None without a latency objective.
 fn binding(trials: &[Trial], chosen: Option<&Trial>, allowed: f64) -> Option<TargetKind> {
     let distance = |trial: &&Trial| match chosen {
         Some(chosen) => libm::log(trial.at / chosen.at).abs(),
@@ -408,12 +411,12 @@ pub(crate) fn when_reached(days: f64, date: Option<&str>, series_end: Option<&st
 fn of(solved: &Solved) -> Option<Estimate> {
     let at = solved.at?.estimate;
     let mut tried = solved.tried.iter();
-    Some(tried.find(|one| one.at == at)?.unavailability)
+    Some(tried.find(|trial| trial.at == at)?.unavailability)
 }
 
 fn why_not(solved: &Solved, about: &About<'_>) -> Diagnostic {
     let allowed = 1.0 - about.target;
-    let down = |one: &Tried| one.unavailability.estimate;
+    let down = |trial: &Tried| trial.unavailability.estimate;
     let best = solved
         .tried
         .iter()
@@ -421,7 +424,7 @@ fn why_not(solved: &Solved, about: &About<'_>) -> Diagnostic {
     let Some(best) = best else {
         return Diagnostic::warning("solve-for-nothing-ran");
     };
-    let is_met = |one: &Tried| meets(&one.unavailability, allowed);
+    let is_met = |trial: &Tried| meets(&trial.unavailability, allowed);
     let reason = if solved.tried.iter().all(is_met) {
         Diagnostic::note("solve-for-always-met")
     } else if down(best) <= allowed {

@@ -11,20 +11,20 @@ use std::collections::{BTreeMap, BTreeSet};
 const LONGEST: usize = 24;
 
 /// A measure of a study and its interval, as people read them.
-pub fn measured(measure: &str, found: &Estimate) -> (String, String) {
+pub fn measured(measure: &str, value: &Estimate) -> (String, String) {
     match measure {
-        _ if !found.estimate.is_finite() => ("-".to_owned(), String::new()),
-        "request_availability" => numbers::availability(&found.complement()),
-        _ if is_time(measure) && found.estimate == 0.0 && found.high == 0.0 => {
+        _ if !value.estimate.is_finite() => ("-".to_owned(), String::new()),
+        "request_availability" => numbers::availability(&value.complement()),
+        _ if is_time(measure) && value.estimate == 0.0 && value.high == 0.0 => {
             ("0 s".to_owned(), String::new())
         }
-        _ if is_time(measure) => numbers::duration(found),
-        _ => numbers::plain(found),
+        _ if is_time(measure) => numbers::duration(value),
+        _ => numbers::plain(value),
     }
 }
 
-/// Values as short as can be without two of them looking the same: cut at the end, or without
-/// the beginning that all long ones share, or whole.
+/// The shortest distinct labels for values: cut at the end, or without the prefix that all long
+/// ones share, or whole.
 pub fn told_apart<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
     let is_long = |value: &&&str| value.chars().count() > LONGEST;
     let long: Vec<&str> = values.iter().filter(is_long).copied().collect();
@@ -57,7 +57,7 @@ pub fn told_apart<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
     shown(&|value| value.to_owned())
 }
 
-/// What two texts begin with, up to the last space, or else the last sign between words.
+/// The common prefix of two texts, up to its last space or else its last punctuation mark.
 fn in_common<'t>(a: &'t str, b: &str) -> &'t str {
     let pairs = a.char_indices().zip(b.chars());
     let same = pairs.take_while(|((_, x), y)| x == y);

@@ -93,7 +93,7 @@ pub(crate) fn not_below(shown: String, down: &Estimate, target: f64) -> String {
 
 /// The estimate and the ends of its interval, for CSV.
 pub(crate) fn cells(estimate: Option<Estimate>) -> [String; 3] {
-    estimate.map_or(Default::default(), |one| {
-        [one.estimate, one.low, one.high].map(|number| number.to_string())
+    estimate.map_or(Default::default(), |value| {
+        [value.estimate, value.low, value.high].map(|number| number.to_string())
     })
 }

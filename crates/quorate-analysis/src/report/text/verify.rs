@@ -4,9 +4,9 @@ use crate::analysis::verify::Verification;
 use std::fmt::Write;
 
 /// One row for each quantity and engine.
-pub fn csv(found: &Verification) -> String {
+pub fn csv(result: &Verification) -> String {
     let mut text = String::from("of,quantity,engine,estimate,low,high,confidence\n");
-    for comparison in &found.comparisons {
+    for comparison in &result.comparisons {
         for finding in &comparison.found {
             let value = &finding.value;
             let _ = writeln!(

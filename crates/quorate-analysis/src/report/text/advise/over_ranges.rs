@@ -18,7 +18,8 @@ pub(crate) fn amount(forecast: &Forecast, means: Meaning, language: Language) ->
 
 /// A saving in the same units: `2.1 to 35 min`, `-40 s to 3.5 h`.
 pub(crate) fn saving(minutes: SavingRange, means: Meaning, language: Language) -> String {
-    let [low, median, high] = [minutes.low, minutes.median, minutes.high].map(|it| it / MINUTES);
+    let [low, median, high] =
+        [minutes.low, minutes.median, minutes.high].map(|time| time / MINUTES);
     let signed = |share: f64| {
         let size = match means {
             Meaning::Time => forecast::downtime(share.abs()),
@@ -34,9 +35,9 @@ pub(crate) fn saving(minutes: SavingRange, means: Meaning, language: Language) -
 }
 
 /// The condition under which a decision flips, with the input named in this language.
-pub(crate) fn condition(found: &BreakEven, language: Language) -> Diagnostic {
-    let mut named = found.clone();
-    named.input = settings::input(&found.input, language);
+pub(crate) fn condition(threshold: &BreakEven, language: Language) -> Diagnostic {
+    let mut named = threshold.clone();
+    named.input = settings::input(&threshold.input, language);
     forecast::break_even(&named)
 }
 

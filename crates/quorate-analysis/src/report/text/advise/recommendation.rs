@@ -49,11 +49,11 @@ impl AdviceReport {
         if self.downtime_cost_per_hour.is_some() {
             return candidates.first().copied();
         }
-        let most = candidates
+        let max_saving = candidates
             .iter()
             .map(|change| change.saved_share())
             .fold(0.0, f64::max);
-        candidates.retain(|change| (1.0 + MATERIAL_SHARE) * change.saved_share() >= most);
+        candidates.retain(|change| (1.0 + MATERIAL_SHARE) * change.saved_share() >= max_saving);
         let offers = candidates.iter().enumerate().map(|(design, change)| Offer {
             design,
             cost: change.cost_per_year.unwrap_or(f64::MAX),

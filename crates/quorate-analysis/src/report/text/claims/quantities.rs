@@ -11,7 +11,7 @@ use crate::scenario::claims::language::{
     Value,
 };
 
-/// Causes of downtime that an engineer is told. A manager is told one.
+/// Causes of downtime named in a technical reason.
 const CAUSES: usize = 3;
 
 /// The language and the level of detail of a reason.
@@ -233,29 +233,29 @@ impl Style {
     }
 
     /// The measured values of a comparison, what the claim requires of them, and why it fails.
-    pub fn comparison(self, found: &Comparison, fact: &Fact) -> Diagnostic {
-        let (claimed, measured) = (&found.claimed, &found.measured);
+    pub fn comparison(self, result: &Comparison, fact: &Fact) -> Diagnostic {
+        let (claimed, measured) = (&result.claimed, &result.measured);
         let unit = Unit::of_comparison(claimed);
         let is = |quantity: String, value: String| {
             let is = message("evidence-is").value("quantity", quantity);
             is.value("value", value)
         };
-        let has_designs = measured.iter().any(|one| one.names_design);
-        let values = measured.iter().map(|one| {
-            let value = self.value(one, fact.truth == Truth::Unknown);
-            is(self.text(&self.name(one, has_designs)), value)
+        let has_designs = measured.iter().any(|measure| measure.names_design);
+        let values = measured.iter().map(|measure| {
+            let value = self.value(measure, fact.truth == Truth::Unknown);
+            is(self.text(&self.name(measure, has_designs)), value)
         });
         let values =
             values.reduce(|a, b| message("evidence-and").value("first", a).value("second", b));
         let mut clauses = Vec::from_iter(values);
-        let names = &mut (1..=measured.len()).map(|place| ordinal(place, measured.len()));
+        let names = &mut (1..=measured.len()).map(|position| ordinal(position, measured.len()));
         let left = self.expression(&claimed.left, unit, names);
         let mut right = self.expression(&claimed.right, unit, names);
         if is_compound(&claimed.left) {
-            clauses.push(is(left.clone(), self.amount(found.left.estimate, unit, 3)));
+            clauses.push(is(left.clone(), self.amount(result.left.estimate, unit, 3)));
         }
         if is_compound(&claimed.right) {
-            right = format!("{right} = {}", self.amount(found.right.estimate, unit, 3));
+            right = format!("{right} = {}", self.amount(result.right.estimate, unit, 3));
         }
         let subject = match (&claimed.left, measured.len()) {
             (Value::Measure(_), 1) => self.text(&message("evidence-it")),
@@ -265,12 +265,12 @@ impl Style {
         let requires = message("evidence-requires").value("subject", subject);
         clauses.push(requires.value("bound", self.bound(claimed, fact.contrary, right)));
         clauses.extend(
-            found
+            result
                 .difference
                 .map(|difference| self.difference(&difference, unit)),
         );
-        if self.is_technical && fact.truth == Truth::No && !found.causes.is_empty() {
-            let named = found.causes.iter().take(CAUSES).map(|cause| {
+        if self.is_technical && fact.truth == Truth::No && !result.causes.is_empty() {
+            let named = result.causes.iter().take(CAUSES).map(|cause| {
                 let condition = causes::condition(cause, self.language);
                 format!("{condition} ({})", numbers::percent(cause.share))
             });
@@ -291,8 +291,8 @@ impl Style {
     }
 
     /// A time that is compared with its bound in each simulation run.
-    pub fn times(self, found: &TimesFound, fact: &Fact) -> Diagnostic {
-        let claimed = &found.claimed;
+    pub fn times(self, result: &TimesFound, fact: &Fact) -> Diagnostic {
+        let claimed = &result.claimed;
         let mut names = match &claimed.left {
             Value::Measure(measure) if self.is_technical => {
                 Some(self.quantity(&measure.what, Some(&fact.design)))
@@ -302,27 +302,27 @@ impl Style {
         .into_iter();
         let quantity = self.expression(&claimed.left, Unit::Seconds, &mut names);
         let right = self.expression(&claimed.right, Unit::Seconds, &mut names);
-        let [least, median, most] = found
+        let [min, median, max] = result
             .times_s
             .map(|time| self.amount(time, Unit::Seconds, 3));
-        let value = match least == most {
-            true => least,
+        let value = match min == max {
+            true => min,
             false => self.text(
                 &message("evidence-spread")
-                    .value("least", least)
+                    .value("least", min)
                     .value("median", median)
-                    .value("most", most),
+                    .value("most", max),
             ),
         };
         let held = match fact.contrary {
-            true => found.of - found.held,
-            false => found.held,
+            true => result.of - result.held,
+            false => result.held,
         };
         let is = message("evidence-is").value("quantity", quantity);
         let requires = message("evidence-requires-in-runs")
             .value("bound", self.bound(claimed, fact.contrary, right))
             .value("held", held)
-            .value("runs", found.of);
+            .value("runs", result.of);
         then(is.value("value", value), requires)
     }
 }
@@ -345,12 +345,12 @@ fn interval(of: &Estimate, low: String, high: String) -> Diagnostic {
 }
 
 /// Refers to one of the values that a reason has listed.
-fn ordinal(place: usize, count: usize) -> Diagnostic {
-    match (place, count) {
+fn ordinal(position: usize, count: usize) -> Diagnostic {
+    match (position, count) {
         (_, 1) => message("evidence-this-value"),
         (1, _) => message("evidence-first-value"),
         (2, _) => message("evidence-second-value"),
-        _ => message("evidence-nth-value").value("place", place),
+        _ => message("evidence-nth-value").value("place", position),
     }
 }
 

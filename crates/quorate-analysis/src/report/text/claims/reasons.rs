@@ -52,7 +52,8 @@ pub fn plain(answer: &Answer<'_>, language: Language) -> String {
         }
         (_, verdict, _) => clauses(facts, verdict, style),
     };
-    let needs_runs = |fact: &Fact| matches!(&fact.about, About::Values(one) if one.more.is_some());
+    let needs_runs =
+        |fact: &Fact| matches!(&fact.about, About::Values(values) if values.more.is_some());
     if judged.verdict == Verdict::Undecided && facts.iter().any(needs_runs) {
         sentences.push(message("evidence-needs-more-runs"));
     }
@@ -102,10 +103,10 @@ fn clauses(facts: &[Fact], verdict: Verdict, style: Style) -> Vec<Diagnostic> {
     for fact in chosen {
         let clause = of_fact(fact, style);
         let mode = match &fact.about {
-            About::Loss(found) => Some(failure_mode(found)),
+            About::Loss(loss) => Some(failure_mode(loss)),
             _ => None,
         };
-        match (merged.iter_mut()).find(|(case, known, _)| *case == fact.case && *known == clause) {
+        match (merged.iter_mut()).find(|(case, other, _)| *case == fact.case && *other == clause) {
             Some((.., modes)) => {
                 let new = mode.filter(|mode| !modes.contains(mode));
                 modes.extend(new);
@@ -127,7 +128,7 @@ fn clauses(facts: &[Fact], verdict: Verdict, style: Style) -> Vec<Diagnostic> {
 
 fn of_fact(fact: &Fact, style: Style) -> Diagnostic {
     match &fact.about {
-        About::Loss(found) => of_loss(found, fact.truth),
+        About::Loss(loss) => of_loss(loss, fact.truth),
         About::Course {
             when,
             condition,
@@ -154,9 +155,9 @@ fn of_fact(fact: &Fact, style: Style) -> Diagnostic {
     }
 }
 
-fn failure_mode(found: &LossFound) -> Diagnostic {
-    match found.how {
-        LossOrder::AtOnce | LossOrder::InSequence if found.nodes == 1 => {
+fn failure_mode(loss: &LossFound) -> Diagnostic {
+    match loss.how {
+        LossOrder::AtOnce | LossOrder::InSequence if loss.nodes == 1 => {
             message("evidence-power-loss")
         }
         LossOrder::AtOnce => message("evidence-power-loss-at-once"),
@@ -167,10 +168,10 @@ fn failure_mode(found: &LossFound) -> Diagnostic {
 }
 
 /// The state of a service after a loss of nodes. The caller adds the failure `modes`.
-fn of_loss(found: &LossFound, truth: Truth) -> Diagnostic {
-    let all = found.choices.iter();
+fn of_loss(result: &LossFound, truth: Truth) -> Diagnostic {
+    let all = result.choices.iter();
     let failing: Vec<&(Vec<String>, f64)> = all.filter(|(_, share)| *share < 1.0).collect();
-    let (count, total) = (failing.len(), found.choices.len());
+    let (count, total) = (failing.len(), result.choices.len());
     let always_fails = count == total && failing.iter().all(|(_, share)| *share == 0.0);
     let named = |(nodes, share): &(Vec<String>, f64)| match *share {
         0.0 | 1.0 => message("evidence-named-nodes").value("nodes", nodes.join(" + ")),
@@ -178,7 +179,7 @@ fn of_loss(found: &LossFound, truth: Truth) -> Diagnostic {
             .value("nodes", nodes.join(" + "))
             .value("share", 1.0 - share),
     };
-    let loss = match &found.choices[..] {
+    let loss = match &result.choices[..] {
         _ if truth == Truth::Unknown => message("evidence-after-sampled-losses"),
         [only] => message("evidence-after-loss").value("lost", named(only)),
         _ if count == 0 || always_fails => message("evidence-after-any-loss"),
@@ -190,14 +191,14 @@ fn of_loss(found: &LossFound, truth: Truth) -> Diagnostic {
                 .value("is_complete", count <= NAMED)
         }
     };
-    let outcome = match found.asked {
+    let outcome = match result.asked {
         Asked::Survives => message("evidence-service-available"),
         Asked::Readable => message("evidence-service-readable"),
         Asked::Returns => message("evidence-service-recovers"),
     };
-    let outcome = outcome.value("service", &found.service);
+    let outcome = outcome.value("service", &result.service);
     loss.value("outcome", outcome.value("is_so", count == 0))
-        .value("nodes", found.nodes)
+        .value("nodes", result.nodes)
         .value("total", total)
 }
 
@@ -211,13 +212,13 @@ fn conditions(cases: &[(String, Truth)], facts: &[Fact], style: Style) -> Diagno
         (label.value("case", case), *truth)
     };
     let size = |fact: &Fact| match &fact.about {
-        About::Loss(found) => Some(found.nodes),
+        About::Loss(loss) => Some(loss.nodes),
         _ => None,
     };
     // Losses of one size differ only in their failure mode.
     let is_one_size = facts.iter().all(|fact| size(fact) == size(&facts[0]));
     let of_fact = |fact: &Fact| match &fact.about {
-        About::Loss(found) if is_one_size => (failure_mode(found), fact.supports()),
+        About::Loss(loss) if is_one_size => (failure_mode(loss), fact.supports()),
         _ => (label(fact, style), fact.supports()),
     };
     let labelled: Vec<(Diagnostic, Truth)> = match cases {
@@ -245,9 +246,9 @@ fn label(fact: &Fact, style: Style) -> Diagnostic {
         message("evidence-share-of-runs").value("share", share)
     };
     match &fact.about {
-        About::Loss(found) => message("evidence-loss-label")
-            .value("nodes", found.nodes)
-            .value("mode", failure_mode(found)),
+        About::Loss(loss) => message("evidence-loss-label")
+            .value("nodes", loss.nodes)
+            .value("mode", failure_mode(loss)),
         About::Course { held, of, .. } => share(*held, *of),
         About::Values(comparison) => match comparison.measured.first() {
             Some(measured) if !style.is_technical => style.name(measured, false),
@@ -266,13 +267,17 @@ pub fn decided_by(facts: &[Fact]) -> Diagnostic {
             continue;
         };
         let mut measured = comparison.measured.iter();
-        if let Some(unknown) = measured.find(|one| one.value.estimate.is_nan()) {
+        if let Some(unknown) = measured.find(|measure| measure.value.estimate.is_nan()) {
             let undefined = || Diagnostic::warning("claims-value-undefined");
             return Diagnostic::note("claims-needs-value")
                 .value("what", &unknown.what)
                 .value("reason", unknown.note.clone().unwrap_or_else(undefined));
         }
-        let factor = match comparison.measured.iter().any(|one| one.is_replayed) {
+        let factor = match comparison
+            .measured
+            .iter()
+            .any(|measure| measure.is_replayed)
+        {
             true => &mut plays,
             false => &mut replications,
         };
@@ -289,7 +294,7 @@ pub fn decided_by(facts: &[Fact]) -> Diagnostic {
         (Some(replications), Some(plays)) => Diagnostic::note("claims-needs-both")
             .value("replications", replications)
             .value("plays", plays),
-        (Some(one), None) | (None, Some(one)) => one,
+        (Some(note), None) | (None, Some(note)) => note,
         _ if facts.iter().any(is_sampled) => Diagnostic::note("claims-needs-named-nodes"),
         _ => Diagnostic::note("claims-value-on-bound"),
     }

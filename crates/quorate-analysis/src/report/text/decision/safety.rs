@@ -67,9 +67,9 @@ fn with_savings(
     let costs = other
         .cost_per_year
         .zip(design.cost_per_year)
-        .filter(|(other, own)| other > own);
-    let money = costs.map(|(other, own)| {
-        message("decision-named").value("name", digits::money_in(other - own, &decision.currency))
+        .filter(|(other, cost)| other > cost);
+    let money = costs.map(|(other, cost)| {
+        message("decision-named").value("name", digits::money_in(other - cost, &decision.currency))
     });
     let savings = match Vec::from_iter(time.into_iter().chain(money)) {
         none if none.is_empty() => message("decision-saves-nothing"),
@@ -87,8 +87,8 @@ pub(super) fn lost_writes(
     language: Language,
 ) -> Vec<Diagnostic> {
     let mut sentences = Vec::new();
-    let mut rivals = Vec::from_iter(&decision.designs);
-    rivals.order_by(|a, b| a.judged_s().total_cmp(&b.judged_s()));
+    let mut candidates = Vec::from_iter(&decision.designs);
+    candidates.order_by(|a, b| a.judged_s().total_cmp(&b.judged_s()));
     let is_tempting = |design: &DesignFigures| {
         design.data_risks.is_empty()
             && design.cost_per_year <= subject.cost_per_year
@@ -102,16 +102,16 @@ pub(super) fn lost_writes(
             || is_tempting(design)
                 && loses_materially_more(design.lost_writes(), subject.lost_writes())
     };
-    if let Some(rival) = rivals.iter().find(is_less_safe) {
+    if let Some(candidate) = candidates.iter().find(is_less_safe) {
         sentences.extend(with_loss(
-            with_savings(message("decision-loses-more"), decision, rival, subject),
-            rival,
+            with_savings(message("decision-loses-more"), decision, candidate, subject),
+            candidate,
         ));
     }
     if decision.adds_commit_latency {
         sentences.push(message("decision-latency-not-modelled").value("design", name(subject)));
     }
-    let safer = rivals.iter().find(|design| {
+    let safer = candidates.iter().find(|design| {
         design.data_risks.is_empty()
             && design.judged_s() > subject.judged_s()
             && loses_materially_more(subject.lost_writes(), design.lost_writes())

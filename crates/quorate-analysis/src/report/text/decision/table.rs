@@ -24,7 +24,10 @@ const PRECISE_PRICE: f64 = 0.1;
 const NONE: &str = "-";
 
 pub(crate) fn has_step_row(decision: &Decision) -> bool {
-    let steps = decision.designs.iter().filter(|one| one.step.is_some());
+    let steps = decision
+        .designs
+        .iter()
+        .filter(|design| design.step.is_some());
     steps.count() > SPOKEN_STEPS
 }
 
@@ -67,11 +70,14 @@ pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
 }
 
 fn has_ranges(decision: &Decision) -> bool {
-    (decision.designs.iter()).any(|one| one.downtime_range_s.is_some())
+    (decision.designs.iter()).any(|design| design.downtime_range_s.is_some())
 }
 
 pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
-    let has_targets = decision.designs.iter().any(|one| one.targets.is_some());
+    let has_targets = decision
+        .designs
+        .iter()
+        .any(|design| design.targets.is_some());
     let rule = match decision.rule {
         DecisionRule::Targets => message("decision-rule-targets"),
         DecisionRule::TotalCost => message("decision-rule-total").value("targets", has_targets),
@@ -79,7 +85,8 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
             .value("share", MATERIAL_SHARE)
             .value("time", digits::duration(&digits::exact(MATERIAL_S))),
     };
-    let is_ideal = |one: &&DesignFigures| !one.is_ranked && one.downtime_s_per_year.is_some();
+    let is_ideal =
+        |design: &&DesignFigures| !design.is_ranked && design.downtime_s_per_year.is_some();
     let ideal = Vec::from_iter(decision.designs.iter().filter(is_ideal).map(name));
     let ideal = (!ideal.is_empty()).then(|| {
         (message("compare-legend-static").value("count", ideal.len()))
@@ -88,7 +95,7 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
     let needs_power = decision
         .designs
         .iter()
-        .filter(|one| one.tolerates_only_crashes);
+        .filter(|design| design.tolerates_only_crashes);
     let needs_power = Vec::from_iter(needs_power.map(name));
     let needs_power = (!needs_power.is_empty())
         .then(|| message("decision-only-crashes").value("designs", listed(&needs_power)));
@@ -248,8 +255,8 @@ impl Table<'_> {
             Some(digits::duration(&downtime(design)?))
         });
         if self.has_ranges {
-            self.add(Detail, both(message("decision-range")), |one| {
-                let [low, high] = one
+            self.add(Detail, both(message("decision-range")), |design| {
+                let [low, high] = design
                     .downtime_range_s?
                     .map(|end| end / Nanos::SECONDS_PER_YEAR);
                 Some(Spread::from([low, low, high]).downtime(language))
@@ -257,8 +264,8 @@ impl Table<'_> {
         } else if let Some(first) = times.first() {
             let title =
                 message("column-interval").value("level", trimmed_percent(first.confidence));
-            self.add(Detail, both(title), |one| {
-                let interval = digits::duration_interval(&one.downtime_s_per_year?, language);
+            self.add(Detail, both(title), |design| {
+                let interval = digits::duration_interval(&design.downtime_s_per_year?, language);
                 Some(interval).filter(|text| !text.is_empty())
             });
         }
@@ -271,41 +278,44 @@ impl Table<'_> {
             message("decision-by-requests"),
             message("column-failed-requests"),
         ];
-        self.add(Decisive, titles, |one| {
-            Some(digits::percent(&digits::among(one.failed_share?, &shares)))
+        self.add(Decisive, titles, |design| {
+            Some(digits::percent(&digits::among(
+                design.failed_share?,
+                &shares,
+            )))
         });
     }
 
     fn add_node_loss(&mut self) {
         let wording = self.wording;
         let designs = || self.decision.designs.iter();
-        let has_counts = designs().any(|one| one.failures_tolerated.is_some());
-        let has_times = has_counts || designs().any(|one| one.failover_s.p50.is_some());
-        let count = |one: &DesignFigures, count: Option<u64>| match count {
-            _ if !one.is_ranked || !has_counts => None,
+        let has_counts = designs().any(|design| design.failures_tolerated.is_some());
+        let has_times = has_counts || designs().any(|design| design.failover_s.p50.is_some());
+        let count = |design: &DesignFigures, count: Option<u64>| match count {
+            _ if !design.is_ranked || !has_counts => None,
             None => Some(message("decision-unknown").text(wording)),
-            Some(count) if one.may_tolerate_more => Some(
+            Some(count) if design.may_tolerate_more => Some(
                 message("decision-at-least")
                     .value("count", count)
                     .text(wording),
             ),
             Some(count) => Some(count.to_string()),
         };
-        let differs =
-            designs().any(|one| one.failures_tolerated != one.failures_tolerated_in_sequence);
+        let differs = designs()
+            .any(|design| design.failures_tolerated != design.failures_tolerated_in_sequence);
         let title = message("decision-tolerated").value("at_once", differs);
         let brief = message("decision-tolerated-brief");
         self.add_by_tier(
             [title, brief],
             |design| &design.weakest_tier,
-            |one| count(one, one.failures_tolerated),
+            |design| count(design, design.failures_tolerated),
         );
         let titles = [
             message("decision-in-sequence"),
             message("decision-in-sequence-brief"),
         ];
-        self.add(Minor, titles, |one| {
-            count(one, one.failures_tolerated_in_sequence).filter(|_| differs)
+        self.add(Minor, titles, |design| {
+            count(design, design.failures_tolerated_in_sequence).filter(|_| differs)
         });
         self.add(Plain, both(message("decision-site-loss")), |design| {
             Some(
@@ -318,7 +328,7 @@ impl Table<'_> {
         self.add_by_tier(
             [message("decision-failover"), brief],
             |design| &design.failover_tier,
-            |one| (one.is_ranked && has_times).then(|| failover(one, wording)),
+            |design| (design.is_ranked && has_times).then(|| failover(design, wording)),
         );
         self.narrow(&message("decision-failover-brief"), |design| {
             match design.failover_s.p50 {
@@ -337,25 +347,26 @@ impl Table<'_> {
         self.add_by_tier(
             [message("decision-utilisation"), brief],
             |design| &design.busiest_tier,
-            |one| {
-                one.utilisation?;
-                let share = one
+            |design| {
+                design.utilisation?;
+                let share = design
                     .utilisation_one_lost
-                    .map(|share| with_resource(share, one).text(wording));
+                    .map(|share| with_resource(share, design).text(wording));
                 Some(share.unwrap_or_else(|| message("decision-down").text(wording)))
             },
         );
-        let decides = |one: &DesignFigures| {
-            let is_in_doubt = one.is_overloaded() || one.targets > Some(TargetStatus::Met);
-            is_in_doubt && one.utilisation_in_planning_year > one.utilisation
+        let decides = |design: &DesignFigures| {
+            let is_in_doubt = design.is_overloaded() || design.targets > Some(TargetStatus::Met);
+            is_in_doubt && design.utilisation_in_planning_year > design.utilisation
         };
         let is_shown = self.decision.designs.iter().any(decides);
         let titles = [
             message("decision-year-utilisation"),
             message("decision-year-brief"),
         ];
-        self.add(Plain, titles, |one| {
-            one.utilisation_in_planning_year
+        self.add(Plain, titles, |design| {
+            design
+                .utilisation_in_planning_year
                 .filter(|_| is_shown)
                 .map(digits::utilisation)
         });
@@ -365,7 +376,7 @@ impl Table<'_> {
                 message("decision-load-factor"),
                 message("decision-load-factor-brief"),
             ],
-            |one| one.load_factor_one_lost.map(digits::factor),
+            |design| design.load_factor_one_lost.map(digits::factor),
         );
     }
 
@@ -374,31 +385,32 @@ impl Table<'_> {
         let all = decision
             .designs
             .iter()
-            .flat_map(|one| &one.disaster_recovery);
+            .flat_map(|design| &design.disaster_recovery);
         for (name, is_service) in
-            BTreeSet::from_iter(all.map(|found| (&found.data, found.is_of_service())))
+            BTreeSet::from_iter(all.map(|recovery| (&recovery.data, recovery.is_of_service())))
         {
             let mut add = |title: Diagnostic, cell: &dyn Fn(&DisasterRecovery) -> String| {
-                self.add(Decisive, both(title.value("data", name)), |one| {
-                    let mut all = one.disaster_recovery.iter();
-                    all.find(|found| found.data == *name).map(cell)
+                self.add(Decisive, both(title.value("data", name)), |design| {
+                    let mut all = design.disaster_recovery.iter();
+                    all.find(|recovery| recovery.data == *name).map(cell)
                 });
             };
             if is_service {
-                add(message("decision-rpo"), &|found| {
-                    disaster::worst(found, Objective::Rpo, wording)
+                add(message("decision-rpo"), &|recovery| {
+                    disaster::worst(recovery, Objective::Rpo, wording)
                 });
                 continue;
             }
-            add(message("decision-recovery"), &|found| {
-                let [rpo, rto] = Objective::BOTH.map(|one| disaster::worst(found, one, wording));
-                match found.worst(Objective::Rto).and(found.rto_s) {
+            add(message("decision-recovery"), &|recovery| {
+                let [rpo, rto] =
+                    Objective::BOTH.map(|kind| disaster::worst(recovery, kind, wording));
+                match recovery.worst(Objective::Rto).and(recovery.rto_s) {
                     Some(_) => format!("{rpo} / {rto}"),
                     None => rpo,
                 }
             });
-            add(message("decision-permanent-loss"), &|found| {
-                disaster::probability(found.permanent_loss_per_year)
+            add(message("decision-permanent-loss"), &|recovery| {
+                disaster::probability(recovery.permanent_loss_per_year)
             });
         }
     }
@@ -419,10 +431,10 @@ impl Table<'_> {
 
         let (wording, title) = (self.wording, message("decision-lost-writes"));
         let losses = || self.decision.designs.iter().map(DesignFigures::lost_writes);
-        let decides = losses().any(|own| losses().any(|other| loses_materially_more(own, other)));
+        let decides = losses().any(|loss| losses().any(|other| loses_materially_more(loss, other)));
         let weight = if decides { Safety } else { Minor };
-        self.add(weight, both(title), |one| {
-            let text = match one.lost_writes_per_year? {
+        self.add(weight, both(title), |design| {
+            let text = match design.lost_writes_per_year? {
                 per_year if per_year.estimate > 0.0 => digits::brief_frequency(&per_year),
                 _ => message("decision-none-seen"),
             };
@@ -449,8 +461,8 @@ impl Table<'_> {
                 .map(digits::mean_loss)
         });
         let title = message("decision-targets");
-        self.add(Decisive, both(title), |one| {
-            let status = match one.targets? {
+        self.add(Decisive, both(title), |design| {
+            let status = match design.targets? {
                 TargetStatus::Met => message("decision-met"),
                 TargetStatus::Undecided => message("claim-status-undecided"),
                 TargetStatus::Missed => message("decision-missed"),
@@ -468,28 +480,28 @@ impl Table<'_> {
             match design.cost_at_least_per_year {
                 None => design.cost_per_year.map(money),
                 Some(0.0) => Some(message("decision-unknown").text(wording)),
-                Some(least) => Some(format!("> {}", money(least))),
+                Some(min) => Some(format!("> {}", money(min))),
             }
         });
         let price = decision.downtime_cost_per_hour.map(money);
         let titles = ["decision-total", "decision-total-brief"];
         let titles = titles.map(|code| message(code).value("price", &price));
-        self.add(Decisive, titles, |one| {
-            let yearly = one
+        self.add(Decisive, titles, |design| {
+            let yearly = design
                 .downtime_s_per_year
                 .map(|time| time.scaled(1.0 / Nanos::SECONDS_PER_YEAR));
             let error = downtime_cost(
                 decision.downtime_cost_per_hour?,
-                one.failed_share.or(yearly)?.half_width(),
+                design.failed_share.or(yearly)?.half_width(),
             );
-            Some(money(digits::supported(one.total_cost_per_year?, error)))
+            Some(money(digits::supported(design.total_cost_per_year?, error)))
         });
         let titles = [
             message("decision-break-even"),
             message("decision-break-even-brief"),
         ];
-        self.add(Minor, titles, |one| {
-            let step = one.step.as_ref().filter(|_| has_step_row(decision))?;
+        self.add(Minor, titles, |design| {
+            let step = design.step.as_ref().filter(|_| has_step_row(decision))?;
             // A cell has no room for a range.
             let price = step.break_even_per_hour.map(|price| {
                 match step.saved_s_per_year.relative_half_width() > PRECISE_PRICE {
@@ -544,7 +556,7 @@ impl Table<'_> {
             self.add(Detail, both(message("decision-its-failover")), |design| {
                 let index = designs
                     .iter()
-                    .position(|known| known.name == design.name)
+                    .position(|column| column.name == design.name)
                     .filter(|_| design.is_ranked)?;
                 Some(failover_time(other.failover_s[index], wording))
             });
@@ -568,13 +580,13 @@ pub(crate) fn failover(design: &DesignFigures, wording: Wording) -> String {
     failover_time(is_known.then_some(design.failover_s), wording)
 }
 
-/// The same for a time that may not have been measured.
-pub(crate) fn failover_time(found: Option<FailoverTime>, wording: Wording) -> String {
-    let Some(found) = found else {
+/// Like [`failover`], for a time that may not have been measured.
+pub(crate) fn failover_time(times: Option<FailoverTime>, wording: Wording) -> String {
+    let Some(times) = times else {
         return message("decision-unknown").text(wording);
     };
     let time = |seconds: f64| digits::duration(&forecast::rough(seconds));
-    match (found.p50, found.p99) {
+    match (times.p50, times.p99) {
         (None, _) => message("decision-no-failover").text(wording),
         (_, Some(0.0)) => message("decision-instant").text(wording),
         (Some(p50), p99) => format!("{} / {}", time(p50), p99.map_or("?".to_owned(), time)),

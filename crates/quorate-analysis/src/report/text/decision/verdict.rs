@@ -11,13 +11,13 @@ use crate::report::text::layout::listed;
 use crate::report::text::{digits, forecast};
 use crate::sort::Sort;
 
-/// Two designs whose downtimes differ by less than this share are alike.
+/// Downtimes that differ by less than this fraction count as equal.
 const ALIKE: f64 = 1e-6;
 /// From this factor on the downtime, a step is called worse and not just useless.
 const WORSE: f64 = 1.5;
 
 pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diagnostic>) {
-    let ranked = || decision.designs.iter().filter(|one| one.is_ranked);
+    let ranked = || decision.designs.iter().filter(|design| design.is_ranked);
     let chosen = (decision.recommended.as_ref()).and_then(|name| decision.design(name));
     let disagreement = disagreement(decision, language);
     let (standing, mut sentences, subject) = match chosen {
@@ -160,14 +160,14 @@ fn disagreement(decision: &Decision, language: Language) -> Option<Diagnostic> {
 fn doubts(decision: &Decision, chosen: &DesignFigures) -> impl Iterator<Item = Diagnostic> {
     let rival = (decision.close_rival.as_ref()).and_then(|rival| decision.design(rival));
     let close = |rival| message("decision-close-call").value("design", name(rival));
-    let cost = |one: &DesignFigures| one.total_cost_per_year.or(one.cost_per_year);
-    let may_do = |one: &&DesignFigures| {
-        one.targets == Some(TargetStatus::Undecided)
-            && cost(one) < cost(chosen)
-            && one.data_risks.is_empty()
+    let cost = |design: &DesignFigures| design.total_cost_per_year.or(design.cost_per_year);
+    let may_do = |design: &&DesignFigures| {
+        design.targets == Some(TargetStatus::Undecided)
+            && cost(design) < cost(chosen)
+            && design.data_risks.is_empty()
     };
     let undecided = (decision.designs.iter().find(may_do))
-        .map(|one| message("decision-cheaper-undecided").value("design", name(one)));
+        .map(|design| message("decision-cheaper-undecided").value("design", name(design)));
     rival.map(close).into_iter().chain(undecided)
 }
 
@@ -178,13 +178,13 @@ fn steps(
     language: Language,
 ) -> Vec<Diagnostic> {
     let mut designs = Vec::from_iter(&decision.designs);
-    let cost = |one: &DesignFigures| one.cost_per_year.unwrap_or_default();
+    let cost = |design: &DesignFigures| design.cost_per_year.unwrap_or_default();
     designs
         .order_by(|a, b| (cost(a).total_cmp(&cost(b))).then(a.judged_s().total_cmp(&b.judged_s())));
     if has_step_row(decision) {
         let next = designs
             .iter()
-            .find(|one| subject.is_some_and(|own| cost(one) > cost(own)));
+            .find(|design| subject.is_some_and(|base| cost(design) > cost(base)));
         designs = subject.into_iter().chain(next.copied()).collect();
     }
     let sentence = |to: &DesignFigures| {
@@ -213,11 +213,11 @@ fn steps(
 /// The best other design of the same price.
 fn same_price(decision: &Decision, chosen: &DesignFigures) -> Option<Diagnostic> {
     chosen.cost_per_year?;
-    let is_peer = |one: &&DesignFigures| {
-        one.cost_per_year == chosen.cost_per_year
-            && one.name != chosen.name
-            && one.data_risks.is_empty()
-            && !loses_materially_more(one.lost_writes(), chosen.lost_writes())
+    let is_peer = |design: &&DesignFigures| {
+        design.cost_per_year == chosen.cost_per_year
+            && design.name != chosen.name
+            && design.data_risks.is_empty()
+            && !loses_materially_more(design.lost_writes(), chosen.lost_writes())
     };
     let peers = decision.designs.iter().filter(is_peer);
     let peer = peers.min_by(|a, b| a.judged_s().total_cmp(&b.judged_s()))?;
@@ -236,25 +236,37 @@ fn same_price(decision: &Decision, chosen: &DesignFigures) -> Option<Diagnostic>
 
 /// The designs that are overloaded with all nodes up, or else the `subject` with one node lost.
 fn overload(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnostic> {
-    let overloaded = decision.designs.iter().filter(|one| one.is_overloaded());
+    let overloaded = decision
+        .designs
+        .iter()
+        .filter(|design| design.is_overloaded());
     let overloaded = Vec::from_iter(overloaded.map(name));
     let always = match overloaded.len() {
         0 => None,
-        count if count == decision.designs.iter().filter(|one| one.is_ranked).count() => {
+        count
+            if count
+                == decision
+                    .designs
+                    .iter()
+                    .filter(|design| design.is_ranked)
+                    .count() =>
+        {
             Some(message("decision-all-overloaded"))
         }
         _ => Some(message("decision-overloaded").value("designs", listed(&overloaded))),
     };
-    let after_loss = subject.filter(|one| !one.is_overloaded()).and_then(|one| {
-        let share = one
-            .utilisation_one_lost
-            .filter(|share| exceeds(*share, 1.0))?;
-        let sentence = match &one.busiest_tier {
-            Some(tier) => message("decision-tier-overloaded").value("tier", tier),
-            None => message("decision-overloaded-one-lost").value("design", name(one)),
-        };
-        Some(sentence.value("share", digits::utilisation(share)))
-    });
+    let after_loss = subject
+        .filter(|design| !design.is_overloaded())
+        .and_then(|design| {
+            let share = design
+                .utilisation_one_lost
+                .filter(|share| exceeds(*share, 1.0))?;
+            let sentence = match &design.busiest_tier {
+                Some(tier) => message("decision-tier-overloaded").value("tier", tier),
+                None => message("decision-overloaded-one-lost").value("design", name(design)),
+            };
+            Some(sentence.value("share", digits::utilisation(share)))
+        });
     let relief = subject
         .filter(|design| design.is_overloaded())
         .and_then(|design| {

@@ -14,29 +14,29 @@ pub fn csv(explanation: &Explanation) -> String {
     let mut row = |kind: &str, name: &str, e: &Estimate| {
         let _ = writeln!(text, "{kind},{name},{},{},{}", e.estimate, e.low, e.high);
     };
-    for one in &explanation.importance {
-        row("fussell_vesely", &one.component, &one.fussell_vesely);
-        row("birnbaum", &one.component, &one.birnbaum);
+    for part in &explanation.importance {
+        row("fussell_vesely", &part.component, &part.fussell_vesely);
+        row("birnbaum", &part.component, &part.birnbaum);
     }
-    for one in &explanation.sensitivity {
-        row("elasticity", &one.parameter, &one.elasticity);
+    for input in &explanation.sensitivity {
+        row("elasticity", &input.parameter, &input.elasticity);
     }
-    for one in &explanation.flips {
+    for flip in &explanation.flips {
         row(
             "flip_minutes_per_year",
-            &one.parameter,
-            &one.minutes_per_year,
+            &flip.parameter,
+            &flip.minutes_per_year,
         );
     }
-    for one in &explanation.risks {
-        let (cause, downtime) = (csv_cell(&one.cause), &one.downtime_s_per_year);
+    for risk in &explanation.risks {
+        let (cause, downtime) = (csv_cell(&risk.cause), &risk.downtime_s_per_year);
         let cause = format!("\"{}\"", cause.replace('"', "\"\""));
-        let per_year = Estimate::exact(one.per_year, downtime.confidence);
+        let per_year = Estimate::exact(risk.per_year, downtime.confidence);
         row("risk_per_year", &cause, &per_year);
         row(
             "risk_downtime_s_each",
             &cause,
-            &downtime.scaled(1.0 / one.per_year),
+            &downtime.scaled(1.0 / risk.per_year),
         );
         row("risk_downtime_s_per_year", &cause, downtime);
     }

@@ -57,7 +57,7 @@ pub fn human_in(report: &OutageReport, language: Language) -> String {
         let words = match event {
             Event::Signal(name, nodes) if report.signals.contains(name) => {
                 match before.insert(name, nodes) {
-                    Some(known) => change(name, known, nodes, language),
+                    Some(previous) => change(name, previous, nodes, language),
                     None if name.starts_with(COMPONENT) && !nodes.is_empty() => continue,
                     None => format!("   {name}: {}", signal_value(name, nodes, language)),
                 }
@@ -75,16 +75,16 @@ pub fn human_in(report: &OutageReport, language: Language) -> String {
     if !outage.waited_for.is_empty() {
         let _ = writeln!(text, "{}", said(&message("outage-critical-path"), language));
     }
-    for one in &outage.waited_for {
-        let lasted = numbers::length(one.lasted_s);
+    for step in &outage.waited_for {
+        let lasted = numbers::length(step.lasted_s);
         let _ = match language {
             Language::English => writeln!(
                 text,
                 "{lasted:>15}  {}: {}",
-                one.rule.part,
-                wait(one, language)
+                step.rule.part,
+                wait(step, language)
             ),
-            _ => writeln!(text, "{lasted:>15}  {}", wait(one, language)),
+            _ => writeln!(text, "{lasted:>15}  {}", wait(step, language)),
         };
     }
     text
@@ -168,7 +168,7 @@ fn about_nodes(
         .collect()
 }
 
-/// What is new about a signal.
+/// Describes the change of a signal.
 fn change(name: &str, before: &[String], now: &[String], language: Language) -> String {
     if let Some((_, text)) = hardware_change(name, before, now, language) {
         return format!("** {text}");

@@ -21,21 +21,21 @@ pub(crate) fn lead(
     service: &str,
     language: Language,
 ) -> Option<Diagnostic> {
-    let found = &explanation.forecast.as_ref()?.forecast;
+    let downtime = &explanation.forecast.as_ref()?.forecast;
     let sentence = message("explain-forecast")
         .value("service", service)
         .value("design", &explanation.scenario)
-        .value("range", Spread::from(found).downtime(language));
-    Some(sentence.value("mean", forecast::mean_downtime(found)))
+        .value("range", Spread::from(downtime).downtime(language));
+    Some(sentence.value("mean", forecast::mean_downtime(downtime)))
 }
 
 /// What to measure next, and what would flip the decision.
 pub(crate) fn sentences(explanation: &Explanation, language: Language) -> Vec<Diagnostic> {
-    let (Some(found), Some(all)) = (&explanation.forecast, &explanation.uncertainty) else {
+    let (Some(forecasts), Some(all)) = (&explanation.forecast, &explanation.uncertainty) else {
         return Vec::new();
     };
     let means = Meaning::of(all.counts_requests());
-    let name = |one: &InputShare| settings::input(&one.input, language);
+    let name = |input: &InputShare| settings::input(&input.input, language);
     let mut sentences = Vec::new();
     match (all.inputs.split_first(), &all.forecast_if_measured) {
         (Some((first, others)), Some(narrowed)) => {
@@ -46,12 +46,12 @@ pub(crate) fn sentences(explanation: &Explanation, language: Language) -> Vec<Di
                     .value("is_time", means == Meaning::Time)
                     .value(
                         "before",
-                        amount(found.of(all.counts_requests()), means, language),
+                        amount(forecasts.of(all.counts_requests()), means, language),
                     )
                     .value("after", amount(narrowed, means, language)),
             );
-            let share = |one: &InputShare| {
-                format!("{} {}", name(one), forecast::input_share(one, language))
+            let share = |input: &InputShare| {
+                format!("{} {}", name(input), forecast::input_share(input, language))
             };
             let others = Vec::from_iter(others.iter().take(OTHER_INPUTS).map(share));
             if !others.is_empty() {
@@ -64,7 +64,7 @@ pub(crate) fn sentences(explanation: &Explanation, language: Language) -> Vec<Di
     sentences.extend(
         all.alternatives
             .iter()
-            .map(|one| alternative(one, language)),
+            .map(|option| alternative(option, language)),
     );
     sentences
 }
@@ -87,7 +87,7 @@ fn decision(all: &Uncertainty, language: Language) -> [Diagnostic; 2] {
             forecast::probability(decision.target_probability),
         );
     let first = decision.break_evens.iter().take(BREAK_EVENS);
-    let conditions = Vec::from_iter(first.map(|found| condition(found, language)));
+    let conditions = Vec::from_iter(first.map(|flip| condition(flip, language)));
     let flips = match conditions.is_empty() {
         true => message("explain-no-break-even"),
         false => message("explain-break-even").value("conditions", conditions),
@@ -95,9 +95,9 @@ fn decision(all: &Uncertainty, language: Language) -> [Diagnostic; 2] {
     [odds, flips.value("is_met", decision.is_met)]
 }
 
-fn alternative(one: &Alternative, language: Language) -> Diagnostic {
+fn alternative(option: &Alternative, language: Language) -> Diagnostic {
     message("explain-alternative")
-        .value("group", &one.group)
-        .value("nodes", one.nodes)
-        .value("effect", when_it_helps(&one.effect, language))
+        .value("group", &option.group)
+        .value("nodes", option.nodes)
+        .value("effect", when_it_helps(&option.effect, language))
 }

@@ -19,12 +19,12 @@ pub(crate) fn time(seconds: f64, [low, high]: [f64; 2]) -> Diagnostic {
         true => ("latency-time", high),
         false => ("latency-time-or-more", seconds),
     };
-    let known = Estimate {
+    let estimate = Estimate {
         low: low.max(0.8 * seconds).min(seconds * (1.0 - MODEL_ERROR)),
         high: high.min(1.2 * seconds).max(seconds * (1.0 + MODEL_ERROR)),
         ..digits::exact(seconds)
     };
-    message(code).value("time", digits::duration(&known))
+    message(code).value("time", digits::duration(&estimate))
 }
 
 /// A latency without sampling error.
@@ -40,29 +40,30 @@ pub(crate) fn objective(share: f64, under_s: f64) -> Diagnostic {
 }
 
 /// Whether an objective is met; `None` if the interval leaves it open.
-pub(crate) fn is_met(found: &LatencyObjectiveOutcome) -> Option<bool> {
-    let status = TargetStatus::of(&found.judged_share(), found.share);
+pub(crate) fn is_met(outcome: &LatencyObjectiveOutcome) -> Option<bool> {
+    let status = TargetStatus::of(&outcome.judged_share(), outcome.share);
     (status != TargetStatus::Undecided).then_some(status == TargetStatus::Met)
 }
 
 /// Whether a service meets its objective, in a sentence.
-pub(crate) fn verdict(service: &str, found: &LatencyObjectiveOutcome) -> Diagnostic {
-    let sentence = match is_met(found) {
+pub(crate) fn verdict(service: &str, outcome: &LatencyObjectiveOutcome) -> Diagnostic {
+    let sentence = match is_met(outcome) {
         Some(true) => message("latency-run-meets"),
         Some(false) => message("latency-run-misses"),
         None => message("latency-run-undecided"),
     };
     (sentence.value("service", service))
-        .value("objective", objective(found.share, found.under_s))
-        .value("missed", digits::percent(&found.judged_share()))
+        .value("objective", objective(outcome.share, outcome.under_s))
+        .value("missed", digits::percent(&outcome.judged_share()))
 }
 
 /// The cells of the CSV columns from `latency_p50_s` on; empty where a value is unbounded.
 pub(super) fn cells(service: &ServiceRow) -> impl Iterator<Item = String> {
     let times = [service.latency_s, service.peak_latency_s].into_iter();
-    let times = times.flat_map(|one| one.map_or([f64::NAN; 3], |one| [one.p50, one.p95, one.p99]));
-    let missed = (service.latency_objective).map_or([f64::NAN; 2], |one| {
-        [one.missed_share, one.peak_missed_share]
+    let times =
+        times.flat_map(|time| time.map_or([f64::NAN; 3], |time| [time.p50, time.p95, time.p99]));
+    let missed = (service.latency_objective).map_or([f64::NAN; 2], |goal| {
+        [goal.missed_share, goal.peak_missed_share]
     });
     times.chain(missed).map(|value| match value.is_finite() {
         true => value.to_string(),

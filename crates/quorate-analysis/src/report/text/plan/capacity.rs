@@ -14,9 +14,15 @@ impl PlanReport {
     pub fn add_capacity(&mut self, latency: Option<LatencyGoal>, lost: Option<usize>) {
         (self.latency, self.latency_lost) = (latency, lost);
         self.binding = self.find_binding();
-        if self.designs.iter().any(|one| !one.busiest_hour.is_empty()) {
-            let cheapest =
-                |k| (self.designs.iter()).position(|one| one.meets && one.spares >= Some(k));
+        if self
+            .designs
+            .iter()
+            .any(|design| !design.busiest_hour.is_empty())
+        {
+            let cheapest = |spares| {
+                (self.designs.iter())
+                    .position(|design| design.meets && design.spares >= Some(spares))
+            };
             self.best_with_spares = (0..=SPARES).map(cheapest).collect();
         }
     }
@@ -33,13 +39,16 @@ impl PlanReport {
     /// Judged by the cheaper size that comes closest to the targets, or else by the featured design.
     fn find_binding(&self) -> Option<TargetKind> {
         let (goal, featured) = (self.latency?, self.featured()?);
-        let is_rival = |one: &&DesignReport| {
-            let is_cheaper = one.cost_per_year < featured.cost_per_year;
-            featured.meets && is_cheaper && one.changes.is_empty() && one.failed_share.is_some()
+        let is_candidate = |design: &&DesignReport| {
+            let is_cheaper = design.cost_per_year < featured.cost_per_year;
+            featured.meets
+                && is_cheaper
+                && design.changes.is_empty()
+                && design.failed_share.is_some()
         };
-        let rivals = self.designs.iter().rev().filter(is_rival);
-        let design = rivals
-            .min_by_key(|one| one.missed.len())
+        let cheaper = self.designs.iter().rev().filter(is_candidate);
+        let design = cheaper
+            .min_by_key(|design| design.missed.len())
             .unwrap_or(featured);
         let missed = Missed {
             target: goal.objective,

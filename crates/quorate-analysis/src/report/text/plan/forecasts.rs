@@ -11,35 +11,36 @@ use crate::scenario::Scenario;
 use std::sync::Arc;
 
 impl PlanReport {
-    /// The places and runs of the designs that are shown, or are `scenario` itself, and that have
+    /// The indices and runs of the designs that are shown, or are `scenario` itself, and that have
     /// ranges but no forecast. If any is slow to simulate, only the featured design.
     #[doc(hidden)]
     pub fn to_forecast(&self, scenario: &Scenario) -> Vec<(usize, Arc<CentralRun>)> {
         let (shown, sizes) = (shortlist::of(self), group_sizes(scenario));
-        let is_slow = |one: &DesignReport| one.central.as_ref().is_some_and(|run| run.is_slow());
+        let is_slow =
+            |design: &DesignReport| design.central.as_ref().is_some_and(|run| run.is_slow());
         let only = self.featured().filter(|_| self.designs.iter().any(is_slow));
-        let is_wanted = |(_, one): &(usize, &DesignReport)| {
-            let is_current = one.changes.is_empty() && one.groups == sizes;
-            let is_this = |other: &DesignReport| std::ptr::eq(other, *one);
+        let is_wanted = |(_, design): &(usize, &DesignReport)| {
+            let is_current = design.changes.is_empty() && design.groups == sizes;
+            let is_this = |other: &DesignReport| std::ptr::eq(other, *design);
             let is_shown = is_current || shown.iter().copied().any(is_this);
-            one.forecast.is_none() && only.map_or(is_shown, is_this)
+            design.forecast.is_none() && only.map_or(is_shown, is_this)
         };
         let wanted = self.designs.iter().enumerate().filter(is_wanted);
-        let runs = wanted.filter_map(|(place, one)| Some((place, one.central.clone()?)));
+        let runs = wanted.filter_map(|(index, design)| Some((index, design.central.clone()?)));
         runs.collect()
     }
 
-    /// Adds the forecasts of the designs at these places, and releases the runs of all.
+    /// Adds the forecasts of the designs at these indices, and releases the runs of all.
     #[doc(hidden)]
     pub fn add_forecasts(
         &mut self,
         forecasts: impl Iterator<Item = (usize, Forecasted<TargetForecast>)>,
     ) {
         let by_requests = self.target.means == Meaning::Requests;
-        for (place, (forecast, diagnostics)) in forecasts {
-            let design = &mut self.designs[place];
-            let mean = |(found, central): (&TargetForecast, Estimate)| {
-                found.design.of(by_requests).expected(central.confidence)
+        for (index, (forecast, diagnostics)) in forecasts {
+            let design = &mut self.designs[index];
+            let mean = |(forecast, central): (&TargetForecast, Estimate)| {
+                forecast.design.of(by_requests).expected(central.confidence)
             };
             design.expected_share = forecast.as_ref().zip(design.judged()).map(mean);
             design.forecast = forecast;
@@ -50,16 +51,18 @@ impl PlanReport {
                 }
             }
         }
-        self.designs.iter_mut().for_each(|one| one.central = None);
+        self.designs
+            .iter_mut()
+            .for_each(|design| design.central = None);
         self.add_total_costs();
-        self.forecast = self.featured().and_then(|one| one.forecast.clone());
+        self.forecast = self.featured().and_then(|design| design.forecast.clone());
     }
 
     /// The forecast of a design as an availability, of what the target is about.
     pub(crate) fn forecast_text(&self, design: &DesignReport, language: Language) -> String {
         let by_requests = self.target.means == Meaning::Requests;
-        let text = |found: &TargetForecast| {
-            Spread::from(found.design.of(by_requests)).availability(language)
+        let text = |forecast: &TargetForecast| {
+            Spread::from(forecast.design.of(by_requests)).availability(language)
         };
         design.forecast.as_ref().map_or("-".to_owned(), text)
     }
@@ -68,20 +71,20 @@ impl PlanReport {
 impl DesignReport {
     /// The probability that it meets the availability target, if it has a forecast.
     pub(crate) fn probability(&self) -> Option<f64> {
-        self.forecast.as_ref().map(|one| one.target_probability)
+        self.forecast.as_ref().map(|odds| odds.target_probability)
     }
 
     pub(crate) fn probability_cell(&self) -> String {
         (self.probability()).map_or("-".to_owned(), forecast::probability_cell)
     }
 
-    /// The same as a sentence.
+    /// The probability of meeting the target, as a sentence.
     pub(crate) fn odds(&self) -> Diagnostic {
         match self.probability() {
-            Some(known) if self.missed_share.is_some() => {
-                message("plan-odds-with-latency").value("probability", forecast::probability(known))
+            Some(share) if self.missed_share.is_some() => {
+                message("plan-odds-with-latency").value("probability", forecast::probability(share))
             }
-            Some(known) => message("plan-odds").value("probability", forecast::probability(known)),
+            Some(share) => message("plan-odds").value("probability", forecast::probability(share)),
             None => message("plan-odds-unknown"),
         }
     }

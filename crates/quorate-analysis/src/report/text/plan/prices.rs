@@ -9,11 +9,12 @@ impl PlanReport {
     pub fn price_downtime(&mut self, per_hour: f64) {
         self.downtime_cost_per_hour = Some(per_hour);
         self.add_total_costs();
-        let eligible =
-            (self.designs.iter().enumerate()).filter(|(_, one)| one.meets && one.has_effect);
-        let totals = eligible.filter_map(|(place, one)| Some((place, one.total_cost_per_year?)));
+        let eligible = (self.designs.iter().enumerate())
+            .filter(|(_, design)| design.meets && design.has_effect);
+        let totals =
+            eligible.filter_map(|(index, design)| Some((index, design.total_cost_per_year?)));
         let lowest = totals.min_by(|a, b| a.1.total_cmp(&b.1));
-        self.best = lowest.map(|(place, _)| place).or(self.best);
+        self.best = lowest.map(|(index, _)| index).or(self.best);
     }
 
     pub(super) fn add_total_costs(&mut self) {

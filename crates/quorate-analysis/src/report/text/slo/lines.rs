@@ -37,7 +37,7 @@ impl Line<'_> {
 
     /// The range of the expected good share, and the probability that it meets the target.
     pub fn expected(&self, language: Language) -> Option<(String, f64)> {
-        (self.forecast).map(|(found, odds)| (Spread::from(found).availability(language), odds))
+        (self.forecast).map(|(entry, odds)| (Spread::from(entry).availability(language), odds))
     }
 
     /// The mean of the bad share over the plausible cases.
@@ -65,7 +65,7 @@ pub(crate) fn all(report: &SloReport) -> Vec<Line<'_>> {
     let mut lines = Vec::new();
     for (service, objective) in &report.services {
         let forecast = report.forecast(service);
-        let expected = forecast.and_then(|found| found.expected.as_ref());
+        let expected = forecast.and_then(|entry| entry.expected.as_ref());
         lines.push(Line {
             service,
             target: objective.target,
@@ -73,15 +73,15 @@ pub(crate) fn all(report: &SloReport) -> Vec<Line<'_>> {
             measure: objective.measure,
             month: &objective.month,
             year: objective.year.as_ref(),
-            over_ranges: forecast.map(|found| found.over_ranges),
-            forecast: expected.map(|found| {
+            over_ranges: forecast.map(|entry| entry.over_ranges),
+            forecast: expected.map(|entry| {
                 (
-                    found.design.of(objective.counts_requests()),
-                    found.target_probability,
+                    entry.design.of(objective.counts_requests()),
+                    entry.target_probability,
                 )
             }),
         });
-        let expected = expected.and_then(|found| found.design.latency_forecast.as_ref());
+        let expected = expected.and_then(|entry| entry.design.latency_forecast.as_ref());
         lines.extend(report.latency(service).map(|budget| Line {
             service,
             target: budget.target.share,
@@ -90,7 +90,7 @@ pub(crate) fn all(report: &SloReport) -> Vec<Line<'_>> {
             month: &budget.month,
             year: budget.year.as_ref(),
             over_ranges: budget.over_ranges,
-            forecast: expected.map(|found| (&found.missed_share, found.probability)),
+            forecast: expected.map(|entry| (&entry.missed_share, entry.probability)),
         }));
     }
     lines
