@@ -9,7 +9,7 @@ use crate::runner::causes::{Causes, RootCause, UNKNOWN};
 use crate::runner::conditions;
 use crate::runner::outcome::CauseShare;
 
-/// Root causes in a sentence at most.
+/// Root causes named in one sentence.
 const NAMED: usize = 3;
 /// The share of the downtime from which a root cause after the first is named.
 const NOTABLE: f64 = 0.1;
@@ -39,8 +39,8 @@ pub(crate) fn condition(share: &CauseShare, language: Language) -> String {
 /// A root cause and, if there is one, the mechanism of most of its downtime.
 #[cfg(feature = "pictures")]
 pub(crate) fn legend(root: &RootCause, language: Language) -> String {
-    let is_most = |main: &&MechanismShare| main.kind != UNKNOWN && main.share > 0.5 * root.share;
-    let text = match root.mechanisms.first().filter(is_most) {
+    let dominates = |main: &&MechanismShare| main.kind != UNKNOWN && main.share > 0.5 * root.share;
+    let text = match root.mechanisms.first().filter(dominates) {
         Some(main) => phrase("legend", &[("root", &root.text()), ("wait", &main.text())]),
         None => root.text(),
     };

@@ -19,9 +19,9 @@ pub(crate) fn title(id: &str, set: &[String], language: Language) -> Option<Stri
         return Some(instance.map_or(title.clone(), |name| format!("{title} ({name})")));
     }
     // A change's own overrides come after the user's.
-    let mut assignments = set.iter().rev().filter_map(|one| one.split_once('='));
+    let mut assignments = set.iter().rev().filter_map(|entry| entry.split_once('='));
     let title = if let Some(path) = id.strip_prefix(LONGER).or(id.strip_prefix(TUNE)) {
-        match assignments.find(|(known, _)| *known == path) {
+        match assignments.find(|(key, _)| *key == path) {
             Some((_, value)) => {
                 message("change-set").value("value", mean_or_value(&ranges::shown(path, value)))
             }
@@ -82,7 +82,7 @@ mod tests {
     use crate::scenario::advice::Catalogue;
 
     fn english(id: &str, set: &[&str]) -> Option<String> {
-        let set: Vec<String> = set.iter().map(|one| (*one).to_owned()).collect();
+        let set: Vec<String> = set.iter().map(|entry| (*entry).to_owned()).collect();
         title(id, &set, Language::English)
     }
 

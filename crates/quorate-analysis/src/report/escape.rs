@@ -1,19 +1,17 @@
-//! Texts of users in reports: whatever they contain, they stay text where they are shown.
+//! Escapes untrusted text, such as names, claims and reasons, for each output format.
 //!
-//! Names, claims and reasons come from files that somebody else may have written. Each
-//! place that shows them has signs of its own: a terminal obeys escape sequences, a
-//! spreadsheet reckons cells that begin with `=`, Markdown divides cells at `|`, a shell
-//! splits words at spaces.
+//! A terminal interprets escape sequences, a spreadsheet evaluates cells that begin with `=`,
+//! Markdown splits cells at `|`, and a shell splits words at spaces.
 
 use std::borrow::Cow;
 
-/// A text on one line of a terminal: line breaks and tabs are spaces, and other signs that
-/// would steer the terminal, or turn the direction of reading, are spelled out.
+/// Escapes a text for one terminal line. Line breaks and tabs become spaces; other control and
+/// bidirectional characters become Unicode escapes.
 pub fn terminal(text: &str) -> Cow<'_, str> {
     spelled_out(text, &[])
 }
 
-/// A text that keeps its tabs and line feeds, but cannot steer a terminal.
+/// Escapes control characters other than tabs and line feeds.
 pub(crate) fn without_controls(text: &str) -> Cow<'_, str> {
     spelled_out(text, &['\n', '\t'])
 }
@@ -34,7 +32,7 @@ fn spelled_out<'a>(text: &'a str, kept: &[char]) -> Cow<'a, str> {
     Cow::Owned(plain)
 }
 
-/// Signs that a terminal would not print but follow.
+/// Whether a terminal would interpret the character rather than print it.
 fn steers(c: char) -> bool {
     let direction =
         matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
@@ -74,7 +72,8 @@ pub fn markdown_cell(text: &str) -> String {
     cell
 }
 
-/// The first code between two backticks, with them, and what stands around it.
+/// Splits a text into the parts before, in and after its first code span, which keeps its
+/// backticks.
 fn code_span(text: &str) -> Option<(&str, &str, &str)> {
     let from = text.find('`')?;
     let length = text[from + 1..].find('`')?;
@@ -85,12 +84,12 @@ fn code_span(text: &str) -> Option<(&str, &str, &str)> {
     simple.then(|| (&text[..from], code, &text[until..]))
 }
 
-/// Text in which no sign has a meaning for Markdown.
+/// Appends `text` with its Markdown syntax escaped.
 fn plain(text: &str, cell: &mut String) {
     let mut before = ' ';
     for (at, c) in text.char_indices() {
         let after = text[at + c.len_utf8()..].chars().next().unwrap_or(' ');
-        let means = match c {
+        let is_markup = match c {
             '|' | '<' | '*' | '`' | '~' => true,
             '\\' => after.is_ascii_punctuation() || after == ' ',
             // `server_up` is a word, `_this_` is emphasis.
@@ -100,7 +99,7 @@ fn plain(text: &str, cell: &mut String) {
             ']' => matches!(after, '(' | '[' | ':'),
             _ => false,
         };
-        if means {
+        if is_markup {
             cell.push('\\');
         }
         cell.push(c);
@@ -139,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_terminal_is_not_steered() {
+    fn terminal_controls_are_escaped() {
         assert_eq!(terminal("서버 1: 99.9 % …"), "서버 1: 99.9 % …");
         assert_eq!(terminal("a\nb\r\nc\td"), "a b c d");
         assert_eq!(terminal("\u{1b}[31mred"), "\\u{1b}[31mred");
@@ -148,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn a_spreadsheet_reckons_nothing() {
+    fn csv_formulas_are_escaped() {
         for formula in [
             "=1+1",
             "+cmd|' /C calc'!A0",
@@ -166,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cell_of_markdown_is_one_cell() {
+    fn markdown_syntax_in_a_cell_is_escaped() {
         assert_eq!(markdown_cell("a | b\nc"), "a \\| b c");
         assert_eq!(
             markdown_cell("`any(a | b) & <c>` <b>"),
@@ -183,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shell_takes_a_word_for_a_word() {
+    fn unsafe_shell_words_are_quoted() {
         assert_eq!(shell_word("runs/a-1.toml"), "runs/a-1.toml");
         assert_eq!(shell_word("nodes=5"), "nodes=5");
         assert_eq!(shell_word("a b"), "'a b'");

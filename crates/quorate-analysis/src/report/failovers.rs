@@ -8,7 +8,7 @@ use crate::runner::outcome::ServiceOutcome;
 pub struct Failovers {
     /// Crashes of the active node, at least 1.
     pub faults: u64,
-    /// Those that ended in a failover.
+    /// Crashes that ended in a failover.
     pub count: u64,
     /// Their median in seconds, if it may be shown.
     pub p50: Option<f64>,
@@ -70,10 +70,10 @@ mod tests {
             (1_000, 999, "> 99%", [true, true]),
             (400, 400, "400/400", [true, true]),
         ] {
-            let found = failovers(faults, count);
-            assert_eq!(found.share_text(), share);
+            let result = failovers(faults, count);
+            assert_eq!(result.share_text(), share);
             assert_eq!(
-                [found.p50, found.p99].map(|time| time.is_some()),
+                [result.p50, result.p99].map(|time| time.is_some()),
                 shown,
                 "{share}"
             );

@@ -1,8 +1,7 @@
-//! Results for people and for scripts. Knows results, not how they came about.
+//! Presents results to people and to scripts, independently of how they were computed.
 //!
-//! `text` has what people read, `document` its layout,
-//! `files` what programs read, `pictures` the figures, and
-//! `page` everything in one file that can be mailed.
+//! `text` has the wording, `document` its layout, `files` the machine-readable formats, `pictures`
+//! the figures, and `page` the self-contained HTML report.
 
 pub mod causes;
 pub mod changes;

@@ -9,7 +9,7 @@ use crate::sort::Sort;
 
 /// A design in a comparison.
 pub(crate) struct Candidate<'a> {
-    /// Whether it is a static k-of-n model, which competes only with its like.
+    /// Whether it is a static k-of-n model, which competes only if all designs are.
     pub is_static: bool,
     /// The unavailability of each service.
     pub services: Vec<(&'a str, Estimate)>,
@@ -17,8 +17,8 @@ pub(crate) struct Candidate<'a> {
 
 impl Candidate<'_> {
     fn unavailability(&self, service: &str) -> Option<Estimate> {
-        let found = self.services.iter().find(|(name, _)| *name == service);
-        found
+        let entry = self.services.iter().find(|(name, _)| *name == service);
+        entry
             .map(|(_, value)| *value)
             .filter(|value| !value.estimate.is_nan())
     }
@@ -35,7 +35,7 @@ pub(crate) struct Ranking {
 #[derive(Clone, Debug)]
 pub(crate) struct ServiceRanking {
     pub service: String,
-    /// Those not significantly worse than any other, lowest downtime first.
+    /// The designs not significantly worse than any other, lowest downtime first.
     pub best: Vec<usize>,
     /// The others, in the same order.
     pub worse: Vec<usize>,
@@ -64,7 +64,7 @@ impl Ranking {
             .iter()
             .flat_map(|&index| &candidates[index].services)
         {
-            if services.iter().all(|known| known.service != *name) {
+            if services.iter().all(|ranked| ranked.service != *name) {
                 services.push(rank(name, candidates, &competing, &difference));
             }
         }
@@ -96,11 +96,8 @@ fn rank(
         paired.map_or(of_a.low - of_b.high, |excess| excess.low) > TOLERANCE * of_a.estimate
     };
     let (mut best, mut worse) = (Vec::new(), Vec::new());
-    for (place, &design) in results.iter().enumerate() {
-        match results[..place]
-            .iter()
-            .any(|&lower| is_worse(design, lower))
-        {
+    for (rank, &design) in results.iter().enumerate() {
+        match results[..rank].iter().any(|&lower| is_worse(design, lower)) {
             true => worse.push(design.0),
             false => best.push(design.0),
         }

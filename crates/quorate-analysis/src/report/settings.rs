@@ -140,7 +140,7 @@ pub(crate) fn name(path: &str, language: Language) -> String {
         [FAULTS] => message("setting-faults"),
         ["environment", _, ..] => {
             let key = parts[1..].join(".");
-            match OF_ENVIRONMENT.iter().find(|(known, _)| *known == key) {
+            match OF_ENVIRONMENT.iter().find(|(setting, _)| *setting == key) {
                 Some((_, code)) => message(code),
                 None => return path.to_owned(),
             }
@@ -188,7 +188,7 @@ pub(crate) fn name(path: &str, language: Language) -> String {
     words.text(Wording::neutral(language))
 }
 
-/// The same with the unit of its values, if they have one: a currency, and `/h` or `GiB`.
+/// Like [`name`], with the unit of its values, if any: a currency, and `/h` or `GiB`.
 #[cfg(feature = "pictures")]
 pub(crate) fn with_unit(path: &str, (currency, unit): (&str, &str), language: Language) -> String {
     let name = name(path, language);
@@ -250,7 +250,7 @@ pub fn ends(text: &str) -> Option<[&str; 2]> {
     Some([low, high].map(|end| end.trim_matches([' ', '"', '\''])))
 }
 
-/// Whether a value has more digits than a person would choose. Of an availability all count.
+/// Whether a value has more digits than a person would choose. Availabilities are exempt.
 pub(crate) fn is_sampled(text: &str) -> bool {
     let digits = text.trim_end_matches(|c: char| !c.is_ascii_digit());
     let significant = digits.trim_matches(['0', '.']).replace('.', "").len();

@@ -20,7 +20,7 @@ pub(super) fn forecast_values(service: &ServiceOutcome) -> Vec<f64> {
         .map(|forecast| {
             forecast
                 .as_ref()
-                .map_or([f64::NAN; 3], |found| [found.low, found.median, found.high])
+                .map_or([f64::NAN; 3], |range| [range.low, range.median, range.high])
         })
         .concat()
 }
@@ -34,7 +34,7 @@ impl Rows {
         Rows::with_header(&header)
     }
 
-    /// The same for a header whose length varies.
+    /// Like [`Rows::new`], for a header whose length varies.
     pub(crate) fn with_header(header: &[&str]) -> Rows {
         let mut rows = Rows(::csv::Writer::from_writer(Vec::new()));
         rows.add(header);
@@ -63,7 +63,7 @@ impl Rows {
 /// Results of every replication, ready for a spreadsheet.
 pub fn replications(designs: &[RunOutcome]) -> String {
     let mut services = designs.iter().flat_map(|design| &design.services);
-    let forecast_columns = match services.any(|(_, one)| one.forecast.is_some()) {
+    let forecast_columns = match services.any(|(_, service)| service.forecast.is_some()) {
         true => &FORECAST_COLUMNS[..],
         false => &[],
     };

@@ -4,7 +4,7 @@ use crate::data::revision;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-/// What a command was asked for: its files, and the options that were given, by their names.
+/// The arguments of a command: its files, and the given options by name.
 pub type Settings = Map<String, Value>;
 
 /// The key under which a result has its settings.
@@ -29,7 +29,7 @@ pub fn indented(value: &impl Serialize) -> String {
     with_settings(value, None)
 }
 
-/// The same with `settings` recorded in the result, in place of those that it has.
+/// Indented JSON with `settings` recorded in the result, replacing any that it has.
 pub fn with_settings(value: &impl Serialize, settings: Option<&Settings>) -> String {
     let mut result =
         serde_json::to_value(value).expect("results have text keys and no failing serializer");
@@ -39,8 +39,8 @@ pub fn with_settings(value: &impl Serialize, settings: Option<&Settings>) -> Str
     format!("{result:#}\n")
 }
 
-/// Whatever names the version that made it also names its settings. In a comparison each design
-/// does, as if it had been run alone.
+/// Records the settings in every object that has a `version`. Each design of a comparison gets the
+/// settings that would run it alone.
 pub fn sign(result: &mut Value, settings: &Settings) {
     let is_result = |value: &Value| value.get("version").is_some();
     if is_result(result) || result.get(SETTINGS).is_some() {
@@ -53,16 +53,16 @@ pub fn sign(result: &mut Value, settings: &Settings) {
     let count = designs.as_ref().map_or(0, |designs| designs.len());
     for (index, design) in designs.into_iter().flatten().enumerate() {
         if is_result(design) {
-            let mut own = settings.clone();
+            let mut of_design = settings.clone();
             // Each file gives the same number of designs: more than one if values are compared.
             let files = settings.get(FILES).and_then(Value::as_array);
             let file = files.and_then(|files| match design.get(VARIED) {
                 Some(_) => files.get(index * files.len() / count),
                 None => files.get(index),
             });
-            own.insert(FILES.to_owned(), file.cloned().into_iter().collect());
-            own_values(&mut own, &design[VARIED]);
-            design[SETTINGS] = Value::Object(own);
+            of_design.insert(FILES.to_owned(), file.cloned().into_iter().collect());
+            own_values(&mut of_design, &design[VARIED]);
+            design[SETTINGS] = Value::Object(of_design);
         }
     }
 }
@@ -74,15 +74,19 @@ pub const VARIED: &str = "varied";
 fn own_values(settings: &mut Settings, varied: &Value) {
     for (path, value) in varied.as_object().into_iter().flatten() {
         let prefix = format!("{path}=");
-        let own = Value::from(format!("{prefix}{}", value.as_str().unwrap_or_default()));
+        let assignment = Value::from(format!("{prefix}{}", value.as_str().unwrap_or_default()));
         let set = settings.entry("set").or_insert(Value::Array(Vec::new()));
         let Some(set) = set.as_array_mut() else {
             continue;
         };
-        let is_list = |one: &Value| one.as_str().is_some_and(|one| one.starts_with(&prefix));
+        let is_list = |entry: &Value| {
+            entry
+                .as_str()
+                .is_some_and(|entry| entry.starts_with(&prefix))
+        };
         match set.iter().position(is_list) {
-            Some(place) => set[place] = own,
-            None => set.push(own),
+            Some(index) => set[index] = assignment,
+            None => set.push(assignment),
         }
     }
 }

@@ -1,8 +1,7 @@
-//! One command at a time writes into a folder.
+//! A file lock that lets one command at a time write into a folder.
 //!
-//! The lock is one of the operating system, so it ends with the process, however that ends. The
-//! file that carries it goes when the lock is given back; one that a killed process has left
-//! behind is free to be taken.
+//! The operating system releases the lock when the process ends. The lock file is removed on drop;
+//! a file left by a killed process can be locked again.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Read, Seek, Write};
@@ -10,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-/// How long somebody who waits sleeps before he looks again.
+/// The polling interval while another process holds the lock.
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// A lock that is held, until it is dropped.
@@ -24,23 +23,26 @@ pub struct Lock {
 /// Why there is no lock.
 #[derive(Debug)]
 pub enum NoLock {
-    /// Somebody stopped the program while it waited.
+    /// The program was interrupted while it waited.
     Stopped,
-    /// This file system has none, or does not let us have one.
+    /// The file system does not support or permit locking.
     Impossible(io::Error),
 }
 
 impl Lock {
-    /// Takes a lock, after whoever has it. The first time that it has to wait it says so with
-    /// the process that has it.
-    pub fn take(path: &Path, stop: &AtomicBool, say: impl FnOnce(&str)) -> Result<Lock, NoLock> {
-        let mut say = Some(say);
+    /// Blocks until the lock is acquired. If it must wait, calls `on_wait` once with the holder.
+    pub fn take(
+        path: &Path,
+        stop: &AtomicBool,
+        on_wait: impl FnOnce(&str),
+    ) -> Result<Lock, NoLock> {
+        let mut on_wait = Some(on_wait);
         loop {
             let mut options = File::options();
             let opened = options.read(true).write(true).create(true).truncate(false);
             let mut file = opened.open(path).map_err(NoLock::Impossible)?;
             match file.try_lock() {
-                // Whoever had it may have taken the file away in the meantime.
+                // The previous holder may have removed the file since it was opened.
                 Ok(()) if is_there(&file, path) => {
                     let _ = sign(&mut file);
                     return Ok(Lock {
@@ -52,10 +54,10 @@ impl Lock {
                 Err(TryLockError::Error(error)) => return Err(NoLock::Impossible(error)),
                 Err(TryLockError::WouldBlock) => {}
             }
-            if let Some(say) = say.take() {
+            if let Some(on_wait) = on_wait.take() {
                 let mut owner = String::new();
                 let _ = file.read_to_string(&mut owner);
-                say(owner.trim());
+                on_wait(owner.trim());
             }
             if stop.load(Ordering::Relaxed) {
                 return Err(NoLock::Stopped);
@@ -67,25 +69,24 @@ impl Lock {
 
 impl Drop for Lock {
     fn drop(&mut self) {
-        // If it cannot be taken away the next one takes it over.
+        // If removal fails, the next process reuses the file.
         let _ = fs::remove_file(&self.path);
     }
 }
 
-/// Writes down who has the lock.
 fn sign(file: &mut File) -> io::Result<()> {
     file.set_len(0)?;
     file.rewind()?;
     write!(file, "process {}", std::process::id())
 }
 
-/// Is this open file still the one of that name?
+/// Whether `path` still refers to the open file.
 #[cfg(unix)]
 fn is_there(file: &File, path: &Path) -> bool {
     use std::os::unix::fs::MetadataExt;
-    let place = |found: fs::Metadata| (found.dev(), found.ino());
+    let inode = |metadata: fs::Metadata| (metadata.dev(), metadata.ino());
     match (file.metadata(), fs::metadata(path)) {
-        (Ok(open), Ok(named)) => place(open) == place(named),
+        (Ok(open), Ok(named)) => inode(open) == inode(named),
         _ => false,
     }
 }
@@ -101,7 +102,7 @@ mod tests {
     use std::sync::atomic::AtomicUsize;
 
     #[test]
-    fn one_at_a_time_and_nothing_is_left() {
+    fn the_lock_is_exclusive_and_removes_its_file() {
         let folder = std::env::temp_dir().join(format!("quorate-lock-{}", std::process::id()));
         fs::create_dir_all(&folder).expect("a folder");
         let path = folder.join(".lock");

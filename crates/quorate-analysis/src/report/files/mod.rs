@@ -1,4 +1,4 @@
-//! What programs read, and how a file takes its place.
+//! Machine-readable output formats, file locking and atomic writes.
 
 pub mod csv;
 pub mod json;

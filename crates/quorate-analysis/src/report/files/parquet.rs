@@ -38,10 +38,10 @@ impl<'a> Writer<'a> {
         file: &'a mut (dyn Write + Send),
     ) -> io::Result<Self> {
         let (mut kinds, mut fields) = (Vec::new(), Vec::new());
-        for (place, name) in columns.header().iter().enumerate() {
-            let kind = match (columns.path_at(place).map(|path| &values[path]), name) {
-                (Some(all), _) if all.iter().all(|one| one.parse::<i64>().is_ok()) => Kind::Whole,
-                (Some(all), _) if all.iter().all(|one| one.parse::<f64>().is_ok()) => Kind::Real,
+        for (index, name) in columns.header().iter().enumerate() {
+            let kind = match (columns.path_at(index).map(|path| &values[path]), name) {
+                (Some(all), _) if all.iter().all(|cell| cell.parse::<i64>().is_ok()) => Kind::Whole,
+                (Some(all), _) if all.iter().all(|cell| cell.parse::<f64>().is_ok()) => Kind::Real,
                 (Some(_), _) | (_, "scenario" | "profile" | "service") => Kind::Text,
                 (_, "version" | "fingerprint" | "engine" | "generator") => Kind::Text,
                 (_, "replications" | "events" | "warnings") => Kind::Whole,
@@ -95,9 +95,9 @@ impl<'a> Writer<'a> {
 
     fn write_group(&mut self) -> Result<()> {
         let mut group = self.file.next_row_group()?;
-        for (place, kind) in self.kinds.iter().enumerate() {
+        for (index, kind) in self.kinds.iter().enumerate() {
             let column = group.next_column()?.expect("there is one for each kind");
-            let cells = self.rows.iter().map(|row| row.cell(place));
+            let cells = self.rows.iter().map(|row| row.cell(index));
             match kind {
                 Kind::Text => write::<ByteArrayType>(
                     column,
@@ -121,13 +121,13 @@ fn write<T: DataType>(
     mut column: SerializedColumnWriter<'_>,
     cells: impl Iterator<Item = Option<T::T>>,
 ) -> Result<()> {
-    let (mut values, mut is_there) = (Vec::new(), Vec::new());
+    let (mut values, mut def_levels) = (Vec::new(), Vec::new());
     for cell in cells {
-        is_there.push(i16::from(cell.is_some()));
+        def_levels.push(i16::from(cell.is_some()));
         values.extend(cell);
     }
     column
         .typed::<T>()
-        .write_batch(&values, Some(&is_there), None)?;
+        .write_batch(&values, Some(&def_levels), None)?;
     column.close()
 }

@@ -1,15 +1,14 @@
-//! Puts a file into its place whole, or not at all.
+//! Atomic file replacement.
 //!
-//! A file is written beside its place, under a name that ends in `.part`, and then renamed. It
-//! is locked meanwhile, so that what a killed process has left behind can be told from what
-//! somebody is writing at this moment, on this machine or another one.
+//! A file is written beside its destination with the suffix `.part`, then renamed. It is locked
+//! meanwhile, so that cleanup on any machine can distinguish it from a killed process's leftover.
 
 use std::fs::{self, File};
 use std::io::{self, BufWriter, ErrorKind, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// Somebody who tidies up may take a file for a leftover that was made in this instant.
+/// A concurrent [`tidy`] may remove a temporary file before it is locked, so writes are retried.
 const TRIES: usize = 3;
 
 /// Writes `bytes` beside `path` and renames: an interruption leaves the old file or
@@ -18,7 +17,7 @@ pub fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
     replace_with(path, |file| file.write_all(bytes))
 }
 
-/// The same for a file that is never in memory as a whole. `write` may be asked again.
+/// Like [`replace`], for streamed content. `write` may be called more than once.
 pub fn replace_with(
     path: &Path,
     write: impl Fn(&mut BufWriter<&File>) -> io::Result<()>,
@@ -42,8 +41,7 @@ pub fn replace_with(
     }
 }
 
-/// Makes a folder for results if it is missing, and sees whether it takes files: better to
-/// know that before a long run than after it.
+/// Creates a results folder and checks that it is writable, so as to fail before a long run.
 pub fn prepare(folder: &Path) -> Result<(), String> {
     fs::create_dir_all(folder)
         .map_err(|error| format!("cannot make the folder {}: {error}", folder.display()))?;
@@ -65,7 +63,7 @@ fn write_whole(
     write: &impl Fn(&mut BufWriter<&File>) -> io::Result<()>,
 ) -> io::Result<File> {
     let file = File::create(path)?;
-    // Where there are no locks nobody can take one to tidy up.
+    // Without lock support, `tidy` cannot lock the file either, and leaves it alone.
     let _ = file.try_lock();
     let mut buffered = BufWriter::new(&file);
     write(&mut buffered)?;
@@ -75,7 +73,7 @@ fn write_whole(
     Ok(file)
 }
 
-/// Sees whether a folder takes files.
+/// Checks that a folder is writable.
 pub fn probe(folder: &Path) -> io::Result<()> {
     let path = folder.join(part("probe"));
     File::create(&path)?;
@@ -86,12 +84,12 @@ pub fn probe(folder: &Path) -> io::Result<()> {
     }
 }
 
-/// Takes away what killed processes have left in a folder while they wrote.
+/// Removes the temporary files that killed processes left in a folder.
 pub fn tidy(folder: &Path) {
     let Ok(entries) = fs::read_dir(folder) else {
         return;
     };
-    // What cannot be taken away harms nobody.
+    // Leftovers are harmless, so errors are ignored.
     let paths = entries.filter_map(|entry| Some(entry.ok()?.path()));
     for path in paths.filter(|path| is_part(path)) {
         if is_left(&path) {

@@ -1,9 +1,8 @@
-//! Rows of a sweep: one for each point and service, each saying all that made it,
-//! so that it can be computed alone and put beside rows from other machines.
+//! The CSV rows of a sweep, one for each point and service. Each records its inputs, so that it can
+//! be computed alone and merged with rows from other machines.
 //!
-//! A row is kept as the text that stands in the file: what was computed yesterday
-//! comes out tomorrow byte for byte. Files are read and written row by row, because those of
-//! large sweeps are long.
+//! A row keeps the text of its cells, so it round-trips byte for byte. Files are streamed, because
+//! large sweeps have many rows.
 
 mod optional;
 
@@ -21,7 +20,7 @@ use std::sync::Arc;
 
 /// Columns in front of the swept paths.
 const FRONT: [&str; 2] = ["scenario", "profile"];
-/// Columns behind them that say how the numbers were made.
+/// Columns after the swept paths that record how the row was computed.
 const MADE: [&str; 12] = [
     "version",
     "fingerprint",
@@ -49,11 +48,11 @@ pub struct Making {
     pub seed: u64,
     /// Simulated time of one replication.
     pub horizon_years: f64,
-    /// Time before that which is not counted.
+    /// Warm-up time, excluded from the statistics.
     pub warm_up_s: f64,
     /// The precision that is asked for.
     pub rel_err: Option<f64>,
-    /// Replications: exactly so many, or at least where a precision is asked for.
+    /// The number of replications; a minimum if `rel_err` is set.
     pub replications: u64,
     /// Confidence level.
     pub confidence: f64,
@@ -63,7 +62,7 @@ pub struct Making {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Columns {
     paths: Vec<String>,
-    /// What was found; each has an estimate and the ends of its interval.
+    /// Each measure has three columns: its estimate and the ends of its interval.
     measures: Arc<[&'static str]>,
     extras: Extras,
 }
@@ -89,7 +88,7 @@ impl Columns {
         }
     }
 
-    /// The same with other measures than all those of a run.
+    /// Replaces the default measures.
     pub fn keeping(self, measures: &[&'static str]) -> Columns {
         Columns {
             measures: measures.into(),
@@ -171,14 +170,19 @@ impl Columns {
     pub fn header(&self) -> ::csv::StringRecord {
         let ends = ["", "_low", "_high"];
         let with_ends = |name: &&str| ends.map(|end| format!("{name}{end}"));
-        let found = self.measures.iter().flat_map(with_ends);
+        let measures = self.measures.iter().flat_map(with_ends);
 
-        let fixed = |names: &[&str]| names.iter().map(|n| (*n).to_owned()).collect::<Vec<_>>();
+        let fixed = |names: &[&str]| {
+            names
+                .iter()
+                .map(|name| (*name).to_owned())
+                .collect::<Vec<_>>()
+        };
         fixed(&FRONT)
             .into_iter()
             .chain(self.paths.iter().map(|path| column_name(path)))
             .chain(fixed(&MADE))
-            .chain(found)
+            .chain(measures)
             .chain(["warnings".to_owned()])
             .chain(
                 self.extras
@@ -216,23 +220,27 @@ impl Columns {
         run.services.iter().map(row).collect()
     }
 
-    /// The same of a point with a fault script.
-    pub fn scripted_rows(&self, values: &[String], making: &Making, played: &Scripted) -> Vec<Row> {
+    /// The rows of a point with a fault script.
+    pub fn scripted_rows(&self, values: &[String], making: &Making, run: &Scripted) -> Vec<Row> {
         let head = head(
-            (&played.scenario, played.profile.as_deref()),
+            (&run.scenario, run.profile.as_deref()),
             values,
             making,
-            played.events,
+            run.events,
         );
-        played
-            .services
+        run.services
             .iter()
-            .map(|one| {
-                let found = [&one.interruption_s, &one.recovery_s, &one.up_at_end].map(ends);
+            .map(|service| {
+                let estimates = [
+                    &service.interruption_s,
+                    &service.recovery_s,
+                    &service.up_at_end,
+                ]
+                .map(ends);
                 self.row(
                     &head,
-                    &one.name,
-                    (&SCRIPT_MEASURES, &found),
+                    &service.name,
+                    (&SCRIPT_MEASURES, &estimates),
                     ["0".to_owned()],
                 )
             })
@@ -243,15 +251,15 @@ impl Columns {
         &self,
         head: &[String],
         service: &str,
-        (names, found): (&[&str], &[[f64; 3]]),
+        (names, estimates): (&[&str], &[[f64; 3]]),
         last: impl IntoIterator<Item = String>,
     ) -> Row {
         let mut cells = vec![service.to_owned()];
         for measure in self.measures() {
-            let place = names.iter().position(|name| name == measure);
+            let index = names.iter().position(|name| name == measure);
             cells.extend(
-                place
-                    .map_or([f64::NAN; 3], |place| found[place])
+                index
+                    .map_or([f64::NAN; 3], |index| estimates[index])
                     .map(number),
             );
         }
@@ -323,24 +331,24 @@ impl Columns {
         let mut record = ::csv::StringRecord::new();
         let mut index = 0;
         // Where the file has each of our columns, and how many it has.
-        let (mut places, mut width) = (Vec::new(), 0);
+        let (mut indices, mut width) = (Vec::new(), 0);
         loop {
             if !reader.read_record(&mut record)? {
                 return Ok(());
             }
             if self.variant(&record).is_some() {
-                let place = |(own, name)| match record.get(own) {
-                    Some(column) if column == name => Some(own),
+                let locate = |(index, name)| match record.get(index) {
+                    Some(column) if column == name => Some(index),
                     _ => record.iter().position(|column| column == name),
                 };
-                places = header.iter().enumerate().map(place).collect();
+                indices = header.iter().enumerate().map(locate).collect();
                 width = record.len();
             } else if index == 0 {
                 return Err(io::Error::other(
                     "it has other columns: it belongs to another sweep",
                 ));
             } else {
-                let cells = places.iter().map(|place| record.get((*place)?));
+                let cells = indices.iter().map(|index| record.get((*index)?));
                 let row = Row::new(cells.map(|cell| cell.map_or("", unguarded)), self);
                 if record.len() != width || !row.is_sound(header.len()) {
                     return Err(io::Error::other(format!(
@@ -386,7 +394,7 @@ fn unguarded(cell: &str) -> &str {
         .unwrap_or(cell)
 }
 
-/// A path that is also the name of a column in front gets a word before it.
+/// Prefixes a path that collides with the name of a fixed column.
 fn column_name(path: &str) -> String {
     match FRONT.contains(&path) || MADE.contains(&path) || MEASURES.contains(&path) {
         true => format!("set.{path}"),
@@ -440,10 +448,10 @@ impl Row {
     #[doc(hidden)]
     pub fn relabelled(&self, columns: &Columns, fingerprint: &str, values: &[String]) -> Row {
         let made = MADE.iter().position(|name| *name == "fingerprint");
-        let place = made.map(|at| FRONT.len() + self.paths + at);
+        let column = made.map(|at| FRONT.len() + self.paths + at);
         let cells = self.cells().enumerate().map(|(at, cell)| {
             let value = columns.path_at(at).and_then(|path| values.get(path));
-            match place == Some(at) {
+            match column == Some(at) {
                 true => fingerprint,
                 false => value.map_or(cell, String::as_str),
             }
@@ -529,7 +537,7 @@ impl Row {
         self.found("downtime_s_per_year")
     }
 
-    /// Any measure; no number where it was not kept.
+    /// The estimate of a measure; NaN if the row lacks it.
     pub fn found(&self, name: &str) -> Estimate {
         let at = self.measures.iter().position(|column| *column == name);
         let first = at.map_or(self.ends.len(), |at| {
@@ -544,9 +552,9 @@ impl Row {
         }
     }
 
-    /// Would computing this again give the same row?
+    /// Whether a computation with these inputs would reproduce the row.
     pub fn is_made_by(&self, making: &Making) -> bool {
-        let asked = making.rel_err.map(number).unwrap_or_default();
+        let rel_err = making.rel_err.map(number).unwrap_or_default();
         let replications: u64 = self.made("replications").parse().unwrap_or(0);
         let enough = match making.rel_err {
             Some(_) if making.replications > 0 => replications >= making.replications,
@@ -560,14 +568,14 @@ impl Row {
             ("seed", making.seed.to_string()),
             ("horizon_years", number(making.horizon_years)),
             ("warm_up_s", number(making.warm_up_s)),
-            ("rel_err", asked),
+            ("rel_err", rel_err),
             ("confidence", number(making.confidence)),
         ];
         enough && expected.iter().all(|(name, text)| self.made(name) == text)
     }
 }
 
-/// A run as its rows remember it, under the names of a whole run.
+/// Rebuilds the JSON of a run from its stored rows, with the keys of a full result.
 pub fn remembered(rows: &[Row]) -> Value {
     let Some(first) = rows.first() else {
         return Value::Null;
@@ -577,27 +585,27 @@ pub fn remembered(rows: &[Row]) -> Value {
     let services: serde_json::Map<String, Value> = rows
         .iter()
         .map(|row| {
-            let found = row
+            let measures = row
                 .measures
                 .iter()
                 .filter(|name| !name.starts_with("failover"));
-            let mut found: serde_json::Map<String, Value> = found
+            let mut estimates: serde_json::Map<String, Value> = measures
                 .map(|name| ((*name).to_owned(), json!(row.found(name))))
                 .collect();
-            for (place, key) in ["forecast", "request_forecast"].into_iter().enumerate() {
-                if let Some([low, median, high]) = row.forecast_at(place) {
+            for (index, key) in ["forecast", "request_forecast"].into_iter().enumerate() {
+                if let Some([low, median, high]) = row.forecast_at(index) {
                     let mut range = json!({ "low": low, "median": median, "high": high });
                     if let Some(cells) = row
-                        .extra_cells(["expected_unavailability", "expected_failed_share"][place])
+                        .extra_cells(["expected_unavailability", "expected_failed_share"][index])
                         .filter(|_| !row.lacks_mean())
                     {
                         range["mean"] = json!(cells(0));
                         range["mean_interval"] = json!([cells(1), cells(2)]);
                     }
-                    found.insert(key.to_owned(), range);
+                    estimates.insert(key.to_owned(), range);
                 }
             }
-            (row.service().to_owned(), Value::Object(found))
+            (row.service().to_owned(), Value::Object(estimates))
         })
         .collect();
     json!({

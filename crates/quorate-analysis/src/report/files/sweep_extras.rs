@@ -31,7 +31,7 @@ pub enum Extra {
     FalseFailovers,
     /// Costs and targets, with the figure that they are judged by.
     Verdict,
-    /// The only one that depends on other points.
+    /// The only group that depends on other points.
     Choice,
 }
 
@@ -153,8 +153,8 @@ impl Extra {
                     .map_or(&[][..], |crashes| &crashes.times_s);
                 let time = service.failover_time().unwrap_or_default();
                 [(time.p50, 0.5), (time.p99, 0.99)]
-                    .map(|(known, rank)| {
-                        known.map_or(UNKNOWN, |_| {
+                    .map(|(quantile, rank)| {
+                        quantile.map_or(UNKNOWN, |_| {
                             ends(&sample_quantile(times_s, rank, run.confidence))
                         })
                     })
@@ -244,20 +244,20 @@ impl Extras {
     }
 }
 
-pub(super) fn ends(found: &Estimate) -> [f64; 3] {
-    [found.estimate, found.low, found.high]
+pub(super) fn ends(estimate: &Estimate) -> [f64; 3] {
+    [estimate.estimate, estimate.low, estimate.high]
 }
 
 fn latency(service: &ServiceOutcome) -> [[f64; 3]; 4] {
     let load = service.load.as_ref();
-    let found = load.and_then(|load| load.latency_s());
-    let [p50, p95, p99] = found.map_or([UNKNOWN; 3], |found| {
-        found
+    let times = load.and_then(|load| load.latency_s());
+    let [p50, p95, p99] = times.map_or([UNKNOWN; 3], |times| {
+        times
             .with_intervals()
             .map(|(at, [low, high])| [at, low, high])
     });
     let objective = load.and_then(|load| load.latency_objective.as_ref());
-    let missed = objective.map_or(UNKNOWN, |one| ends(&one.missed_share));
+    let missed = objective.map_or(UNKNOWN, |objective| ends(&objective.missed_share));
     [p50, p95, p99, missed]
 }
 

@@ -23,13 +23,13 @@ pub struct TracePacket {
     /// Nanoseconds.
     #[prost(uint64, optional, tag = "8")]
     pub timestamp: Option<u64>,
-    /// Who wrote it; not 0.
+    /// Identifies the writer; must not be 0.
     #[prost(uint32, optional, tag = "10")]
     pub trusted_packet_sequence_id: Option<u32>,
     /// An event.
     #[prost(message, optional, tag = "11")]
     pub track_event: Option<TrackEvent>,
-    /// 1 where nothing before counts.
+    /// 1 if incremental state is cleared at this packet.
     #[prost(uint32, optional, tag = "13")]
     pub sequence_flags: Option<u32>,
     /// A track.
@@ -63,7 +63,7 @@ pub struct TrackEvent {
     /// `node`, `service` or `fault`.
     #[prost(string, repeated, tag = "22")]
     pub categories: Vec<String>,
-    /// What it is called.
+    /// The name of the slice or instant.
     #[prost(string, optional, tag = "23")]
     pub name: Option<String>,
 }

@@ -21,10 +21,17 @@ impl Columns {
 
 impl Row {
     fn extra_at(&self, name: &str) -> Option<usize> {
-        Some(self.warnings_at() + 1 + self.extras.columns().position(|(own, _)| own == name)?)
+        Some(
+            self.warnings_at()
+                + 1
+                + self
+                    .extras
+                    .columns()
+                    .position(|(column, _)| column == name)?,
+        )
     }
 
-    /// With these figures, as far as it has columns for them.
+    /// A copy of the row with these figures set. Those without a column are ignored.
     #[doc(hidden)]
     #[must_use]
     pub fn with(&self, columns: &Columns, figures: &[(&str, Cells)]) -> Row {
@@ -40,7 +47,7 @@ impl Row {
                     .map_or([f64::NAN; 3], ends)
                     .map(number)
                     .into(),
-                Cells::Flag(value) => vec![value.map(|is| is.to_string()).unwrap_or_default()],
+                Cells::Flag(value) => vec![value.map(|flag| flag.to_string()).unwrap_or_default()],
             };
             changed.splice(first..first + texts.len(), texts.into_iter().map(Some));
         }
@@ -69,16 +76,17 @@ impl Row {
     #[doc(hidden)]
     pub fn reproduces(&self, stored: &Row) -> bool {
         let mut pairs = self.cells().zip(stored.cells()).enumerate();
-        pairs.all(|(at, (own, other))| own == other || other.is_empty() && at > self.warnings_at())
+        pairs
+            .all(|(at, (cell, other))| cell == other || other.is_empty() && at > self.warnings_at())
     }
 
     /// The figure in an optional column. One without an interval is exact.
     #[doc(hidden)]
     pub fn extra_estimate(&self, name: &str) -> Option<Estimate> {
         let estimate = self.extra(name)?;
-        let is_low = |(own, suffix): (&str, &str)| {
+        let is_low = |(column, suffix): (&str, &str)| {
             matches!(
-                (own.strip_prefix(name), suffix),
+                (column.strip_prefix(name), suffix),
                 (Some(""), "_low") | (Some("_low"), "")
             )
         };
@@ -131,8 +139,8 @@ impl Row {
             .or(self.forecast_at(0))
     }
 
-    pub(super) fn forecast_at(&self, place: usize) -> Option<[f64; 3]> {
-        let cells = self.extra_cells(["forecast_low", "request_forecast_low"][place])?;
+    pub(super) fn forecast_at(&self, index: usize) -> Option<[f64; 3]> {
+        let cells = self.extra_cells(["forecast_low", "request_forecast_low"][index])?;
         Some([cells(0)?, cells(1)?, cells(2)?])
     }
 
