@@ -9,9 +9,9 @@ mod assumed;
 mod commands;
 mod document;
 mod first;
-mod found;
 mod names;
 mod phrases;
+mod results;
 mod saved;
 mod sheet;
 #[cfg(feature = "studies")]
@@ -19,8 +19,8 @@ pub mod study;
 mod uncertain;
 
 #[cfg(feature = "terminal")]
-pub use found::kinds;
-pub use found::{KINDS, Results};
+pub use results::kinds;
+pub use results::{KINDS, Results};
 
 use crate::diagnostic::{Language, Wording};
 use crate::scenario::advice::Costs;
@@ -73,7 +73,7 @@ pub fn data_with(
     }
     let sheets = sheet::in_each_language(wording, |words| {
         let page = first::Composer {
-            found: results,
+            results,
             words,
             service: settings.service.as_deref(),
             costs,
@@ -99,7 +99,7 @@ pub fn html(data: &Value, language: &str, date: Option<&str>) -> String {
 /// markup of saved files out of the page.
 #[cfg(feature = "terminal")]
 fn figures(data: &Value, language: Language) -> Vec<String> {
-    let drawn = found::results_in(data, "capacity").filter_map(|result| {
+    let drawn = results::results_in(data, "capacity").filter_map(|result| {
         let plan = serde_json::from_value(result.clone()).ok()?;
         crate::report::pictures::capacity::chart(&plan, language)?
             .svg()

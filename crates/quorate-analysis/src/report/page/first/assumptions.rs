@@ -85,7 +85,7 @@ pub fn add(
             _ => text,
         })
     });
-    let has_forecast = designs.has_forecasts() || page.found.bodies().any(has_forecast);
+    let has_forecast = designs.has_forecasts() || page.results.bodies().any(has_forecast);
     let uncertainty = match has_forecast {
         true => message("report-uncertainty-of-forecasts"),
         false => message("report-uncertainty"),
@@ -160,7 +160,7 @@ fn date_of_demand(recorded: &Assumed, words: Words) -> String {
 /// The lists of the designs on the page, or else those of the claims.
 fn recorded(page: &Composer<'_>, subjects: &[(String, &Header)]) -> Assumed {
     let results = match subjects.is_empty() {
-        true => page.found.all().collect(),
+        true => page.results.all().collect(),
         false => subjects.to_vec(),
     };
     let lists = |(name, result): (String, &Header)| Some((name, result.assumed.clone()?));
@@ -331,7 +331,7 @@ fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
             _ => message("report-own-prices"),
         });
     }
-    let mut priced = (page.found.of_kind("plan")).chain(page.found.of_kind("advise"));
+    let mut priced = (page.results.of_kind("plan")).chain(page.results.of_kind("advise"));
     if priced.any(|(_, header, _)| header.option("cost").is_empty()) {
         sentences.push(message("report-built-in-change-prices"));
     }

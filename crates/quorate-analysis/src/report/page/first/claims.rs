@@ -11,7 +11,7 @@ const MAX_QUOTED: usize = 6;
 
 pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
     let words = page.words;
-    let claims = Vec::from_iter(page.found.bodies().flat_map(|result| match result {
+    let claims = Vec::from_iter(page.results.bodies().flat_map(|result| match result {
         Body::Claims(report) => &report.claims[..],
         _ => &[],
     }));

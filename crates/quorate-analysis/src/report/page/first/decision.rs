@@ -25,7 +25,7 @@ pub fn add_verdict(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>
             .answers
             .push(words.answer(Tone::Open, message("compare-incomparable")));
     }
-    let shown = compare::shown(&designs.outcomes, &designs.asked);
+    let shown = compare::shown(&designs.outcomes, &designs.requested);
     let summary = compare::of(
         &Compared {
             designs: &shown,

@@ -3,7 +3,7 @@
 use super::{Composer, MAX_DESIGNS};
 use crate::analysis::decision::{self, Decision, DesignFigures, Question, SavedEntrant};
 use crate::estimate::Estimate;
-use crate::report::page::found::Design;
+use crate::report::page::results::Design;
 use crate::report::page::saved::Pair;
 use crate::report::ranking::{Candidate, Ranking};
 use crate::report::text::comparison::Odds;
@@ -22,7 +22,7 @@ pub struct Designs<'a> {
     /// Indices of the designs that fit on the first page.
     pub shown: Vec<usize>,
     /// The services that the report or the commands were asked for; empty for all.
-    pub asked: Vec<String>,
+    pub requested: Vec<String>,
     /// The services in the tables.
     pub services: Vec<&'a str>,
     /// The services in which downtime hides failed requests; they are ranked by these.
@@ -36,7 +36,7 @@ pub struct Designs<'a> {
 
 impl<'a> Designs<'a> {
     pub fn new(page: &Composer<'a>) -> Designs<'a> {
-        let all = page.found.designs();
+        let all = page.results.designs();
         let (mut services, mut requested): (Vec<&str>, Vec<String>) = Default::default();
         for design in &all {
             let options = design.run.header.option("service");
@@ -82,7 +82,7 @@ impl<'a> Designs<'a> {
                 .or_else(|| Costs::built_in().ok()),
             has_own_prices,
             all,
-            asked: requested,
+            requested,
             services,
             by_requests,
         };
@@ -129,7 +129,7 @@ impl<'a> Designs<'a> {
             cost: priced.map_or(design.cost(&costs), |saved| saved.designs[index].cost()),
         };
         let question = Question {
-            services: &self.asked,
+            services: &self.requested,
             deciding: page.service,
             downtime_cost_per_hour: (saved.filter(|saved| saved.currency == costs.currency))
                 .and_then(|saved| saved.downtime_cost_per_hour),

@@ -45,7 +45,7 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
 
 /// The downtime that `explain` started from, where nothing else gives an answer.
 fn baseline(page: &Composer<'_>) -> Option<Cell> {
-    let (design, report) = page.found.reasons().next()?;
+    let (design, report) = page.results.reasons().next()?;
     let downtime = match &report.forecast {
         Some(forecast) => uncertain::downtime(forecast.into(), page.words),
         None => page.words.duration(&report.downtime_s_per_year?),
@@ -58,7 +58,7 @@ fn baseline(page: &Composer<'_>) -> Option<Cell> {
 
 /// The outage that `explain` has followed, where nothing else gives an answer.
 fn outage(page: &Composer<'_>) -> Option<Cell> {
-    let (design, _, Body::Outage(report)) = page.found.of_kind("explain").next()? else {
+    let (design, _, Body::Outage(report)) = page.results.of_kind("explain").next()? else {
         return None;
     };
     let seconds = report
@@ -118,7 +118,7 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
         causes,
         excess: None,
     };
-    for (design, _, result) in page.found.of_kind("advise") {
+    for (design, _, result) in page.results.of_kind("advise") {
         if let Body::Advice(report) = result
             && let Some((service, now)) = report
                 .baseline
@@ -132,7 +132,7 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
             ));
         }
     }
-    subjects.extend(page.found.reasons().map(|(design, report)| {
+    subjects.extend(page.results.reasons().map(|(design, report)| {
         subject(
             design,
             &report.service,
@@ -196,9 +196,9 @@ fn with_marked_name(sentence: String, name: &str) -> String {
 /// The `advise` command for the best design, unless changes were tried already.
 fn next_command(page: &Composer<'_>, designs: &Designs<'_>) -> Option<List> {
     (page
-        .found
+        .results
         .get("advise")
-        .or(page.found.get("plan"))
+        .or(page.results.get("plan"))
         .is_none())
     .then_some(())?;
     let mut best = designs

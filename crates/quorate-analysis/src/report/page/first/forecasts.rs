@@ -23,7 +23,7 @@ pub fn add<'a>(sheet: &mut Sheet, page: &Composer<'a>, designs: &Designs<'a>) {
         let basis = design.service(service)?.forecast_basis.as_ref()?;
         Some((design.name.clone(), service, &basis.inputs))
     });
-    let explained = page.found.reasons();
+    let explained = page.results.reasons();
     let explained = explained.filter_map(|(name, report)| {
         Some((name, &*report.service, &report.uncertainty.as_ref()?.inputs))
     });
@@ -33,7 +33,7 @@ pub fn add<'a>(sheet: &mut Sheet, page: &Composer<'a>, designs: &Designs<'a>) {
         sheet.answers.push(page.words.answer(Tone::Plain, next));
         sheet.appendix.push(shares(page, &design, service, inputs));
     }
-    let explained = page.found.reasons().next();
+    let explained = page.results.reasons().next();
     sheet
         .answers
         .extend(explained.and_then(|(name, report)| target_odds(page, &name, report)));
@@ -80,7 +80,8 @@ fn measure_next(page: &Composer<'_>, input: &InputShare) -> Diagnostic {
 /// How likely the service of `explain` is to meet the target that the user gave or claimed.
 fn target_odds(page: &Composer<'_>, name: &str, report: &Reasons) -> Option<Cell> {
     let odds = &report.uncertainty.as_ref()?.decision;
-    let is_judged = odds.target_source == TargetSource::Claimed && !page.found.designs().is_empty();
+    let is_judged =
+        odds.target_source == TargetSource::Claimed && !page.results.designs().is_empty();
     if is_judged || odds.target_source == TargetSource::Nines {
         return None;
     }

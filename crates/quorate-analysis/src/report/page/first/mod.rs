@@ -10,7 +10,7 @@ mod latency;
 mod services;
 mod summaries;
 
-use super::found::Results;
+use super::results::Results;
 use super::saved::Header;
 use super::sheet::{Diagram, Sheet, Tone, Words, quoted};
 use crate::data::words::Text;
@@ -30,7 +30,7 @@ const MAX_CAUTIONS: usize = 4;
 
 /// What the parts of the first page share.
 pub struct Composer<'a> {
-    pub found: &'a Results,
+    pub results: &'a Results,
     pub words: Words,
     /// The service that the recommendation is for; without it, all.
     pub service: Option<&'a str>,
@@ -80,7 +80,7 @@ impl<'a> Composer<'a> {
             let none = message("report-no-estimate");
             sheet.answers.push(self.words.answer(Tone::Plain, none));
         }
-        if (self.found.all()).any(|(_, result)| result.interrupted) {
+        if (self.results.all()).any(|(_, result)| result.interrupted) {
             let partial = message("report-interrupted").value("answer", &sheet.answers[0].text);
             sheet.answers[0] = self.words.answer(Tone::Open, partial);
         }
@@ -94,7 +94,7 @@ impl<'a> Composer<'a> {
         sheet.diagrams.truncate(MAX_DESIGNS);
         assumptions::add(&mut sheet, self, &designs, &subjects);
         sheet.cautions = self.cautions(std::mem::take(&mut sheet.cautions));
-        if let Some(warning) = self.found.earlier_model_warning() {
+        if let Some(warning) = self.results.earlier_model_warning() {
             sheet.cautions.insert(0, self.words.sentence(warning));
         }
         sheet.notes = [false, true]
@@ -108,13 +108,13 @@ impl<'a> Composer<'a> {
     /// The display names of services, as far as any result has them.
     fn all_labels(&self) -> impl Iterator<Item = (&'a String, &'a Text)> {
         let services = self
-            .found
+            .results
             .designs()
             .into_iter()
             .flat_map(|design| &design.run.outcome.services);
         let of_runs = services.filter_map(|(name, service)| Some((name, service.label.as_ref()?)));
         let described = self
-            .found
+            .results
             .all()
             .filter_map(|(_, result)| result.design.as_ref());
         of_runs.chain(described.flat_map(|design| &design.labels))
@@ -140,7 +140,7 @@ impl<'a> Composer<'a> {
     /// A text about one design, with its name if the page has others.
     fn about(&self, design: &str, text: &str) -> String {
         let has_others = self
-            .found
+            .results
             .all()
             .any(|(name, _)| !name.is_empty() && name != design);
         let designs = Vec::from_iter((has_others && !text.starts_with(design)).then_some(design));
@@ -162,7 +162,7 @@ impl<'a> Composer<'a> {
         let mut subjects: Vec<_> = shown
             .map(|design| (design.name.clone(), &design.run.header))
             .collect();
-        for (name, result) in self.found.all() {
+        for (name, result) in self.results.all() {
             let is_same = |other: &Header| {
                 other.scenario == result.scenario
                     && (result.design.is_none() || other.design == result.design)
@@ -201,7 +201,7 @@ impl<'a> Composer<'a> {
     /// share appears once.
     fn remarks(&self, notes: bool, shown: &dyn Fn(&Diagnostic) -> bool) -> Vec<String> {
         let mut remarks: Vec<(String, Vec<String>)> = Vec::new();
-        for (name, result) in self.found.all() {
+        for (name, result) in self.results.all() {
             let texts: Vec<String> = match &result.diagnostics {
                 Some(all) => (all.iter())
                     .filter(|note| (note.severity == Severity::Note) == notes && shown(note))
@@ -218,7 +218,7 @@ impl<'a> Composer<'a> {
                 }
             }
         }
-        let designs = self.found.designs();
+        let designs = self.results.designs();
         let sentences = remarks.into_iter().map(|(text, mut names)| {
             let is_shared =
                 designs.len() > 1 && designs.iter().all(|design| names.contains(&design.name));
@@ -232,7 +232,7 @@ impl<'a> Composer<'a> {
     /// The cautions of the summaries, then the warnings that none of them has.
     fn cautions(&self, mut all: Vec<String>) -> Vec<String> {
         let unsummarised = ["reasons", "explain", "explore", "claims"]
-            .map(|kind| (kind, self.found.of_kind(kind)));
+            .map(|kind| (kind, self.results.of_kind(kind)));
         let mut kinds = Vec::new();
         for (kind, results) in unsummarised {
             let diagnostics =

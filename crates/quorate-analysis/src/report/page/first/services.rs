@@ -4,7 +4,7 @@ use super::Composer;
 use super::designs::Designs;
 use crate::automaton::Nanos;
 use crate::diagnostic::message;
-use crate::report::page::found::Design;
+use crate::report::page::results::Design;
 use crate::report::page::sheet::{Cell, Table, Tone, money, target};
 use crate::report::page::uncertain;
 use crate::report::ranking::ClaimStatus;

@@ -56,7 +56,7 @@ fn of(result: &Body, words: Words) -> Option<(Summary, &'static str)> {
 /// Adds the summaries of all results of a kind.
 pub fn add(sheet: &mut Sheet, page: &Composer<'_>, kind: &'static str) {
     let words = page.words;
-    for (index, (name, header, result)) in page.found.of_kind(kind).enumerate() {
+    for (index, (name, header, result)) in page.results.of_kind(kind).enumerate() {
         let Some((summary, title)) = of(result, words) else {
             continue;
         };

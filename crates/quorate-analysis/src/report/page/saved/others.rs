@@ -68,21 +68,21 @@ pub struct TargetOdds {
 #[serde(default)]
 pub struct Outage {
     pub service: String,
-    pub outage: Option<Course>,
+    pub outage: Option<OutageSpan>,
     pub root_cause: Option<RootCause>,
-    pub waited_for: Vec<Waited>,
+    pub waited_for: Vec<Wait>,
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct Course {
+pub struct OutageSpan {
     pub number: Option<u64>,
     pub lasted_s: Option<f64>,
     pub is_over: bool,
 }
 
 #[derive(Clone, Debug, Deserialize)]
-pub struct Waited {
+pub struct Wait {
     pub words: Option<String>,
     #[serde(flatten)]
     pub mechanism: MechanismShare,

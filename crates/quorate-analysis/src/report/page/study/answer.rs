@@ -25,10 +25,7 @@ const MAX_FRONT: usize = 100;
 const LISTED_VALUES: usize = 5;
 
 pub fn sheet(findings: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet {
-    let writer = Writer {
-        found: findings,
-        words,
-    };
+    let writer = Writer { findings, words };
     let mut sheet = Sheet::default();
     let mut answers = match findings.services.first() {
         None => vec![(Tone::Open, message("study-page-no-values"))],
@@ -111,7 +108,7 @@ fn trade_offs(
     writer: &Writer<'_>,
     service: &Service,
 ) -> Vec<(Tone, Diagnostic)> {
-    let (findings, words, front) = (writer.found, writer.words, service.front());
+    let (findings, words, front) = (writer.findings, writer.words, service.front());
     let mut cheapest = match findings.is_availability() {
         true => service.cheapest_by_nines(),
         false => Vec::new(),
@@ -187,7 +184,7 @@ fn trade_offs(
 }
 
 fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone, Diagnostic)> {
-    let findings = writer.found;
+    let findings = writer.findings;
     let tied = |service: &Service| {
         BTreeSet::from_iter(service.tied().map(|point| findings.design_of(point)))
     };
@@ -248,7 +245,7 @@ fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone,
 }
 
 fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
-    let (findings, words, study) = (writer.found, writer.words, writer.found.study);
+    let (findings, words, study) = (writer.findings, writer.words, writer.findings.study);
     let varied = |(path, mut values): (&str, Vec<String>)| {
         let shown = |value: &String| writer.setting(path, value);
         let is_range =

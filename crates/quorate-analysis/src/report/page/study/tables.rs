@@ -15,13 +15,13 @@ const MAX_COLUMNS: usize = 4;
 const MAX_ROWS: usize = 8;
 
 pub struct Writer<'a> {
-    pub found: &'a Findings<'a>,
+    pub findings: &'a Findings<'a>,
     pub words: Words,
 }
 
 impl Writer<'_> {
     pub fn measure(&self) -> Diagnostic {
-        match self.found.measure {
+        match self.findings.measure {
             "unavailability" => message("report-availability"),
             "request_availability" => message("report-request-availability"),
             "downtime_s_per_year" => message("report-downtime"),
@@ -37,8 +37,8 @@ impl Writer<'_> {
     }
 
     pub fn value(&self, point: &Point) -> String {
-        match self.found.measure {
-            _ if self.found.is_availability() => digits::availability(&point.value),
+        match self.findings.measure {
+            _ if self.findings.is_availability() => digits::availability(&point.value),
             "up_at_end" => digits::percent(&point.value),
             measure if is_time(measure) => self.words.duration(&point.value),
             _ => digits::number(&point.value),
@@ -48,7 +48,7 @@ impl Writer<'_> {
     /// Its forecast, in nines or as downtime per year.
     pub fn forecast(&self, point: &Point) -> Option<String> {
         let ([low, high], year) = (point.forecast?, Nanos::SECONDS_PER_YEAR);
-        if !self.found.is_availability() {
+        if !self.findings.is_availability() {
             return Some(uncertain::downtime_between(
                 low / year,
                 high / year,
@@ -64,15 +64,15 @@ impl Writer<'_> {
     }
 
     fn interval(&self, point: &Point) -> String {
-        let (value, measure) = (&point.value, self.found.measure);
+        let (value, measure) = (&point.value, self.findings.measure);
         let nines = |share: f64| digits::nines(&digits::exact(share));
         let [low, high] = match measure {
             _ if !(value.high - value.low).is_normal() => return String::new(),
-            _ if self.found.is_availability() && value.low <= 0.0 => {
+            _ if self.findings.is_availability() && value.low <= 0.0 => {
                 let open = message("study-page-or-more").value("low", nines(value.high));
                 return self.words.text(open);
             }
-            _ if self.found.is_availability() => [value.high, value.low].map(nines),
+            _ if self.findings.is_availability() => [value.high, value.low].map(nines),
             _ if is_time(measure) => return self.words.duration_interval(value),
             "up_at_end" => [value.low, value.high].map(digits::exact_percent),
             _ => [value.low, value.high].map(amount),
@@ -85,7 +85,7 @@ impl Writer<'_> {
     }
 
     pub fn cost(&self, point: &Point) -> Option<String> {
-        let (cost, unit) = (point.cost?, self.found.cost_unit?);
+        let (cost, unit) = (point.cost?, self.findings.cost_unit?);
         // The unit is the user's text, but its usual ending can be translated.
         let currency = unit
             .strip_suffix(" a year")
@@ -111,8 +111,8 @@ impl Writer<'_> {
 
     /// The paths and values that make a design.
     fn choices(&self, point: &Point) -> impl Iterator<Item = (&str, &str)> {
-        let all = self.found.study.point(point.index).enumerate();
-        let chosen = all.filter(|(path, _)| !self.found.conditions.contains(path));
+        let all = self.findings.study.point(point.index).enumerate();
+        let chosen = all.filter(|(path, _)| !self.findings.conditions.contains(path));
         chosen.map(|(_, choice)| choice)
     }
 
@@ -128,14 +128,14 @@ impl Writer<'_> {
         };
         let choices: Vec<String> = self.choices(point).map(choice).collect();
         match choices.is_empty() {
-            true => self.found.study.scenarios.join(", "),
+            true => self.findings.study.scenarios.join(", "),
             false => choices.join(", "),
         }
     }
 
     /// One row for each point.
     pub fn table(&self, title: Diagnostic, service: &Service, points: &[Point]) -> Table {
-        let (words, findings) = (self.words, self.found);
+        let (words, findings) = (self.words, self.findings);
         let paths: Vec<&str> = self
             .choices(&service.designs[0])
             .map(|choice| choice.0)
@@ -198,8 +198,8 @@ impl Writer<'_> {
 
     /// The best and the worst result under each fault script or profile.
     pub fn by_condition(&self, service: &Service) -> Option<Table> {
-        let (study, words) = (self.found.study, self.words);
-        let &column = self.found.conditions.last()?;
+        let (study, words) = (self.findings.study, self.words);
+        let &column = self.findings.conditions.last()?;
         let path = study.paths().nth(column)?;
         let values = study.values().swap_remove(column);
         let row = |(index, value): (usize, &String)| {
@@ -253,13 +253,19 @@ impl Writer<'_> {
             message("study-page-best-design"),
             self.measure(),
         ];
-        let hidden = self.found.services.len().saturating_sub(MAX_ROWS);
+        let hidden = self.findings.services.len().saturating_sub(MAX_ROWS);
         let more = (hidden > 0).then(|| message("report-more-services").value("count", hidden));
         Table {
             title: words.text(message("study-page-by-service")),
             header: header.map(|label| words.cell(label)).to_vec(),
             text_columns: 2,
-            rows: self.found.services.iter().take(MAX_ROWS).map(row).collect(),
+            rows: self
+                .findings
+                .services
+                .iter()
+                .take(MAX_ROWS)
+                .map(row)
+                .collect(),
             foot: Vec::new(),
             legend: more.into_iter().map(|text| words.sentence(text)).collect(),
         }

@@ -66,7 +66,7 @@ pub fn of(
     );
     services.order_by_key(|(_, tolerance)| *tolerance);
     let view = View {
-        found: report,
+        report,
         services,
         labels,
         language: wording.language(),
@@ -193,7 +193,7 @@ pub fn smallest_cut<'a>(
 }
 
 struct View<'a> {
-    found: &'a Exploration,
+    report: &'a Exploration,
     /// The services that are up without faults, the least tolerant first.
     services: Vec<(&'a str, Tolerance)>,
     labels: Labels<'a>,
@@ -234,7 +234,7 @@ impl View<'_> {
             summary.verdict(Tone::Bad, &message("harm-verdict").value("harms", harms));
         }
         let more = (hidden > 0).then(|| message("harm-more").value("count", hidden));
-        let extent = harm::extent(search, self.found.nodes.len(), &list);
+        let extent = harm::extent(search, self.report.nodes.len(), &list);
         for sentence in more
             .into_iter()
             .chain(harm::no_lost_writes(search))
@@ -254,14 +254,14 @@ impl View<'_> {
         let (points, events) = (self.single_faults(false), self.single_faults(true));
         let tone = match (
             points.is_empty() && events.is_empty() && !is_harmed,
-            self.found.complete && harm.is_some_and(is_known),
+            self.report.complete && harm.is_some_and(is_known),
         ) {
             (false, _) => Tone::Bad,
-            _ if misses_outages(self.found) => Tone::Undecided,
+            _ if misses_outages(self.report) => Tone::Undecided,
             (true, true) => Tone::Good,
             (true, false) => Tone::Neutral,
         };
-        let qualified = |sentence: Diagnostic| match misses_outages(self.found) {
+        let qualified = |sentence: Diagnostic| match misses_outages(self.report) {
             true => message("explore-ignoring-overload").value("text", sentence),
             false => sentence,
         };
@@ -269,17 +269,17 @@ impl View<'_> {
         let shared = self.services[0].1.failures().filter(|_| groups.len() == 1);
         let is_fragile = |(_, limit): &(&str, Tolerance)| limit.is_exact && limit.count == 0;
         let sentence = match (shared, &self.services[..]) {
-            _ if self.found.nodes.is_empty() => message("explore-without-nodes"),
+            _ if self.report.nodes.is_empty() => message("explore-without-nodes"),
             (_, [only]) if is_fragile(only) => {
                 message("explore-service-stops").value("service", (self.labels)(only.0))
             }
-            (_, all) if all.len() == self.found.start.len() && all.iter().all(is_fragile) => {
+            (_, all) if all.len() == self.report.start.len() && all.iter().all(is_fragile) => {
                 message("explore-all-stop").value("count", all.len())
             }
             (Some(failures), [(only, _)]) => message("explore-service-tolerates")
                 .value("service", (self.labels)(only))
                 .value("failures", failures),
-            (Some(failures), all) if all.len() == self.found.start.len() => {
+            (Some(failures), all) if all.len() == self.report.start.len() => {
                 message("explore-all-tolerate")
                     .value("count", all.len())
                     .value("failures", failures)
@@ -334,17 +334,17 @@ impl View<'_> {
         };
         let mut points = Vec::new();
         for (service, _) in &self.services {
-            let cuts = cuts_of(self.found, service);
+            let cuts = cuts_of(self.report, service);
             let single = cuts.filter(|(after, cut)| after.is_none() && cut.order == 1);
             let single = single.filter(|(_, cut)| is_event(cut) == of_events);
             points.extend(
                 single.map(|(_, cut)| (cut.kinds[0][0].is_empty(), self.faults(None, cut))),
             );
-            let losses = select(self.found, LossOrder::AtOnce.words(), 1).into_iter();
+            let losses = select(self.report, LossOrder::AtOnce.words(), 1).into_iter();
             let fatal = losses.filter(|row| !of_events && row.worst(service).is_some_and(stops));
             points.extend(fatal.map(|row| (true, row.lost.join(" + "))));
             let late =
-                late_losses(self.found, service).filter(|nodes| !of_events && nodes.len() == 1);
+                late_losses(self.report, service).filter(|nodes| !of_events && nodes.len() == 1);
             points.extend(late.filter_map(|nodes| Some((true, nodes[0].as_str()?.to_owned()))));
         }
         points.order_by_key(|(is_node, _)| *is_node);
@@ -396,13 +396,13 @@ impl View<'_> {
     /// The smallest cut and its reason. Where the search for cuts has missed the smallest loss of
     /// nodes, as with nodes that have no failure rate, that loss.
     fn cut_cells(&self, service: &str) -> [String; 2] {
-        let rows = self.found.survivability.iter();
+        let rows = self.report.survivability.iter();
         let loss = rows
             .filter(|row| {
                 row.how == LossOrder::AtOnce.words() && row.worst(service).is_some_and(stops)
             })
             .min_by_key(|row| row.lost.len());
-        let cut = smallest_cut(self.found, service);
+        let cut = smallest_cut(self.report, service);
         let cut = cut.filter(|(_, cut)| loss.is_none_or(|loss| cut.order <= loss.lost.len()));
         match (cut, loss) {
             (Some((after, cut)), _) => {
@@ -431,7 +431,7 @@ impl View<'_> {
             let [cut, why] = self.cut_cells(service);
             let row = vec![
                 (self.labels)(service),
-                match self.found.nodes.is_empty() {
+                match self.report.nodes.is_empty() {
                     true => "-".to_owned(),
                     false => summary.text(&tolerance.number()),
                 },
@@ -470,7 +470,7 @@ impl View<'_> {
             (LossOrder::CutOff, message("explore-partition-is-worse")),
         ] {
             let worse = self.services.iter().filter_map(|(service, tolerance)| {
-                let lost = fewest_lost(self.found, service, &[way])?;
+                let lost = fewest_lost(self.report, service, &[way])?;
                 (lost <= tolerance.count).then_some((lost, *service))
             });
             let Some((min_lost, _)) = worse.clone().min() else {

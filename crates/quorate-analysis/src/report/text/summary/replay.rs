@@ -65,7 +65,7 @@ struct View<'a> {
 }
 
 /// The display name of a service, and its outages during the replay.
-type Fate = (String, Course);
+type ServiceHistory = (String, Course);
 
 impl View<'_> {
     fn one_run(&self, timeline: &Timeline, wording: Wording) -> Summary {
@@ -147,11 +147,11 @@ impl View<'_> {
 
     fn add_outages(&self, summary: &mut Summary, timeline: &Timeline) {
         let outcome = |service: &String| ((self.labels)(service), timeline.course(service));
-        let mut outcomes: Vec<Fate> = self.services.iter().map(outcome).collect();
+        let mut outcomes: Vec<ServiceHistory> = self.services.iter().map(outcome).collect();
         outcomes.order_by(|a, b| b.1.outage_s().total_cmp(&a.1.outage_s()));
-        let (hit, spared): (Vec<&Fate>, Vec<&Fate>) =
+        let (hit, spared): (Vec<&ServiceHistory>, Vec<&ServiceHistory>) =
             outcomes.iter().partition(|entry| entry.1.has_outage());
-        let (left, recovered): (Vec<&Fate>, Vec<&Fate>) =
+        let (left, recovered): (Vec<&ServiceHistory>, Vec<&ServiceHistory>) =
             hit.iter().partition(|entry| entry.1.ends_in_outage);
         let degraded = Vec::from_iter(spared.into_iter().filter(|entry| entry.1.degraded_s > 0.0));
         let is_damaged = !lost_writes(timeline.incidents()).is_empty()
@@ -275,8 +275,8 @@ impl View<'_> {
     }
 
     /// Services with the length of their outages, or else of their degradation.
-    fn list(&self, outcomes: &[&Fate]) -> Vec<String> {
-        let item = |(label, course): &&Fate| {
+    fn list(&self, outcomes: &[&ServiceHistory]) -> Vec<String> {
+        let item = |(label, course): &&ServiceHistory| {
             let item = match course.has_outage() && course.down_s == 0.0 {
                 true => message("replay-read-only-time-of-service"),
                 false => message("replay-time-of-service"),

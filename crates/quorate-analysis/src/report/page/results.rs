@@ -50,7 +50,7 @@ pub(super) struct Design<'a> {
     pub name: String,
     pub document: usize,
     /// Its index in a comparison.
-    place: Option<usize>,
+    index: Option<usize>,
     pub run: &'a Run,
     /// The paired differences and the decision of its comparison.
     pub pairs: &'a [Pair],
@@ -70,7 +70,7 @@ impl<'a> Design<'a> {
     /// Its figures in the decision of its comparison, and the service that they are about.
     pub fn figures(&self) -> Option<(&'a DesignFigures, &'a str)> {
         let decision = self.decision?;
-        Some((decision.designs.get(self.place?)?, &decision.service))
+        Some((decision.designs.get(self.index?)?, &decision.service))
     }
 
     /// Its yearly cost. Earlier releases recorded only the number of its machines.
@@ -125,7 +125,7 @@ impl<'a> Design<'a> {
         });
         (
             !self.run.outcome.interrupted,
-            self.place.is_some(),
+            self.index.is_some(),
             -widths.sum::<f64>(),
         )
     }
@@ -203,7 +203,7 @@ impl Results {
         let mut data = Map::new();
         let mut more = Vec::new();
         let (names, designs) = (self.names(), self.designs());
-        let at = |index: usize| self.place_of(index);
+        let at = |index: usize| self.index_in_kind(index);
         for document in &self.documents {
             if data.contains_key(document.kind) {
                 more.push(json!({ "kind": document.kind, "result": document.value }));
@@ -222,7 +222,7 @@ impl Results {
                 "claim": competes && design.is_static(),
                 "kind": self.documents[design.document].kind,
                 "result": at(design.document),
-                "place": design.place,
+                "place": design.index,
             })
         });
         data.insert("designs".to_owned(), designs.collect());
@@ -232,7 +232,7 @@ impl Results {
     }
 
     /// The index of a document among those of its kind.
-    fn place_of(&self, index: usize) -> usize {
+    fn index_in_kind(&self, index: usize) -> usize {
         let kind = self.documents[index].kind;
         let before = self.documents[..index].iter();
         before.filter(|document| document.kind == kind).count()
@@ -305,7 +305,7 @@ impl Results {
                 let design = Design {
                     name: run.outcome.scenario.clone(),
                     document,
-                    place: (*kind == "compare").then_some(index),
+                    index: (*kind == "compare").then_some(index),
                     run,
                     pairs,
                     decision: decision.as_deref(),
