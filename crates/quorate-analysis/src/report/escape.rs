@@ -8,16 +8,16 @@ use std::borrow::Cow;
 /// Escapes a text for one terminal line. Line breaks and tabs become spaces; other control and
 /// bidirectional characters become Unicode escapes.
 pub fn terminal(text: &str) -> Cow<'_, str> {
-    spelled_out(text, &[])
+    escape_controls(text, &[])
 }
 
 /// Escapes control characters other than tabs and line feeds.
 pub(crate) fn without_controls(text: &str) -> Cow<'_, str> {
-    spelled_out(text, &['\n', '\t'])
+    escape_controls(text, &['\n', '\t'])
 }
 
-fn spelled_out<'a>(text: &'a str, kept: &[char]) -> Cow<'a, str> {
-    let is_harmful = |c: char| steers(c) && !kept.contains(&c);
+fn escape_controls<'a>(text: &'a str, kept: &[char]) -> Cow<'a, str> {
+    let is_harmful = |c: char| is_control(c) && !kept.contains(&c);
     if !text.contains(is_harmful) {
         return Cow::Borrowed(text);
     }
@@ -33,7 +33,7 @@ fn spelled_out<'a>(text: &'a str, kept: &[char]) -> Cow<'a, str> {
 }
 
 /// Whether a terminal would interpret the character rather than print it.
-fn steers(c: char) -> bool {
+fn is_control(c: char) -> bool {
     let direction =
         matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     c.is_control() || breaks(c) || direction

@@ -61,7 +61,7 @@ pub fn sign(result: &mut Value, settings: &Settings) {
                 None => files.get(index),
             });
             of_design.insert(FILES.to_owned(), file.cloned().into_iter().collect());
-            own_values(&mut of_design, &design[VARIED]);
+            set_varied(&mut of_design, &design[VARIED]);
             design[SETTINGS] = Value::Object(of_design);
         }
     }
@@ -71,7 +71,7 @@ pub fn sign(result: &mut Value, settings: &Settings) {
 pub const VARIED: &str = "varied";
 
 /// Replaces the lists among the overrides by the values of one design.
-fn own_values(settings: &mut Settings, varied: &Value) {
+fn set_varied(settings: &mut Settings, varied: &Value) {
     for (path, value) in varied.as_object().into_iter().flatten() {
         let prefix = format!("{path}=");
         let assignment = Value::from(format!("{prefix}{}", value.as_str().unwrap_or_default()));

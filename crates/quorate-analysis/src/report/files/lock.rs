@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 /// The polling interval while another process holds the lock.
-const PAUSE: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A lock that is held, until it is dropped.
 #[derive(Debug)]
@@ -43,8 +43,8 @@ impl Lock {
             let mut file = opened.open(path).map_err(NoLock::Impossible)?;
             match file.try_lock() {
                 // The previous holder may have removed the file since it was opened.
-                Ok(()) if is_there(&file, path) => {
-                    let _ = sign(&mut file);
+                Ok(()) if is_same_file(&file, path) => {
+                    let _ = write_owner(&mut file);
                     return Ok(Lock {
                         path: path.to_owned(),
                         _file: file,
@@ -62,7 +62,7 @@ impl Lock {
             if stop.load(Ordering::Relaxed) {
                 return Err(NoLock::Stopped);
             }
-            std::thread::sleep(PAUSE);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 }
@@ -74,7 +74,7 @@ impl Drop for Lock {
     }
 }
 
-fn sign(file: &mut File) -> io::Result<()> {
+fn write_owner(file: &mut File) -> io::Result<()> {
     file.set_len(0)?;
     file.rewind()?;
     write!(file, "process {}", std::process::id())
@@ -82,7 +82,7 @@ fn sign(file: &mut File) -> io::Result<()> {
 
 /// Whether `path` still refers to the open file.
 #[cfg(unix)]
-fn is_there(file: &File, path: &Path) -> bool {
+fn is_same_file(file: &File, path: &Path) -> bool {
     use std::os::unix::fs::MetadataExt;
     let inode = |metadata: fs::Metadata| (metadata.dev(), metadata.ino());
     match (file.metadata(), fs::metadata(path)) {
@@ -92,7 +92,7 @@ fn is_there(file: &File, path: &Path) -> bool {
 }
 
 #[cfg(not(unix))]
-fn is_there(_: &File, path: &Path) -> bool {
+fn is_same_file(_: &File, path: &Path) -> bool {
     path.exists()
 }
 

@@ -92,7 +92,7 @@ pub fn tidy(folder: &Path) {
     // Leftovers are harmless, so errors are ignored.
     let paths = entries.filter_map(|entry| Some(entry.ok()?.path()));
     for path in paths.filter(|path| is_part(path)) {
-        if is_left(&path) {
+        if is_abandoned(&path) {
             let _ = fs::remove_file(path);
         }
     }
@@ -111,7 +111,7 @@ fn is_part(path: &Path) -> bool {
     })
 }
 
-fn is_left(path: &Path) -> bool {
+fn is_abandoned(path: &Path) -> bool {
     // Some file systems lock only what can be written.
     let file = File::options().write(true).open(path);
     file.is_ok_and(|file| file.try_lock().is_ok())

@@ -21,7 +21,7 @@ use std::sync::Arc;
 /// Columns in front of the swept paths.
 const FRONT: [&str; 2] = ["scenario", "profile"];
 /// Columns after the swept paths that record how the row was computed.
-const MADE: [&str; 12] = [
+const PROVENANCE: [&str; 12] = [
     "version",
     "fingerprint",
     "engine",
@@ -181,7 +181,7 @@ impl Columns {
         fixed(&FRONT)
             .into_iter()
             .chain(self.paths.iter().map(|path| column_name(path)))
-            .chain(fixed(&MADE))
+            .chain(fixed(&PROVENANCE))
             .chain(measures)
             .chain(["warnings".to_owned()])
             .chain(
@@ -215,7 +215,7 @@ impl Columns {
             let last = [run.warnings.len().to_string()]
                 .into_iter()
                 .chain(self.extras.values(run, service).map(number));
-            self.row(&head, name, (&names, &found(service)), last)
+            self.row(&head, name, (&names, &estimates(service)), last)
         };
         run.services.iter().map(row).collect()
     }
@@ -396,7 +396,7 @@ fn unguarded(cell: &str) -> &str {
 
 /// Prefixes a path that collides with the name of a fixed column.
 fn column_name(path: &str) -> String {
-    match FRONT.contains(&path) || MADE.contains(&path) || MEASURES.contains(&path) {
+    match FRONT.contains(&path) || PROVENANCE.contains(&path) || MEASURES.contains(&path) {
         true => format!("set.{path}"),
         false => path.to_owned(),
     }
@@ -411,7 +411,7 @@ fn number(value: f64) -> String {
 }
 
 /// Estimate, low and high of everything in [`MEASURES`] and [`LOSS_MEASURES`].
-fn found(service: &ServiceOutcome) -> [[f64; 3]; 8] {
+fn estimates(service: &ServiceOutcome) -> [[f64; 3]; 8] {
     let lost = service.lost_writes;
     let quantile =
         |pick: fn(&Quantiles) -> [f64; 3]| service.failover_s.as_ref().map_or([f64::NAN; 3], pick);
@@ -447,7 +447,7 @@ impl Row {
     #[cfg(feature = "studies")]
     #[doc(hidden)]
     pub fn relabelled(&self, columns: &Columns, fingerprint: &str, values: &[String]) -> Row {
-        let made = MADE.iter().position(|name| *name == "fingerprint");
+        let made = PROVENANCE.iter().position(|name| *name == "fingerprint");
         let column = made.map(|at| FRONT.len() + self.paths + at);
         let cells = self.cells().enumerate().map(|(at, cell)| {
             let value = columns.path_at(at).and_then(|path| values.get(path));
@@ -482,7 +482,7 @@ impl Row {
                 .iter()
                 .all(|name| self.made(name).parse::<u64>().is_ok())
             && self.made("confidence").parse::<f64>().is_ok()
-            && (FRONT.len() + self.paths + MADE.len()..columns).all(|at| {
+            && (FRONT.len() + self.paths + PROVENANCE.len()..columns).all(|at| {
                 ["", "true", "false"]
                     .iter()
                     .any(|word| self.cell(at).eq_ignore_ascii_case(word))
@@ -503,7 +503,7 @@ impl Row {
     }
 
     fn warnings_at(&self) -> usize {
-        FRONT.len() + self.paths + MADE.len() + 3 * self.measures.len()
+        FRONT.len() + self.paths + PROVENANCE.len() + 3 * self.measures.len()
     }
 
     /// The name of the scenario.
@@ -523,7 +523,7 @@ impl Row {
 
     /// A cell that says how the row was made.
     pub fn made(&self, name: &str) -> &str {
-        let at = MADE.iter().position(|column| *column == name);
+        let at = PROVENANCE.iter().position(|column| *column == name);
         at.map_or("", |at| self.cell(FRONT.len() + self.paths + at))
     }
 
@@ -541,7 +541,7 @@ impl Row {
     pub fn found(&self, name: &str) -> Estimate {
         let at = self.measures.iter().position(|column| *column == name);
         let first = at.map_or(self.ends.len(), |at| {
-            FRONT.len() + self.paths + MADE.len() + 3 * at
+            FRONT.len() + self.paths + PROVENANCE.len() + 3 * at
         });
         let number = |at: usize| self.cell(at).parse().unwrap_or(f64::NAN);
         Estimate {

@@ -83,7 +83,7 @@ pub enum EventType {
 }
 
 const SEQUENCE: u32 = 1;
-const NOTHING_BEFORE: u32 = 1;
+const INCREMENTAL_STATE_CLEARED: u32 = 1;
 
 /// The bytes of a trace file.
 pub fn encode(timeline: &Timeline) -> Vec<u8> {
@@ -214,7 +214,7 @@ impl Writer {
         let mut packet = self.descriptors;
         packet.extend(self.events);
         if let Some(first) = packet.first_mut() {
-            first.sequence_flags = Some(NOTHING_BEFORE);
+            first.sequence_flags = Some(INCREMENTAL_STATE_CLEARED);
         }
         Trace { packet }
     }

@@ -4,7 +4,7 @@ use super::saved::Header;
 use crate::report::files::json::FILES;
 
 /// Longer values in a name are cut.
-const LONGEST: usize = 60;
+const MAX_CHARS: usize = 60;
 
 /// A result that needs a name.
 pub struct Subject<'a> {
@@ -17,20 +17,20 @@ pub struct Subject<'a> {
 /// Names each subject by its scenario and, if several share that, by what differs.
 pub fn names(subjects: &[Subject<'_>]) -> Vec<String> {
     let mut labels: Vec<Vec<String>> = vec![Vec::new(); subjects.len()];
-    tell_apart(subjects, &mut labels, |subject| {
+    disambiguate(subjects, &mut labels, |subject| {
         Some(design(subject.result))
     });
     // File and run settings label only runs, and only those that are still ambiguous.
     for parts in [file, effort] {
-        tell_apart(subjects, &mut labels, |subject| {
+        disambiguate(subjects, &mut labels, |subject| {
             subject.folder.map(|_| parts(subject.result))
         });
     }
-    tell_apart(subjects, &mut labels, |subject| {
+    disambiguate(subjects, &mut labels, |subject| {
         subject.folder.map(|folder| vec![folder.to_owned()])
     });
     // A file that was edited between two commands differs in nothing else.
-    tell_apart(subjects, &mut labels, |subject| {
+    disambiguate(subjects, &mut labels, |subject| {
         let fingerprint = subject.folder.and(subject.result.fingerprint.as_ref())?;
         Some(vec![format!("fingerprint {fingerprint:.8}")])
     });
@@ -46,7 +46,7 @@ fn scenario<'a>(subject: &Subject<'a>) -> &'a str {
 }
 
 /// Extends the labels of subjects that still share a name with the parts that differ among them.
-fn tell_apart(
+fn disambiguate(
     subjects: &[Subject<'_>],
     labels: &mut [Vec<String>],
     parts: impl Fn(&Subject<'_>) -> Option<Vec<String>>,
@@ -109,7 +109,7 @@ fn effort(result: &Header) -> Vec<String> {
 }
 
 fn short(text: &str) -> String {
-    match text.char_indices().nth(LONGEST) {
+    match text.char_indices().nth(MAX_CHARS) {
         Some((end, _)) => format!("{}\u{2026}", &text[..end]),
         None => text.to_owned(),
     }

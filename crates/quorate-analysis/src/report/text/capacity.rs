@@ -15,7 +15,7 @@ use serde_json::Value;
 
 const NONE: &str = "-";
 /// A longer list of nodes is given as a count.
-const MOST_NAMED: usize = 4;
+const MAX_NAMED: usize = 4;
 
 /// A header and rows.
 pub(crate) type Cells = (Vec<String>, Vec<Vec<String>>);
@@ -73,10 +73,10 @@ fn expansion(step: &Expansion) -> Diagnostic {
 }
 
 fn nodes(names: &[String]) -> Diagnostic {
-    match names.len().checked_sub(MOST_NAMED + 1) {
+    match names.len().checked_sub(MAX_NAMED + 1) {
         None => message("list-whole").value("items", names),
         Some(more) => {
-            (message("list-cut").value("items", &names[..MOST_NAMED - 1])).value("more", more + 2)
+            (message("list-cut").value("items", &names[..MAX_NAMED - 1])).value("more", more + 2)
         }
     }
 }
@@ -156,7 +156,7 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
             days => message("capacity-order-by").value("days", days),
         };
         let is_due = |purchase: &&Purchase| purchase.order_days <= first.order_days.max(0.0);
-        let due = plan.purchases.iter().filter(is_due).take(MOST_NAMED);
+        let due = plan.purchases.iter().filter(is_due).take(MAX_NAMED);
         all.push(order.value(
             "what",
             Vec::from_iter(due.map(|purchase| expansion(&purchase.expansion))),

@@ -15,13 +15,13 @@ fn time(seconds: f64) -> String {
 }
 
 /// Smaller probabilities are shown as a bound, because unmodelled causes dominate them.
-const LEAST_SHOWN: f64 = 1e-9;
+const MIN_SHOWN: f64 = 1e-9;
 
 /// A probability, to two digits.
 pub(crate) fn probability(share: f64) -> String {
     let percent = |share| digits::percent(&digits::exact(digits::rounded(share, 2)));
-    match share > 0.0 && share < LEAST_SHOWN {
-        true => format!("< {}", percent(LEAST_SHOWN)),
+    match share > 0.0 && share < MIN_SHOWN {
+        true => format!("< {}", percent(MIN_SHOWN)),
         false => percent(share),
     }
 }

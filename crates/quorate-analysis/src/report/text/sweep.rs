@@ -8,7 +8,7 @@ use crate::scenario::study::is_time;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Longer values are shortened, so that a few of them fit beside the results.
-const LONGEST: usize = 24;
+const MAX_CHARS: usize = 24;
 
 /// A measure of a study and its interval, as people read them.
 pub fn measured(measure: &str, value: &Estimate) -> (String, String) {
@@ -26,13 +26,13 @@ pub fn measured(measure: &str, value: &Estimate) -> (String, String) {
 /// The shortest distinct labels for values: cut at the end, or without the prefix that all long
 /// ones share, or whole.
 pub fn told_apart<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
-    let is_long = |value: &&&str| value.chars().count() > LONGEST;
+    let is_long = |value: &&&str| value.chars().count() > MAX_CHARS;
     let long: Vec<&str> = values.iter().filter(is_long).copied().collect();
     let shared = long
         .iter()
         .skip(1)
         .fold(long.first().copied(), |shared, value| {
-            shared.map(|shared| in_common(shared, value))
+            shared.map(|shared| common_prefix(shared, value))
         });
     let begin = shared.map_or(0, str::len);
     let shown = |of: &dyn Fn(&str) -> String| -> BTreeMap<&'v str, String> {
@@ -58,7 +58,7 @@ pub fn told_apart<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
 }
 
 /// The common prefix of two texts, up to its last space or else its last punctuation mark.
-fn in_common<'t>(a: &'t str, b: &str) -> &'t str {
+fn common_prefix<'t>(a: &'t str, b: &str) -> &'t str {
     let pairs = a.char_indices().zip(b.chars());
     let same = pairs.take_while(|((_, x), y)| x == y);
     let ends: Vec<(usize, char)> = same.map(|((at, x), _)| (at + x.len_utf8(), x)).collect();
@@ -68,8 +68,8 @@ fn in_common<'t>(a: &'t str, b: &str) -> &'t str {
 }
 
 fn clipped(value: &str) -> String {
-    match value.chars().count() > LONGEST {
-        true => value.chars().take(LONGEST - 1).chain(['…']).collect(),
+    match value.chars().count() > MAX_CHARS {
+        true => value.chars().take(MAX_CHARS - 1).chain(['…']).collect(),
         false => value.to_owned(),
     }
 }

@@ -187,11 +187,11 @@ fn looks_arithmetic(outcome: &RunOutcome) -> bool {
                 && service
                     .attribution
                     .iter()
-                    .all(|share| speaks_of_nodes(&share.cause))
+                    .all(|share| names_only_nodes(&share.cause))
         })
 }
 
-fn speaks_of_nodes(cause: &str) -> bool {
+fn names_only_nodes(cause: &str) -> bool {
     const WORDS: [&str; 6] = ["any", "all", "count", "majority", "and", "or"];
     let is_part = |c: char| c.is_alphanumeric() || c == '_' || c == '.';
     cause == "every node down"

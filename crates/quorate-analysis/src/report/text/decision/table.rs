@@ -18,7 +18,7 @@ use crate::runner::disaster::{DisasterRecovery, Objective};
 use std::collections::BTreeSet;
 
 /// The steps that get a sentence each. More get a row.
-const SPOKEN_STEPS: usize = 3;
+const MAX_STEP_SENTENCES: usize = 3;
 /// A price with a larger relative error is shown as a range.
 const PRECISE_PRICE: f64 = 0.1;
 const NONE: &str = "-";
@@ -28,7 +28,7 @@ pub(crate) fn has_step_row(decision: &Decision) -> bool {
         .designs
         .iter()
         .filter(|design| design.step.is_some());
-    steps.count() > SPOKEN_STEPS
+    steps.count() > MAX_STEP_SENTENCES
 }
 
 /// The price of an hour from which a step pays off; a range unless the saving is precise.

@@ -12,7 +12,7 @@ use crate::report::text::{digits, forecast};
 use crate::sort::Sort;
 
 /// Downtimes that differ by less than this fraction count as equal.
-const ALIKE: f64 = 1e-6;
+const EQUAL_WITHIN: f64 = 1e-6;
 /// From this factor on the downtime, a step is called worse and not just useless.
 const WORSE: f64 = 1.5;
 
@@ -224,7 +224,7 @@ fn same_price(decision: &Decision, chosen: &DesignFigures) -> Option<Diagnostic>
     let ratio = peer.judged_s() / chosen.judged_s();
     let sentence = match ratio {
         _ if decision.close_rival.is_some() => return None,
-        _ if ratio.is_nan() || (ratio - 1.0).abs() < ALIKE => message("decision-same"),
+        _ if ratio.is_nan() || (ratio - 1.0).abs() < EQUAL_WITHIN => message("decision-same"),
         1.0..2.0 => message("decision-peer-share").value("share", forecast::percent(ratio - 1.0)),
         2.0..f64::INFINITY => {
             message("decision-peer-factor").value("factor", forecast::number(ratio))
