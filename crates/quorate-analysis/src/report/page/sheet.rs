@@ -192,7 +192,7 @@ impl Words {
     /// A time that is an input, such as an MTBF.
     pub fn time(self, seconds: f64) -> String {
         match seconds / Nanos::SECONDS_PER_YEAR {
-            years if years >= 0.995 => self.with_unit(format!("{} y", amount(years))),
+            years if years >= 0.995 => self.with_unit(format!("{} y", digits::exact_number(years))),
             _ => self.duration(&digits::exact(seconds)),
         }
     }
@@ -224,11 +224,6 @@ pub fn quoted(name: &str) -> String {
 /// A target or a claim, as it was typed.
 pub fn target(share: f64) -> String {
     format!("{}%", numbers::trimmed_percent(share))
-}
-
-/// A plain number, to three significant digits.
-pub fn amount(value: f64) -> String {
-    digits::number(&digits::exact(value))
 }
 
 pub fn money(value: f64, currency: &str) -> String {

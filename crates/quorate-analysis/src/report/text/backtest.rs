@@ -1,6 +1,5 @@
 //! Phrases about a backtest that its summary and details share, and its CSV.
 
-use super::digits;
 use super::numbers::grouped;
 use crate::analysis::backtest::{
     Backtest, BacktestMethod, BacktestOutage, BacktestRun, BacktestVerdict,
@@ -11,11 +10,6 @@ use crate::report::files::csv::Rows;
 
 /// The names that fit in a table cell.
 const NAMED: usize = 5;
-
-/// A length of time without sampling error.
-pub(crate) fn length(seconds: f64) -> String {
-    digits::duration(&digits::exact(seconds))
-}
 
 /// The first few names, and the number of the others.
 pub(crate) fn some_of(names: impl IntoIterator<Item = String>) -> String {

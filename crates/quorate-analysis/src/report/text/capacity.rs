@@ -1,7 +1,8 @@
 //! The phrases and the schedule that the summary of a capacity plan shares with its details, and its CSV.
 
-use super::numbers::{grouped, trimmed_percent};
-use super::{digits, forecast};
+use super::digits::{exact_number, whole};
+use super::forecast;
+use super::numbers::trimmed_percent;
 use crate::analysis::capacity::result::{
     Bottleneck, CapacityPlan, DayRange, Expansion, ExpansionKind, Headroom, LimitedResource,
     Purchase, ShortfallReason,
@@ -23,10 +24,6 @@ pub(crate) type Cells = (Vec<String>, Vec<Vec<String>>);
 /// A date, rounded towards today.
 pub(crate) fn day(days: f64) -> f64 {
     (days + 1e-6).floor()
-}
-
-pub(crate) fn whole(value: f64) -> String {
-    grouped(value.round() as u64)
 }
 
 /// A headroom in whole percent, rounded down.
@@ -172,10 +169,11 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
     all
 }
 
+/// Like `digits::amount`, but NaN is shown as unknown.
 fn rate(per_s: f64) -> String {
     match per_s {
         100.0.. => whole(per_s),
-        _ => digits::number(&digits::exact(per_s)),
+        _ => exact_number(per_s),
     }
 }
 

@@ -225,6 +225,29 @@ pub(crate) fn brief_frequency(per_year: &Estimate) -> Diagnostic {
     brief.value("bound", is_bound(per_year))
 }
 
+/// A number that has no sampling error, to three significant digits.
+pub(crate) fn exact_number(value: f64) -> String {
+    number(&exact(value))
+}
+
+/// A length of time that has no sampling error.
+pub(crate) fn exact_duration(seconds: f64) -> String {
+    duration(&exact(seconds))
+}
+
+/// A non-negative number, rounded to an integer: `1,234`.
+pub(crate) fn whole(value: f64) -> String {
+    grouped(value.round() as u64)
+}
+
+/// A non-negative number, in whole units from 100 on: `2.57`, `1,234`.
+pub(crate) fn amount(value: f64) -> String {
+    match value {
+        ..100.0 => exact_number(value),
+        _ => whole(value),
+    }
+}
+
 /// A share that has no sampling error, in percent.
 pub(crate) fn exact_percent(share: f64) -> String {
     percent(&exact(share))
@@ -238,16 +261,13 @@ pub(crate) fn utilisation(share: f64) -> String {
 
 /// A factor: `×1.33`.
 pub(crate) fn factor(value: f64) -> String {
-    format!("×{}", number(&exact(value)))
+    format!("×{}", exact_number(value))
 }
 
 /// An amount of money, in whole units from 100 on: `10,500`, `-2.5`.
 pub fn money(amount: f64) -> String {
     let sign = if amount < 0.0 { "-" } else { "" };
-    match amount.abs() {
-        small if small < 100.0 => format!("{sign}{}", number(&exact(small))),
-        large => format!("{sign}{}", grouped(large.round() as u64)),
-    }
+    format!("{sign}{}", self::amount(amount.abs()))
 }
 
 /// An amount of money with its currency, which may be empty.
@@ -296,7 +316,7 @@ fn signed(text: String) -> String {
 }
 
 /// Without zeros at the end of the decimals.
-fn trimmed(text: String) -> String {
+pub(super) fn trimmed(text: String) -> String {
     match text.contains('.') {
         true => text.trim_end_matches('0').trim_end_matches('.').to_owned(),
         false => text,

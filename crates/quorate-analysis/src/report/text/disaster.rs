@@ -10,16 +10,12 @@ use crate::runner::target::TargetStatus;
 
 const NONE: &str = "-";
 
-fn time(seconds: f64) -> String {
-    digits::duration(&digits::exact(seconds))
-}
-
 /// Smaller probabilities are shown as a bound, because unmodelled causes dominate them.
 const MIN_SHOWN: f64 = 1e-9;
 
 /// A probability, to two digits.
 pub(crate) fn probability(share: f64) -> String {
-    let percent = |share| digits::percent(&digits::exact(digits::rounded(share, 2)));
+    let percent = |share| digits::exact_percent(digits::rounded(share, 2));
     match share > 0.0 && share < MIN_SHOWN {
         true => format!("< {}", percent(MIN_SHOWN)),
         false => percent(share),
@@ -39,7 +35,7 @@ fn value(cause: &DisasterCause, objective: Objective, wording: Wording) -> Strin
         Some(seconds) if cause.cause == DisasterKind::Failover => {
             digits::duration(&forecast::rough(seconds))
         }
-        Some(seconds) => time(seconds),
+        Some(seconds) => digits::exact_duration(seconds),
         None if cause.cause == DisasterKind::Failover && objective == Objective::Rto => {
             NONE.to_owned()
         }
@@ -82,7 +78,8 @@ pub(crate) fn sentences(recovery: &DisasterRecovery, wording: Wording) -> Vec<Di
                 TargetStatus::Missed => message("disaster-target-missed"),
             };
             Some(
-                (text.value("objective", objective_name(objective))).value("limit", time(target_s)),
+                (text.value("objective", objective_name(objective)))
+                    .value("limit", digits::exact_duration(target_s)),
             )
         });
     let all = [sentence].into_iter().chain(open);
@@ -113,7 +110,9 @@ pub(super) fn add_table(document: &mut Document, designs: &[RunOutcome]) {
                     numbers::significant(cause.per_year, 2),
                     value(cause, Objective::Rpo, wording),
                     value(cause, Objective::Rto, wording),
-                    cause.mean_loss_s.map_or(NONE.to_owned(), time),
+                    cause
+                        .mean_loss_s
+                        .map_or(NONE.to_owned(), digits::exact_duration),
                     probability(cause.permanent_loss),
                 ]
             }));

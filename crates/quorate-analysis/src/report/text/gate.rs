@@ -328,7 +328,7 @@ impl<'a> Words<'a> {
                 (false, true) => message("gate-tolerance-downtime"),
                 (true, true) => message("gate-tolerance-both"),
             };
-            let percent = digits::number(&digits::exact(100.0 * tolerance.relative));
+            let percent = digits::exact_number(100.0 * tolerance.relative);
             legend
                 .push((text.value("percent", percent)).value("time", digits::duration(&downtime)));
         }
@@ -397,8 +397,8 @@ impl<'a> Words<'a> {
             (Regression, Requests) => message("gate-check-failed"),
             (Regression, Latency) => message("gate-check-slow"),
         };
-        let time = digits::exact(check.latency_s.unwrap_or_default());
-        name.value("time", digits::duration(&time))
+        let time = digits::exact_duration(check.latency_s.unwrap_or_default());
+        name.value("time", time)
     }
 
     /// Formats a failure share: as a success rate beside a target, otherwise unchanged.
@@ -471,7 +471,7 @@ impl<'a> Words<'a> {
                 digits::utilisation(limit)
             }
             (_, _, Some(limit)) if check.method == Some(GateMethod::Recovery) => {
-                digits::duration(&digits::exact(limit))
+                digits::exact_duration(limit)
             }
             (_, _, Some(limit)) => match self.report.tolerance.zip(check.baseline) {
                 // A fraction of a baseline that was hardly seen is not a known amount.
@@ -480,7 +480,7 @@ impl<'a> Words<'a> {
                         && tolerance.relative > 0.0
                         && limit <= tolerance.relative * baseline.estimate =>
                 {
-                    let percent = digits::number(&digits::exact(100.0 * tolerance.relative));
+                    let percent = digits::exact_number(100.0 * tolerance.relative);
                     self.text(&message("gate-cell-relative").value("percent", percent))
                 }
                 _ => signed(check, limit),

@@ -1,7 +1,7 @@
 //! The load during a replay, as lines of a timeline and as CSV.
 
 use super::digits;
-use super::numbers::{grouped, length, significant};
+use super::numbers::{length, significant};
 use crate::diagnostic::{Diagnostic, message};
 use crate::experiment::replay::{Event, Sample, Timeline, is_selected};
 use crate::sort::Sort;
@@ -55,10 +55,6 @@ pub(crate) fn moments<'a>(timeline: &'a Timeline, services: &[String]) -> Vec<Mo
 
 /// `api: utilisation 240%, queue 1,200, goodput 0 of 3,600/s`
 pub(crate) fn sentence(service: &str, sample: &Sample) -> Diagnostic {
-    let rate = |per_s: f64| match per_s < 100.0 {
-        true => digits::number(&digits::exact(per_s)),
-        false => grouped(per_s.round() as u64),
-    };
     let sentence = match sample.latency_s.filter(|latency| latency.p99.is_finite()) {
         Some(latency) => message("replay-load-with-latency").value("p99", length(latency.p99)),
         None => message("replay-load"),
@@ -69,9 +65,9 @@ pub(crate) fn sentence(service: &str, sample: &Sample) -> Diagnostic {
             "utilisation",
             format!("{}%", significant(100.0 * sample.utilisation, 2)),
         )
-        .value("queue", grouped(sample.queue.round() as u64))
-        .value("goodput", rate(sample.goodput_per_s))
-        .value("requests", rate(sample.requests_per_s))
+        .value("queue", digits::whole(sample.queue))
+        .value("goodput", digits::amount(sample.goodput_per_s))
+        .value("requests", digits::amount(sample.requests_per_s))
 }
 
 /// All samples of a timeline.

@@ -390,7 +390,7 @@ pub(crate) fn rate(value: f64) -> String {
         10.0,
         libm::log10(value.max(f64::MIN_POSITIVE)).floor() - 2.0,
     );
-    digits::number(&digits::exact((value / unit + 1e-6).floor() * unit))
+    digits::exact_number((value / unit + 1e-6).floor() * unit)
 }
 
 /// When growth reaches the highest demand. `date` is that day, if the caller has a calendar. Days

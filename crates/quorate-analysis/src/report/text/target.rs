@@ -58,7 +58,7 @@ impl LatencyTarget {
 
     /// A message with the limit as its `time`.
     pub(crate) fn about(&self, code: &str) -> Diagnostic {
-        message(code).value("time", digits::duration(&digits::exact(self.under_s)))
+        message(code).value("time", digits::exact_duration(self.under_s))
     }
 }
 

@@ -3,7 +3,7 @@
 use super::points::{Findings, Point, Service};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::page::sheet::{Cell, Table, Tone, Words, amount, money, quoted, target};
+use crate::report::page::sheet::{Cell, Table, Tone, Words, money, quoted, target};
 use crate::report::page::uncertain;
 use crate::report::settings;
 use crate::report::text::digits;
@@ -75,7 +75,7 @@ impl Writer<'_> {
             _ if self.findings.is_availability() => [value.high, value.low].map(nines),
             _ if is_time(measure) => return self.words.duration_interval(value),
             "up_at_end" => [value.low, value.high].map(digits::exact_percent),
-            _ => [value.low, value.high].map(amount),
+            _ => [value.low, value.high].map(digits::exact_number),
         };
         let range = message("study-page-range").value("low", &low);
         match low == high {

@@ -5,6 +5,7 @@ use crate::diagnostic::numbers::unit_for;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::causes;
+use crate::report::text::digits::trimmed;
 use crate::report::text::numbers;
 use crate::scenario::claims::language::{
     Compared, CourseTime, Dimension, Lengths, LoadQuantity, OfService, Part, Quantity, Relation,
@@ -72,10 +73,7 @@ impl Unit {
 fn decimal(value: f64, digits: i32) -> String {
     let magnitude = value.abs().log10().floor().max(-20.0) as i32;
     let text = format!("{value:.*}", (digits - 1 - magnitude).max(0) as usize);
-    match text.contains('.') {
-        true => text.trim_end_matches('0').trim_end_matches('.').to_owned(),
-        false => text,
-    }
+    trimmed(text)
 }
 
 impl Style {

@@ -83,7 +83,7 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
         DecisionRule::TotalCost => message("decision-rule-total").value("targets", has_targets),
         DecisionRule::Value => (message("decision-rule-value").value("targets", has_targets))
             .value("share", MATERIAL_SHARE)
-            .value("time", digits::duration(&digits::exact(MATERIAL_S))),
+            .value("time", digits::exact_duration(MATERIAL_S)),
     };
     let is_ideal =
         |design: &&DesignFigures| !design.is_ranked && design.downtime_s_per_year.is_some();

@@ -3,7 +3,7 @@
 use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestRun};
 use crate::diagnostic::message;
 use crate::report::document::{Details, Document, cells, headings};
-use crate::report::text::backtest::{causes, length, members, method, verdict};
+use crate::report::text::backtest::{causes, members, method, verdict};
 use crate::report::text::forecast::Spread;
 use crate::report::text::{digits, forecast, numbers};
 use crate::sort::Sort;
@@ -105,7 +105,7 @@ fn add_outages(document: &mut Document, result: &Backtest, service: &str, run: &
         .value("service", service)
         .value("which", which)
         .value("count", run.outage_count)
-        .value("total", length(run.downtime_s));
+        .value("total", digits::exact_duration(run.downtime_s));
     let mut outages = run.longest(MAX_OUTAGES);
     if outages.len() < run.outage_count {
         title = message("details-backtest-longest")
@@ -116,7 +116,7 @@ fn add_outages(document: &mut Document, result: &Backtest, service: &str, run: &
     let rows = outages.into_iter().map(|outage| {
         cells![
             result.zone.date_and_time(outage.start_s),
-            length(outage.duration_s),
+            digits::exact_duration(outage.duration_s),
             message("details-backtest-causes")
                 .value("is_planned", outage.planned)
                 .value("causes", causes(outage))

@@ -188,7 +188,7 @@ fn out_of(count: usize, total: f64) -> Cell {
     }
     message("details-out-of")
         .value("count", count)
-        .value("total", digits::number(&digits::exact(total)))
+        .value("total", digits::exact_number(total))
         .into()
 }
 

@@ -36,7 +36,7 @@ pub(crate) fn computed(seconds: f64) -> Diagnostic {
 pub(crate) fn objective(share: f64, under_s: f64) -> Diagnostic {
     message("latency-stated-objective")
         .value("share", format!("{}%", (share * 1e10).round() / 1e8))
-        .value("time", digits::duration(&digits::exact(under_s)))
+        .value("time", digits::exact_duration(under_s))
 }
 
 /// Whether an objective is met; `None` if the interval leaves it open.

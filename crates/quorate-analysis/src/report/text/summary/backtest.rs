@@ -7,7 +7,7 @@ use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestService, Backt
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
-use crate::report::text::backtest::{causes, length, members, method, some_of, verdict};
+use crate::report::text::backtest::{causes, members, method, some_of, verdict};
 use crate::report::text::forecast::Spread;
 use crate::runner::description::Description;
 use crate::scenario::Scenario;
@@ -107,7 +107,7 @@ fn describe_example(
     let sentence = sentence
         .value("service", label)
         .value("count", run.outage_count);
-    summary.finding(&sentence.value("downtime", length(run.downtime_s)));
+    summary.finding(&sentence.value("downtime", digits::exact_duration(run.downtime_s)));
     if result.method != BacktestMethod::Named {
         return;
     }
@@ -119,7 +119,7 @@ fn describe_example(
         let line = line.value("start", result.zone.date_and_time(outage.start_s));
         let causes = Some(causes(outage)).filter(|text| !text.is_empty());
         let line = line.value("causes", causes.as_deref().unwrap_or(NONE));
-        summary.finding(&line.value("length", length(outage.duration_s)));
+        summary.finding(&line.value("length", digits::exact_duration(outage.duration_s)));
     }
 }
 
@@ -167,7 +167,7 @@ fn table(
         .iter()
         .any(|(_, service)| !interval(service).is_empty())
     {
-        let level = digits::number(&digits::exact(100.0 * scenario.run.confidence));
+        let level = digits::exact_number(100.0 * scenario.run.confidence);
         columns.push(column(
             message("column-interval").value("level", level),
             interval,

@@ -298,7 +298,7 @@ impl<'a> Plan<'a> {
     fn targets(&self) -> Vec<Diagnostic> {
         let goals = &self.report.target;
         let failover = goals.failover_p99_s.map(|limit| {
-            message("plan-failover-limit").value("time", digits::duration(&digits::exact(limit)))
+            message("plan-failover-limit").value("time", digits::exact_duration(limit))
         });
         let utilisation = goals.utilisation.map(|limit| {
             let phrase = match self.report.loss_scope.as_ref().zip(goals.lost) {

@@ -153,7 +153,7 @@ fn at_central_values(
         vec![
             shortened(design.label(name, language)),
             target_cell(objective),
-            digits::duration(&digits::exact(month.budget_s)),
+            digits::exact_duration(month.budget_s),
             match is_many(used) {
                 true => summary.text(&message("slo-times").value("times", multiple(used))),
                 false => digits::percent(used),
@@ -269,8 +269,7 @@ fn lower_bound(budgets: &Estimate) -> Option<f64> {
 }
 
 fn multiple(budgets: &Estimate) -> String {
-    let bound =
-        lower_bound(budgets).map(|low| format!("> {}", digits::number(&digits::exact(low))));
+    let bound = lower_bound(budgets).map(|low| format!("> {}", digits::exact_number(low)));
     bound.unwrap_or_else(|| digits::number(budgets))
 }
 

@@ -171,8 +171,7 @@ fn cell<'a>(
             });
             Vec::from_iter(sizes).join(", ")
         }
-        _ => (message("solve-factor").value("factor", digits::number(&digits::exact(factor))))
-            .text(wording),
+        _ => (message("solve-factor").value("factor", digits::exact_number(factor))).text(wording),
     }
 }
 
@@ -228,7 +227,7 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
         };
         let factors = applied_factors(report).filter(|_| !report.is_count() && !report.is_of_load);
         let at = factors.map_or(at.estimate, |(low, high)| (low + high) / 2.0);
-        let shown = |factor| digits::number(&digits::exact(factor));
+        let shown = digits::exact_number;
         let value = match factors.map(|(low, high)| (shown(low), shown(high))) {
             _ if report.turned.len() == 1 || report.is_count() || report.is_of_load => {
                 cell(report, at, value_of, wording)
