@@ -79,7 +79,7 @@ pub fn advise(
     let about_others = others.iter().flat_map(Design::diagnostics);
     about_others
         .clone()
-        .for_each(|one| progress.diagnostic(one));
+        .for_each(|note| progress.diagnostic(note));
     let (scenario, simulation) = (design.scenario(), &options.simulation);
     let about_design = design.diagnostics_checked(simulation, progress);
     let question = Question {

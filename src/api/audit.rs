@@ -141,9 +141,9 @@ pub fn audit<'a>(
 pub fn audit_rule(code: &str) -> Result<String, Error> {
     let rules = Rules::built_in()?;
     rules.tell(code).ok_or_else(|| {
-        let known: Vec<&str> = rules.all().map(|rule| rule.code.as_str()).collect();
+        let codes: Vec<&str> = rules.all().map(|rule| rule.code.as_str()).collect();
         let unknown = Diagnostic::error("audit-unknown-rule").value("code", code);
-        Error::invalid(unknown.value("known", known))
+        Error::invalid(unknown.value("known", codes))
     })
 }
 
@@ -151,7 +151,7 @@ pub fn audit_rule(code: &str) -> Result<String, Error> {
 struct Checked {
     findings: Vec<FindingReport>,
     costs: Costs,
-    /// Those of the simulated design; empty if the files give none.
+    /// The assumptions of the simulated design; empty if the files yield no design.
     assumed: Assumed,
     diagnostics: Vec<Diagnostic>,
 }
@@ -174,11 +174,11 @@ fn audit_input(
     let checked = match input {
         AuditInput::Files(files) => match files.paths.as_slice() {
             [path] if is_scenario(path) => {
-                let of_files = [&["host"], &ClusterFacts::OPTIONS[..]].concat();
-                diagnostics.extend(unused(&of_files, "audit-reads-scenario"));
+                let file_options = [&["host"], &ClusterFacts::OPTIONS[..]].concat();
+                diagnostics.extend(unused(&file_options, "audit-reads-scenario"));
                 let source = Source::from_path(path)?;
                 let design = load(source, DesignOptions::default(), options)?;
-                (design.diagnostics().iter()).for_each(|one| progress.diagnostic(one));
+                (design.diagnostics().iter()).for_each(|note| progress.diagnostic(note));
                 check_design(&design, options, progress)?
             }
             _ => check_files(files, options, progress)?,
@@ -200,7 +200,7 @@ fn audit_input(
         notes: Vec::new(),
     };
     let mut result = Audit {
-        failed: options.fail_on.is_some_and(|least| report.count(least) > 0),
+        failed: options.fail_on.is_some_and(|level| report.count(level) > 0),
         interrupted: checked.costs.interrupted,
         report,
         diagnostics: Vec::new(),
@@ -218,9 +218,13 @@ pub(crate) fn is_scenario(path: &Path) -> bool {
 }
 
 /// Reads a design under the profile of the audit.
-fn load(source: Source, mut with: DesignOptions, options: &AuditOptions) -> Result<Design, Error> {
-    with.profile.clone_from(&options.profile);
-    Design::load(source, &with)
+fn load(
+    source: Source,
+    mut loading: DesignOptions,
+    options: &AuditOptions,
+) -> Result<Design, Error> {
+    loading.profile.clone_from(&options.profile);
+    Design::load(source, &loading)
 }
 
 /// The note about containers on one host. The model's finding replaces it, as it names the services that stop.
@@ -245,7 +249,7 @@ fn check_files(
         .as_ref()
         .is_some_and(|stated| stated.value)
     {
-        findings.retain(|one| one.code != SHARED_HOST_NOTE);
+        findings.retain(|finding| finding.code != SHARED_HOST_NOTE);
     }
     let (mut costs, mut assumed) = (Costs::default(), Assumed::default());
     let mut of_model = Vec::new();
@@ -262,10 +266,10 @@ fn check_files(
             let mut model = ModelAudit::of(&design);
             model.omit_reported(|process| {
                 let code = rules.single_instance(process);
-                findings.iter().any(|one| Some(&one.code) == code)
+                findings.iter().any(|finding| Some(&finding.code) == code)
             });
             if model.has_shared_host() {
-                findings.retain(|one| one.code != SHARED_HOST_NOTE);
+                findings.retain(|finding| finding.code != SHARED_HOST_NOTE);
             }
             if !options.no_cost {
                 assumed = Assumed::of(design.scenario(), Basis::Forecast);
@@ -280,10 +284,13 @@ fn check_files(
         }
     }
     let redacted = redacted_lines(&gathered.site);
-    let report = |one: &Finding| FindingReport::new(one, costs.of(one)).with_evidence(&rules);
+    let report =
+        |finding: &Finding| FindingReport::new(finding, costs.of(finding)).with_evidence(&rules);
     let reports = findings.iter().map(report).chain(of_model);
     Ok(Checked {
-        findings: reports.map(|one| one.without_quoting(&redacted)).collect(),
+        findings: reports
+            .map(|finding| finding.without_quoting(&redacted))
+            .collect(),
         costs,
         assumed,
         diagnostics,
@@ -300,7 +307,7 @@ fn check_design(
     let model = ModelAudit::of(design);
     let mut costs = Costs::default();
     if !options.no_cost {
-        let mut fixes = Vec::from_iter(findings.iter().filter_map(|one| one.fix.as_ref()));
+        let mut fixes = Vec::from_iter(findings.iter().filter_map(|finding| finding.fix.as_ref()));
         let mut seen = std::collections::BTreeSet::new();
         fixes.retain(|fix| seen.insert(&fix.id));
         let fixes = fixes
@@ -310,9 +317,10 @@ fn check_design(
             .collect();
         costs = Costs::simulate(design, fixes, &options.simulation, progress)?;
     }
-    let report = |one: &design::Found| FindingReport {
-        korean: (one.trap).map(|trap| [traps::text(trap, Language::Korean), trap.write.ko.clone()]),
-        ..FindingReport::new(&one.finding, costs.of(&one.finding)).with_evidence(&rules)
+    let report = |finding: &design::Found| FindingReport {
+        korean: (finding.trap)
+            .map(|trap| [traps::text(trap, Language::Korean), trap.write.ko.clone()]),
+        ..FindingReport::new(&finding.finding, costs.of(&finding.finding)).with_evidence(&rules)
     };
     let of_model = model.findings(&Lines::Scenario(design::source(design)), &costs);
     Ok(Checked {

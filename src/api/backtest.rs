@@ -107,11 +107,11 @@ fn fit_failures(
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Result<Fitted, Error> {
     history.outages.retain(|outage| !outage.is_planned);
-    let found = fit(&history, &prior(None)?, zone);
-    diagnostics.extend(found.diagnostics);
+    let estimate = fit(&history, &prior(None)?, zone);
+    diagnostics.extend(estimate.diagnostics);
     Ok(Fitted {
         from_s: history.from_s,
-        failures: found.failures,
-        profile: found.profile,
+        failures: estimate.failures,
+        profile: estimate.profile,
     })
 }

@@ -62,24 +62,27 @@ impl CapacityOptions {
         (self.lead_time.iter()).try_for_each(|text| lead_time(text).map(drop))
     }
 
-    /// For each node group; a time for a named group wins over one for all.
+    /// The lead time of each node group. A time for a named group overrides the general one.
     fn lead_times_days(&self, scenario: &Scenario) -> Result<Vec<f64>, Error> {
         let names = || scenario.groups.iter().map(|group| &group.name);
-        let (mut usual, mut own) = (0.0, vec![None; scenario.groups.len()]);
+        let (mut default, mut by_group) = (0.0, vec![None; scenario.groups.len()]);
         for text in &self.lead_time {
             match lead_time(text)? {
-                (None, days) => usual = days,
+                (None, days) => default = days,
                 (Some(group), days) => {
                     let index = names().position(|name| name == group).ok_or_else(|| {
                         let unknown = Diagnostic::error("capacity-no-such-group");
                         let help = suggestion(group, names()).unwrap_or_default();
                         Error::invalid(unknown.value("group", group).value("help", help))
                     })?;
-                    own[index] = Some(days);
+                    by_group[index] = Some(days);
                 }
             }
         }
-        Ok(own.iter().map(|days| days.unwrap_or(usual)).collect())
+        Ok(by_group
+            .iter()
+            .map(|days| days.unwrap_or(default))
+            .collect())
     }
 }
 

@@ -48,10 +48,10 @@ pub fn check(
         findings.push(Diagnostic::warning("check-no-service"));
     }
     findings.extend(constant_lifetimes(scenario));
-    let unseen = scenario.unsearched_demands();
-    if !unseen.is_empty() {
+    let unsearched = scenario.unsearched_demands();
+    if !unsearched.is_empty() {
         let note = Diagnostic::note("check-demand-not-checked");
-        findings.push(note.services(unseen));
+        findings.push(note.services(unsearched));
     }
     let dead_ends = dead_ends(design, names.timers.len(), progress);
     let mut lines: Vec<String> = findings.iter().map(ToString::to_string).collect();
@@ -68,28 +68,26 @@ pub fn check(
         kind: protocol.kind.clone(),
         parameters: parameters(protocol).collect(),
     });
-    let declared = |places: Vec<Group>| {
+    let declared = |areas: Vec<Group>| {
         let name = |node: usize| scenario.nodes[node].name.clone();
-        let places = places
-            .into_iter()
-            .filter(|_| scenario.placement.is_declared);
-        (places.map(|one| (one.name, one.members.into_iter().map(name).collect()))).collect()
+        let areas = areas.into_iter().filter(|_| scenario.placement.is_declared);
+        (areas.map(|area| (area.name, area.members.into_iter().map(name).collect()))).collect()
     };
     Ok(Check {
         zones: declared(scenario.zones()),
         regions: declared(scenario.regions()),
-        dependencies: (scenario.dependencies.iter().map(|one| one.name.clone())).collect(),
+        dependencies: (scenario.dependencies.iter().map(|part| part.name.clone())).collect(),
         scenario: scenario.name.clone(),
         nodes: (scenario
             .nodes
             .iter()
             .filter(|_| scenario.has_nodes)
-            .map(|one| one.name.clone()))
+            .map(|node| node.name.clone()))
         .collect(),
         processes: (scenario
             .declared_processes()
             .iter()
-            .map(|one| one.name.clone()))
+            .map(|process| process.name.clone()))
         .collect(),
         protocols: protocols.collect(),
         services: design.services().into_iter().map(str::to_owned).collect(),
@@ -136,7 +134,7 @@ fn parameters(protocol: &ProtocolSpec) -> impl Iterator<Item = (String, CheckedP
 fn parameter_lines(protocol: &ProtocolSpec) -> impl Iterator<Item = String> {
     let name = &protocol.name;
     parameters(protocol)
-        .map(move |(path, one)| format!("{name}.{path} = {}  # {}", one.value, one.from))
+        .map(move |(path, entry)| format!("{name}.{path} = {}  # {}", entry.value, entry.from))
 }
 
 fn dead_ends(design: &Design, timers: usize, progress: &dyn Progress) -> Vec<Diagnostic> {
@@ -146,14 +144,15 @@ fn dead_ends(design: &Design, timers: usize, progress: &dyn Progress) -> Vec<Dia
         return Vec::from_iter((!scenario.protocols.is_empty()).then_some(skipped));
     }
     // `explore` reports why a model cannot be searched.
-    let Ok(found) = explore::search_dead_ends(scenario, design.files(), &Silent(progress)) else {
+    let Ok(search) = explore::search_dead_ends(scenario, design.files(), &Silent(progress)) else {
         return Vec::new();
     };
-    let warnings = DeadEnd::warnings(&found.list).into_iter();
-    let dead_ends = warnings.map(|one| Diagnostic::warning("check-dead-end").value("finding", one));
-    let omissions = found.left_out.into_iter();
+    let warnings = DeadEnd::warnings(&search.list).into_iter();
+    let dead_ends =
+        warnings.map(|text| Diagnostic::warning("check-dead-end").value("finding", text));
+    let omissions = search.left_out.into_iter();
     let omissions =
-        omissions.map(|one| Diagnostic::note("check-search-incomplete").value("finding", one));
+        omissions.map(|text| Diagnostic::note("check-search-incomplete").value("finding", text));
     dead_ends.chain(omissions).collect()
 }
 
@@ -166,10 +165,10 @@ fn constant_lifetimes(scenario: &Scenario) -> Vec<Diagnostic> {
         Some((group.name.clone(), &node.failure, node.ages, are_several))
     });
     let components = scenario.components.iter();
-    let components = components.map(|one| (one.name.clone(), &one.failure, one.ages, false));
+    let components = components.map(|part| (part.name.clone(), &part.failure, part.ages, false));
     let dependencies = scenario.dependencies.iter();
     let components =
-        components.chain(dependencies.map(|one| (one.signal(), &one.failure, one.ages, false)));
+        components.chain(dependencies.map(|part| (part.signal(), &part.failure, part.ages, false)));
     let processes = scenario.processes.iter().map(|process| {
         let name = format!("proc.{}", process.name);
         let are_several = process.nodes.len() > 1;

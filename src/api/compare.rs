@@ -30,8 +30,8 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::path::PathBuf;
 
-/// Among more designs a close call is only marked, unlike an undecided target. The largest is often one of
-/// the rivals, and four times its work would take longer than all the rest.
+/// Close calls are re-run only among at most this many designs; undecided targets always are. The
+/// largest design is often involved, and four times its work would outlast all the rest.
 const MAX_SHARPENED: usize = 4;
 
 /// Options of [`compare`].
@@ -83,14 +83,14 @@ pub struct Compared {
     varied: Vec<Vec<(String, String)>>,
     /// The services that count; empty for all.
     asked: Vec<String>,
-    /// Whether all designs are built in, so that the summary is a first look and fits a small screen.
+    /// Whether all designs are built in, so that the summary is an overview for a small screen.
     is_brief: bool,
 }
 
 impl Compared {
     /// Whether it was stopped, so that replications or whole designs are missing.
     pub fn is_interrupted(&self) -> bool {
-        self.comparison.designs.iter().any(|one| one.interrupted)
+        self.comparison.designs.iter().any(|run| run.interrupted)
     }
 
     /// Whether an interval is wider than `rel_err` asked for.
@@ -108,7 +108,7 @@ impl Compared {
         self.summarised(|compared| summarise(compared, wording))
     }
 
-    /// The same with a table that is not cut to the width of a terminal.
+    /// The summary with a table that is not cut to the width of a terminal.
     pub(crate) fn summary_for_page(&self, wording: Wording) -> Summary {
         self.summarised(|compared| summary::for_page(compared, wording))
     }
@@ -198,18 +198,28 @@ pub fn compare(
     outcomes[0].diagnose(price_warnings);
     warn_of_missing(&mut outcomes, &scenarios);
     warn_of_equal_variants(&mut outcomes, designs);
-    let sources: Vec<&str> = designs.iter().map(|one| one.source().name()).collect();
-    let assumed = |one: &Scenario| (one.name.clone(), Assumed::of(one, Basis::Forecast));
+    let sources: Vec<&str> = designs
+        .iter()
+        .map(|design| design.source().name())
+        .collect();
+    let assumed = |scenario: &Scenario| {
+        (
+            scenario.name.clone(),
+            Assumed::of(scenario, Basis::Forecast),
+        )
+    };
     let assumed_by_design = Vec::from_iter(scenarios.iter().take(outcomes.len()).map(assumed));
     main_service::add(
         &mut outcomes,
-        descriptions.iter().map(|one| one.main_service.as_deref()),
+        descriptions
+            .iter()
+            .map(|design| design.main_service.as_deref()),
     );
     fairness::warn_of_spared_causes(&mut outcomes, &assumed_by_design, &scenarios);
     fairness::warn_of_client_paths(&mut outcomes, &scenarios);
     let stated = scenarios
         .iter()
-        .filter_map(|one| one.downtime_cost_per_hour);
+        .filter_map(|scenario| scenario.downtime_cost_per_hour);
     let question = Question {
         services: &options.service,
         deciding: None,
@@ -221,21 +231,21 @@ pub fn compare(
         |outcomes: &[RunOutcome]| decision::decide(&entrants, outcomes, &question, progress.stop());
     progress.about("node losses and load");
     let mut decision = decide(&outcomes);
-    let doubtful = decision.iter().flat_map(|decision| {
+    let undecided = decision.iter().flat_map(|decision| {
         decision.in_doubt().into_iter().filter(|index| {
             designs.len() <= MAX_SHARPENED
                 || decision.designs[*index].targets == Some(super::TargetStatus::Undecided)
         })
     });
-    let mut is_sharper = false;
-    for index in doubtful {
-        is_sharper |= evaluator.sharpen(
+    let mut is_refined = false;
+    for index in undecided {
+        is_refined |= evaluator.sharpen(
             &mut outcomes[index],
             named[index],
             &shares.aside("close call"),
         )?;
     }
-    if is_sharper {
+    if is_refined {
         decision = decide(&outcomes);
     }
     if let Some(decision) = &mut decision {
@@ -258,7 +268,10 @@ pub fn compare(
         assumed_by_design,
         asked: options.service.clone(),
         is_brief: designs.iter().all(|design| design.source().is_template()),
-        varied: designs.iter().map(|one| one.varied().to_vec()).collect(),
+        varied: designs
+            .iter()
+            .map(|design| design.varied().to_vec())
+            .collect(),
         comparison: Comparison::new(outcomes),
         descriptions,
         settings: settings::of_sources(&sources, &shared_options(first, designs), options),
@@ -325,7 +338,7 @@ fn resized_tier(descriptions: &[Description]) -> Option<String> {
 }
 
 fn is_one_scenario(designs: &[Design]) -> bool {
-    (designs.iter()).all(|one| one.source().name() == designs[0].source().name())
+    (designs.iter()).all(|design| design.source().name() == designs[0].source().name())
 }
 
 /// Warns if the compared values make no difference at all.
@@ -344,7 +357,7 @@ fn warn_of_equal_variants(outcomes: &mut [RunOutcome], designs: &[Design]) {
     let figures = ineffective::figures(first);
     if others
         .iter()
-        .all(|one| ineffective::figures(one) == figures)
+        .all(|other| ineffective::figures(other) == figures)
     {
         let paths = Vec::from_iter(varied.iter().map(|(path, _)| path));
         let warning = Diagnostic::warning("compare-values-ineffective").value("paths", paths);
@@ -366,10 +379,10 @@ fn warn_of_missing(outcomes: &mut [RunOutcome], scenarios: &[Scenario]) {
 fn shared_options(first: &Design, designs: &[Design]) -> DesignOptions {
     let mut shared = first.options().clone();
     for options in designs.iter().map(Design::options) {
-        shared.set.retain(|one| options.set.contains(one));
+        shared.set.retain(|setting| options.set.contains(setting));
         shared
             .profile
-            .take_if(|own| options.profile.as_ref() != Some(own));
+            .take_if(|profile| options.profile.as_ref() != Some(profile));
     }
     shared
 }

@@ -86,14 +86,14 @@ impl Design {
         Design::load(self.source().clone(), &options)
     }
 
-    /// The same source, profile and files with other overrides, which the program has generated.
+    /// Reads the design again with other overrides, which the program has generated.
     pub(crate) fn with_overrides(&self, set: Vec<(String, String)>) -> Result<Design, Error> {
         let profile = self.options().profile.clone();
         let options = DesignOptions { profile, set };
         Design::read(self.source().clone(), options, self.0.files.clone())
     }
 
-    /// The same name, options and files with an edited text.
+    /// Reads an edited text under this design's name, options and files.
     pub(crate) fn with_text(&self, text: String) -> Result<Design, Error> {
         let source = self.source().with_text(text);
         Design::read(source, self.options().clone(), self.0.files.clone())
@@ -152,7 +152,7 @@ impl Design {
         &self.scenario().diagnostics
     }
 
-    /// What it was read from.
+    /// The source that the design was read from.
     pub fn source(&self) -> &Source {
         &self.0.source
     }
@@ -183,7 +183,7 @@ impl Design {
         self.source().text()
     }
 
-    /// What is needed to read the text again.
+    /// The context for reading the text again.
     pub(crate) fn context(&self) -> read::Surroundings<'_> {
         context(self.files(), self.options())
     }
@@ -229,13 +229,15 @@ pub fn profiles() -> Vec<&'static str> {
 
 /// The position of `name` among the services of these scenarios.
 pub(crate) fn find_service(name: &str, scenarios: &[&Scenario]) -> Result<usize, Error> {
-    let services = scenarios.iter().flat_map(|one| &one.services);
-    let known = services.map(|service| service.name.as_str());
-    known
+    let services = scenarios.iter().flat_map(|scenario| &scenario.services);
+    let names = services.map(|service| service.name.as_str());
+    names
         .clone()
         .position(|other| other == name)
         .ok_or_else(|| {
-            let labelled = scenarios.iter().find_map(|one| one.service_labelled(name));
-            Error::invalid(no_such_service(name, known, labelled))
+            let labelled = scenarios
+                .iter()
+                .find_map(|scenario| scenario.service_labelled(name));
+            Error::invalid(no_such_service(name, names, labelled))
         })
 }

@@ -47,7 +47,7 @@ impl ExplainOptions {
         check_range("replications", self.replications, Self::REPLICATIONS)
     }
 
-    /// Unless `replications` is given, it leaves the engine open.
+    /// The options as the caller gave them. Without `replications`, the engine is still open.
     fn requested(&self) -> SimulationOptions {
         SimulationOptions {
             seed: self.seed,

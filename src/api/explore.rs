@@ -103,14 +103,14 @@ pub fn explore(
     let mut exploration = search(scenario, files, &question, progress, options.budget)?;
     exploration.diagnose(design.diagnostics().iter().cloned());
     exploration.assumed = Assumed::of(design.scenario(), Basis::Search);
-    let mut unseen = scenario.unsearched_demands();
-    unseen.retain(|name| exploration.start.iter().any(|(one, _)| one == name));
-    if !unseen.is_empty() {
+    let mut unsearched = scenario.unsearched_demands();
+    unsearched.retain(|name| exploration.start.iter().any(|(service, _)| service == name));
+    if !unsearched.is_empty() {
         let remark = match scenario.follows_queues() {
             true => Diagnostic::warning("explore-overload-can-stop"),
             false => Diagnostic::note("explore-demand-not-checked"),
         };
-        exploration.diagnose([remark.services(unseen)]);
+        exploration.diagnose([remark.services(unsearched)]);
         exploration.assumed = exploration.assumed.without_overload();
     }
     exploration.settings = settings::of(design, options);
@@ -139,8 +139,8 @@ pub fn explore_with_harm(
     if let Some(harm) = &harm {
         exploration.interrupted |= !harm.complete && progress.stop().load(Ordering::Relaxed);
         exploration.complete &= !exploration.interrupted;
-        // The result says kind by kind which of them it covers.
-        (exploration.assumed.not_modelled).retain(|one| !one.is("not-modelled-gray-failures"));
+        // The harm search reports its own coverage for each kind of gray failure.
+        (exploration.assumed.not_modelled).retain(|note| !note.is("not-modelled-gray-failures"));
     }
     Ok(FullExploration::new(exploration, harm))
 }

@@ -16,11 +16,11 @@ use serde::{Deserialize, Serialize};
 use std::path::Path;
 
 const DEFAULT_TOLERANCE: &str = "1%";
-/// An undecided gate goes on to this many times its first sample size.
+/// An undecided gate grows its sample to at most this multiple of the first size.
 const EXTENSION: u64 = 256;
-/// At quick effort it ends soon after the size of a default run.
+/// The multiple at quick effort, which ends soon after the size of a default run.
 const QUICK_EXTENSION: u64 = 16;
-/// The events that it may spend at normal effort: one to three CPU minutes.
+/// The event budget at normal effort: one to three CPU minutes.
 const EVENTS: u64 = 200_000_000;
 
 /// Options of [`gate`].
@@ -62,8 +62,8 @@ impl GateOptions {
             simulation.max_replications,
             1..=MAX_RUNS,
         )?;
-        let most = simulation.max_replications.unwrap_or(MAX_RUNS);
-        check_range("replications", simulation.replications, 1..=most)?;
+        let max = simulation.max_replications.unwrap_or(MAX_RUNS);
+        check_range("replications", simulation.replications, 1..=max)?;
         self.tolerance()?;
         simulation.validate()
     }
@@ -101,7 +101,7 @@ fn read_tolerance(text: &str) -> Option<GateTolerance> {
 #[derive(Clone, Debug)]
 pub struct GateInput {
     design: Design,
-    /// What the importer has found, if the design was imported.
+    /// The importer's diagnostics, if the design was imported.
     imported: Option<Vec<Diagnostic>>,
 }
 
@@ -142,16 +142,16 @@ impl GateInput {
         options: &DesignOptions,
         progress: &dyn Progress,
     ) -> Result<GateInput, Error> {
-        let how = ImportOptions {
+        let importing = ImportOptions {
             profile: options.profile.clone(),
             ..ImportOptions::default()
         };
-        let found = import(&ConfigurationFiles::from_path(folder), &how, progress)?;
+        let result = import(&ConfigurationFiles::from_path(folder), &importing, progress)?;
         // Errors and settings name the folder, and must not pass for a place in one of its files.
         let name = format!("{} (imported)", folder.display());
         Ok(GateInput {
-            design: Design::load(Source::from_text(name, found.scenario()?), options)?,
-            imported: Some(found.diagnostics),
+            design: Design::load(Source::from_text(name, result.scenario()?), options)?,
+            imported: Some(result.diagnostics),
         })
     }
 
@@ -162,7 +162,7 @@ impl GateInput {
 
     fn syntax_errors(&self) -> Option<Vec<&Diagnostic>> {
         let all = self.imported.as_ref()?.iter();
-        Some(all.filter(|one| one.is("import-syntax-error")).collect())
+        Some(all.filter(|note| note.is("import-syntax-error")).collect())
     }
 }
 
@@ -180,7 +180,7 @@ pub fn gate(
 ) -> Result<GateReport, Error> {
     options.validate()?;
     let inputs = || [design].into_iter().chain(baseline);
-    let scenarios = Vec::from_iter(inputs().map(|one| one.design.scenario()));
+    let scenarios = Vec::from_iter(inputs().map(|input| input.design.scenario()));
     for name in &options.service {
         super::design::find_service(name, &scenarios)?;
     }
@@ -190,7 +190,7 @@ pub fn gate(
     let config = request.effort(scenarios[0], MAX_RUNS);
     let is_fixed = request.asked()?.counted && simulation.max_replications.is_none();
     let max_runs = match simulation.max_replications {
-        Some(most) => most,
+        Some(max) => max,
         None if is_fixed => config.replications,
         None if simulation.is_quick() => config.replications.saturating_mul(QUICK_EXTENSION),
         None => config.replications.saturating_mul(EXTENSION),
@@ -211,7 +211,7 @@ pub fn gate(
         ..*simulation
     };
     let about_design = design.design.diagnostics_checked(&unlimited, progress);
-    let (own, other) = (&design.design, baseline.map(|one| &one.design));
+    let (checked, other) = (&design.design, baseline.map(|input| &input.design));
     let designs =
         Vec::from_iter(inputs().map(|input| (input.design.scenario(), input.design.files() as _)));
     let mut report = analysis::run(
@@ -224,12 +224,12 @@ pub fn gate(
     report.diagnose(remarks(design, baseline, options));
     report.diagnose(
         inputs()
-            .flat_map(|one| one.syntax_errors())
+            .flat_map(|input| input.syntax_errors())
             .flatten()
             .cloned(),
     );
     report.diagnose(about_design);
-    report.settings = settings::of(own, options);
+    report.settings = settings::of(checked, options);
     if let Some(other) = other {
         (report.settings).insert("against".to_owned(), other.source().name().into());
     }
@@ -238,10 +238,10 @@ pub fn gate(
 
 /// The importer skips what it cannot parse, so a change that breaks a file could otherwise pass.
 fn check_syntax(design: &GateInput, baseline: Option<&GateInput>) -> Result<(), Error> {
-    let known = baseline.and_then(GateInput::syntax_errors);
-    let known = known.map_or(0, |errors| errors.len());
+    let baseline_errors = baseline.and_then(GateInput::syntax_errors);
+    let baseline_errors = baseline_errors.map_or(0, |errors| errors.len());
     let errors = design.syntax_errors().unwrap_or_default();
-    match errors.len() > known {
+    match errors.len() > baseline_errors {
         true => Err(Error::invalid(
             Diagnostic::error("gate-syntax-errors").value("errors", errors),
         )),
@@ -249,7 +249,7 @@ fn check_syntax(design: &GateInput, baseline: Option<&GateInput>) -> Result<(), 
     }
 }
 
-/// What limits the meaning of the verdict, and options without effect.
+/// Caveats on the verdict, and warnings about options without effect.
 fn remarks(
     design: &GateInput,
     baseline: Option<&GateInput>,
@@ -257,7 +257,7 @@ fn remarks(
 ) -> Vec<Diagnostic> {
     let scenario = design.design.scenario();
     let mut remarks = Vec::new();
-    match baseline.map(|one| &one.design) {
+    match baseline.map(|input| &input.design) {
         None if options.tolerance.is_some() => {
             remarks.push(Diagnostic::warning("gate-tolerance-unused"));
         }
@@ -273,11 +273,11 @@ fn remarks(
         }
     }
     let imported = [design].into_iter().chain(baseline);
-    let imported = Vec::from_iter(imported.filter_map(|one| one.imported.as_ref()));
+    let imported = Vec::from_iter(imported.filter_map(|input| input.imported.as_ref()));
     if !imported.is_empty() {
         remarks.push(Diagnostic::warning("gate-imported"));
     }
-    let unmodelled = (imported.into_iter().flatten()).filter(|one| one.is("import-no-model"));
+    let unmodelled = (imported.into_iter().flatten()).filter(|note| note.is("import-no-model"));
     remarks.extend(unmodelled.cloned());
     if (scenario.arithmetic).unwrap_or_else(|| is_static_model(scenario)) {
         remarks.push(Diagnostic::note("gate-static-model"));

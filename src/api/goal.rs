@@ -15,7 +15,7 @@ pub(super) struct Goal {
     /// The design with the latency objective that was asked for.
     pub design: Design,
     pub service: String,
-    /// Why this service, if there was a choice and the question does not apply to the main one.
+    /// The reason for choosing this service, if the question does not apply to the main one.
     pub why_service: Option<Diagnostic>,
     /// The availability target, or else the availability that the latency objective implies; or 0.
     pub availability: f64,
@@ -29,10 +29,10 @@ impl Goal {
             .map(|objective| LatencyGoal::new(objective, self.is_latency_only))
     }
 
-    /// What a reader should know about the choice of the service, and about its latency.
+    /// Notes on the choice of the service and on its latency.
     pub fn remarks(&self) -> Vec<Diagnostic> {
         let mut remarks = self.design.scenario().latency_cautions();
-        remarks.retain(|one| self.latency.is_some() && one.concerns(&self.service));
+        remarks.retain(|note| self.latency.is_some() && note.concerns(&self.service));
         remarks.extend(self.why_service.clone());
         remarks
     }
@@ -181,7 +181,7 @@ pub(super) fn with_option(
         };
         Error::invalid(invalid.value("value", value).value("reason", reason))
     })?;
-    let is_new = |one: &&Diagnostic| !design.diagnostics().contains(one);
+    let is_new = |note: &&Diagnostic| !design.diagnostics().contains(note);
     for diagnostic in changed.diagnostics().iter().filter(is_new) {
         progress.diagnostic(diagnostic);
     }

@@ -63,7 +63,7 @@ pub struct Import {
     pub report: ImportReport,
     /// The number of nodes in the scenario.
     pub machines: usize,
-    /// Those nodes, with their systems and roles.
+    /// The nodes of the scenario, with their systems and roles.
     pub cluster: Vec<ImportedMachine>,
     /// The assumptions that change the answer.
     pub guesses: Vec<Guess>,
@@ -86,7 +86,7 @@ impl Import {
     /// The text of the scenario. The error says what the files lack.
     pub fn scenario(&self) -> Result<&str, Error> {
         self.report.scenario.as_deref().ok_or_else(|| {
-            let reason = (self.diagnostics.iter()).find(|one| one.is("import-no-scenario"));
+            let reason = (self.diagnostics.iter()).find(|note| note.is("import-no-scenario"));
             Error::Failed(reason.map(ToString::to_string).unwrap_or_default())
         })
     }
@@ -157,7 +157,7 @@ pub fn import(
         guesses: guesses.open.clone(),
         assumed: guesses,
     };
-    let guesses = diagnostics.iter().filter(|one| one.is("design-guess"));
+    let guesses = diagnostics.iter().filter(|note| note.is("design-guess"));
     let guesses = Vec::from_iter(guesses.map(ToString::to_string));
     result.diagnose(diagnostics);
     result.warnings.extend(guesses);
@@ -167,10 +167,10 @@ pub fn import(
 /// Warnings about services that are down without any fault, which suggests a wrong import.
 fn never_up(design: &Design) -> Vec<Diagnostic> {
     let search = SinglePoints::without_faults(design.scenario(), design.files());
-    let found = search.into_iter().flat_map(|search| search.found);
-    let warnings = found.map(|one| {
-        let warning = Diagnostic::warning("import-never-up").services(one.services);
-        warning.value("reason", one.reason)
+    let points = search.into_iter().flat_map(|search| search.found);
+    let warnings = points.map(|point| {
+        let warning = Diagnostic::warning("import-never-up").services(point.services);
+        warning.value("reason", point.reason)
     });
     warnings.collect()
 }
@@ -192,8 +192,8 @@ fn findings_without_cost(
 ) -> Result<Vec<FindingReport>, Error> {
     let all = findings_with(site, rules, hints, setup)?;
     let redacted = listing::redacted_lines(site);
-    let report = |one| {
-        FindingReport::new(one, None)
+    let report = |finding| {
+        FindingReport::new(finding, None)
             .with_evidence(rules)
             .without_quoting(&redacted)
     };

@@ -15,7 +15,7 @@ use serde_json::Value;
 
 /// Simulation runs of the first comparison.
 const PILOT_RUNS: u64 = 2;
-/// Events of the second comparison at most; a design with more in one run is not checked.
+/// The event budget of the second comparison. A design that exceeds it in one run is not checked.
 const MAX_EVENTS: u64 = 2_000_000;
 /// The score at which ranges are compared. At its centre or an end, a range may equal the number
 /// that it replaces.
@@ -52,22 +52,22 @@ pub(super) fn of_all(
     progress: &dyn Progress,
 ) -> Vec<Vec<Diagnostic>> {
     let check = |design: &Design| design.diagnostics_checked(simulation, &Silent(progress));
-    let found = Vec::from_iter(designs.iter().map(check));
+    let by_design = Vec::from_iter(designs.iter().map(check));
     let changes = |design: usize, warning: &Diagnostic| {
         let written = warning.values.get("override");
         let mut set = designs[design].options().set.iter();
-        set.any(|(path, value)| written.is_some_and(|one| *one == format!("{path}={value}")))
-            && (found[design].iter()).all(|other| other.values.get("override") != written)
+        set.any(|(path, value)| written.is_some_and(|text| *text == format!("{path}={value}")))
+            && (by_design[design].iter()).all(|other| other.values.get("override") != written)
     };
-    let holds = |one: &&Diagnostic| {
-        !one.is("design-override-ineffective") || !(0..designs.len()).any(|at| changes(at, one))
+    let holds = |note: &&Diagnostic| {
+        !note.is("design-override-ineffective") || !(0..designs.len()).any(|at| changes(at, note))
     };
     let of_design = |(design, all): (&Design, &Vec<Diagnostic>)| {
         let all = Vec::from_iter(all.iter().filter(holds).cloned());
-        (all[design.diagnostics().len()..].iter()).for_each(|one| progress.diagnostic(one));
+        (all[design.diagnostics().len()..].iter()).for_each(|note| progress.diagnostic(note));
         all
     };
-    designs.iter().zip(&found).map(of_design).collect()
+    designs.iter().zip(&by_design).map(of_design).collect()
 }
 
 fn unused_options(simulation: &SimulationOptions) -> impl Iterator<Item = Diagnostic> {
@@ -161,9 +161,9 @@ pub(super) fn only_judges(path: &str) -> bool {
 /// Whether reading the design has already produced a warning about this path.
 fn is_reported(design: &Design, path: &str) -> bool {
     let path = path.trim_start_matches("protocol.");
-    let names = |value: &Value| value.as_str().is_some_and(|known| known.contains(path));
-    design.diagnostics().iter().any(|one| {
-        let value = |key: &str| one.values.get(key);
+    let names = |value: &Value| value.as_str().is_some_and(|text| text.contains(path));
+    design.diagnostics().iter().any(|note| {
+        let value = |key: &str| note.values.get(key);
         let parameters = value("parameters").and_then(Value::as_array);
         let single = ["path", "later_path"].into_iter().filter_map(value);
         single.chain(parameters.into_iter().flatten()).any(names)

@@ -160,15 +160,18 @@ fn over_ranges(
     central: &CapacityAnalysis,
     progress: &dyn Progress,
 ) -> Result<Vec<OverRange>, RunError> {
-    let at = |range: &Range, score: f64, most: usize| -> Result<Vec<f64>, RunError> {
+    let at = |range: &Range, score: f64, max_lost: usize| -> Result<Vec<f64>, RunError> {
         let scores = |name: &str| if name == range.name { score } else { 0.0 };
         let drawn =
             read::drawn(design.scenario(), design.files(), &scores).map_err(RunError::Scenario)?;
-        let question = Question { most, ..*question };
-        let found = survey_unless(&drawn, design.files(), &question, progress.stop())?;
-        Ok(found.rows.iter().map(Row::busiest).collect())
+        let question = Question {
+            most: max_lost,
+            ..*question
+        };
+        let analysis = survey_unless(&drawn, design.files(), &question, progress.stop())?;
+        Ok(analysis.rows.iter().map(Row::busiest).collect())
     };
-    let mut all = Vec::new();
+    let mut effects = Vec::new();
     for range in design.scenario().ranges() {
         let effect = || {
             if at(range, UPPER_SCORE, 0)?.first().copied() == central.rows.first().map(Row::busiest)
@@ -185,11 +188,17 @@ fn over_ranges(
         };
         match effect() {
             Err(RunError::Interrupted) => return Err(RunError::Interrupted),
-            // An end at which the design is not valid, as a timeout below its interval, says nothing of load.
-            effect => all.extend(effect.ok().flatten()),
+            // Skip a range with an end at which the design is invalid, e.g. a timeout below its
+            // interval.
+            effect => effects.extend(effect.ok().flatten()),
         }
     }
-    let width = |one: &OverRange| one.utilisation.first().map_or(0.0, |[a, b]| (a - b).abs());
-    all.order_by(|a, b| width(b).total_cmp(&width(a)));
-    Ok(all)
+    let width = |range: &OverRange| {
+        range
+            .utilisation
+            .first()
+            .map_or(0.0, |[a, b]| (a - b).abs())
+    };
+    effects.order_by(|a, b| width(b).total_cmp(&width(a)));
+    Ok(effects)
 }

@@ -106,14 +106,14 @@ pub struct TemplateSummary {
 
 /// Lists what [`new()`] can start from.
 pub fn templates() -> Templates {
-    let summary = |one: &Template| TemplateSummary {
-        name: one.name,
-        about: one.about,
+    let summary = |template: &Template| TemplateSummary {
+        name: template.name,
+        about: template.about,
     };
-    let part = |one: &'static Part| PartSummary {
-        name: &one.name,
-        tier: format!("{:?}", one.tier).to_lowercase(),
-        about: &one.label.en,
+    let part = |part: &'static Part| PartSummary {
+        name: &part.name,
+        tier: format!("{:?}", part.tier).to_lowercase(),
+        about: &part.label.en,
     };
     Templates {
         parts: parts::all().iter().map(part).collect(),
@@ -191,7 +191,7 @@ enum Origin {
 struct Sizes {
     usual: u16,
     range: (u16, u16),
-    /// Of a design with several groups, whose sites do not depend on the size of the first.
+    /// Set for designs with several groups, where the first group's size does not limit the sites.
     max_sites: Option<u16>,
 }
 
@@ -334,7 +334,8 @@ fn relocate(name: &str, text: &str) -> String {
 /// Checks a mean time, and returns it as it is written into the scenario.
 pub(crate) fn mean_time(text: &str) -> Result<String, String> {
     let text = &amount::ungrouped(text.trim());
-    let seconds = units::duration_s(text).map_err(|e| format!("{}; {}", e.message, e.help))?;
+    let seconds =
+        units::duration_s(text).map_err(|error| format!("{}; {}", error.message, error.help))?;
     match seconds > 0.0 {
         true => Ok(text.trim().to_owned()),
         false => Err("a mean time must be greater than zero".to_owned()),

@@ -11,7 +11,7 @@ use std::ops::RangeInclusive;
 pub(crate) const REPLICATIONS: RangeInclusive<u64> = 1..=1_000_000_000;
 /// The allowed sizes of a state space. Each state takes some kilobytes of memory.
 pub(crate) const STATES: RangeInclusive<usize> = 1..=100_000_000;
-/// The most simulated years of all replications together.
+/// The limit on the simulated years of all replications together.
 pub(crate) const MAX_YEARS: f64 = 1e12;
 /// The longest duration in an option, in years. The simulation clock ends at 292.
 pub(crate) const MAX_DURATION_YEARS: f64 = 200.0;

@@ -82,15 +82,15 @@ pub fn outage(
         };
         let evaluator = design.evaluator(&simulation, Purpose::Baseline)?;
         let service = &scenario.services[question.subject.index].name;
-        let (found, note) = typical::outage(
+        let (example, note) = typical::outage(
             (&scenario, design.files()),
             service,
             row,
             &evaluator,
             progress,
         )?;
-        (question.number, question.at_least) = (found.number, Nanos::ZERO);
-        scenario.run.replications = found.replication + 1;
+        (question.number, question.at_least) = (example.number, Nanos::ZERO);
+        scenario.run.replications = example.replication + 1;
         notes.push(note);
     }
     let mut report = quorate_analysis::analysis::explain::outage::run(

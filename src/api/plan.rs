@@ -36,7 +36,8 @@ use serde_json::Value;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-/// A record can move another design to the top. This many are evaluated in turn, and one at quick effort.
+/// A full evaluation can move another design to the top. At most this many leaders are evaluated in
+/// turn, and only one at quick effort.
 const MAX_RECORDS: usize = 4;
 
 /// Options of [`plan`].
@@ -346,8 +347,8 @@ pub fn plan(
     Ok(report)
 }
 
-/// The limit with the number of lost nodes. That of the scenario holds with all nodes up, unless a
-/// loss is asked for.
+/// The utilisation limit, and the number of lost nodes at which it must hold. The scenario's limit
+/// applies with all nodes up, unless the options name a loss.
 fn utilisation_limit(goal: &Goal, options: &PlanOptions) -> Option<(f64, usize)> {
     let scenario = goal.design.scenario();
     if options.lost_area.is_some() {
@@ -357,10 +358,10 @@ fn utilisation_limit(goal: &Goal, options: &PlanOptions) -> Option<(f64, usize)>
     let planned = scenario
         .services
         .iter()
-        .find(|one| one.name == goal.service);
+        .find(|service| service.name == goal.service);
     let needs_memory = planned
-        .and_then(|one| one.demand.as_ref())
-        .is_some_and(|one| one.work.memory > 0.0);
+        .and_then(|service| service.demand.as_ref())
+        .is_some_and(|demand| demand.work.memory > 0.0);
     let limit = stated_limit(scenario).or(needs_memory.then_some(1.0));
     let stated = limit.map(|limit| (limit, options.latency_lost.unwrap_or(0)));
     (options.utilisation.map(|limit| (limit, options.lost))).or(stated)
@@ -372,17 +373,21 @@ fn featured(report: &PlanReport, planned: &Planned) -> Option<usize> {
     planned.tried.iter().position(|design| shown.is_of(design))
 }
 
-/// Gives the unchanged design, and the one that the report leads with, the figures of their records.
-/// That of the former is `known` at quick effort.
+/// Replaces the search's estimates by full evaluations, for the unchanged and the leading design.
+/// At quick effort, `baseline_run` already holds that of the unchanged design.
 fn confirm(
     planned: &mut Planned,
-    (base, known): (&Design, Option<RunOutcome>),
+    (base, baseline_run): (&Design, Option<RunOutcome>),
     goals: (&Targets, &Further<'_>),
     report_on: &dyn Fn(&Planned) -> PlanReport,
     progress: &dyn Progress,
 ) -> Result<(), RunError> {
     let (rounds, sizes) = (
-        if known.is_some() { 1 } else { MAX_RECORDS },
+        if baseline_run.is_some() {
+            1
+        } else {
+            MAX_RECORDS
+        },
         Inventory::of(base.scenario()).sizes(),
     );
     let stages = Shares::new(progress, 1, 1);
@@ -391,7 +396,12 @@ fn confirm(
         .iter_mut()
         .filter(|design| design.changes.is_empty());
     if let Some(current) = unchanged.find(|design| design.groups == sizes) {
-        current.confirm(base.variant(), goals, known, &stages.aside("as it is"))?;
+        current.confirm(
+            base.variant(),
+            goals,
+            baseline_run,
+            &stages.aside("as it is"),
+        )?;
     }
     for _ in 0..rounds {
         let Some(index) = featured(&report_on(planned), planned) else {
@@ -427,8 +437,8 @@ fn add_forecasts(
         report.interrupted = true;
         report.diagnose([Diagnostic::warning("forecast-interrupted")]);
     }
-    let places = wanted.iter().map(|(place, _)| *place);
-    report.add_forecasts(places.zip(forecasts.unwrap_or_default()));
+    let indices = wanted.iter().map(|(index, _)| *index);
+    report.add_forecasts(indices.zip(forecasts.unwrap_or_default()));
     Ok(())
 }
 

@@ -29,7 +29,7 @@ pub struct Sweep {
     /// The numbers of the points that win among the sizes at their other values.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub recommended: Vec<usize>,
-    /// Those of them that sampling error could displace.
+    /// The recommended points that sampling error could displace.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub close_calls: Vec<usize>,
     /// Whether it was stopped before all points were finished.
@@ -58,8 +58,8 @@ impl Sweep {
 
     /// Whether a merge lacks points that no part has.
     pub fn lacks_points(&self) -> bool {
-        let mut all = self.diagnostics.iter();
-        all.any(|one| one.is("study-points-missing"))
+        let mut diagnostics = self.diagnostics.iter();
+        diagnostics.any(|note| note.is("study-points-missing"))
     }
 }
 
@@ -280,7 +280,7 @@ pub(super) fn compute(
         })
     };
     let computed = batch.compute(chosen, store, host, wants_points.then_some(show));
-    // The rows are saved whatever becomes of the choice.
+    // Save the rows even if choosing a size fails.
     let chosen_size = choice::make(batch, store, host);
     store.save()?;
     chosen_size?;
@@ -338,8 +338,8 @@ impl<'a> Collector<'a> {
     }
 
     pub fn into_diagnostics(self) -> Vec<Diagnostic> {
-        let all = self.diagnostics.into_inner();
-        all.unwrap_or_else(PoisonError::into_inner)
+        let diagnostics = self.diagnostics.into_inner();
+        diagnostics.unwrap_or_else(PoisonError::into_inner)
     }
 
     /// A result without points and figures.
@@ -406,8 +406,8 @@ impl Host for Collector<'_> {
 
     fn tell(&self, diagnostic: &Diagnostic) {
         self.progress.diagnostic(diagnostic);
-        let all = self.diagnostics.lock();
-        let mut all = all.unwrap_or_else(PoisonError::into_inner);
-        all.push(diagnostic.clone());
+        let diagnostics = self.diagnostics.lock();
+        let mut diagnostics = diagnostics.unwrap_or_else(PoisonError::into_inner);
+        diagnostics.push(diagnostic.clone());
     }
 }

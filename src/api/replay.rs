@@ -82,8 +82,8 @@ pub fn replay(
         .gray
         .faults
         .iter()
-        .any(|one| one.effect.delays_requests());
-    let holds = |one: &&Diagnostic| !(uses_timeout && one.is("design-client-timeout-unused"));
+        .any(|fault| fault.effect.delays_requests());
+    let holds = |note: &&Diagnostic| !(uses_timeout && note.is("design-client-timeout-unused"));
     replay
         .diagnostics
         .extend(design.diagnostics().iter().filter(holds).cloned());

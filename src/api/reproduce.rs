@@ -55,7 +55,7 @@ pub struct Reproduction {
     pub point: SweepPoint,
     /// Whether its rows equal the saved ones; none if the folder does not have the point.
     pub agrees: Option<bool>,
-    /// Says the same, after any notes about the folder.
+    /// Any notes about the folder, followed by `agrees` as a message.
     pub diagnostics: Vec<Diagnostic>,
     /// The folder, and the options that differ from their defaults.
     pub settings: Settings,

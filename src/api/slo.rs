@@ -61,8 +61,9 @@ pub fn slo(
         design.service_index(name)?;
     }
     let mut services = design.services();
-    services
-        .retain(|name| options.service.is_empty() || options.service.iter().any(|one| one == name));
+    services.retain(|name| {
+        options.service.is_empty() || options.service.iter().any(|wanted| wanted == name)
+    });
     let base = goal::after(design, options.after, progress)?;
     let base = goal::with_latency(&base, options.latency.as_deref(), &services, progress)?;
     let (scenario, simulation) = (base.scenario(), &options.simulation);

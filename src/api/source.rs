@@ -23,13 +23,13 @@ pub struct Source {
     name: String,
     text: Arc<str>,
     folder: PathBuf,
-    /// Replaces the disk.
+    /// If set, files are looked up here instead of on the disk.
     files: Option<SharedFiles>,
     is_template: bool,
 }
 
 impl Source {
-    /// The same name and files with an edited text.
+    /// A copy with an edited text.
     pub(super) fn with_text(&self, text: String) -> Source {
         Source {
             text: text.into(),
@@ -75,7 +75,7 @@ impl Source {
         }
     }
 
-    /// Whether it is a template or a stack, which has no size of the user's.
+    /// Whether the source is a template or a stack, whose size the user has not chosen.
     pub(crate) fn is_template(&self) -> bool {
         self.is_template
     }

@@ -12,15 +12,15 @@ use quorate_runner::runner::request::Request;
 use quorate_runner::runner::{Failure, parallel};
 use std::time::Duration;
 
-/// Points that are timed at most.
+/// The maximum number of points that are timed.
 const MAX_SAMPLES: usize = 24;
-/// Points differ in size, so this many are timed in any case. No further one is after this CPU time.
+/// Points differ in size, so this many are always timed, and more only within `TIME_LIMIT`.
 const MIN_SAMPLES: usize = 3;
 const TIME_LIMIT: Duration = Duration::from_secs(5);
 /// A point with up to this many replications is computed in full: its forecast and its refinement do not
 /// grow in proportion to them.
 const FULL_REPLICATIONS: u64 = 1000;
-/// The time of any other is extrapolated from this many.
+/// The time of a larger point is extrapolated from this many replications.
 const PILOT_REPLICATIONS: u64 = 16;
 /// Multiples of the golden ratio spread the sample without following any axis of a grid.
 const GOLDEN_RATIO: f64 = 0.618_033_988_75;
@@ -72,32 +72,32 @@ fn sample(
     plan: &Plan,
     progress: &dyn Progress,
 ) -> Result<(f64, usize), Failure> {
-    let asked = batch.request;
-    if asked.rel_err.is_none() && plan.making.replications <= FULL_REPLICATIONS {
+    let request = batch.request;
+    if request.rel_err.is_none() && plan.making.replications <= FULL_REPLICATIONS {
         let (rows, seconds) = timed_point(&batch, index, progress)?;
         return Ok((seconds, csv_bytes(&batch, &rows)));
     }
-    let few = plan.making.replications.clamp(1, PILOT_REPLICATIONS);
-    let limit = asked.effort(&batch.scenario(index)?, u64::MAX).limit;
+    let pilot = plan.making.replications.clamp(1, PILOT_REPLICATIONS);
+    let limit = request.effort(&batch.scenario(index)?, u64::MAX).limit;
     let mut timed = |replications| {
         batch.request = Request {
             replications: Some(replications),
             rel_err: None,
-            ..asked
+            ..request
         };
         timed_point(&batch, index, progress)
     };
-    let (rows, mut seconds) = timed(few)?;
+    let (rows, mut seconds) = timed(pilot)?;
     let mut needed = plan.making.replications as f64;
-    for (row, wanted) in rows.iter().filter_map(|row| Some((row, asked.rel_err?))) {
-        // An interval half as wide needs four times as many.
+    for (row, wanted) in rows.iter().filter_map(|row| Some((row, request.rel_err?))) {
+        // Halving the interval takes four times as many replications.
         let times = (row.unavailability().relative_half_width() / wanted).powi(2);
-        needed = needed.max((few as f64 * times).min(limit as f64));
+        needed = needed.max((pilot as f64 * times).min(limit as f64));
     }
-    if asked.engine != EngineName::Solve && few > 1 && needed > few as f64 {
-        // Reading and summing up are done once, however many there are.
-        let each_s = (seconds - timed(1)?.1).max(0.0) / (few - 1) as f64;
-        seconds += each_s * (needed - few as f64);
+    if request.engine != EngineName::Solve && pilot > 1 && needed > pilot as f64 {
+        // Subtract the fixed cost of reading and summarising to get the time per replication.
+        let each_s = (seconds - timed(1)?.1).max(0.0) / (pilot - 1) as f64;
+        seconds += each_s * (needed - pilot as f64);
     }
     Ok((seconds, csv_bytes(&batch, &rows)))
 }
@@ -112,7 +112,7 @@ fn timed_point(
     Ok((rows, start.elapsed().as_secs_f64()))
 }
 
-/// Without the header.
+/// The size of the rows as CSV, without the header.
 fn csv_bytes(batch: &Batch<'_>, rows: &[Row]) -> usize {
     batch.columns.csv(rows.iter()).len() - batch.columns.csv([].iter()).len()
 }

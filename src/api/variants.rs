@@ -99,7 +99,7 @@ pub(super) fn checked_price_list(
     if let Some(name) = currency.filter(|name| *name != costs.currency) {
         match amount::currency(name) {
             Some((code, rate)) if path.is_none() => costs = costs.converted(code, rate),
-            known if known.is_some() && known == amount::currency(&costs.currency) => {}
+            typed if typed.is_some() && typed == amount::currency(&costs.currency) => {}
             _ => {
                 return Err(Error::invalid(
                     Diagnostic::error("currencies-differ")

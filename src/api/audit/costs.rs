@@ -11,14 +11,15 @@ use quorate_runner::runner::RunError;
 use quorate_runner::runner::evaluator::savings::MINUTES;
 use quorate_runner::runner::evaluator::{self, Evaluator, Purpose};
 
-/// A service with less downtime at the central values is far from a finding, so none states its mean.
+/// Above this unavailability at the central values, a service is averaged over the ranges. It is a
+/// tenth of the threshold for a finding, so no finding needs the mean of the other services.
 const NOTABLE: f64 = 1e-3;
 
 /// The simulated fixes.
 #[derive(Default)]
 pub(super) struct Costs {
     tried: Vec<Tried>,
-    /// That of each service in the unchanged design.
+    /// The unavailability of each service in the unchanged design.
     pub unavailability: Vec<(String, Estimate)>,
     pub interrupted: bool,
 }
@@ -48,7 +49,7 @@ impl Costs {
                 .tried
                 .iter()
                 .filter_map(largest_saving)
-                .any(|worth| worth.saved_minutes.low > 0.0)
+                .any(|saving| saving.saved_minutes.low > 0.0)
         {
             let averaged = average(&mut advice, (design, &fixes), &evaluator, progress);
             advice.interrupted |=
@@ -57,7 +58,7 @@ impl Costs {
         let services = advice.baseline.services.into_iter();
         Ok(Costs {
             unavailability: services
-                .map(|(name, one)| (name, one.expected_share(false)))
+                .map(|(name, service)| (name, service.expected_share(false)))
                 .collect(),
             tried: advice.tried,
             interrupted: advice.interrupted,
@@ -75,20 +76,20 @@ impl Costs {
     }
 
     pub fn of_fix(&self, id: &str) -> Option<Cost> {
-        let tried = self.tried.iter().find(|one| one.id == id)?;
-        let most = largest_saving(tried)?;
+        let tried = self.tried.iter().find(|fix| fix.id == id)?;
+        let largest = largest_saving(tried)?;
         Some(Cost {
-            service: most.service.clone(),
-            minutes_per_year: most.saved_minutes,
+            service: largest.service.clone(),
+            minutes_per_year: largest.saved_minutes,
         })
     }
 
     /// Why findings lack a cost, which must not be read as a cost of zero.
     pub fn diagnostics(&self) -> impl Iterator<Item = Diagnostic> {
-        let failed = self.tried.iter().filter_map(|one| {
+        let failed = self.tried.iter().filter_map(|fix| {
             let note = Diagnostic::note("audit-fix-not-simulated")
-                .value("fix", one.id.trim().replace('\n', " "))
-                .value("reason", one.found.as_ref().err()?);
+                .value("fix", fix.id.trim().replace('\n', " "))
+                .value("reason", fix.found.as_ref().err()?);
             Some(note)
         });
         failed.chain(
@@ -116,9 +117,9 @@ fn average(
     let record = &mut advice.baseline;
     evaluator.add_forecasts(record, design, progress)?;
     for tried in &mut advice.tried {
-        if let Some(worth) = largest_saving(tried).filter(|worth| worth.saved_minutes.low > 0.0)
+        if let Some(saving) = largest_saving(tried).filter(|saving| saving.saved_minutes.low > 0.0)
             && let Some(before) = record
-                .service(&worth.service)
+                .service(&saving.service)
                 .and_then(|service| service.forecast.as_ref())
             && let Some(Ok(fixed)) = fixes
                 .iter()
@@ -126,7 +127,7 @@ fn average(
                 .map(|fix| &fix.scenario)
             && let Some(after) = evaluator.forecast_variant(
                 (fixed, design.1),
-                &worth.service,
+                &saving.service,
                 (before, None),
                 progress,
             )?
@@ -136,7 +137,7 @@ fn average(
                 .scaled(MINUTES);
             tried.found = Ok(vec![Worth {
                 saved_minutes,
-                ..worth.clone()
+                ..saving.clone()
             }]);
         }
     }
@@ -147,9 +148,12 @@ fn average(
 pub(super) fn fixes(design: &Design, findings: &[Finding]) -> Result<Vec<Candidate>, Error> {
     let proposals = proposals(design)?;
     let mut fixes: Vec<Candidate> = Vec::new();
-    for fix in findings.iter().filter_map(|one| one.mended_by.as_ref()) {
+    for fix in findings
+        .iter()
+        .filter_map(|finding| finding.mended_by.as_ref())
+    {
         let id = id_of(fix);
-        if fixes.iter().any(|one| one.id == id) {
+        if fixes.iter().any(|other| other.id == id) {
             continue;
         }
         // All instances of a protocol are changed together.
@@ -186,8 +190,8 @@ pub(super) fn instances<'a>(
     proposals: &'a [Proposal],
     change: &'a str,
 ) -> impl Iterator<Item = &'a Proposal> {
-    proposals.iter().filter(move |one| {
-        let suffix = one.id.strip_prefix(change);
+    proposals.iter().filter(move |proposal| {
+        let suffix = proposal.id.strip_prefix(change);
         suffix.is_some_and(|suffix| suffix.is_empty() || suffix.starts_with('-'))
     })
 }

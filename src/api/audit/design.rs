@@ -30,13 +30,13 @@ pub(super) fn findings(design: &Design, rules: &Rules) -> Result<Vec<Found>, Err
     let proposals = proposals(design)?;
     let triggered = safety::triggered(design.scenario()).into_iter();
     let of_trap = |(protocol, trap)| in_trap(protocol, trap, &source, &proposals);
-    let mut all: Vec<Found> = triggered.map(of_trap).collect();
+    let mut findings: Vec<Found> = triggered.map(of_trap).collect();
     for rule in rules.all() {
         let Some(Mended::Change(change)) = &rule.mended_by else {
             continue;
         };
         for proposal in instances(&proposals, change) {
-            let mut fixes = all.iter().filter_map(|one| one.fix.as_ref());
+            let mut fixes = findings.iter().filter_map(|earlier| earlier.fix.as_ref());
             if fixes.any(|fix| fix.text == proposal.text) {
                 continue;
             }
@@ -49,14 +49,14 @@ pub(super) fn findings(design: &Design, rules: &Rules) -> Result<Vec<Found>, Err
                 mended_by: Some(Mended::Change(proposal.id.clone())),
                 about_data: rule.about_data,
             };
-            all.push(Found {
+            findings.push(Found {
                 finding,
                 fix: Some(proposal.clone()),
                 trap: None,
             });
         }
     }
-    Ok(all)
+    Ok(findings)
 }
 
 fn in_trap(
@@ -66,15 +66,15 @@ fn in_trap(
     proposals: &[Proposal],
 ) -> Found {
     let fix = trap.change.as_ref().and_then(|change| {
-        let own = format!("{change}-{}", protocol.name);
-        instances(proposals, change).find(|one| one.id == *change || one.id == own)
+        let instance_id = format!("{change}-{}", protocol.name);
+        instances(proposals, change).find(|fix| fix.id == *change || fix.id == instance_id)
     });
     let parameters = &protocol.parameters;
     let origin = parameters.place(trap.parameter.as_deref().unwrap_or_default());
     // A value from an override has no line, so the finding points to the protocol.
     let written = [origin, parameters.origin()]
         .into_iter()
-        .find(|one| !one.is_typed());
+        .find(|origin| !origin.is_typed());
     let place = match written {
         Some(origin) if origin.source.text == source.text => {
             Place::new(source, origin.span.clone())

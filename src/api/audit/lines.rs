@@ -1,4 +1,4 @@
-//! From a part of the model back to the line that defines it.
+//! Maps a part of the model back to the input line that defines it.
 
 use quorate_import::configuration::item::Item;
 use quorate_import::configuration::site::Site;
@@ -53,20 +53,20 @@ fn in_files(site: &Site, tables: &[String]) -> Option<Place> {
     // A line that places just this service is more specific than those of a protocol.
     let of_service = |table: &String| {
         let end = format!(".{}.on", table.strip_prefix("service.")?);
-        let is_own = |path: &str| {
+        let places_service = |path: &str| {
             path.strip_suffix(&end)
                 .is_some_and(|above| above == "service" || above.contains('.'))
         };
         used.iter()
-            .find(|(path, _)| is_own(path))
+            .find(|(path, _)| places_service(path))
             .map(|(_, item)| *item)
     };
     let container = |table: &String| {
         let name = table.strip_prefix("node.")?;
-        let mut services = site.started().map(|(_, one)| one);
+        let mut services = site.started().map(|(_, service)| service);
         let named = used.iter().find(|(path, _)| path == table);
         services
-            .find(|one| one.name.replace('-', "_") == name)
+            .find(|service| service.name.replace('-', "_") == name)
             .or(named.map(|(_, item)| *item))
     };
     let item = (tables.iter().find_map(container))

@@ -30,7 +30,7 @@ pub(super) struct ModelAudit<'a> {
 impl<'a> ModelAudit<'a> {
     pub fn of(design: &'a Design) -> ModelAudit<'a> {
         let scenario = design.scenario();
-        let (found, warning) = match SinglePoints::without_faults(scenario, design.files()) {
+        let (points, warning) = match SinglePoints::without_faults(scenario, design.files()) {
             Ok(mut search) => {
                 search.search(&hosts(scenario), design.files());
                 let warning =
@@ -40,7 +40,7 @@ impl<'a> ModelAudit<'a> {
             Err(error) => (Vec::new(), Some(not_checked(error.to_string()))),
         };
         let mut groups: Vec<Group> = Vec::new();
-        for point in found {
+        for point in points {
             match groups.iter_mut().find(|group| is_alike(&group[0], &point)) {
                 Some(group) => group.push(point),
                 None => groups.push(vec![point]),
@@ -186,8 +186,8 @@ impl<'a> ModelAudit<'a> {
             (costs.unavailability.iter()).filter(|(_, down)| down.estimate > MAX_UNAVAILABILITY);
         let findings = low.filter_map(|(service, down)| {
             let mut points = self.groups.iter().flatten();
-            let point = points.find(|one| one.services.contains(service));
-            if point.is_some_and(|one| one.loss == Loss::Nothing) {
+            let point = points.find(|point| point.services.contains(service));
+            if point.is_some_and(|point| point.loss == Loss::Nothing) {
                 return None;
             }
             let problem = match down.low > MAX_UNAVAILABILITY {
@@ -197,7 +197,7 @@ impl<'a> ModelAudit<'a> {
             let problem = (problem.service(service))
                 .value("low", (1.0 - down.high).max(0.0))
                 .value("high", 1.0 - down.low);
-            let mut tables = point.map(|one| self.tables(one)).unwrap_or_default();
+            let mut tables = point.map(|point| self.tables(point)).unwrap_or_default();
             tables.push(format!("service.{service}"));
             let texts = [problem, message("audit-fix-availability")];
             let report = self.report(&rules::AVAILABILITY, texts, lines, &tables)?;
@@ -217,16 +217,23 @@ impl<'a> ModelAudit<'a> {
             Loss::Host(host) => {
                 // A member of a cluster is a better place to show than one of its clients.
                 let mut nodes = scenario.components[host].nodes.clone();
-                nodes.order_by_key(|node| !scenario.systems().any(|one| one.nodes.contains(node)));
+                nodes.order_by_key(|node| {
+                    !scenario.systems().any(|system| system.nodes.contains(node))
+                });
                 (nodes, Vec::new())
             }
             Loss::Machine(node) | Loss::Path(node, _) => (vec![node], point.processes.clone()),
             Loss::Process { process, node } => (vec![node], vec![process]),
         };
-        let processes = || processes.iter().map(|one| &scenario.processes[*one].name);
+        let processes = || {
+            processes
+                .iter()
+                .map(|index| &scenario.processes[*index].name)
+        };
         let on_nodes = (scenario.protocols.iter())
-            .filter(|one| nodes.iter().any(|node| one.nodes.contains(node)));
-        let protocols = (point.part.iter().chain(processes())).chain(on_nodes.map(|one| &one.name));
+            .filter(|protocol| nodes.iter().any(|node| protocol.nodes.contains(node)));
+        let protocols =
+            (point.part.iter().chain(processes())).chain(on_nodes.map(|protocol| &protocol.name));
         let lost = nodes
             .iter()
             .filter(|_| matches!(point.loss, Loss::Host(_) | Loss::Machine(_)));
@@ -248,7 +255,7 @@ impl<'a> ModelAudit<'a> {
             .scenario
             .diagnostics
             .iter()
-            .any(|one| one.is("design-guess"))
+            .any(|note| note.is("design-guess"))
         {
             problem = message("audit-if-guessed-right").value("problem", problem);
         }
@@ -262,7 +269,7 @@ impl<'a> ModelAudit<'a> {
             about_data: false,
         };
         Some(FindingReport {
-            korean: Some([problem, fix].map(|one| one.text(Wording::neutral(Language::Korean)))),
+            korean: Some([problem, fix].map(|text| text.text(Wording::neutral(Language::Korean)))),
             ..FindingReport::new(&finding, None)
         })
     }

@@ -46,7 +46,7 @@ impl Book {
         }
         let files: Vec<_> = paths
             .iter()
-            .map(|p| files_at(p))
+            .map(|path| files_at(path))
             .collect::<Result<_, _>>()?;
         files
             .iter()
@@ -94,7 +94,7 @@ impl Book {
             if let Binding::Holds(cases) = &claim.binding {
                 cases
                     .iter()
-                    .for_each(|one| one.statement.scripts(&mut names));
+                    .for_each(|case| case.statement.scripts(&mut names));
             }
         }
         let mut scripts = Scripts::new();

@@ -25,7 +25,10 @@ impl Reporter<'_> {
             _ => self.replay(answer.judged.counterexample(), None)?,
         };
         let mut report = ClaimReport::new(&self.book.name, answer, example, nearest);
-        report.gray_failure = gray.breaks.map(|one| self.nearest(&one)).transpose()?;
+        report.gray_failure = gray
+            .breaks
+            .map(|change| self.nearest(&change))
+            .transpose()?;
         report.unknown_if = gray.unknown;
         report.add_gray_warnings(gray.warnings);
         Ok(report)

@@ -80,7 +80,9 @@ pub fn claims(
     for book in &books {
         let inputs = book.inputs()?;
         let designs = inputs.designs.iter().map(|design| design.scenario());
-        assumed.extend(designs.map(|one| (one.name.clone(), Assumed::of(one, Basis::Forecast))));
+        assumed.extend(
+            designs.map(|design| (design.name.clone(), Assumed::of(design, Basis::Forecast))),
+        );
         for diagnostic in inputs.diagnostics() {
             if !diagnostics.contains(diagnostic) {
                 progress.diagnostic(diagnostic);
@@ -108,12 +110,12 @@ pub fn claims(
 
 fn check_ids(books: &[Book], ids: &[String]) -> Result<(), Error> {
     let claims = books.iter().flat_map(|book| &book.spec.claims);
-    let known: Vec<&String> = claims.map(|claim| &claim.id).collect();
-    match ids.iter().find(|id| !known.contains(id)) {
+    let valid_ids: Vec<&String> = claims.map(|claim| &claim.id).collect();
+    match ids.iter().find(|id| !valid_ids.contains(id)) {
         Some(id) => Err(Error::invalid(
             Diagnostic::error("claims-no-such-claim")
                 .value("id", id)
-                .value("help", suggestion(id, known).unwrap_or_default()),
+                .value("help", suggestion(id, valid_ids).unwrap_or_default()),
         )),
         None => Ok(()),
     }
@@ -162,7 +164,8 @@ fn check(
         inputs,
         seed: options.seed,
     };
-    let is_selected = |one: &ClaimSpec| options.claim.is_empty() || options.claim.contains(&one.id);
+    let is_selected =
+        |claim: &ClaimSpec| options.claim.is_empty() || options.claim.contains(&claim.id);
     // Counter-examples are replayed as answers arrive, so that an interruption leaves no work.
     let mut results = Vec::new();
     let interrupted = task.judge_with_gray(&is_selected, progress, &mut |answer, gray| {

@@ -1,12 +1,12 @@
-//! Warns if a comparison is not between like and like.
+//! Warns if the compared designs do not model the same failure causes or measure at the same point.
 
 use crate::api::{Diagnostic, RunOutcome};
 use quorate_analysis::analysis::assumptions::{Assumed, has_correlated_nodes};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_core::scenario::Scenario;
 
-/// Tells each design which causes it is spared that another one faces. A static model is ranked
-/// only among its like.
+/// Warns of failure causes that a design omits but another one models. Static models are ranked
+/// only if all designs are static.
 pub(super) fn warn_of_spared_causes(
     outcomes: &mut [RunOutcome],
     assumed: &[(String, Assumed)],
@@ -26,7 +26,7 @@ pub(super) fn warn_of_spared_causes(
         .filter(|((outcome, _), _)| is_ranked(outcome));
     let peers =
         Vec::from_iter(peers.map(|((_, (_, assumed)), scenario)| (scenario.machines(), assumed)));
-    for ((outcome, (_, own)), scenario) in outcomes.iter_mut().zip(assumed).zip(scenarios) {
+    for ((outcome, (_, assumptions)), scenario) in outcomes.iter_mut().zip(assumed).zip(scenarios) {
         // A provider's availability covers all causes.
         if !scenario.has_nodes {
             outcome.diagnose(
@@ -37,16 +37,16 @@ pub(super) fn warn_of_spared_causes(
             );
             continue;
         }
-        // Nor is a single site spared the link to another.
+        // A single site has no inter-site link, so it does not omit that link's partitions.
         let could_be_partitioned = has_partitions || scenario.sites().len() > 1;
         let is_faced = |cause: &&Diagnostic| {
-            let mut able = peers.iter().filter(|(nodes, _)| can_face(*nodes, cause));
+            let mut exposed = peers.iter().filter(|(nodes, _)| can_face(*nodes, cause));
             (has_bursts || !cause.is("not-modelled-correlated-failures"))
                 && (could_be_partitioned || !cause.is("not-modelled-partitions"))
                 && can_face(scenario.machines(), cause)
-                && able.any(|(_, other)| other.faces(cause))
+                && exposed.any(|(_, other)| other.faces(cause))
         };
-        let spared = Vec::from_iter(own.missing_causes().filter(is_faced));
+        let spared = Vec::from_iter(assumptions.missing_causes().filter(is_faced));
         if !spared.is_empty() && is_ranked(outcome) {
             let warning = Diagnostic::warning("compare-spared-causes").value("causes", spared);
             outcome.diagnose([warning]);
@@ -67,9 +67,12 @@ fn can_face(nodes: usize, cause: &Diagnostic) -> bool {
 
 /// Warns of clusters that are measured at their servers, beside one that includes its client path.
 pub(super) fn warn_of_client_paths(outcomes: &mut [RunOutcome], scenarios: &[Scenario]) {
-    let has_path = |one: &Scenario| match one.main_service() {
-        Some(main) => one.has_client_path(main),
-        None => one.services.iter().any(|any| one.has_client_path(any)),
+    let has_path = |scenario: &Scenario| match scenario.main_service() {
+        Some(main) => scenario.has_client_path(main),
+        None => scenario
+            .services
+            .iter()
+            .any(|service| scenario.has_client_path(service)),
     };
     if !scenarios.iter().any(has_path) {
         return;

@@ -8,18 +8,18 @@ use quorate_core::scenario::{Scenario, name_apart};
 use quorate_runner::runner::inventory::Inventory;
 use std::collections::BTreeSet;
 
-/// A name has at most this many parts, each of at most so many characters. Designs that these do not
-/// tell apart are numbered.
+/// Limits on the number of parts in a name, and on the characters in each. Designs whose names
+/// still collide are numbered.
 const MAX_PARTS: usize = 3;
 const LONGEST: usize = 40;
 
-/// What could tell a design from others.
+/// Extracts the features that may distinguish a design from the others.
 type Parts = fn(&Design) -> BTreeSet<String>;
 
 /// The scenarios under distinct names: variants after their values, and also after their scenario if
 /// there are several; namesakes after their machines, sites or settings.
 pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
-    let mut scenarios = Vec::from_iter(designs.iter().map(|one| one.scenario().clone()));
+    let mut scenarios = Vec::from_iter(designs.iter().map(|design| design.scenario().clone()));
     for (scenario, design) in scenarios.iter_mut().zip(designs) {
         if design.varied().is_empty() {
             continue;
@@ -36,17 +36,18 @@ pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
         let all = Vec::from_iter(designs.iter().map(parts));
         let before = labels.clone();
         for (index, label) in labels.iter_mut().enumerate() {
-            let is_rival = |other: &usize| {
+            let is_namesake = |other: &usize| {
                 scenarios[*other].name == scenarios[index].name
                     && (is_always_named || before[*other] == before[index])
             };
-            let rivals = Vec::from_iter((0..designs.len()).filter(is_rival));
-            let differs = |part: &&String| !rivals.iter().all(|rival| all[*rival].contains(*part));
-            let own = all[index]
+            let namesakes = Vec::from_iter((0..designs.len()).filter(is_namesake));
+            let differs =
+                |part: &&String| !namesakes.iter().all(|other| all[*other].contains(*part));
+            let distinct = all[index]
                 .iter()
                 .filter(differs)
                 .filter(|part| part.chars().count() <= LONGEST);
-            label.extend(own.take(MAX_PARTS - label.len()).cloned());
+            label.extend(distinct.take(MAX_PARTS - label.len()).cloned());
         }
     }
     for (scenario, label) in scenarios.iter_mut().zip(labels) {
@@ -90,10 +91,13 @@ fn add_leaves(item: &Item, path: &str, all: &mut BTreeSet<String>) {
             table
                 .entries
                 .iter()
-                .map(|one| (&*one.key, &one.item))
+                .map(|entry| (&*entry.key, &entry.item))
                 .collect(),
         ),
-        Value::Array(items) => items.iter().map(|one| Some((one.name()?, one))).collect(),
+        Value::Array(items) => items
+            .iter()
+            .map(|item| Some((item.name()?, item)))
+            .collect(),
         _ => None,
     };
     let Some(children) = children else {

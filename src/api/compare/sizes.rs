@@ -1,4 +1,4 @@
-//! The sizes at which a design is compared unasked.
+//! The variants and sizes that `compare` uses if the user names none.
 
 use crate::api::Design;
 use quorate_core::data::design;
@@ -26,8 +26,8 @@ impl Design {
         )
     }
 
-    /// These designs; but for a single template without a stated size, its usual sizes: one server, 2,
-    /// 2 and a witness, 3, 4 and 5, as far as its systems allow.
+    /// Expands a single template without a stated size to its usual sizes: 1, 2, 2 and a witness,
+    /// 3, 4 and 5 servers, as far as its systems allow. Other lists are returned unchanged.
     pub fn to_compare(designs: Vec<Design>) -> Vec<Design> {
         let [design] = &designs[..] else {
             return designs;

@@ -1,4 +1,4 @@
-//! The options that settle guesses, and their checks.
+//! The options that replace the importer's guesses with facts, and their validation.
 
 use crate::api::{Diagnostic, Error};
 use quorate_import::configuration::hints::{Hint, Hints, MAX_MEMBERS, parse_members};
@@ -62,7 +62,7 @@ impl ClusterFacts {
         let variables = self.env.iter().cloned();
         Ok(Hints {
             containers_are_machines: (self.containers)
-                .map(|one| (one == Containers::Machines).into()),
+                .map(|kind| (kind == Containers::Machines).into()),
             members,
             addresses: self.address.iter().cloned().map(Hint::from).collect(),
             variables: variables

@@ -63,7 +63,11 @@ impl ConfigurationFiles {
 
     /// The record of these files and of the options in a result.
     pub(crate) fn settings<O: Serialize + Default>(&self, options: &O) -> Settings {
-        let paths: Vec<_> = self.paths.iter().map(|p| p.to_string_lossy()).collect();
+        let paths: Vec<_> = self
+            .paths
+            .iter()
+            .map(|path| path.to_string_lossy())
+            .collect();
         let paths: Vec<&str> = paths.iter().map(AsRef::as_ref).collect();
         let mut settings = settings::of_sources(&paths, &Default::default(), options);
         if !self.hosts.is_empty() {
@@ -103,7 +107,7 @@ impl ConfigurationFiles {
                 let signs = gathered
                     .assumptions
                     .iter()
-                    .map(|one| format!("\n- {}", one.text(Language::English)));
+                    .map(|note| format!("\n- {}", note.text(Language::English)));
                 format!(
                     "no supported configuration file was found in {}{}\ndocs/reference/import-formats.md lists the supported files. \
                      To describe the cluster yourself, start from a template of `quorate new`",
@@ -152,7 +156,7 @@ pub(crate) fn read_cluster(
         })?;
     let guesses = &cluster.guesses;
     if files.facts.strict && !guesses.open.is_empty() {
-        let keys = Vec::from_iter(guesses.open.iter().map(|one| &one.key));
+        let keys = Vec::from_iter(guesses.open.iter().map(|guess| &guess.key));
         return Err(Error::invalid(
             Diagnostic::error("import-strict").value("keys", keys),
         ));
@@ -229,5 +233,5 @@ pub(crate) fn unused_options(
             .value("reason", reason)
     };
     let warnings = given.map(warning);
-    warnings.inspect(|one| progress.diagnostic(one)).collect()
+    warnings.inspect(|note| progress.diagnostic(note)).collect()
 }
