@@ -86,15 +86,18 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     }
 }
 
-/// A remedy for overload is run. Where other changes help, `plan` combines them to gain a nine.
-/// Otherwise `explain` looks for the cause.
+/// Suggests `run` with the remedy for an overload, or `plan` if other changes help and could
+/// combine to gain a nine, or else `explain`.
 fn next(arguments: &AdviseArguments, report: &AdviceReport) -> Next {
     let best = report.recommended();
     if let Some(best) = best.filter(|best| changes::is_remedy(&best.id)) {
         let profile = arguments.change.profile.iter();
         let run = Next::new("run").path(&arguments.scenario);
         let run = profile.fold(run, |run, profile| run.option("profile", profile));
-        let run = best.set.iter().fold(run, |run, one| run.option("set", one));
+        let run = best
+            .set
+            .iter()
+            .fold(run, |run, pair| run.option("set", pair));
         return run.keeping(&["lang"]);
     }
     let about = |command| {

@@ -92,7 +92,11 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
         &options,
         &progress,
     )?;
-    let has_costs = audit.report.findings.iter().any(|one| one.cost.is_some());
+    let has_costs = audit
+        .report
+        .findings
+        .iter()
+        .any(|finding| finding.cost.is_some());
     progress.finish(arguments.effort.level_in_force().filter(|_| has_costs));
     output::print(&match arguments.format {
         AuditFormat::Human => presentation::text(
@@ -120,7 +124,7 @@ fn next(audit: &Audit, arguments: &AuditArguments) -> Option<Next> {
     if let Some(first) = audit_summary::first_finding(&audit.report) {
         return Some(Next::new("audit").option("explain", &first.code));
     }
-    let has = |code: &str| audit.diagnostics.iter().any(|one| one.is(code));
+    let has = |code: &str| audit.diagnostics.iter().any(|note| note.is(code));
     let command = match &source.paths[..] {
         [path] if is_scenario(path) && source.hosts.is_empty() => "advise",
         _ if has("audit-costs-of-import") => "import",

@@ -94,7 +94,7 @@ pub fn backtest(arguments: &BacktestArguments) -> Outcome {
     })?;
     if arguments.output.format == Format::Csv {
         let diagnostics = result.diagnostics.iter();
-        (diagnostics.filter(|one| !one.is_about_input())).for_each(say::diagnostic);
+        (diagnostics.filter(|note| !note.is_about_input())).for_each(say::diagnostic);
     }
     if let Some(output) = output {
         output.text("backtest.json", &json)?;
@@ -110,7 +110,7 @@ pub fn backtest(arguments: &BacktestArguments) -> Outcome {
     })
 }
 
-/// The same command with a split in the middle; after that, the causes that a record lacks.
+/// Suggests splitting the record in the middle; after that, `explain` for the causes that it lacks.
 fn next(arguments: &BacktestArguments, result: &Backtest) -> Next {
     if arguments.split.is_some() || result.years < YEARS_TO_SPLIT {
         let explain = Next::new("explain").scenario(&arguments.scenario, &arguments.change);

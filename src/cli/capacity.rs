@@ -105,9 +105,9 @@ fn next(arguments: &CapacityArguments, plan: &CapacityPlan) -> Next {
         None if is_down => about("explore"),
         None => about("run"),
         Some(first) => (plan.purchases.iter())
-            .take_while(|one| one.needed_days == first.needed_days)
-            .fold(about("run"), |next, one| {
-                next.option("set", &one.expansion.set)
+            .take_while(|purchase| purchase.needed_days == first.needed_days)
+            .fold(about("run"), |next, purchase| {
+                next.option("set", &purchase.expansion.set)
             }),
     };
     next.keeping(&["lang"])

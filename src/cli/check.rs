@@ -1,4 +1,4 @@
-//! `quorate check`: is a scenario or an exercise valid? Only exercises are simulated.
+//! `quorate check`: validates scenarios and exercises. Only exercises are simulated.
 
 use super::exercise::{self, file::ExerciseFile};
 use super::next::Next;
@@ -97,9 +97,9 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
 }
 
 impl CheckArguments {
-    /// What to do with a single scenario that can be simulated.
+    /// Suggests a command for a single scenario that can be simulated.
     fn next(&self, path: &Path, check: &Check) -> Option<Next> {
-        let has = |code: &str| check.diagnostics.iter().any(|one| one.is(code));
+        let has = |code: &str| check.diagnostics.iter().any(|note| note.is(code));
         if self.scenarios.len() > 1 || has("check-no-service") {
             return None;
         }

@@ -108,8 +108,8 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
 /// The counter-example of the most urgent claim, or else the evidence for all of them.
 fn next(arguments: &ClaimsArguments, report: &ClaimsReport) -> Option<Next> {
     let first = *summary::by_urgency(report).first()?;
-    let places = arguments.places.iter();
-    let next = places.fold(Next::new("claims"), |next, place| next.path(place));
+    let paths = arguments.places.iter();
+    let next = paths.fold(Next::new("claims"), |next, path| next.path(path));
     let next = match (&first.counterexample, &arguments.only[..]) {
         // `--claim` splits its value at commas.
         (Some(_), _) if !first.id.contains(',') => {

@@ -1,4 +1,4 @@
-//! The options of `import` and `audit` that settle guesses.
+//! The options of `import` and `audit` that replace guesses with facts.
 
 use crate::api::{ClusterFacts, Containers};
 use clap::Args;

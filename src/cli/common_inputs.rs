@@ -32,7 +32,7 @@ impl Input {
     }
 }
 
-/// In the order in which they apply. A witness copies the times of its peers.
+/// The flags in the order in which they apply: times before sizes, as a witness copies its peers'.
 const INPUTS: [Input; 9] = [
     Input {
         id: "mtbf=",
@@ -136,8 +136,8 @@ pub(super) fn overrides(matches: &ArgMatches) -> Vec<(String, String)> {
     all
 }
 
-/// The reverse: the options of `command` that give these overrides. Flags stand for sizes, and for what
-/// was typed as a flag.
+/// The inverse of [`overrides`]: the options of `command` that give `set`. Sizes and values that
+/// were typed as a flag become flags; the others become `--set`.
 pub(super) fn as_options(
     set: &[(String, String)],
     command: Option<&Command>,
@@ -174,7 +174,7 @@ pub(super) fn record(overrides: &[(String, String)], settings: &mut Settings) {
     }
 }
 
-/// One value, which may have commas between its thousands, or else several.
+/// Parses one value, which may have thousands separators, or else a comma-separated list.
 fn list(text: &str, read: Reader) -> Result<String, String> {
     read(text.trim()).or_else(|whole| {
         let values: Result<Vec<_>, _> = text.split(',').map(|value| read(value.trim())).collect();

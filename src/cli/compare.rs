@@ -93,7 +93,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     if format == Format::Csv {
         // Only the other formats have room for warnings.
         let diagnostics = compared.diagnostics();
-        (diagnostics.filter(|one| one.is("compare-interrupted"))).for_each(say::diagnostic);
+        (diagnostics.filter(|note| note.is("compare-interrupted"))).for_each(say::diagnostic);
     }
     let comparison = Comparison {
         designs: summary::shown(&compared.comparison.designs, &options.service),
@@ -123,7 +123,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
         output.text("compare.json", &json)?;
         output.text("replications.csv", &rows())?;
         let chart =
-            decision.and_then(|one| pictures::decision::chart(one, presentation::language()));
+            decision.and_then(|choice| pictures::decision::chart(choice, presentation::language()));
         output.figure(pictures::decision::NAME, chart.as_ref())?;
         output.plots_of(&comparison.designs, decision)?;
         let report = report::of_comparison(&json, output.written_folder()?)?;
@@ -163,12 +163,13 @@ fn next(
     } else {
         let (design, (name, service)) = compared.focus()?;
         let name = compared.own_name(design, name);
-        let own = ScenarioOptions {
+        let options = ScenarioOptions {
             profile: change.profile.clone(),
             set: designs[design].options().set.clone(),
         };
-        let about =
-            |command| Next::new(command).scenario(designs::path_of(design, paths, designs), &own);
+        let about = |command| {
+            Next::new(command).scenario(designs::path_of(design, paths, designs), &options)
+        };
         match service.failures_beyond_downtime() {
             Some(_) => about("load"),
             None => about("advise").option("service", name).keeping(&[

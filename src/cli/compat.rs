@@ -93,9 +93,9 @@ pub(super) mod level {
     use quorate_core::scenario::Scenario;
 
     impl LevelOptions {
-        /// The replications that were asked for, or as many as the level makes of the usual ones.
-        pub fn replications(self, asked: Option<u64>, usual: u64) -> u64 {
-            asked.unwrap_or_else(|| self.preset().of(usual))
+        /// The requested number of replications, or else `usual` scaled by `--effort`.
+        pub fn replications(self, requested: Option<u64>, usual: u64) -> u64 {
+            requested.unwrap_or_else(|| self.preset().of(usual))
         }
 
         /// The scenario with the replications of the level.
@@ -142,9 +142,9 @@ pub(super) mod options {
             self.effort_within(scenario, u64::MAX)
         }
 
-        /// The same with at most `most` of the scenario's replications.
-        pub fn effort_within(&self, scenario: &Scenario, most: u64) -> RunConfig {
-            self.request().effort(scenario, most)
+        /// [`Self::effort`] with the scenario's replications capped at `max`.
+        pub fn effort_within(&self, scenario: &Scenario, max: u64) -> RunConfig {
+            self.request().effort(scenario, max)
         }
 
         /// The options on which results depend.
@@ -158,11 +158,11 @@ pub(super) mod options {
             scenario: &Scenario,
             files: &dyn Files,
             effort: &RunConfig,
-            watcher: &dyn ProgressObserver,
+            progress: &dyn ProgressObserver,
         ) -> Result<RunOutcome, RunError> {
             self.request()
                 .asked()?
-                .alone(scenario, files, effort, watcher)
+                .alone(scenario, files, effort, progress)
         }
 
         /// Runs one of several scenarios that are compared.
@@ -171,11 +171,11 @@ pub(super) mod options {
             scenario: &Scenario,
             files: &dyn Files,
             effort: &RunConfig,
-            watcher: &dyn ProgressObserver,
+            progress: &dyn ProgressObserver,
         ) -> Result<RunOutcome, RunError> {
             self.request()
                 .asked()?
-                .among_many(scenario, files, effort, watcher)
+                .among_many(scenario, files, effort, progress)
         }
 
         /// The name of the engine in results.
@@ -193,9 +193,9 @@ pub(super) mod run {
     /// The ending of outcomes that were computed with the relative error `wanted`.
     pub fn ending(outcomes: &[RunOutcome], wanted: Option<f64>) -> Ending {
         let misses =
-            |one: &RunOutcome| wanted.is_some_and(|limit| one.worst_relative_error() > limit);
+            |run: &RunOutcome| wanted.is_some_and(|limit| run.worst_relative_error() > limit);
         ending_of(
-            outcomes.iter().any(|one| one.interrupted),
+            outcomes.iter().any(|run| run.interrupted),
             outcomes.iter().any(misses),
         )
     }

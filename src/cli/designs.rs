@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 /// The design of each scenario, or one for each value if an override is a list.
 pub(super) fn load(paths: &[PathBuf], change: &ScenarioOptions) -> Result<Vec<Design>, Failure> {
-    let is_list = |one| !matches!(sweep::values(one), Ok((_, SweepValues::Fixed(_))));
+    let is_list = |setting| !matches!(sweep::values(setting), Ok((_, SweepValues::Fixed(_))));
     if !change.set.iter().any(is_list) {
         return paths.iter().map(|path| run::load(path, change)).collect();
     }

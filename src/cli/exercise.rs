@@ -117,8 +117,10 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
         }
     }
     let student = student.as_str();
-    let own = variation_of(student, exercise.variations());
-    let variation = arguments.variation.map_or(own, |number| number as usize);
+    let assigned = variation_of(student, exercise.variations());
+    let variation = arguments
+        .variation
+        .map_or(assigned, |number| number as usize);
     let files = DiskFiles::around(Path::new(name));
     let key = Key::find(
         &exercise,
@@ -129,7 +131,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     )
     .map_err(|error| Failure::Other(error.to_string()))?;
     let task = &key.task;
-    let mut told = json!({
+    let mut output_json = json!({
         "schema": SCHEMA, "exercise": name, "variation": variation, "title": task.title,
         "situation": task.situation, "question": task.question, "hint": task.hint,
         "choices": key.form.choices,
@@ -137,32 +139,32 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     if !is_json {
         output::print(&(report::question(task) + &folded(&(key.form.help.clone() + "\n"))))?;
     } else if arguments.answer.is_none() {
-        output::print(&json::indented(&told))?;
+        output::print(&json::indented(&output_json))?;
         return Ok(Ending::Ok);
     }
-    let said = match &arguments.answer {
-        Some(said) => said.clone(),
+    let answer = match &arguments.answer {
+        Some(answer) => answer.clone(),
         None => ask(&key, language)?,
     };
-    let Some(correct) = key.accepts(&said) else {
+    let Some(correct) = key.accepts(&answer) else {
         let message = format!(
-            "`{said}` is not a valid answer to this question. {}",
+            "`{answer}` is not a valid answer to this question. {}",
             key.form.help
         );
         return Err(Failure::Other(message));
     };
-    let (solution, notes) = (key.solution(), key.notes(&said));
+    let (solution, notes) = (key.solution(), key.notes(&answer));
     let timeline = &solution.timeline;
     if is_json {
-        told["said"] = said.as_str().into();
-        told["correct"] = correct.into();
-        told["answer"] = report::right(&solution.answer, language).into();
-        told["says"] = key.says().into();
-        told["notes"] = notes.into();
-        told["timeline"] = timeline.lines().collect::<Vec<_>>().into();
-        told["explanation"] = task.explanation.as_str().into();
-        told["rule"] = task.rule.as_str().into();
-        output::print(&json::indented(&told))?;
+        output_json["said"] = answer.as_str().into();
+        output_json["correct"] = correct.into();
+        output_json["answer"] = report::right(&solution.answer, language).into();
+        output_json["says"] = key.says().into();
+        output_json["notes"] = notes.into();
+        output_json["timeline"] = timeline.lines().collect::<Vec<_>>().into();
+        output_json["explanation"] = task.explanation.as_str().into();
+        output_json["rule"] = task.rule.as_str().into();
+        output::print(&json::indented(&output_json))?;
     } else {
         output::print(&report::verdict(
             task,
@@ -177,7 +179,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
         let given = Given {
             exercise: name.clone(),
             variation,
-            said,
+            said: answer,
             correct,
         };
         save(file, student, given)?;
@@ -223,8 +225,8 @@ fn ask(key: &Key, language: &str) -> Result<String, Failure> {
         match line.trim() {
             "" | "?" => say::always(terminal(&key.task.hint)),
             // Without a terminal there is no second prompt.
-            said if key.accepts(said).is_some() || !stdin.is_terminal() => {
-                return Ok(said.to_owned());
+            answer if key.accepts(answer).is_some() || !stdin.is_terminal() => {
+                return Ok(answer.to_owned());
             }
             _ => say::always(report::not_understood(language)),
         }

@@ -134,7 +134,7 @@ fn one_outage(
 
     let diagnostics = report.diagnostics.iter();
     diagnostics
-        .filter(|one| !one.is_about_input())
+        .filter(|note| !note.is_about_input())
         .for_each(say::diagnostic);
     let language = presentation::wording().language();
     let full = || text::explain::outage::human_in(&report, language);

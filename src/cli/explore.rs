@@ -63,21 +63,21 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
         service: arguments.services.clone(),
     };
     let progress = Progress::new(design.name(), arguments.output.no_progress);
-    let mut found = api::explore_with_harm(&design, &options, &progress)?;
+    let mut result = api::explore_with_harm(&design, &options, &progress)?;
     progress.clear();
 
-    let json = output::json(&found);
-    found.exploration.reword(presentation::wording());
-    let exploration = &found.exploration;
+    let json = output::json(&result);
+    result.exploration.reword(presentation::wording());
+    let exploration = &result.exploration;
     let language = presentation::wording().language();
     let labels = |service: &str| design.label(service, language).to_owned();
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
             arguments.output.format,
-            &[&found],
+            &[&result],
             &exploration.assumed,
-            |wording| summary::explore::of(exploration, found.harm.as_ref(), &labels, wording),
-            Some(next(&found, arguments)),
+            |wording| summary::explore::of(exploration, result.harm.as_ref(), &labels, wording),
+            Some(next(&result, arguments)),
         ),
         Format::Json => json.clone(),
         Format::Csv => report::csv(exploration),
@@ -85,7 +85,7 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
     if let Some(output) = output {
         output.text("explore.json", &json)?;
         output.text("survivability.csv", &report::csv(exploration))?;
-        for (name, finding) in harm::scripts(&found) {
+        for (name, finding) in harm::scripts(&result) {
             output.text(&name, &finding.script)?;
         }
         scripts(&output, exploration, arguments)?;
@@ -98,29 +98,29 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
 
 /// A replay of the smallest cut or the worst harm if scripts are written, or else the overload or
 /// the downtime that results.
-fn next(found: &FullExploration, arguments: &ExploreArguments) -> Next {
-    let exploration = &found.exploration;
+fn next(result: &FullExploration, arguments: &ExploreArguments) -> Next {
+    let exploration = &result.exploration;
     let command = match summary::explore::misses_outages(exploration) {
         true => "load",
         false => "run",
     };
-    let next = replay_of_harm(found, arguments)
+    let next = replay_of_harm(result, arguments)
         .or_else(|| replay_of_smallest_cut(exploration, arguments))
         .unwrap_or_else(|| Next::new(command).scenario(&arguments.scenario, &arguments.change));
     next.keeping(&["lang"])
 }
 
-/// None unless scripts are written.
+/// The command that replays a script; `None` unless scripts are written.
 fn replay_of(file: &str, arguments: &ExploreArguments) -> Option<Next> {
     let next = Next::new("replay").scenario(&arguments.scenario, &arguments.change);
     let next = next.path(&arguments.output.out.as_ref()?.join(file));
     Some((arguments.seed.iter()).fold(next, |next, seed| next.option("seed", seed)))
 }
 
-/// Harm to data comes before any cut.
-fn replay_of_harm(found: &FullExploration, arguments: &ExploreArguments) -> Option<Next> {
-    let (file, worst) = harm::scripts(found)
-        .find(|(_, one)| one.harm != HarmKind::Outage && one.not_modelled.is_empty())?;
+/// The replay of the worst harm to data, which takes precedence over any cut sequence.
+fn replay_of_harm(result: &FullExploration, arguments: &ExploreArguments) -> Option<Next> {
+    let (file, worst) = harm::scripts(result)
+        .find(|(_, finding)| finding.harm != HarmKind::Outage && finding.not_modelled.is_empty())?;
     let next = replay_of(&file, arguments)?;
     Some(match worst.replication {
         0 => next,

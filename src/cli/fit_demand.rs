@@ -50,7 +50,7 @@ pub(super) struct DemandArguments {
 }
 
 impl DemandArguments {
-    /// The same as options of the library.
+    /// Converts the flags to the library's options.
     pub fn options(&self, record: &RecordArguments) -> DemandOptions {
         let record = record.options();
         DemandOptions {
@@ -141,7 +141,7 @@ fn series(fit: &DemandFit, options: &DemandOptions, written: Option<&Path>) -> O
     };
     let size = std::fs::metadata(file)
         .ok()
-        .filter(|found| found.is_file())?
+        .filter(|metadata| metadata.is_file())?
         .len();
     if size > quorate_core::scenario::disk::MAX_BYTES {
         return None;

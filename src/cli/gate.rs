@@ -179,7 +179,7 @@ impl GateArguments {
         let read = |path: &PathBuf| {
             let input = GateInput::from_path(path, &self.change.design_options(), &progress)?;
             let warnings = input.design().diagnostics().iter();
-            for warning in warnings.filter(|one| one.severity != Severity::Note) {
+            for warning in warnings.filter(|note| note.severity != Severity::Note) {
                 match warning.values.contains_key("place") {
                     true => say::diagnostic(warning),
                     false => {
@@ -205,8 +205,9 @@ impl GateArguments {
         }
         for file in self.markdown.iter().chain(&self.junit) {
             let mut inputs = [&self.scenario].into_iter().chain(&self.against);
-            let place = file.canonicalize().ok();
-            let is_input = place.is_some() && inputs.any(|one| one.canonicalize().ok() == place);
+            let target = file.canonicalize().ok();
+            let is_input =
+                target.is_some() && inputs.any(|path| path.canonicalize().ok() == target);
             if is_input || file.is_dir() {
                 let what = if is_input { "an input" } else { "a folder" };
                 return Err(format!("{} is {what}: name another file", file.display()).into());
@@ -283,5 +284,5 @@ impl GateArguments {
 
 /// Whether a path is a link, a device or a pipe, such as /dev/stdout, which renaming would replace.
 fn is_special(file: &Path) -> bool {
-    file.symlink_metadata().is_ok_and(|found| !found.is_file())
+    file.symlink_metadata().is_ok_and(|meta| !meta.is_file())
 }

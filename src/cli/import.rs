@@ -82,7 +82,7 @@ impl SourceOptions {
         for (option, values) in facts.facts().arguments() {
             next = values
                 .iter()
-                .fold(next, |next, one| next.option(option, one));
+                .fold(next, |next, value| next.option(option, value));
         }
         next.keeping(&["containers", "profile", "lang"])
     }
@@ -156,7 +156,7 @@ fn print_summary(import: &Import, arguments: &ImportArguments) -> Result<(), Fai
     };
     let can_run = imported
         .scenario
-        .is_some_and(|one| !one.services.is_empty());
+        .is_some_and(|scenario| !scenario.services.is_empty());
     let next = arguments.next(can_run).to_string();
     let summary = summary::of(&imported, presentation::wording());
     if arguments.output.is_none() {

@@ -25,7 +25,7 @@ pub(super) fn marked_for_stdout(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// The same for a file of the output folder.
+/// Text for a file of the output folder; JSON is marked as in [`marked_for_stdout`].
 pub(super) fn marked_for_file<'t>(name: &str, text: &'t str) -> Cow<'t, str> {
     match progress::is_signalled() && name.ends_with(".json") {
         true => marked_json(text),

@@ -9,7 +9,7 @@ use serde_json::Value;
 use std::ffi::OsString;
 use std::sync::OnceLock;
 
-/// Options that only say where and how a result is shown, and how fast it comes.
+/// Options that affect only the presentation and the speed, not the result.
 const WITHOUT_EFFECT: [&str; 12] = [
     "details",
     "dpi",
@@ -27,7 +27,7 @@ const WITHOUT_EFFECT: [&str; 12] = [
 
 static CURRENT: OnceLock<Invocation> = OnceLock::new();
 
-/// What the parsed arguments no longer tell.
+/// The facts about the command line that the parsed arguments lose.
 struct Invocation {
     words: Vec<String>,
     /// The command that starts the program, where that is not the running executable.
@@ -81,12 +81,12 @@ fn current() -> Option<&'static Invocation> {
 
 /// The program's name and its arguments.
 pub(super) fn words() -> Vec<String> {
-    current().map(|one| one.words.clone()).unwrap_or_default()
+    current().map(|call| call.words.clone()).unwrap_or_default()
 }
 
 /// The command that starts the program again.
 pub(super) fn launcher() -> std::io::Result<Vec<OsString>> {
-    match current().and_then(|one| one.launcher.clone()) {
+    match current().and_then(|call| call.launcher.clone()) {
         Some(words) => Ok(words),
         None => Ok(vec![std::env::current_exe()?.into()]),
     }
@@ -100,7 +100,7 @@ pub(super) fn format() -> Option<&'static str> {
 /// The long names of the options that were typed. Parsed values cannot tell a default from the
 /// same value typed.
 pub(super) fn typed() -> impl Iterator<Item = &'static str> {
-    let names = current().into_iter().flat_map(|one| one.typed.keys());
+    let names = current().into_iter().flat_map(|call| call.typed.keys());
     names.map(String::as_str).filter(|name| *name != FILES)
 }
 

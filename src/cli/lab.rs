@@ -1,4 +1,4 @@
-//! `quorate lab`: the page on which a class takes clusters apart, served from the program itself.
+//! `quorate lab`: serves the interactive teaching page on the loopback interface.
 
 mod http;
 mod jobs;
@@ -19,7 +19,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-/// What the page may do: only what is in it, and questions to this program.
+/// The content security policy: inline resources, and requests to this server only.
 const POLICY: &str = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; \
                       img-src data: blob:; connect-src 'self'; base-uri 'none'; form-action 'none'; \
                       frame-ancestors 'none'";
@@ -31,7 +31,7 @@ const HEADERS: [(&str, &str); 4] = [
 ];
 /// Connections that are served at once: a study or an idle connection must not hold up the rest.
 const THREADS: usize = 32;
-/// How often it is looked whether somebody has stopped the program.
+/// How often the main thread checks for a stop signal.
 const LOOK: Duration = Duration::from_millis(200);
 
 /// Arguments of `quorate lab`.
@@ -52,7 +52,7 @@ pub struct LabArguments {
     threads: ThreadOptions,
 }
 
-/// Serves the page until somebody stops the program.
+/// Serves the page until the program is interrupted.
 pub fn lab(arguments: &LabArguments) -> Outcome {
     arguments.threads.start()?;
     if let Some(question) = &arguments.ask {
@@ -83,7 +83,7 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
         std::thread::spawn(move || {
             let (server, hosts, start, jobs) = &*shared;
             for stream in server.incoming().flatten() {
-                // Whoever has asked may be gone.
+                // The client may have disconnected.
                 let _ = http::exchange(&stream, &HEADERS, |request, progress| {
                     busy.fetch_add(1, Ordering::Relaxed);
                     let response = answer(request, hosts, start, jobs, progress);
@@ -103,8 +103,7 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
     Ok(Ending::Ok)
 }
 
-/// Answers a request. Pages of other origins, and names that lead here by way of somebody's DNS, get
-/// nothing.
+/// Answers a request. Refuses other origins, and other host names to prevent DNS rebinding.
 fn answer(
     request: Request,
     hosts: &[String],
@@ -112,7 +111,7 @@ fn answer(
     jobs: &Jobs,
     progress: &dyn Progress,
 ) -> Response {
-    let is_host = |host: &str| hosts.iter().any(|known| known == host);
+    let is_host = |host: &str| hosts.iter().any(|allowed| allowed == host);
     let is_ours = request.header("Host").is_some_and(is_host)
         && (request.header("Origin"))
             .is_none_or(|from| from.strip_prefix("http://").is_some_and(is_host));

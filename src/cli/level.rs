@@ -23,7 +23,7 @@ impl LevelOptions {
         self.level
     }
 
-    /// Tells what more effort would add, after an answer that took so long.
+    /// Prints what the next effort level would cost and gain, given the time that this one `took`.
     pub fn tell(self, took: Duration) {
         let next = match self.level {
             Preset::Quick => "normal",
@@ -52,7 +52,9 @@ mod tests {
 
     #[test]
     fn a_level_scales_the_number_of_runs_down_to_a_minimum() {
-        let all = |usual| [Preset::Quick, Preset::Normal, Preset::Thorough].map(|l| l.of(usual));
+        let all = |usual| {
+            [Preset::Quick, Preset::Normal, Preset::Thorough].map(|preset| preset.of(usual))
+        };
         assert_eq!(all(1000), [100, 1000, 10_000]);
         assert_eq!(all(100), [32, 100, 1000]);
         assert_eq!(all(10), [10, 10, 100]);

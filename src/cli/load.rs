@@ -108,7 +108,7 @@ fn side_by_side(
         Format::Human | Format::Md => {
             let assumed = analyses
                 .iter()
-                .map(|one| (one.scenario.clone(), one.assumed.clone()));
+                .map(|load| (load.scenario.clone(), load.assumed.clone()));
             presentation::text(
                 arguments.format,
                 &[&analyses],
@@ -147,7 +147,7 @@ fn next(arguments: &LoadArguments, analysis: &CapacityAnalysis, scenario: &Scena
     let next = match problem {
         Some((_, State::ServiceDown)) => about("explore"),
         Some((row, State::AboveLimit | State::Overloaded | State::TooSlow)) => {
-            let service = row.services.first().map(|one| &one.service);
+            let service = row.services.first().map(|load| &load.service);
             let spec = scenario
                 .services
                 .iter()

@@ -168,15 +168,15 @@ pub enum Command {
 /// How a command ends when it does not fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// All is well.
+    /// The command succeeded.
     Ok,
-    /// The result is there, but not as precise as was asked.
+    /// The result is less precise than requested.
     Imprecise,
     /// A claim is refuted.
     Refuted,
     /// Engines disagree beyond their intervals.
     Disagree,
-    /// The run was stopped; what was done is there.
+    /// The run was stopped, and the result is partial.
     Interrupted,
 }
 

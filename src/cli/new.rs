@@ -178,7 +178,7 @@ fn list_family(family: &str) -> Option<String> {
     Some(text)
 }
 
-/// Asks what the command line leaves open. Enter takes what stands in brackets.
+/// Prompts for the values that the command line omits. Enter accepts the default in brackets.
 fn ask(arguments: &mut NewArguments, answers: &mut dyn BufRead) -> Result<(), Failure> {
     for (number, template) in TEMPLATES.iter().enumerate() {
         say::always(format_args!(
@@ -202,12 +202,12 @@ fn ask(arguments: &mut NewArguments, answers: &mut dyn BufRead) -> Result<(), Fa
         },
     )?;
     arguments.template = Some(template.name.to_owned());
-    let (least, most) = template.range;
-    if arguments.nodes.is_none() && least < most {
-        let usual = template.nodes.to_string();
-        arguments.nodes = Some(question(answers, "Number of nodes?", &usual, |answer| {
-            let number = Size::parse(answer).filter(|size| (least..=most).contains(&size.nodes));
-            number.ok_or_else(|| format!("enter a number from {least} to {most}"))
+    let (min, max) = template.range;
+    if arguments.nodes.is_none() && min < max {
+        let default = template.nodes.to_string();
+        arguments.nodes = Some(question(answers, "Number of nodes?", &default, |answer| {
+            let number = Size::parse(answer).filter(|size| (min..=max).contains(&size.nodes));
+            number.ok_or_else(|| format!("enter a number from {min} to {max}"))
         })?);
     }
     if arguments.fails_every.is_none() && arguments.availability.is_none() {
@@ -228,11 +228,11 @@ fn time_or_default(answer: &str) -> Result<Option<String>, String> {
 fn question<T>(
     answers: &mut dyn BufRead,
     text: &str,
-    usual: &str,
+    default: &str,
     read: impl Fn(&str) -> Result<T, String>,
 ) -> Result<T, Failure> {
     loop {
-        say::unterminated(format_args!("{text} [{usual}] "));
+        say::unterminated(format_args!("{text} [{default}] "));
         let mut line = String::new();
         let length = answers.read_line(&mut line);
         if length.map_err(|error| format!("cannot read the answer: {error}"))? == 0 {
@@ -243,7 +243,7 @@ fn question<T>(
             );
         }
         let answer = line.trim();
-        match read(if answer.is_empty() { usual } else { answer }) {
+        match read(if answer.is_empty() { default } else { answer }) {
             Ok(value) => return Ok(value),
             Err(why) => say::always(why),
         }

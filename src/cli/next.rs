@@ -80,15 +80,15 @@ impl Next {
             other => other.map(|(path, _)| path.to_owned()),
         };
         let paths = Vec::from_iter(self.words.windows(2).map(path));
-        for (place, path) in paths.iter().enumerate().rev() {
-            if path.is_some() && paths[place + 1..].contains(path) {
-                self.words.drain(place..place + 2);
+        for (index, path) in paths.iter().enumerate().rev() {
+            if path.is_some() && paths[index + 1..].contains(path) {
+                self.words.drain(index..index + 2);
             }
         }
         self
     }
 
-    /// Repeats those of these options that were typed with one value, such as `lang` or `effort`.
+    /// Repeats each named single-valued option that the user typed, such as `lang` or `effort`.
     pub fn keeping(self, names: &[&str]) -> Next {
         names
             .iter()

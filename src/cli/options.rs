@@ -170,7 +170,7 @@ impl ServiceOptions {
 }
 
 impl ScenarioOptions {
-    /// The same options for the library.
+    /// Converts the flags to the library's options.
     pub(super) fn design_options(&self) -> DesignOptions {
         DesignOptions {
             profile: self.profile.clone(),
@@ -183,18 +183,18 @@ impl ScenarioOptions {
         self.load_source(Source::from_path(path)?)
     }
 
-    /// The same for a file that has been read already; a pipe can be read only once.
+    /// [`Self::load`] for a source that has been read already; a pipe can be read only once.
     pub(super) fn load_source(&self, source: Source) -> Result<Design, Failure> {
         let design = Design::load(source, &self.design_options())?;
         announce(Path::new(design.source().name()), &design);
         let diagnostics = design.diagnostics().iter();
         diagnostics
-            .filter(|one| one.severity == Severity::Note)
+            .filter(|note| note.severity == Severity::Note)
             .for_each(say::diagnostic);
         Ok(design)
     }
 
-    /// The same with warnings only, for a command whose result repeats the notes.
+    /// Reads a design and prints only its warnings, for a command whose result repeats the notes.
     pub(super) fn load_without_notes(&self, path: &Path) -> Result<Design, Failure> {
         let design = Design::load(Source::from_path(path)?, &self.design_options())?;
         announce(path, &design);
@@ -207,7 +207,7 @@ fn announce(path: &Path, design: &Design) {
     announce_after(path, design, &[]);
 }
 
-/// The same without what `earlier` designs from the same source have said.
+/// Prints the warnings of a design, except those of `earlier` designs from the same source.
 pub(super) fn announce_after(path: &Path, design: &Design, earlier: &[Design]) {
     let earlier = Vec::from_iter(
         earlier
@@ -229,7 +229,7 @@ pub(super) fn announce_after(path: &Path, design: &Design, earlier: &[Design]) {
             .iter()
             .all(|other| !other.diagnostics().contains(remark))
     });
-    for warning in diagnostics.filter(|one| one.severity != Severity::Note) {
+    for warning in diagnostics.filter(|note| note.severity != Severity::Note) {
         match warning.values.contains_key("place") {
             true => say::diagnostic(warning),
             false => say::diagnostic(&warning.clone().value("design", design.name())),
@@ -237,7 +237,7 @@ pub(super) fn announce_after(path: &Path, design: &Design, earlier: &[Design]) {
     }
 }
 
-/// One line for those who want to know what was read.
+/// A one-line description of the scenario, for `--verbose`.
 fn described(path: &Path, scenario: &Scenario) -> String {
     let services = scenario
         .services
@@ -268,7 +268,7 @@ impl EffortOptions {
         });
     }
 
-    /// The same options for the library.
+    /// Converts the flags to the library's options.
     pub(crate) fn simulation(&self) -> SimulationOptions {
         SimulationOptions {
             seed: self.seed,
@@ -284,7 +284,7 @@ impl EffortOptions {
         }
     }
 
-    /// The level, where it decided how many replications there were.
+    /// The `--effort` option, if it determines the number of replications.
     pub fn level_in_force(&self) -> Option<LevelOptions> {
         self.simulation().is_sized_by_effort().then_some(self.level)
     }
@@ -305,16 +305,17 @@ fn path_and_value(text: &str) -> Result<(String, String), String> {
     }
 }
 
-/// A length of time, as an argument.
+/// Parses a duration argument.
 pub fn duration(text: &str) -> Result<Nanos, String> {
-    let seconds = units::duration_s(text).map_err(|e| format!("{}; {}", e.message, e.help))?;
+    let seconds =
+        units::duration_s(text).map_err(|error| format!("{}; {}", error.message, error.help))?;
     if seconds <= 0.0 || seconds > MAX_DURATION_YEARS * Nanos::SECONDS_PER_YEAR {
         return Err("write a duration longer than zero and at most 200 years".to_owned());
     }
     Ok(Nanos::from_seconds(seconds))
 }
 
-/// A number of states, as an argument.
+/// Parses the size of a state space.
 pub fn states(text: &str) -> Result<usize, String> {
     match text.parse() {
         Ok(states) if STATES.contains(&states) => Ok(states),
@@ -339,7 +340,7 @@ fn relative_error(text: &str) -> Result<f64, String> {
     }
 }
 
-/// A share between 0 and 1 or a percentage; more than 1 can only be meant as one.
+/// Parses a fraction or a percentage. A bare number above 1 is taken as a percentage.
 pub fn share(text: &str) -> Result<f64, String> {
     let value = match text.trim().parse::<f64>() {
         Ok(percent) if percent > 1.0 => Ok(percent / 100.0),

@@ -1,5 +1,5 @@
-//! Results on stdout and in a folder. A file is written beside its place and
-//! then renamed, so an interruption leaves the old one or the new one.
+//! Writes results to stdout and to a folder. Each file is written under a temporary name and then
+//! renamed, so an interruption leaves the old or the new version.
 
 use super::standing::{self, Place};
 use super::{Failure, interrupted, invocation, overwrite, presentation, progress, say};
@@ -61,7 +61,7 @@ pub struct Output {
     folder: PathBuf,
     /// Whether this command made the folder.
     is_new: bool,
-    /// Where the files of this command go. The first one settles it.
+    /// The locked destination folder, which is chosen when the first file is written.
     open: OnceCell<Open>,
 }
 
@@ -91,15 +91,15 @@ impl Output {
         })
     }
 
-    /// Writes a text file. Results in JSON come first: they tell whether this command may
-    /// take the place of what is there.
+    /// Writes a text file. Write the JSON result first: it determines whether this command may
+    /// replace the result in the folder.
     pub fn text(&self, name: &str, text: &str) -> Result<(), Failure> {
         let text = &*interrupted::marked_for_file(name, text);
         let result = name.ends_with(".json").then_some(text);
         self.put(name, text.as_bytes(), result)
     }
 
-    /// Writes a file that is no text.
+    /// Writes a binary file.
     pub fn bytes(&self, name: &str, bytes: &[u8]) -> Result<(), Failure> {
         self.put(name, bytes, None)
     }
@@ -147,7 +147,7 @@ impl Output {
         self.plots_of(designs, None)
     }
 
-    /// The same with the names that a decision gives them.
+    /// [`Self::plots`] with the names that a decision gives the designs.
     pub(super) fn plots_of(
         &self,
         designs: &[RunOutcome],
@@ -196,11 +196,11 @@ impl Output {
             .folder)
     }
 
-    /// Settles where a result goes, and takes away what belongs to the one before it.
+    /// Chooses the folder for a result, and moves or removes the files of the previous one.
     fn settle(&self, name: &str, text: &str) -> Result<PathBuf, Failure> {
         let old = self.folder.join(name);
-        let place = standing::place(&self.folder, name, text);
-        if let Place::Beside(beside) = place {
+        let destination = standing::place(&self.folder, name, text);
+        if let Place::Beside(beside) = destination {
             say::note(&format!(
                 "note: {} is a longer or finished result and is kept; this partial result is in {}",
                 old.display(),
@@ -211,7 +211,7 @@ impl Output {
             })?;
             return Ok(beside);
         }
-        if let Place::After(earlier) = &place {
+        if let Place::After(earlier) = &destination {
             self.set_aside(name, earlier).map_err(|error| {
                 format!(
                     "cannot move {} to {}: {error}",
@@ -255,7 +255,7 @@ fn files_of(figure: &str) -> [String; 2] {
     ["svg", "png"].map(|kind| format!("{figure}.{kind}"))
 }
 
-/// Takes a figure away that belongs to an earlier result.
+/// Removes the files of a figure that belongs to an earlier result.
 pub fn forget_figure(folder: &Path, name: &str) -> Result<(), Failure> {
     for path in files_of(name).map(|file| folder.join(file)) {
         match fs::remove_file(&path) {

@@ -8,7 +8,7 @@ use std::path::Path;
 /// The flags whose value is a file that the command writes.
 const OUTPUTS: [&str; 4] = ["-o", "--output", "--markdown", "--junit"];
 
-/// Writes a result, unless its place is taken by another kind of file.
+/// Writes a result, unless the path holds another kind of file.
 pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     let old = path.is_file().then(|| std::fs::read(path).ok()).flatten();
     if old.is_some_and(|old| !old.is_empty() && !is_same_kind(path, &old, bytes)) {
@@ -23,11 +23,11 @@ pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
 
 /// Refuses to write a file that the command line names as an input.
 pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
-    let Ok(place) = path.canonicalize() else {
+    let Ok(target) = path.canonicalize() else {
         return Ok(());
     };
     let words = invocation::words();
-    let is_it = |pair: &[String]| {
+    let names_target = |pair: &[String]| {
         let (flag, value) = match pair[1].split_once('=') {
             Some((flag, value)) if flag.starts_with("--") => (flag, value),
             _ => (pair[0].as_str(), pair[1].as_str()),
@@ -35,9 +35,9 @@ pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
         !OUTPUTS.contains(&flag)
             && Path::new(value)
                 .canonicalize()
-                .is_ok_and(|one| one == place)
+                .is_ok_and(|input| input == target)
     };
-    match words.windows(2).any(is_it) {
+    match words.windows(2).any(names_target) {
         true => Err(format!(
             "{} is an input: choose another folder with --out",
             path.display()
@@ -49,7 +49,7 @@ pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
 
 fn is_same_kind(path: &Path, old: &[u8], new: &[u8]) -> bool {
     let [old, new] = [old, new].map(String::from_utf8_lossy);
-    let has_ending = |ending: &str| path.extension().is_some_and(|one| one == ending);
+    let has_ending = |ending: &str| path.extension().is_some_and(|actual| actual == ending);
     let is_page = |text: &str| {
         ["<!doctype html", "<html"]
             .iter()
@@ -63,11 +63,11 @@ fn is_same_kind(path: &Path, old: &[u8], new: &[u8]) -> bool {
     if is_page(&new) {
         is_page(&old) && (old.contains("quorate") || old.contains("id=\"engine\""))
     } else if let Some(new) = object(&new) {
-        let is_alike = |old: Map<_, _>| {
+        let has_similar_keys = |old: Map<_, _>| {
             2 * old.keys().filter(|key| new.contains_key(*key)).count() > old.len()
         };
         match serde_json::from_str(&old) {
-            Ok(Value::Object(old)) => old.contains_key("schema") || is_alike(old),
+            Ok(Value::Object(old)) => old.contains_key("schema") || has_similar_keys(old),
             Ok(_) => false,
             // A damaged result.
             Err(_) => has_ending("json"),

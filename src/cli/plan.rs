@@ -72,13 +72,13 @@ pub struct PlanArguments {
 /// Searches and prints what meets the targets.
 pub fn plan(arguments: &PlanArguments) -> Outcome {
     let (target, latency) = targets::split(arguments.target.as_ref(), arguments.latency.as_ref())?;
-    let usual = PlanOptions::default().lost;
+    let default = PlanOptions::default().lost;
     let (count, lost_area) = match arguments.lost {
         Some(Lost::Nodes(count)) => (Some(count), None),
         area => (None, area),
     };
     let lost =
-        (arguments.utilisation.filter(|_| lost_area.is_none())).map(|_| count.unwrap_or(usual));
+        (arguments.utilisation.filter(|_| lost_area.is_none())).map(|_| count.unwrap_or(default));
     let (downtime_cost, currency) = arguments.downtime_cost.price();
     let options = PlanOptions {
         target,
@@ -93,7 +93,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
         service: arguments.service.clone(),
         failover: arguments.failover,
         utilisation: arguments.utilisation,
-        lost: lost.unwrap_or(usual),
+        lost: lost.unwrap_or(default),
         load: arguments.load.clone(),
         nodes: arguments.nodes.clone(),
         cost: arguments.cost.clone(),
@@ -142,7 +142,7 @@ fn next(arguments: &PlanArguments, report: &PlanReport) -> Option<Next> {
     let next = Next::new(command)
         .path(&arguments.scenario)
         .keeping(&["profile"]);
-    let next = (design.set.iter()).fold(next, |next, one| next.option("set", one));
+    let next = (design.set.iter()).fold(next, |next, pair| next.option("set", pair));
     let next = match design.meets {
         true => next,
         false => next.option("service", &report.target.service),

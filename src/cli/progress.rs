@@ -1,8 +1,8 @@
 //! Progress on stderr; Ctrl-C, and SIGTERM as Slurm, `timeout` and Kubernetes send it.
 //!
-//! The first signal sets a flag that every run looks at: it ends soon, and what it has done is
-//! shown. Where there is nothing to show yet, the program does not wait for those who look
-//! rarely (a file that is read from a slow disk, a large model that is built), it simply ends.
+//! The first signal sets a flag that every run polls, so that it ends soon and shows its partial
+//! result. If there is no result yet, the program exits without waiting for steps that poll rarely,
+//! such as reading from a slow disk or building a large model.
 
 use super::level::LevelOptions;
 use super::say;
@@ -19,16 +19,16 @@ use std::time::{Duration, Instant};
 /// Set by the first signal; the second one ends the program at once.
 static STOP: OnceLock<Arc<AtomicBool>> = OnceLock::new();
 
-/// Whether a signal has set it, and not a time limit.
+/// Whether [`STOP`] was set by a signal rather than a time limit.
 static SIGNALLED: AtomicBool = AtomicBool::new(false);
 
-/// What would be lost if the program ended now: [`NOTHING`], or [`SOMETHING`]; or it ends.
+/// Whether there are results that an exit would lose, or the exit has already begun.
 static AT_STAKE: AtomicU8 = AtomicU8::new(NOTHING);
 const NOTHING: u8 = 0;
 const SOMETHING: u8 = 1;
 const ENDING: u8 = 2;
 
-/// A command that has nothing to lose has so much time to end by itself.
+/// After a signal, a command without results has this long to end by itself.
 const GRACE: Duration = Duration::from_millis(500);
 
 /// A bar with the time left, if stderr is a terminal.
@@ -63,35 +63,35 @@ impl Progress {
         }
     }
 
-    /// The same for a command that shows single replications only if `reads_rows`.
+    /// Sets whether the command needs the rows of single replications.
     pub fn reading_rows(mut self, reads_rows: bool) -> Progress {
         self.reads_rows = reads_rows;
         self
     }
 
-    /// The same for a command that shows requests and busy nodes only if `reads_load`.
+    /// Sets whether the command needs request counts and node utilisation.
     pub fn reading_load(mut self, reads_load: bool) -> Progress {
         self.reads_load = reads_load;
         self
     }
 
-    /// The same for a run that is part of an answer that has begun earlier.
+    /// Sets the start time, for a run that is part of a longer computation.
     pub fn since(mut self, began: Instant) -> Progress {
         self.began = began;
         self
     }
 
-    /// Takes the bar away.
+    /// Removes the bar.
     pub fn clear(&self) {
         self.bar.finish_and_clear();
     }
 
-    /// The same after an answer; who saw the bar is told what more effort would add, if its level
-    /// decided how long it took.
+    /// Removes the bar. If it was visible and `--effort` determined the run time, prints what more
+    /// effort would gain.
     pub fn finish(&self, level: Option<LevelOptions>) {
-        let is_seen = !self.bar.is_hidden();
+        let is_visible = !self.bar.is_hidden();
         self.clear();
-        if let Some(level) = level.filter(|_| is_seen && !is_stopped()) {
+        if let Some(level) = level.filter(|_| is_visible && !is_stopped()) {
             level.tell(self.began.elapsed());
         }
     }
@@ -151,15 +151,15 @@ impl crate::study::Host for Progress {
     }
 }
 
-/// From now on there is something to lose: a signal no longer ends the program, the command
-/// does, when it has shown what it has.
+/// Marks that there are results to lose. A signal then no longer exits at once: the command prints
+/// its partial result first.
 pub fn hold() {
     if AT_STAKE.load(Ordering::Acquire) == SOMETHING {
         return;
     }
     let held = AT_STAKE.compare_exchange(NOTHING, SOMETHING, Ordering::AcqRel, Ordering::Acquire);
     if held == Err(ENDING) {
-        // The program ends in this instant. Half a result would be worse than none.
+        // Another thread is exiting. Block, because truncated output is worse than none.
         loop {
             std::thread::park();
         }
@@ -189,7 +189,7 @@ pub fn is_stopped() -> bool {
     STOP.get().is_some_and(|stop| stop.load(Ordering::Relaxed))
 }
 
-/// Sets it after so long, if there is a limit.
+/// Sets the stop flag after `limit`, if there is one.
 pub fn stop_after(limit: Option<Nanos>) {
     let Some(limit) = limit else {
         return;
@@ -207,14 +207,14 @@ pub fn stop_after(limit: Option<Nanos>) {
 pub fn catch_interrupt() -> Arc<AtomicBool> {
     STOP.get_or_init(|| {
         let flag = Arc::new(AtomicBool::new(false));
-        let seen = flag.clone();
+        let handler_flag = flag.clone();
         // Without a handler Ctrl-C simply ends the program, which is no worse.
         let _ = ctrlc::set_handler(move || {
             SIGNALLED.store(true, Ordering::Relaxed);
-            if seen.swap(true, Ordering::Release) {
+            if handler_flag.swap(true, Ordering::Release) {
                 std::process::exit(130);
             }
-            // Another thread, so that a second signal finds its handler.
+            // Wait on another thread, so that the handler is free for a second signal.
             std::thread::spawn(end_if_nothing_is_lost);
         });
         flag

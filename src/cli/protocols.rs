@@ -23,14 +23,14 @@ pub fn protocols(arguments: &ProtocolsArguments) -> Outcome {
     let result = api::protocols(&ProtocolsOptions {
         kind: arguments.kind.clone(),
     })?;
-    let found = &result.protocols;
+    let kinds = &result.protocols;
     output::print(&match arguments.format {
         Format::Json => json::indented(&result),
-        Format::Md => report::markdown(found),
-        Format::Csv => report::csv(found),
-        Format::Human => match (&arguments.kind, found.first()) {
-            (Some(_), Some(one)) => report::detail(one),
-            _ => report::list(found),
+        Format::Md => report::markdown(kinds),
+        Format::Csv => report::csv(kinds),
+        Format::Human => match (&arguments.kind, kinds.first()) {
+            (Some(_), Some(kind)) => report::detail(kind),
+            _ => report::list(kinds),
         },
     })?;
     Ok(Ending::Ok)

@@ -72,7 +72,7 @@ pub struct RecordArguments {
 }
 
 impl RecordArguments {
-    /// The same as options of the library.
+    /// Converts the flags to the library's options.
     pub fn options(&self) -> RecordOptions {
         let flags = self.clone();
         RecordOptions {

@@ -88,7 +88,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
     let labels = |service: &str| design.label(service, language).to_owned();
     let has_operators = !design.scenario().operators.is_empty();
     // `explore` does not model overload.
-    let command = match replay.timelines.iter().any(|one| one.has_overload()) {
+    let command = match replay.timelines.iter().any(|run| run.has_overload()) {
         true => "load",
         false => "explore",
     };
@@ -111,7 +111,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
     }
     let diagnostics = replay.diagnostics.iter();
     diagnostics
-        .filter(|one| !one.is_about_input())
+        .filter(|note| !note.is_about_input())
         .for_each(say::diagnostic);
     Ok(match replay.interrupted {
         true => Ending::Interrupted,
@@ -125,7 +125,7 @@ fn write(folder: &Output, replay: &Replay) -> Result<(), Failure> {
     let Some(timeline) = replay
         .timelines
         .first()
-        .filter(|one| !one.load().is_empty())
+        .filter(|run| !run.load().is_empty())
     else {
         say::diagnostic(&Diagnostic::note("replay-no-load-figure"));
         return Ok(());

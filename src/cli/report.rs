@@ -53,27 +53,27 @@ pub struct ReportArguments {
 
 /// Reads the results in the folders and writes the report.
 pub fn report(arguments: &ReportArguments) -> Outcome {
-    let mut found = Results::default();
+    let mut results = Results::default();
     let mut figures = Vec::new();
     for folder in &arguments.folders {
-        add_folder(&mut found, folder)?;
+        add_folder(&mut results, folder)?;
         let drawn = folder.join(FIGURE);
         if drawn.is_file() {
             figures.push(read_text(&drawn)?);
         }
     }
-    if found.is_empty() {
+    if results.is_empty() {
         let nothing = message("report-nothing-to-show").text(say::FLAGS);
         return Err(Failure::Other(nothing));
     }
-    if let Some(warning) = found.earlier_model_warning() {
+    if let Some(warning) = results.earlier_model_warning() {
         say::warning(escape::terminal(&warning.text(presentation::wording())));
     }
-    let language = LANGUAGES.into_iter().find(|known| *known == arguments.lang);
+    let language = LANGUAGES.into_iter().find(|code| *code == arguments.lang);
     let settings = Settings {
         title: arguments.title.clone(),
         language: language.unwrap_or(LANGUAGES[0]),
-        service: (arguments.service.clone()).filter(|service| is_known(&found, service)),
+        service: (arguments.service.clone()).filter(|service| is_known(&results, service)),
     };
     // One figure shows all designs of the page, or none does.
     let figure = match figures.as_slice() {
@@ -82,7 +82,7 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
     };
     let costs = arguments.cost.as_deref().map(|path| price_list(Some(path)));
     let costs = costs.transpose()?;
-    let data = page::data_with(&found, figure, &settings, costs.as_ref(), say::FLAGS);
+    let data = page::data_with(&results, figure, &settings, costs.as_ref(), say::FLAGS);
     let text = match (arguments.format, &arguments.date) {
         (Format::Json, _) => json::indented(&data),
         (_, Some(date)) => page::html(&data, settings.language, Some(date)),
@@ -101,8 +101,8 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
 /// The report of one comparison, from its JSON and the figure in its folder. It has no date, so
 /// that the same seed gives the same bytes.
 pub(super) fn of_comparison(json: &str, folder: &Path) -> Result<String, Failure> {
-    let mut found = Results::default();
-    found.add("compare", json)?;
+    let mut results = Results::default();
+    results.add("compare", json)?;
     let chosen = |code: &&str| Some(*code) == invocation::value("lang");
     let settings = Settings {
         title: None,
@@ -110,14 +110,14 @@ pub(super) fn of_comparison(json: &str, folder: &Path) -> Result<String, Failure
         service: None,
     };
     let figure = std::fs::read_to_string(folder.join(FIGURE)).ok();
-    let data = page::data_with(&found, figure.as_deref(), &settings, None, say::FLAGS);
+    let data = page::data_with(&results, figure.as_deref(), &settings, None, say::FLAGS);
     Ok(page::html(&data, settings.language, None))
 }
 
-fn add_folder(found: &mut Results, folder: &Path) -> Result<(), Failure> {
-    let place = folder.display().to_string();
+fn add_folder(results: &mut Results, folder: &Path) -> Result<(), Failure> {
+    let location = folder.display().to_string();
     if !folder.is_dir() {
-        return Err(Failure::Other(format!("{place} is not a folder")));
+        return Err(Failure::Other(format!("{location} is not a folder")));
     }
     let files = kinds().map(|kind| (kind, folder.join(format!("{kind}.json"))));
     let files: Vec<_> = files.filter(|(_, path)| path.is_file()).collect();
@@ -129,30 +129,30 @@ fn add_folder(found: &mut Results, folder: &Path) -> Result<(), Failure> {
     }
     if files.is_empty() && others.is_empty() {
         if folder.join("study.json").is_file() {
-            let advice = message("report-of-study").value("folder", &place);
+            let advice = message("report-of-study").value("folder", &location);
             return Err(Failure::Other(advice.text(say::FLAGS)));
         }
         let names: Vec<String> = kinds().map(|kind| format!("{kind}.json")).collect();
         return Err(Failure::Other(format!(
-            "there is no result in {place} (none of {}); save one with, for example, \
-             quorate run SCENARIO --out {place}",
+            "there is no result in {location} (none of {}); save one with, for example, \
+             quorate run SCENARIO --out {location}",
             names.join(", "),
         )));
     }
     for (kind, path) in files {
-        let added = found.add_from(&place, kind, &read_text(&path)?);
+        let added = results.add_from(&location, kind, &read_text(&path)?);
         added.map_err(|why| format!("{} cannot be used: {why}", path.display()))?;
     }
     Ok(())
 }
 
 /// Whether the results have this service. Warns if not, because the report then covers all services.
-fn is_known(found: &Results, service: &str) -> bool {
-    let known = found.services();
-    let is_known = known.is_empty() || known.contains(&service);
+fn is_known(results: &Results, service: &str) -> bool {
+    let services = results.services();
+    let is_known = services.is_empty() || services.contains(&service);
     if !is_known {
         let unknown = Diagnostic::warning("report-unknown-service").value("name", service);
-        say::diagnostic(&unknown.value("known", known));
+        say::diagnostic(&unknown.value("known", services));
     }
     is_known
 }

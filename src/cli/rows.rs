@@ -28,7 +28,7 @@ enum Format {
     Parquet,
 }
 
-/// What a summary has found.
+/// The best point of a sweep, from which the next command is suggested.
 pub(super) struct Found {
     /// The number of the best point, counted from 1.
     pub point: usize,

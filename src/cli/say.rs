@@ -19,7 +19,7 @@ const VERBOSE: u8 = 2;
 
 static LEVEL: AtomicU8 = AtomicU8::new(USUAL);
 
-/// How much is said from now on.
+/// Sets the verbosity of the process.
 pub fn set(quiet: bool, verbose: bool) {
     let level = match (quiet, verbose) {
         (true, _) => QUIET,
@@ -52,14 +52,14 @@ pub fn warning(text: impl Display) {
     always(format_args!("warning: {text}"));
 }
 
-/// Something good to know.
+/// Prints a note, unless `-q` is given.
 pub fn note(text: &str) {
     if !is_quiet() {
         always(text);
     }
 }
 
-/// What is being done, for those who ask.
+/// Prints a progress detail, only with `-v`.
 pub fn detail(text: impl FnOnce() -> String) {
     if is_verbose() {
         always(text());

@@ -100,11 +100,11 @@ fn next(arguments: &SolveForArguments, report: &SolveForReport, latency: Option<
             .option("service", &report.service)
             .keeping(&["lang"]);
     }
-    let set = report.turned.iter().filter_map(|one| {
-        let then = one.then.as_ref().filter(|then| **then != one.now)?;
-        Some(format!("{}={then}", one.path))
+    let set = report.turned.iter().filter_map(|setting| {
+        let then = setting.then.as_ref().filter(|then| **then != setting.now)?;
+        Some(format!("{}={then}", setting.path))
     });
     let objective = |text| format!("service.{}.demand.latency={text}", report.service);
     let set = set.chain(latency.map(objective));
-    (set.fold(about("run"), |next, one| next.option("set", one))).keeping(&["lang"])
+    (set.fold(about("run"), |next, pair| next.option("set", pair))).keeping(&["lang"])
 }

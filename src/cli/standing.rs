@@ -1,4 +1,4 @@
-//! Which of two results keeps its place in a folder: less never takes the place of more.
+//! Decides where a new result is saved, so that it never overwrites a more valuable one.
 
 use super::progress;
 use serde_json::Value;
@@ -6,39 +6,39 @@ use std::fs::{self, File};
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
-/// A run of more events than this may have taken hours. Another one may follow by mistake.
+/// A run of this many events may have taken hours, so only a better result may overwrite it.
 const LONG: u64 = 100_000_000;
 
-/// What matters of a result when another one wants its place.
+/// The properties by which two saved results are ranked.
 #[derive(Clone, Debug, PartialEq)]
 struct Standing {
     interrupted: bool,
     events: u64,
-    /// What was asked: with more events it is answered better.
+    /// The inputs that identify each run. With equal inputs, more events give a better result.
     question: Vec<[Value; 4]>,
 }
 
 /// Where a result goes.
 #[derive(Debug, PartialEq)]
 pub enum Place {
-    /// Where it was to go.
+    /// The requested folder, replacing any old result.
     Free,
-    /// There, but what is there goes into this folder first.
+    /// The requested folder, after the old result has been moved into this one.
     After(PathBuf),
-    /// Into this folder, because what is there stays.
+    /// This folder, because the old result stays.
     Beside(PathBuf),
 }
 
 impl Standing {
     fn of(result: &Value) -> Standing {
-        // A comparison is as good as all of its designs.
+        // A comparison sums the events of its designs, and is interrupted if any of them is.
         let designs = result["designs"].as_array();
         let runs = || std::iter::once(result).chain(designs.into_iter().flatten());
         let mut stopped = runs().filter_map(|run| run["interrupted"].as_bool());
-        let asked = ["fingerprint", "engine", "seed", "horizon_years"];
+        let keys = ["fingerprint", "engine", "seed", "horizon_years"];
         Standing {
             question: runs()
-                .map(|run| asked.map(|name| run[name].clone()))
+                .map(|run| keys.map(|name| run[name].clone()))
                 .collect(),
             interrupted: stopped.any(|stopped| stopped),
             events: runs().filter_map(|run| run["events"].as_u64()).sum(),
@@ -52,7 +52,7 @@ pub fn read(path: &Path) -> Option<Value> {
     serde_json::from_reader(BufReader::new(file)).ok()
 }
 
-/// Where a result in JSON goes that is to be `folder/name`.
+/// Chooses the destination of a JSON result that is meant for `folder/name`.
 pub fn place(folder: &Path, name: &str, text: &str) -> Place {
     let (Some(old), Ok(new)) = (read(&folder.join(name)), serde_json::from_str(text)) else {
         return Place::Free;
@@ -69,12 +69,12 @@ pub fn place(folder: &Path, name: &str, text: &str) -> Place {
     }
 }
 
-/// Not every result says that it was stopped.
+/// Rates a new result. If its JSON cannot record an interruption, the stop flag decides.
 fn marked(new: &Value) -> Standing {
     let standing = Standing::of(new);
-    let says = new.get("interrupted").or(new.get("designs")).is_some();
+    let has_flag = new.get("interrupted").or(new.get("designs")).is_some();
     Standing {
-        interrupted: standing.interrupted || !says && progress::is_stopped(),
+        interrupted: standing.interrupted || !has_flag && progress::is_stopped(),
         ..standing
     }
 }
@@ -86,23 +86,24 @@ fn numbered(folder: &Path, name: &str) -> impl Iterator<Item = PathBuf> {
     first.chain((2u64..).map(move |number| folder.join(format!("{name}-{number}"))))
 }
 
-/// The first folder in which an interrupted result takes the place of no better one.
+/// The first folder in which an interrupted result overwrites no longer run.
 fn with_room(folder: &Path, name: &str, new: &Standing) -> PathBuf {
-    let has_room = |place: &PathBuf| {
-        read(&place.join(name)).is_none_or(|old| Standing::of(&old).events <= new.events)
+    let is_replaceable = |path: &PathBuf| {
+        read(&path.join(name)).is_none_or(|old| Standing::of(&old).events <= new.events)
     };
-    let mut places = numbered(folder, "interrupted");
-    places.find(has_room).expect("there is no last number")
+    let mut folders = numbered(folder, "interrupted");
+    folders
+        .find(is_replaceable)
+        .expect("there is no last number")
 }
 
 /// The first folder of that name that is not there yet.
 fn free(folder: &Path, name: &str) -> PathBuf {
-    let mut places = numbered(folder, name);
-    (places.find(|place| !place.exists())).expect("there is no last number")
+    let mut folders = numbered(folder, name);
+    (folders.find(|path| !path.exists())).expect("there is no last number")
 }
 
-/// Takes away scripts that belong to a result whose place is taken by another one: those that
-/// still read as the result has them.
+/// Removes the fault scripts of a replaced result, except those that the user has edited.
 pub fn forget_scripts(folder: &Path, old: &Value) {
     let mut scripts = Vec::new();
     collect(old, &mut scripts);
@@ -113,7 +114,7 @@ pub fn forget_scripts(folder: &Path, old: &Value) {
     let paths = entries.filter_map(|entry| Some(entry.ok()?.path()));
     for path in paths.filter(|path| path.extension().is_some_and(|kind| kind == "toml")) {
         if fs::read_to_string(&path).is_ok_and(|text| scripts.contains(&text.as_str())) {
-            // One that cannot be taken away is no reason to lose the new result.
+            // A failed removal is no reason to lose the new result.
             let _ = fs::remove_file(path);
         }
     }
@@ -142,39 +143,39 @@ mod tests {
         let run = |interrupted, events| {
             format!(r#"{{"seed": 1, "interrupted": {interrupted}, "events": {events}}}"#)
         };
-        let put = |place: &Path, text: String| {
-            fs::create_dir_all(place).expect("a folder");
-            fs::write(place.join("run.json"), text).expect("written");
+        let put = |path: &Path, text: String| {
+            fs::create_dir_all(path).expect("a folder");
+            fs::write(path.join("run.json"), text).expect("written");
         };
-        let place = |text: String| place(&folder, "run.json", &text);
-        assert_eq!(place(run(true, 5)), Place::Free);
+        let path = |text: String| place(&folder, "run.json", &text);
+        assert_eq!(path(run(true, 5)), Place::Free);
         put(&folder, run(false, 1000));
         assert_eq!(
-            place(run(false, 10)),
+            path(run(false, 10)),
             Place::Free,
             "quick runs follow each other"
         );
         let beside = folder.join("interrupted");
-        assert_eq!(place(run(true, 5000)), Place::Beside(beside.clone()));
+        assert_eq!(path(run(true, 5000)), Place::Beside(beside.clone()));
         put(&beside, run(true, 5000));
         let second = Place::Beside(folder.join("interrupted-2"));
-        assert_eq!(place(run(true, 4000)), second);
-        assert_eq!(place(run(true, 6000)), Place::Beside(beside));
+        assert_eq!(path(run(true, 4000)), second);
+        assert_eq!(path(run(true, 6000)), Place::Beside(beside));
         put(&folder, run(true, 1000));
-        assert_eq!(place(run(true, 2000)), Place::Free);
+        assert_eq!(path(run(true, 2000)), Place::Free);
         put(&folder, run(false, 2 * LONG));
         let earlier = Place::After(folder.join("earlier"));
-        assert_eq!(place(run(false, 10)), earlier);
+        assert_eq!(path(run(false, 10)), earlier);
         assert_eq!(
-            place(run(false, 3 * LONG)),
+            path(run(false, 3 * LONG)),
             Place::Free,
             "the same, but better"
         );
         let other = run(false, 3 * LONG).replace("\"seed\": 1", "\"seed\": 2");
-        assert_eq!(place(other), earlier);
+        assert_eq!(path(other), earlier);
         let two = r#"{"designs": [{"interrupted": false, "events": 7}, {"interrupted": true}]}"#;
-        let found = Standing::of(&serde_json::from_str(two).expect("JSON"));
-        assert_eq!((found.interrupted, found.events), (true, 7));
+        let rating = Standing::of(&serde_json::from_str(two).expect("JSON"));
+        assert_eq!((rating.interrupted, rating.events), (true, 7));
         fs::remove_dir_all(&folder).expect("it was ours");
     }
 }

@@ -18,7 +18,7 @@ use clap::{Args, Parser, Subcommand};
 use quorate_analysis::report::files::json;
 use std::path::{Path, PathBuf};
 
-/// Points in the table on the terminal, where the folder has them all.
+/// The most points in the terminal's table, if a folder holds all of them.
 const SHOWN: usize = 50;
 
 /// Arguments of `quorate study`.
@@ -79,7 +79,7 @@ pub struct ReproduceArguments {
     threads: ThreadOptions,
 }
 
-/// Computes a study, or says or does something with it.
+/// Computes a study, or runs `study plan` or `study submit`.
 pub fn study(arguments: &StudyArguments) -> Outcome {
     progress::catch_interrupt();
     match (&arguments.action, &arguments.study) {

@@ -21,7 +21,7 @@ pub struct PlanArguments {
     format: String,
 }
 
-/// Says what a study takes.
+/// Prints the estimated size and run time of a study.
 pub fn plan(arguments: &PlanArguments) -> Outcome {
     arguments.effort.start_threads()?;
     let options = StudyOptions {

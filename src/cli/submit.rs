@@ -58,9 +58,9 @@ pub struct Jobs {
     merge_sbatch: Vec<String>,
 }
 
-/// Gives an array of jobs to Slurm, and one that puts their parts together.
+/// Submits a job array for the shards, and a dependent job that merges them.
 pub fn submit(jobs: &Jobs) -> Outcome {
-    // What is wrong is better known before a night in the queue.
+    // Validate every point now, rather than after a night in the queue.
     let options = StudyOptions {
         simulation: jobs.effort.simulation(),
         parquet: jobs.format == "parquet",
@@ -109,20 +109,21 @@ fn spelled(value: impl ValueEnum) -> Option<String> {
 
 impl Jobs {
     /// The user's options come last, and so override ours.
-    fn header(&self, name: &str, own: &[String], given: &[SbatchOption]) -> String {
+    fn header(&self, name: &str, defaults: &[String], given: &[SbatchOption]) -> String {
         let stem = self.study.file_stem().map(|stem| stem.to_string_lossy());
         let stem = stem
             .unwrap_or_default()
             .replace(|c: char| !c.is_ascii_alphanumeric(), "-");
         let mut text = format!("#!/bin/bash\n#SBATCH --job-name=quorate-{stem}-{name}\n");
         let given = given.iter().map(SbatchOption::to_string);
-        for option in own.iter().cloned().chain(given) {
+        for option in defaults.iter().cloned().chain(given) {
             let _ = writeln!(text, "#SBATCH {option}");
         }
         text
     }
 
-    /// Where a job writes what it says. A backslash in the name would turn off sbatch's `%a`.
+    /// The option that names a job's log file. A backslash in the name would turn off sbatch's
+    /// `%a`.
     fn log(&self, name: &str) -> Result<String, Failure> {
         let folder = absolute(&self.out)?;
         if folder.contains(|sign: char| sign.is_control() || "\"\\".contains(sign)) {
@@ -169,11 +170,11 @@ impl Jobs {
             let why = "--sbatch=--array would override --throttle: leave one out";
             return Err(why.to_owned().into());
         }
-        let throttle = self.throttle.map(|most| format!("%{most}"));
+        let throttle = self.throttle.map(|max| format!("%{max}"));
         let (study, out) = (absolute(&self.study)?, absolute(&self.out)?);
         let (study, out) = (shell_word(&study), shell_word(&out));
-        // A task that is stopped to make room comes again and goes on where it was.
-        let own = [
+        // A preempted task is requeued and resumes from its saved rows.
+        let defaults = [
             format!("--array=1-{tasks}{}", throttle.unwrap_or_default()),
             format!("--cpus-per-task={cpus}"),
             "--requeue".to_owned(),
@@ -183,7 +184,7 @@ impl Jobs {
         Ok(format!(
             "{}\nexec {} study {study} --shard \"$SLURM_ARRAY_TASK_ID/{tasks}\" {} \\\n  \
              --format csv --out {out}/part-\"$SLURM_ARRAY_TASK_ID\" >/dev/null\n",
-            self.header("part", &own, &given),
+            self.header("part", &defaults, &given),
             program()?,
             self.study_options(),
         ))

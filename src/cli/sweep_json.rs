@@ -6,7 +6,7 @@ use quorate_analysis::report::files::json;
 use quorate_runner::runner::outcome::SCHEMA;
 use serde_json::{Value, json};
 
-/// Begins with the first point, so that nothing is printed where nothing can be computed.
+/// A JSON writer that starts at the first point, so that an early failure prints nothing.
 #[derive(Default)]
 pub struct JsonStream {
     printed: usize,
@@ -25,7 +25,9 @@ impl JsonStream {
 
     /// Prints what follows the last point. Without a result it only closes the document.
     pub fn end(self, sweep: Option<&Sweep>) -> Result<(), Failure> {
-        let mut whole = sweep.map_or(json!({ "schema": SCHEMA, "points": [] }), |one| json!(one));
+        let mut whole = sweep.map_or(json!({ "schema": SCHEMA, "points": [] }), |result| {
+            json!(result)
+        });
         if progress::is_signalled() {
             whole["interrupted"] = true.into();
         }
@@ -40,7 +42,7 @@ fn head() -> String {
     format!("{{\n  \"schema\": {SCHEMA},\n  \"points\": [\n")
 }
 
-/// A point as it stands in the list. No text in JSON has a line break in it.
+/// Indents a point for the list. Splitting at line breaks is safe, as JSON strings escape them.
 fn indented(value: &Value) -> String {
     let text = json::indented(value);
     let lines: Vec<String> = text.lines().map(|line| format!("    {line}")).collect();

@@ -7,7 +7,7 @@ use crate::api::{Diagnostic, Error};
 #[derive(Clone, Debug)]
 pub(super) enum Target {
     Availability(f64),
-    /// As it was typed. The scenario's reader checks it.
+    /// An unparsed objective, which the scenario reader validates.
     Latency(String),
 }
 

@@ -84,11 +84,11 @@ pub fn verify(arguments: &VerifyArguments) -> Outcome {
 }
 
 /// Another seed tells a false alarm from a defect. If the engines agree, the result can be used.
-fn next(arguments: &VerifyArguments, found: &Verification) -> Next {
+fn next(arguments: &VerifyArguments, result: &Verification) -> Next {
     let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
-    let next = match found.agrees {
+    let next = match result.agrees {
         true => about("run"),
-        false => (about("verify").option("seed", found.seed.wrapping_add(1))).keeping(&[
+        false => (about("verify").option("seed", result.seed.wrapping_add(1))).keeping(&[
             "replications",
             "effort",
             "states",
@@ -97,8 +97,8 @@ fn next(arguments: &VerifyArguments, found: &Verification) -> Next {
     next.keeping(&["lang"])
 }
 
-fn ending(found: &Verification) -> Ending {
-    match (found.agrees, found.interrupted) {
+fn ending(result: &Verification) -> Ending {
+    match (result.agrees, result.interrupted) {
         (false, _) => Ending::Disagree,
         (true, true) => Ending::Interrupted,
         (true, false) => Ending::Ok,
@@ -111,7 +111,7 @@ mod tests {
 
     #[test]
     fn a_disagreement_matters_more_than_an_interruption() {
-        let found = |agrees, interrupted| Verification {
+        let result = |agrees, interrupted| Verification {
             schema: 1,
             scenario: String::new(),
             fingerprint: String::new(),
@@ -125,8 +125,8 @@ mod tests {
             settings: api::Settings::new(),
             assumed: api::Assumed::default(),
         };
-        assert_eq!(ending(&found(false, true)), Ending::Disagree);
-        assert_eq!(ending(&found(true, true)), Ending::Interrupted);
-        assert_eq!(ending(&found(true, false)), Ending::Ok);
+        assert_eq!(ending(&result(false, true)), Ending::Disagree);
+        assert_eq!(ending(&result(true, true)), Ending::Interrupted);
+        assert_eq!(ending(&result(true, false)), Ending::Ok);
     }
 }

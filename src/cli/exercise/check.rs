@@ -45,9 +45,9 @@ pub(in crate::cli) fn check(
         if variation == 1 && (options.signals || options.parameters) {
             remarks = api::check(&design, options, &Progress::new(file.name(), true))?.remarks;
         }
-        for one in design.diagnostics().iter().chain(&key.warnings) {
-            if one.severity == Severity::Warning && !warnings.contains(one) {
-                warnings.push(one.clone());
+        for warning in design.diagnostics().iter().chain(&key.warnings) {
+            if warning.severity == Severity::Warning && !warnings.contains(warning) {
+                warnings.push(warning.clone());
             }
         }
     }
@@ -72,7 +72,7 @@ fn unused_numbers(file: &ExerciseFile) -> Vec<Diagnostic> {
         .templates()
         .filter_map(|(_, text)| environment.template_from_str(text).ok());
     let used: Vec<String> = templates
-        .flat_map(|one| one.undeclared_variables(false))
+        .flat_map(|template| template.undeclared_variables(false))
         .collect();
     let unused = numbers
         .entries

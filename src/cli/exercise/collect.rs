@@ -44,15 +44,15 @@ enum TableFormat {
 pub(super) fn collect(arguments: &CollectArguments) -> Outcome {
     let mut class = read_class(&arguments.folder)?;
     let mut unused: Vec<&PathBuf> = arguments.exercise.iter().collect();
-    for given in class.iter_mut().flat_map(|one| &mut one.answers) {
+    for given in class.iter_mut().flat_map(|results| &mut results.answers) {
         // Students keep the file of an exercise in different folders.
         let name = given
             .exercise
             .rsplit(['/', '\\'])
             .next()
             .unwrap_or_default();
-        let is_it = |file: &&PathBuf| file.file_name().is_some_and(|own| own == name);
-        if let Some(file) = arguments.exercise.iter().find(is_it) {
+        let has_name = |file: &&PathBuf| file.file_name().is_some_and(|base| base == name);
+        if let Some(file) = arguments.exercise.iter().find(has_name) {
             given.exercise = file.display().to_string();
             unused.retain(|other| *other != file);
         }
@@ -63,7 +63,7 @@ pub(super) fn collect(arguments: &CollectArguments) -> Outcome {
             file.display()
         ));
     }
-    let answers = class.iter().flat_map(|one| &one.answers);
+    let answers = class.iter().flat_map(|results| &results.answers);
     let names: BTreeSet<String> = answers.map(|given| given.exercise.clone()).collect();
     let mut ungraded = Vec::new();
     for name in &names {
@@ -75,7 +75,7 @@ pub(super) fn collect(arguments: &CollectArguments) -> Outcome {
             warn(&format!(
                 "the answers to {name} are not graded and give no points: {why}"
             ));
-            let answers = class.iter_mut().flat_map(|one| &mut one.answers);
+            let answers = class.iter_mut().flat_map(|results| &mut results.answers);
             answers
                 .filter(|given| given.exercise == *name)
                 .for_each(|given| given.correct = false);
@@ -131,11 +131,11 @@ fn read_class(folder: &Path) -> Result<Vec<Results>, Failure> {
     }
 }
 
-/// Adds a file to the class. Of a student's second file only the answers that are new are taken.
+/// Adds a file to the class. A student's second file contributes only its new answers.
 fn add(class: &mut Vec<Results>, results: Results, file: &str) {
     let student = results.student.trim();
-    let is_same = |one: &&mut Results| !student.is_empty() && one.student.trim() == student;
-    let Some(known) = class.iter_mut().find(is_same) else {
+    let is_same = |other: &&mut Results| !student.is_empty() && other.student.trim() == student;
+    let Some(earlier) = class.iter_mut().find(is_same) else {
         if student.is_empty() {
             warn(&format!("{file} does not name its student"));
         }
@@ -144,10 +144,10 @@ fn add(class: &mut Vec<Results>, results: Results, file: &str) {
     let same = |(a, b): &(&Given, &Given)| {
         (&a.exercise, a.variation, &a.said) == (&b.exercise, b.variation, &b.said)
     };
-    let pairs = known.answers.iter().zip(&results.answers);
+    let pairs = earlier.answers.iter().zip(&results.answers);
     let shared = pairs.take_while(same).count();
     warn(
-        &match shared == known.answers.len().min(results.answers.len()) {
+        &match shared == earlier.answers.len().min(results.answers.len()) {
             true => format!("{file} repeats an earlier file of {student}; its answers count once"),
             false => format!(
                 "{file} and an earlier file of {student} have different answers; those of the earlier \
@@ -155,7 +155,7 @@ fn add(class: &mut Vec<Results>, results: Results, file: &str) {
             ),
         },
     );
-    known
+    earlier
         .answers
         .extend(results.answers.into_iter().skip(shared));
 }
@@ -172,17 +172,17 @@ fn grade(name: &str, class: &mut [Results]) -> Result<(), String> {
     let exercise = find(name)?;
     let files = DiskFiles::around(Path::new(name));
     let mut solved: BTreeMap<usize, Key> = BTreeMap::new();
-    for one in class {
-        let student = one.student.trim();
-        let own = variation_of(student, exercise.variations());
-        let answers = one
+    for results in class {
+        let student = results.student.trim();
+        let assigned = variation_of(student, exercise.variations());
+        let answers = results
             .answers
             .iter_mut()
             .filter(|given| given.exercise == name);
         for (attempt, given) in answers.enumerate() {
             let right = match solved.entry(given.variation) {
-                Entry::Occupied(known) => known.into_mut(),
-                Entry::Vacant(place) => {
+                Entry::Occupied(entry) => entry.into_mut(),
+                Entry::Vacant(entry) => {
                     let progress = Progress::new(name, true);
                     let key = Key::find(
                         &exercise,
@@ -191,7 +191,7 @@ fn grade(name: &str, class: &mut [Results]) -> Result<(), String> {
                         &progress,
                         Language::English,
                     );
-                    place.insert(key.map_err(|error| error.to_string())?)
+                    entry.insert(key.map_err(|error| error.to_string())?)
                 }
             };
             let correct = right.accepts(&given.said) == Some(true);
@@ -201,15 +201,15 @@ fn grade(name: &str, class: &mut [Results]) -> Result<(), String> {
                 } else {
                     ("incorrect", "correct")
                 };
-                let said = &given.said;
+                let answer = &given.said;
                 warn(&format!(
-                    "{student}, {name}: `{said}` is marked {marked} in the file, and is {is}"
+                    "{student}, {name}: `{answer}` is marked {marked} in the file, and is {is}"
                 ));
             }
-            if attempt == 0 && given.variation != own {
+            if attempt == 0 && given.variation != assigned {
                 let chosen = given.variation;
                 warn(&format!(
-                    "{student}, {name}: answered variation {chosen}, but the name gives {own}"
+                    "{student}, {name}: answered variation {chosen}, but the name gives {assigned}"
                 ));
             }
         }

@@ -132,8 +132,8 @@ impl ExerciseFile {
             }
             Failure::Interrupted => return Failure::Interrupted,
         };
-        let (place, message) = (error.place(), format!("variation {variation}: {error}"));
-        let template = match place.file {
+        let (location, message) = (error.place(), format!("variation {variation}: {error}"));
+        let template = match location.file {
             SCENARIO => self.document.child("scenario"),
             SCRIPT => self.document.child("faults"),
             _ => None,
@@ -142,8 +142,8 @@ impl ExerciseFile {
             return error.saying(message).into();
         };
         let fill = |text: &str| self.exercise.fill(text, variation).ok();
-        let origin = source_map::origin(template, &place, &fill);
-        let moved = ScenarioError::at(&origin, message, place.label);
-        moved.maybe_help(place.help.map(str::to_owned)).into()
+        let origin = source_map::origin(template, &location, &fill);
+        let moved = ScenarioError::at(&origin, message, location.label);
+        moved.maybe_help(location.help.map(str::to_owned)).into()
     }
 }

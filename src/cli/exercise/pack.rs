@@ -86,7 +86,10 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
     let packed = page.with(&files, &results.unwrap_or_default());
     crate::cli::overwrite::write(&arguments.output, packed.as_bytes())?;
     let names: Vec<&str> = files.iter().map(ExerciseFile::name).collect();
-    let earlier = page.exercises.iter().filter_map(|one| one["name"].as_str());
+    let earlier = page
+        .exercises
+        .iter()
+        .filter_map(|entry| entry["name"].as_str());
     for name in earlier.filter(|name| !names.contains(name)) {
         say::warning(format_args!(
             "{} was in {lab_name} and is left out; name its file to keep it",

@@ -28,7 +28,9 @@ pub(super) struct Score<'a> {
 
 impl<'a> Score<'a> {
     pub fn of(exercise: &'a str, class: &[Results], is_graded: bool) -> Score<'a> {
-        let answers = class.iter().filter_map(|one| one.of_exercise(exercise));
+        let answers = class
+            .iter()
+            .filter_map(|results| results.of_exercise(exercise));
         Score {
             exercise,
             answered: answers.clone().count(),
@@ -67,7 +69,7 @@ pub(super) fn human(class: &[Results], mut scores: Vec<Score<'_>>) -> String {
         return "The files have no answers yet.\n".to_owned();
     }
     scores.sort_by_cached_key(|score| {
-        exercise::named(score.exercise).map_or(u32::MAX, |one| one.lesson)
+        exercise::named(score.exercise).map_or(u32::MAX, |spec| spec.lesson)
     });
     let mut text = "no.     correct  share  exercise\n".to_owned();
     for (index, score) in scores.iter().enumerate() {
@@ -82,7 +84,10 @@ pub(super) fn human(class: &[Results], mut scores: Vec<Score<'_>>) -> String {
         );
         let _ = writeln!(text, "{start}{}", tail(score.exercise, WIDTH - start.len()));
     }
-    let names: Vec<String> = class.iter().map(|one| tail(&one.student, WIDTH)).collect();
+    let names: Vec<String> = class
+        .iter()
+        .map(|results| tail(&results.student, WIDTH))
+        .collect();
     let widths = names.iter().map(|name| display_width(name));
     let width = widths.fold("student".len(), usize::max).min(NAME_WIDTH);
     for (index, row) in scores.chunks(ROW).enumerate() {

@@ -42,7 +42,7 @@ enum SheetFormat {
 struct Sheet {
     schema: u32,
     chapters: Vec<Chapter>,
-    /// Those that were named one by one.
+    /// The exercises that were named on the command line.
     exercises: Vec<Solved>,
 }
 
@@ -69,7 +69,7 @@ struct Variation {
     situation: String,
     question: String,
     answer: String,
-    /// Confidence intervals, and where chance decides.
+    /// Confidence intervals, and notes on answers that depend on randomness.
     notes: Vec<String>,
     explanation: String,
     rule: String,
@@ -148,19 +148,19 @@ impl Writer {
     }
 
     fn exercises(&mut self, exercises: &[Solved], heading: &Diagnostic) {
-        for one in exercises {
+        for exercise in exercises {
             self.add(
                 "### ",
                 &heading
                     .clone()
-                    .value("title", &one.title)
-                    .value("name", &one.name),
+                    .value("title", &exercise.title)
+                    .value("name", &exercise.name),
             );
-            for (index, case) in one.variations.iter().enumerate() {
-                let asked = message("teaching-variation").value("number", case.variation);
+            for (index, case) in exercise.variations.iter().enumerate() {
+                let prompt = message("teaching-variation").value("number", case.variation);
                 self.add(
                     "",
-                    &asked
+                    &prompt
                         .value("situation", &case.situation)
                         .value("question", &case.question),
                 );
@@ -170,7 +170,7 @@ impl Writer {
                     markdown_cell(&case.answer),
                     markdown_cell(why.trim())
                 ));
-                if one
+                if exercise
                     .variations
                     .get(index + 1)
                     .is_none_or(|next| next.rule != case.rule)

@@ -1,4 +1,4 @@
-//! From a place in a filled-in template back to the TOML string that holds the template.
+//! Maps a position in a rendered template back to the TOML string that holds the template.
 //!
 //! Loops and conditions shift lines, so the template is filled in once more with a marker before
 //! each word. A marker holds the word's offset in the file.
@@ -8,7 +8,7 @@ use quorate_core::scenario::error::{Origin, Place};
 use std::fmt::Write;
 use std::ops::Range;
 
-/// Stands on both sides of an offset. It is a private-use character.
+/// The private-use character that delimits an offset.
 const MARK: char = '\u{e000}';
 const TAGS: [(&str, &str); 3] = [("{{", "}}"), ("{%", "%}"), ("{#", "#}")];
 
@@ -43,10 +43,10 @@ pub(super) fn line_of(string: &Item, line: usize) -> Origin {
     rest_of_line(string, content.start + before.map_or(0, |(at, _)| at + 1))
 }
 
-/// Where the text at `place` was written; the template's first line if that cannot be traced.
+/// Where the text at `location` was written; the template's first line if that cannot be traced.
 pub(super) fn origin(
     string: &Item,
-    place: &Place<'_>,
+    location: &Place<'_>,
     fill: &dyn Fn(&str) -> Option<String>,
 ) -> Origin {
     let marked = marked(string).parse::<toml::Value>().ok();
@@ -60,7 +60,7 @@ pub(super) fn origin(
                 '\n' => (line + 1, 1),
                 _ => (line, column + 1),
             });
-        } else if position <= (place.line, place.column) {
+        } else if position <= (location.line, location.column) {
             start = piece.parse::<u32>().map_or(start, |offset| offset as usize);
         }
     }

@@ -10,9 +10,9 @@ use std::time::Duration;
 /// The longest request line with its headers.
 const MAX_HEAD_BYTES: u64 = 64 << 10;
 const MAX_HEADERS: usize = 100;
-/// The longest question; a scenario is much shorter.
+/// The longest request body; a scenario is much shorter.
 const MAX_BODY_BYTES: u64 = 4 << 20;
-/// A client that sends or takes nothing for this long is given up.
+/// The read and write timeout of a connection.
 const PATIENCE: Duration = Duration::from_secs(30);
 /// How often a long answer checks that the page still waits for it.
 const CHECK: Duration = Duration::from_millis(50);
@@ -43,11 +43,11 @@ impl Response {
 
 impl Request {
     pub fn header(&self, name: &str) -> Option<&str> {
-        let found = self
+        let header = self
             .headers
             .iter()
-            .find(|one| one.0.eq_ignore_ascii_case(name));
-        found.map(|(_, value)| value.as_str())
+            .find(|pair| pair.0.eq_ignore_ascii_case(name));
+        header.map(|(_, value)| value.as_str())
     }
 
     fn read(stream: &mut impl BufRead) -> io::Result<Result<Request, Response>> {
@@ -66,10 +66,10 @@ impl Request {
             }
             _ => return refuse("400 Bad Request", "this is no HTTP request"),
         }
-        let header = |one: &httparse::Header<'_>| {
+        let header = |field: &httparse::Header<'_>| {
             (
-                one.name.to_owned(),
-                String::from_utf8_lossy(one.value).into(),
+                field.name.to_owned(),
+                String::from_utf8_lossy(field.value).into(),
             )
         };
         let mut request = Request {
@@ -146,12 +146,12 @@ pub(super) fn exchange(
         Err(refusal) => refusal,
     };
     let length = body.len().to_string();
-    let own = [
+    let standard = [
         ("Content-Type", content_type),
         ("Content-Length", &length),
         ("Connection", "close"),
     ];
-    let lines = own
+    let lines = standard
         .iter()
         .chain(headers)
         .map(|(name, value)| format!("{name}: {value}\r\n"));

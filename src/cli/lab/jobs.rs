@@ -9,7 +9,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 pub(super) struct Jobs(Mutex<BTreeMap<String, f64>>);
 
 impl Jobs {
-    /// Follows some work, which `caller` can cancel.
+    /// Runs `work` and tracks its progress under `name`. `caller` can cancel it.
     pub fn run(
         &self,
         name: &str,

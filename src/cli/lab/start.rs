@@ -63,7 +63,8 @@ impl Start {
         Ok((name, scenarios))
     }
 
-    /// The same for a scenario. An invalid one is opened too, since the page shows the error.
+    /// Returns the name in requests, and the text. An invalid scenario opens too, to show its
+    /// error.
     fn scenario(&mut self, path: &Path, source: &Source) -> (String, Vec<String>) {
         if let Err(error) = Design::load(source.clone(), &DesignOptions::default()) {
             say::warning(format_args!("{}: {error}", source.name()));

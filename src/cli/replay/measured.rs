@@ -97,7 +97,7 @@ pub(super) fn compare(
         .diagnostics
         .iter()
         .chain(&result.comparison.undecided_because))
-    .filter(|one| !one.is_about_input() && (!is_text || one.severity == Severity::Note))
+    .filter(|note| !note.is_about_input() && (!is_text || note.severity == Severity::Note))
     .for_each(say::diagnostic);
     if let Some(folder) = folder {
         folder.text("measured.json", &output::json(&result))?;

@@ -29,7 +29,7 @@ pub(super) fn today() -> Result<String, String> {
     in_days(0)
 }
 
-/// The date so many days after [`today`].
+/// The date `days` after [`today`].
 pub(in crate::cli) fn in_days(days: u64) -> Result<String, String> {
     let fixed = std::env::var("SOURCE_DATE_EPOCH").unwrap_or_default();
     let now = || SystemTime::now().duration_since(UNIX_EPOCH).ok();
@@ -45,7 +45,7 @@ pub(in crate::cli) fn in_days(days: u64) -> Result<String, String> {
         .ok_or_else(invalid)
 }
 
-/// The date so many days after another, from 1970 on.
+/// The date `days` after `date`, which must be in 1970 or later.
 pub(in crate::cli) fn after(date: &str, days: u64) -> Option<String> {
     let parts: Option<Vec<u64>> = date.split('-').map(|part| part.parse().ok()).collect();
     let &[year @ 1970..=LAST_YEAR, month @ 1..=12, day @ 1..=31] = parts.as_deref()? else {

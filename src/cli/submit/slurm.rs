@@ -22,7 +22,7 @@ pub(super) struct SbatchOption {
 impl SbatchOption {
     /// The options in some arguments, each of which may hold several: `--time=1:00 -p long`.
     pub fn all(arguments: &[String]) -> Result<Vec<SbatchOption>, Failure> {
-        let mut found = Vec::new();
+        let mut options = Vec::new();
         for argument in arguments {
             let mut rest = argument.trim();
             if !begins_option(rest) || rest.contains(char::is_control) {
@@ -33,11 +33,11 @@ impl SbatchOption {
             }
             while !rest.is_empty() {
                 let (option, after) = SbatchOption::first(rest);
-                found.push(option);
+                options.push(option);
                 rest = after.trim_start();
             }
         }
-        Ok(found)
+        Ok(options)
     }
 
     /// The option with which a text begins, and the rest.
@@ -80,7 +80,9 @@ fn value(text: &str) -> (Option<&str>, &str) {
     let ends =
         |rest: &str| rest.is_empty() || rest.starts_with(' ') && begins_option(rest.trim_start());
     for quote in ['"', '\''] {
-        let quoted = text.strip_prefix(quote).and_then(|t| t.split_once(quote));
+        let quoted = text
+            .strip_prefix(quote)
+            .and_then(|tail| tail.split_once(quote));
         if let Some((value, rest)) = quoted.filter(|(_, rest)| ends(rest)) {
             return (Some(value), rest);
         }
@@ -90,7 +92,7 @@ fn value(text: &str) -> (Option<&str>, &str) {
     (Some(&text[..end]), &text[end..])
 }
 
-/// As it stands behind `#SBATCH`, where spaces separate, `#` begins a comment and `\` escapes.
+/// The syntax of an `#SBATCH` line, where spaces separate, `#` begins a comment and `\` escapes.
 impl fmt::Display for SbatchOption {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = &self.name;
@@ -124,7 +126,7 @@ pub(super) fn check_array_size(tasks: u16, given: Option<u32>) -> Result<(), Fai
     }
     let advice = match size.saturating_sub(1) {
         0 => "job arrays are turned off, so submit `quorate study --shard K/N` yourself".to_owned(),
-        most => format!("use --tasks {most} or fewer"),
+        max => format!("use --tasks {max} or fewer"),
     };
     Err(format!("--tasks {tasks} does not fit MaxArraySize = {size} ({source}): {advice}").into())
 }
@@ -140,7 +142,7 @@ fn configured_array_size() -> Option<u32> {
     shown.lines().find_map(size)
 }
 
-/// Hands a script to sbatch; the number of the job.
+/// Submits a script, and returns the job id.
 pub(super) fn sbatch(script: &str, options: &[&str]) -> Result<String, Failure> {
     let failed =
         |error: std::io::Error| format!("sbatch cannot be run: {error}; --dry-run shows the jobs");
@@ -155,10 +157,15 @@ pub(super) fn sbatch(script: &str, options: &[&str]) -> Result<String, Failure> 
         stdin.write_all(script.as_bytes()).map_err(failed)?;
     }
     let done = child.wait_with_output().map_err(failed)?;
-    let said = String::from_utf8_lossy(&done.stdout);
+    let stdout = String::from_utf8_lossy(&done.stdout);
     match done.status.success() {
-        // `NUMBER;CLUSTER` where there are several.
-        true => Ok(said.trim().split(';').next().unwrap_or_default().to_owned()),
+        // With several clusters, sbatch prints `NUMBER;CLUSTER`.
+        true => Ok(stdout
+            .trim()
+            .split(';')
+            .next()
+            .unwrap_or_default()
+            .to_owned()),
         false => Err("sbatch rejected the job".to_owned().into()),
     }
 }
