@@ -38,20 +38,20 @@ pub(super) const NEAR_NINES: f64 = 0.5;
 pub enum Answer {
     /// `up`, `degraded`, `read_only` or `down`.
     State(String),
-    /// All of these, and no other.
+    /// Exactly this set of nodes.
     Nodes(BTreeSet<String>),
     Number(usize),
-    /// Anything between these.
+    /// Any duration in this range.
     Seconds {
         low: f64,
         high: f64,
     },
-    /// Any of these; none: nobody.
+    /// Any of these nodes; if the set is empty, "nobody".
     Next(BTreeSet<String>),
     Nines(f64),
 }
 
-/// What playing a task has shown.
+/// The result of simulating a task.
 pub struct Solution {
     pub answer: Answer,
     /// What happened, line by line.
@@ -69,7 +69,7 @@ pub(super) enum Flaw {
 
 /// Everything that the simulation of a task shows.
 pub(super) struct Findings {
-    /// Of the first run, which the timeline and the board show.
+    /// The solution of the first run, which the timeline and the board show.
     pub solution: Solution,
     /// The answers of other runs, where they differ.
     pub by_chance: Vec<Answer>,
@@ -78,7 +78,7 @@ pub(super) struct Findings {
     pub flaw: Option<Flaw>,
     /// The moment of the first run that the question is about.
     pub at_s: f64,
-    /// Of a question about nines, with the main cause of downtime.
+    /// For a question about nines: the estimate, and the main cause of downtime.
     pub unavailability: Option<(Estimate, Option<String>)>,
     pub warnings: Vec<Diagnostic>,
 }
@@ -140,8 +140,8 @@ pub(super) fn simulate(
         _ => faults::script(SCRIPT, &task.faults)?,
     };
     let service = service(&task.ask);
-    let known = &design.scenario().services;
-    if let Some(name) = service.filter(|name| known.iter().all(|one| one.name != *name)) {
+    let services = &design.scenario().services;
+    if let Some(name) = service.filter(|name| services.iter().all(|spec| spec.name != *name)) {
         return Err(unknown("service", name));
     }
     let stage = Stage {
@@ -232,7 +232,7 @@ impl Stage<'_> {
         let is_nines = matches!(ask, Ask::Nines { .. });
         let replay = self.replay(&self.script, if is_nines { 1 } else { RUNS })?;
         let runs = &replay.timelines;
-        let mut found = match ask {
+        let mut findings = match ask {
             Ask::Nines { service } => return self.nines(service, language),
             Ask::State { service } => at_end(runs, &|run| {
                 Ok(Answer::State(state(run, service)?.to_owned()))
@@ -252,9 +252,9 @@ impl Stage<'_> {
             let line = message("exercise-warning").value("warning", said(warning, language));
             timeline += &folded(&(said(&line, language) + "\n"));
         }
-        found.solution.timeline = timeline;
-        found.warnings = replay.diagnostics;
-        Ok(found)
+        findings.solution.timeline = timeline;
+        findings.warnings = replay.diagnostics;
+        Ok(findings)
     }
 
     fn nines(&self, service: &str, language: Language) -> Result<Findings, TaskError> {
@@ -264,13 +264,14 @@ impl Stage<'_> {
         let result = run.outcome.service(service);
         let result = result.ok_or_else(|| unknown("service", service))?;
         let answer = Answer::Nines(nines(result.unavailability.estimate));
-        let mut found = Findings::of(answer, self.script.until.seconds());
-        found.unavailability = Some((result.unavailability, main_cause(&result.causes, language)));
-        found.warnings = run.outcome.diagnostics;
-        found
+        let mut findings = Findings::of(answer, self.script.until.seconds());
+        findings.unavailability =
+            Some((result.unavailability, main_cause(&result.causes, language)));
+        findings.warnings = run.outcome.diagnostics;
+        findings
             .warnings
-            .retain(|one| one.severity == Severity::Warning);
-        Ok(found)
+            .retain(|note| note.severity == Severity::Warning);
+        Ok(findings)
     }
 
     /// A question may name a signal of gray failures that the script of this variation lacks.
@@ -324,14 +325,14 @@ impl Stage<'_> {
                 };
             }
         }
-        let mut found = at_end(runs, &|run| {
+        let mut findings = at_end(runs, &|run| {
             Ok(Answer::Next(fatal[run.replication() as usize].clone()))
         })?;
-        found.flaw = ends_in(runs, service, "down").then_some(Flaw::AlreadyDown);
+        findings.flaw = ends_in(runs, service, "down").then_some(Flaw::AlreadyDown);
         if !read_only.is_empty() {
-            found.with_read_only = Some(Answer::Next(&read_only | &fatal[0]));
+            findings.with_read_only = Some(Answer::Next(&read_only | &fatal[0]));
         }
-        Ok(found)
+        Ok(findings)
     }
 }
 
@@ -345,14 +346,14 @@ fn at_end(
     runs: &[Timeline],
     answer: &dyn Fn(&Timeline) -> Result<Answer, TaskError>,
 ) -> Result<Findings, TaskError> {
-    let mut found = Findings::of(answer(&runs[0])?, runs[0].until_s());
+    let mut findings = Findings::of(answer(&runs[0])?, runs[0].until_s());
     for run in runs {
         let other = answer(run)?;
-        if other != found.solution.answer && !found.by_chance.contains(&other) {
-            found.by_chance.push(other);
+        if other != findings.solution.answer && !findings.by_chance.contains(&other) {
+            findings.by_chance.push(other);
         }
     }
-    Ok(found)
+    Ok(findings)
 }
 
 fn range(runs: &[Timeline], seconds: &dyn Fn(&Timeline) -> f64) -> Answer {
@@ -371,16 +372,16 @@ fn outage(runs: &[Timeline], service: &str) -> Findings {
     let stopped = ["down", "read_only"];
     let down = range(runs, &|run| longest(run, service, &["down"]).0);
     let either = range(runs, &|run| longest(run, service, &stopped).0);
-    let mut found = Findings::of(down, longest(&runs[0], service, &stopped).1);
-    for (last, answer) in [("read_only", &either), ("down", &found.solution.answer)] {
+    let mut findings = Findings::of(down, longest(&runs[0], service, &stopped).1);
+    for (last, answer) in [("read_only", &either), ("down", &findings.solution.answer)] {
         if let Answer::Seconds { low, .. } = answer
             && ends_in(runs, service, last)
         {
-            found.flaw = Some(Flaw::Unfinished { least_s: *low });
+            findings.flaw = Some(Flaw::Unfinished { least_s: *low });
         }
     }
-    found.with_read_only = (either != found.solution.answer).then_some(either);
-    found
+    findings.with_read_only = (either != findings.solution.answer).then_some(either);
+    findings
 }
 
 fn lost_writes(runs: &[Timeline], protocol: &str) -> Result<Findings, TaskError> {
@@ -391,25 +392,25 @@ fn lost_writes(runs: &[Timeline], protocol: &str) -> Result<Findings, TaskError>
         ));
     }
     let lost = range(runs, &|run| {
-        let own = run.losses().iter().filter(|(name, _)| name == protocol);
-        let losses = own.flat_map(|(_, losses)| losses);
+        let matching = run.losses().iter().filter(|(name, _)| name == protocol);
+        let losses = matching.flat_map(|(_, losses)| losses);
         losses.fold(0.0, |sum, loss| sum + loss.lost.seconds())
     });
     Ok(Findings::of(lost, runs[0].until_s()))
 }
 
 /// The last state of a service.
-fn state<'a>(shown: &'a Timeline, wanted: &str) -> Result<&'a str, TaskError> {
-    let states = shown.events().filter_map(|(_, event)| match event {
+fn state<'a>(run: &'a Timeline, wanted: &str) -> Result<&'a str, TaskError> {
+    let states = run.events().filter_map(|(_, event)| match event {
         Event::Service(name, state, _) if name == wanted => Some(*state),
         _ => None,
     });
     states.last().ok_or_else(|| unknown("service", wanted))
 }
 
-/// Who has a signal at last.
-fn who(shown: &Timeline, wanted: &str) -> Result<BTreeSet<String>, TaskError> {
-    let sets = shown.events().filter_map(|(_, event)| match event {
+/// The nodes that have a signal at the end of a run.
+fn who(run: &Timeline, wanted: &str) -> Result<BTreeSet<String>, TaskError> {
+    let sets = run.events().filter_map(|(_, event)| match event {
         Event::Signal(name, nodes) if name == wanted => Some(nodes),
         _ => None,
     });
@@ -437,34 +438,36 @@ pub(super) fn near_nines(low: f64, high: f64) -> RangeInclusive<f64> {
 
 /// The guesses that are close enough to the length of an outage.
 pub(super) fn near_seconds(low: f64, high: f64) -> RangeInclusive<f64> {
-    let room = |right: f64| (NEAR * right).max(1.0);
-    low - room(low)..=high + room(high)
+    let margin = |right: f64| (NEAR * right).max(1.0);
+    low - margin(low)..=high + margin(high)
 }
 
 impl Answer {
-    /// Is this right? None if it cannot be understood.
-    pub fn is(&self, said: &str) -> Option<bool> {
+    /// Whether a student's answer is correct; `None` if it cannot be parsed.
+    pub fn is(&self, text: &str) -> Option<bool> {
         let lower = |names: &BTreeSet<String>| -> BTreeSet<String> {
             names.iter().map(|name| name.to_lowercase()).collect()
         };
         Some(match self {
-            Answer::State(right) => match reply::state(said)? {
+            Answer::State(right) => match reply::state(text)? {
                 // A degraded service meets its `up` condition.
                 "yes" | "up" => right == "up" || right == "degraded",
                 "no" => right == "down" || right == "read_only",
                 state => state == right,
             },
-            Answer::Nodes(right) => reply::names(said)? == lower(right),
+            Answer::Nodes(right) => reply::names(text)? == lower(right),
             Answer::Next(right) => {
-                let names = reply::names(said)?;
+                let names = reply::names(text)?;
                 names.is_empty() == right.is_empty() && names.is_subset(&lower(right))
             }
-            Answer::Number(right) => reply::count(said)? == *right,
+            Answer::Number(right) => reply::count(text)? == *right,
             Answer::Seconds { low, high } => {
                 let near = near_seconds(*low, *high);
-                reply::seconds(said)?.iter().any(|one| near.contains(one))
+                reply::seconds(text)?
+                    .iter()
+                    .any(|guess| near.contains(guess))
             }
-            Answer::Nines(right) => near_nines(*right, *right).contains(&reply::nines(said)?),
+            Answer::Nines(right) => near_nines(*right, *right).contains(&reply::nines(text)?),
         })
     }
 }

@@ -1,5 +1,5 @@
-//! What stands on the bench: a cluster with the names and words that are needed to draw it, and what
-//! becomes of it under a fault script.
+//! A cluster that the lab has loaded: its description for drawing, and its simulation under a fault
+//! script.
 
 use super::devices;
 use super::diagnostics;
@@ -22,7 +22,7 @@ use serde_json::{Map, Value, json};
 #[derive(Clone, Debug, Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
 pub enum Subject {
-    /// A template or a stack of `quorate new`, with so many machines.
+    /// A template or a stack of `quorate new`, with a number of nodes.
     Template {
         template: String,
         nodes: Option<u16>,
@@ -31,7 +31,7 @@ pub enum Subject {
     Design { design: String },
     /// The cluster of an exercise.
     Exercise { exercise: String, variation: usize },
-    /// A scenario that somebody has written.
+    /// The text of a user's scenario.
     Text { text: String, name: String },
 }
 
@@ -47,7 +47,7 @@ impl Bench {
         Bench::load(subject, Vec::new(), None)
     }
 
-    /// The same with overrides, and with the file that the lab was started with.
+    /// [`Bench::open`] with overrides, and with the file that the lab was started with.
     pub(super) fn load(
         subject: &Subject,
         set: Vec<(String, String)>,
@@ -58,8 +58,8 @@ impl Bench {
                 (template.clone(), rendered(template, *nodes, NO_PROFILE)?)
             }
             Subject::Design { design } => {
-                let own = opened.filter(|opened| opened.name == *design);
-                let text = own
+                let user_file = opened.filter(|opened| opened.name == *design);
+                let text = user_file
                     .map(|opened| opened.text.as_str())
                     .or(library::shipped(design));
                 let text =
@@ -83,7 +83,7 @@ impl Bench {
         })
     }
 
-    /// The same cluster with a day that begins at its busiest hour, and the override that does that.
+    /// Shifts the daily profile to begin at the busiest hour. Also returns the override for that.
     pub(super) fn at_busiest_hour(mut self) -> (Bench, Option<String>) {
         let shifted = load::busiest_hour_first(self.scenario()).and_then(|(path, weights)| {
             Some((
@@ -142,21 +142,21 @@ impl Bench {
             language.waits(),
         )?;
         let faults = playback.faults.iter().map(|words| language.fault(words));
-        let mut played = json!({
+        let mut response = json!({
             "until_s": playback.until_s,
             "faults": faults.collect::<Vec<_>>(),
         });
-        // `json!` would copy them.
-        played["frames"] = Value::Array(playback.frames);
-        played["waits"] = Value::Array(playback.waits);
+        // Moved in afterwards, because `json!` would copy these arrays.
+        response["frames"] = Value::Array(playback.frames);
+        response["waits"] = Value::Array(playback.waits);
         if let Some(load) = playback.load {
-            played["load"] = load;
+            response["load"] = load;
         }
         if !scenario.gray.faults.is_empty() {
-            played["gray"] = scenario.gray.faults.iter().map(gray::describe).collect();
-            played["diagnostics"] = diagnostics::with_texts(&scenario.script_warnings());
+            response["gray"] = scenario.gray.faults.iter().map(gray::describe).collect();
+            response["diagnostics"] = diagnostics::with_texts(&scenario.script_warnings());
         }
-        Ok(played)
+        Ok(response)
     }
 
     /// Everything that is needed to draw the cluster.
@@ -184,20 +184,20 @@ impl Bench {
             }
         }
         let of_scenario = scenario.declared_processes().iter();
-        let of_scenario = of_scenario.map(|one| json!({ "name": one.name, "nodes": one.nodes }));
-        let components = scenario.components.iter().map(|one| {
-            let kind = match one.kind {
+        let of_scenario = of_scenario.map(|spec| json!({ "name": spec.name, "nodes": spec.nodes }));
+        let components = scenario.components.iter().map(|part| {
+            let kind = match part.kind {
                 ComponentKind::Power => "power",
                 ComponentKind::Switch => "switch",
                 ComponentKind::Site => "site",
             };
-            json!({ "name": one.name, "kind": kind, "nodes": one.nodes })
+            json!({ "name": part.name, "kind": kind, "nodes": part.nodes })
         });
         let services = scenario.services.iter();
-        let services = services.map(|one| {
+        let services = services.map(|spec| {
             json!({
-                "name": one.name, "label": language.service(scenario, &one.name),
-                "needs": one.up_origin.written().trim_matches('"'),
+                "name": spec.name, "label": language.service(scenario, &spec.name),
+                "needs": spec.up_origin.written().trim_matches('"'),
             })
         });
         let mut notes = self.design.diagnostics().to_vec();
@@ -240,14 +240,14 @@ impl Subject {
 }
 
 fn rendered(name: &str, nodes: Option<u16>, profile: &str) -> Result<String, Failed> {
-    let (least, most) = Template::named(name).map_or((1, u16::MAX), |one| one.range);
+    let (min, max) = Template::named(name).map_or((1, u16::MAX), |template| template.range);
     // A page must not make the program look for a file.
     if profile != NO_PROFILE && library::profile(profile).is_none() {
         return Err(Failed::says(format!("there is no profile {profile}")));
     }
     let options = NewOptions {
         template: name.to_owned(),
-        nodes: nodes.map(|nodes| nodes.clamp(least, most)),
+        nodes: nodes.map(|nodes| nodes.clamp(min, max)),
         profile: Some(profile.to_owned()),
         ..NewOptions::default()
     };

@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 /// Each diagnostic with its text in both languages, so that a result that the page keeps follows
 /// a change of language.
 pub(super) fn with_texts(diagnostics: &[Diagnostic]) -> Value {
-    let with_text = |one: &Diagnostic| {
-        let text = |language| one.text(Wording::neutral(language));
-        let mut json = rounded_json(json!(one));
+    let with_text = |diagnostic: &Diagnostic| {
+        let text = |language| diagnostic.text(Wording::neutral(language));
+        let mut json = rounded_json(json!(diagnostic));
         json["text"] = json!({ "en": text(Language::English), "ko": text(Language::Korean) });
         json
     };

@@ -1,5 +1,5 @@
-//! Exercises as they are written: texts, a cluster, a fault script, a question, and numbers that differ
-//! from one variation to the next. What is right is nowhere in them: the engine finds it out.
+//! The format of exercise files: texts, a cluster, a fault script, a question, and numbers for each
+//! variation. The files hold no answers; those come from simulation.
 
 use include_dir::{Dir, include_dir};
 use minijinja::value::Serde;
@@ -9,7 +9,7 @@ use quorate_core::sort::Sort;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Those that come with the program.
+/// The built-in exercises.
 static EXERCISES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/exercises");
 /// Template instructions for one text, so that a runaway loop ends with an error.
 const MAX_FUEL: u64 = 1_000_000;
@@ -23,14 +23,14 @@ pub struct Text {
 }
 
 impl Text {
-    /// In this language; in English where it is in no other.
+    /// The text in this language, falling back to English.
     pub fn in_language(&self, language: &str) -> &str {
         let korean = self.ko.as_ref().filter(|_| language == "ko");
         korean.unwrap_or(&self.en)
     }
 }
 
-/// What is asked.
+/// The kind of question.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(tag = "what", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Ask {
@@ -38,7 +38,7 @@ pub enum Ask {
     State { service: String },
     /// Which nodes have the signal at the end of the script?
     Nodes { signal: String },
-    /// How many nodes have it?
+    /// How many nodes have the signal at the end of the script?
     Number { signal: String },
     /// How long is the service down? For `PROTOCOL.lost_seconds`: how many seconds of writes are lost?
     Seconds { service: String },
@@ -53,7 +53,7 @@ pub enum Ask {
 #[serde(deny_unknown_fields)]
 pub struct Exercise {
     schema: u32,
-    /// Where it stands in the course.
+    /// The position in the course.
     pub lesson: u32,
     title: Text,
     situation: Text,
@@ -87,13 +87,13 @@ pub struct Task {
     pub rule: String,
     /// The text of the scenario.
     pub scenario: String,
-    /// The text of the fault script; empty where chance decides.
+    /// The text of the fault script; empty if failures are random.
     pub faults: String,
     pub ask: Ask,
 }
 
 impl Exercise {
-    /// Reads one.
+    /// Parses and validates an exercise. Errors refer to it as `file`.
     pub fn read(file: &str, text: &str) -> Result<Exercise, String> {
         let exercise: Exercise =
             toml::from_str(text).map_err(|error| format!("{file}: {error}"))?;
@@ -148,7 +148,7 @@ impl Exercise {
         self.numbers.values().map(Vec::len).max().unwrap_or(1)
     }
 
-    /// What it is called.
+    /// The title in a language.
     pub fn title(&self, language: &str) -> String {
         self.title.in_language(language).to_owned()
     }
@@ -173,7 +173,7 @@ impl Exercise {
         environment.render_str(text, numbers)
     }
 
-    /// One variation, counted from 1; beyond the last they begin again.
+    /// Renders one variation, counted from 1. Numbers beyond the last wrap around.
     pub fn task(&self, variation: usize, language: &str) -> Result<Task, String> {
         let render = |text: &str| {
             let filled = self.fill(text, variation);
@@ -199,7 +199,7 @@ pub(crate) fn shipped_text(name: &str) -> Option<&'static str> {
     EXERCISES.get_file(format!("{name}.toml"))?.contents_utf8()
 }
 
-/// The exercise of this name that comes with the program.
+/// The built-in exercise of this name.
 pub fn named(name: &str) -> Result<Exercise, String> {
     let text = shipped_text(name);
     Exercise::read(
@@ -208,15 +208,15 @@ pub fn named(name: &str) -> Result<Exercise, String> {
     )
 }
 
-/// The exercises that come with the program, by name, in the order of the course.
+/// The built-in exercises with their names, in the order of the course.
 pub fn shipped() -> Result<Vec<(&'static str, Exercise)>, String> {
-    let mut found = Vec::new();
+    let mut exercises = Vec::new();
     for file in EXERCISES.files() {
         let name = file.path().file_stem().and_then(|name| name.to_str());
         if let (Some(name), Some(text)) = (name, file.contents_utf8()) {
-            found.push((name, Exercise::read(name, text)?));
+            exercises.push((name, Exercise::read(name, text)?));
         }
     }
-    found.order_by_key(|(name, exercise)| (exercise.lesson, *name));
-    Ok(found)
+    exercises.order_by_key(|(name, exercise)| (exercise.lesson, *name));
+    Ok(exercises)
 }

@@ -1,4 +1,4 @@
-//! Why a question of the lab has no answer, with the place in the scenario where there is one.
+//! The error of a lab request, with its location in the scenario if it has one.
 
 use super::answer::TaskError;
 use crate::api;
@@ -8,17 +8,17 @@ use quorate_runner::runner::RunError;
 use quorate_runner::sandbox::SandboxError;
 use serde_json::{Value, json};
 
-/// Why there is no answer.
+/// An error in the JSON form that the page receives.
 #[derive(Debug)]
 pub struct Failed(Value);
 
 impl Failed {
-    /// As it stands in the answer.
+    /// The `error` object of the response.
     pub fn told(self) -> Value {
         self.0
     }
 
-    /// In a sentence.
+    /// An error with only a message.
     pub fn says(message: impl Into<String>) -> Failed {
         Failed(json!({ "message": message.into() }))
     }

@@ -16,7 +16,7 @@ use std::ops::RangeInclusive;
 /// An answer that is offered.
 #[derive(Serialize)]
 pub(crate) struct Choice {
-    /// What is graded and saved, in every language.
+    /// The language-independent value that is graded and saved.
     pub(super) said: String,
     label: String,
 }
@@ -45,14 +45,18 @@ impl Form {
         let service = scenario
             .services
             .iter()
-            .find(|one| Some(one.name.as_str()) == name);
-        let has_read_only = service.is_some_and(|one| one.read_only.is_some());
-        let can_degrade = service.is_some_and(|one| one.success.is_some());
-        let nodes: Vec<String> = scenario.nodes.iter().map(|one| one.name.clone()).collect();
+            .find(|spec| Some(spec.name.as_str()) == name);
+        let has_read_only = service.is_some_and(|spec| spec.read_only.is_some());
+        let can_degrade = service.is_some_and(|spec| spec.success.is_some());
+        let nodes: Vec<String> = scenario
+            .nodes
+            .iter()
+            .map(|node| node.name.clone())
+            .collect();
         let mut choices = Vec::new();
-        let mut offer = |said: &str, label: String| {
+        let mut offer = |value: &str, label: String| {
             choices.push(Choice {
-                said: said.to_owned(),
+                said: value.to_owned(),
                 label,
             });
         };
@@ -86,7 +90,7 @@ impl Form {
             Ask::Seconds { .. } => message("exercise-give-seconds").value("near", NEAR),
             Ask::Nines { .. } => message("exercise-give-nines").value("near", NEAR_NINES),
         };
-        let labels: Vec<String> = choices.iter().map(|one| one.label.clone()).collect();
+        let labels: Vec<String> = choices.iter().map(|item| item.label.clone()).collect();
         let mut help = said(&help.value("answers", labels), language);
         if !exercise.mistakes.is_empty() {
             help = format!(
@@ -134,20 +138,22 @@ impl Key {
             .task(variation, language.code())
             .map_err(TaskError::Play)?;
         let design = answer::design(&task, files)?;
-        let mut found = answer::simulate(&task, &design, progress, language)?;
-        if let Some(flaw) = found.flaw {
+        let mut findings = answer::simulate(&task, &design, progress, language)?;
+        if let Some(flaw) = findings.flaw {
             let warning = match flaw {
                 Flaw::Unfinished { .. } => Diagnostic::warning("exercise-unfinished-outage"),
                 Flaw::AlreadyDown => Diagnostic::warning("exercise-already-down"),
             };
-            found.warnings.push(warning.value("variation", variation));
+            findings
+                .warnings
+                .push(warning.value("variation", variation));
         }
         Ok(Key {
             form: Form::of(exercise, &task.ask, design.scenario(), language),
             mistakes: exercise.mistakes(variation).map_err(TaskError::Play)?,
             task,
-            warnings: std::mem::take(&mut found.warnings),
-            found,
+            warnings: std::mem::take(&mut findings.warnings),
+            found: findings,
             language,
         })
     }
@@ -173,8 +179,8 @@ impl Key {
             )]);
         }
         let mut times = Vec::new();
-        for one in self.answers().chain(&self.found.with_read_only) {
-            let Answer::Seconds { low, high } = *one else {
+        for accepted in self.answers().chain(&self.found.with_read_only) {
+            let Answer::Seconds { low, high } = *accepted else {
                 return None;
             };
             times.push((low, high));
@@ -200,18 +206,19 @@ impl Key {
         low: f64,
         high: f64,
     ) -> RangeInclusive<f64> {
-        let below = self.mistakes.iter().filter(|one| **one < low);
-        let above = self.mistakes.iter().filter(|one| **one > high);
+        let below = self.mistakes.iter().filter(|mistake| **mistake < low);
+        let above = self.mistakes.iter().filter(|mistake| **mistake > high);
         let start = below
-            .map(|one| one.midpoint(low))
+            .map(|mistake| mistake.midpoint(low))
             .fold(*near.start(), f64::max);
         start
             ..=above
-                .map(|one| one.midpoint(high))
+                .map(|mistake| mistake.midpoint(high))
                 .fold(*near.end(), f64::min)
     }
 
-    /// Is this a true answer? `None` if it is no answer to the question, which costs no attempt.
+    /// Whether `text` is correct. `None` if it does not answer the question, which costs no
+    /// attempt.
     pub fn accepts(&self, text: &str) -> Option<bool> {
         if let Some(ranges) = self.ranges() {
             let readings = match self.found.flaw {
@@ -222,7 +229,7 @@ impl Key {
             return Some(
                 ranges
                     .iter()
-                    .any(|range| readings.iter().any(|one| range.contains(one))),
+                    .any(|range| readings.iter().any(|value| range.contains(value))),
             );
         }
         let nodes = &self.form.nodes;

@@ -31,11 +31,11 @@ pub struct Language {
     waits: WaitWords,
 }
 
-/// A few words on a machine, and how they look: `good`, `bad`, `busy` or `plain`.
+/// A status label on a machine.
 pub struct Label {
-    /// How they look.
+    /// The style: `good`, `bad`, `busy` or `plain`.
     pub tone: String,
-    /// The words.
+    /// The text.
     pub says: String,
 }
 
@@ -73,12 +73,12 @@ impl Language {
         conditions::infer(cause).get(self.of_texts()).to_owned()
     }
 
-    /// What is waited for while a timer runs.
+    /// The descriptions of what a service waits for while a timer runs.
     pub fn waits(&self) -> &WaitWords {
         &self.waits
     }
 
-    /// What a template or a shipped design is.
+    /// The description of a template or a shipped design.
     pub fn design(&self, name: &str, english: &str) -> String {
         if !self.is_korean {
             return english.to_owned();
@@ -90,26 +90,29 @@ impl Language {
 
     /// The description of a scenario, translated if it is that of a template or a shipped design.
     pub(super) fn description(&self, english: &str) -> String {
-        let template = TEMPLATES.iter().find(|one| one.about == english);
+        let template = TEMPLATES.iter().find(|entry| entry.about == english);
         let mut designs = library::shipped_names().into_iter();
         let design = designs.find(|name| library::description(name) == Some(english));
         self.design(
-            template.map(|one| one.name).or(design).unwrap_or_default(),
+            template
+                .map(|entry| entry.name)
+                .or(design)
+                .unwrap_or_default(),
             english,
         )
     }
 
-    /// What a machine says of itself while it is in a signal of such a protocol.
+    /// The label of a machine that has this signal of a protocol instance.
     pub fn label(&self, kind: &str, instance: &str, signal: &str) -> Option<Label> {
         let labels = &words::of(kind).signals;
-        let own = signal.strip_prefix(instance);
+        let local = signal.strip_prefix(instance);
         let hidden = &words::of(kind).hidden_signals;
-        let (key, about) = match own.and_then(|own| own.strip_prefix('.')) {
-            Some(own) if hidden.iter().any(|name| name == own) => return None,
+        let (key, about) = match local.and_then(|local| local.strip_prefix('.')) {
+            Some(local) if hidden.iter().any(|name| name == local) => return None,
             None => ("address".to_owned(), signal),
-            Some(own) if labels.contains_key(own) => (own.to_owned(), own),
-            Some(own) => match own.rsplit_once('.') {
-                None => ("resource".to_owned(), own),
+            Some(local) if labels.contains_key(local) => (local.to_owned(), local),
+            Some(local) => match local.rsplit_once('.') {
+                None => ("resource".to_owned(), local),
                 Some((about, what)) => (format!("resource.{what}"), about),
             },
         };
@@ -177,8 +180,8 @@ mod tests {
             text::reason(&reason, english.of_texts()),
             "2 of 4 votes is not a majority"
         );
-        let own = Reason::new("{} left", NodeSet::<1>::EMPTY).with([2]);
-        assert_eq!(text::reason(&own, korean().of_texts()), "2 left");
+        let local = Reason::new("{} left", NodeSet::<1>::EMPTY).with([2]);
+        assert_eq!(text::reason(&local, korean().of_texts()), "2 left");
     }
 
     #[test]
@@ -201,7 +204,7 @@ mod tests {
         assert!(words::common().faults.keys().eq(&keys), "{keys:?}");
         let designs = library::shipped_names().into_iter();
         let designs = designs.filter(|name| !name.starts_with("benchmarks/"));
-        for name in designs.chain(TEMPLATES.iter().map(|one| one.name)) {
+        for name in designs.chain(TEMPLATES.iter().map(|entry| entry.name)) {
             assert!(!korean.design(name, "").is_empty(), "no Korean for {name}");
         }
     }
@@ -215,8 +218,9 @@ mod tests {
             let hidden = &words.hidden_signals;
             for (prefix, meanings) in about.signals {
                 let is_level = |what: &str| {
-                    let says = meanings.iter().find(|(name, _)| *name == what);
-                    says.is_some_and(|(_, says)| says.contains("level(") && !says.contains("`NAME"))
+                    let meaning = meanings.iter().find(|(name, _)| *name == what);
+                    meaning
+                        .is_some_and(|(_, text)| text.contains("level(") && !text.contains("`NAME"))
                 };
                 for (what, _) in *meanings {
                     if hidden.iter().any(|name| name == what) || is_level(what) {

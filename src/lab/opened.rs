@@ -42,10 +42,10 @@ pub(super) struct Readable {
 impl Readable {
     /// Only the opened file gets the copies: another subject means other files by the same paths.
     pub fn by(name: &str, opened: Option<&Opened>) -> Readable {
-        let own = opened.filter(|opened| opened.name == name);
+        let user_file = opened.filter(|opened| opened.name == name);
         Readable {
             shipped: shipped_beside(name),
-            copies: own.map(|opened| opened.copies.clone()),
+            copies: user_file.map(|opened| opened.copies.clone()),
         }
     }
 }

@@ -13,10 +13,10 @@ use crate::api::NoProgress;
 use quorate_analysis::report::page::LANGUAGES;
 use serde_json::{Map, Value, json};
 
-/// The least time that the page plays, in seconds.
+/// The minimum length of a playback, in seconds.
 const PLAYED_S: f64 = 3600.0;
 
-/// By language and by the name of the file, each variation of these exercises.
+/// Precomputes each variation of these exercises, keyed by language and file name.
 pub(crate) fn recorded(files: &[(&str, &str)]) -> Result<Value, Failed> {
     let mut all = json!({});
     for code in LANGUAGES {
@@ -46,13 +46,13 @@ fn variation(
     // A typed number or a set of nodes changes only `correct`, which the page works out from `accepted`.
     let replies = match key.task.ask {
         Ask::State { .. } | Ask::Next { .. } => {
-            Vec::from_iter(key.form.choices.iter().map(|one| one.said.as_str()))
+            Vec::from_iter(key.form.choices.iter().map(|choice| choice.said.as_str()))
         }
         _ => vec![""],
     };
     let (mut graded, mut plays) = (Map::new(), Map::new());
-    for said in replies {
-        let verdict = quiz::graded(&key, said, key.accepts(said) == Some(true), language);
+    for reply in replies {
+        let verdict = quiz::graded(&key, reply, key.accepts(reply) == Some(true), language);
         let (faults, at_s) = (
             verdict["show"]["faults"].as_str(),
             verdict["show"]["at_s"].as_f64(),
@@ -69,7 +69,7 @@ fn variation(
                 );
             }
         }
-        graded.insert(said.to_owned(), verdict);
+        graded.insert(reply.to_owned(), verdict);
     }
     Ok(json!({
         "asked": quiz::ask(&quiz::Request::of_file(name, text, number), language, None)?,

@@ -44,8 +44,8 @@ impl Request {
             Some(text) => Exercise::read(&self.name, text)?,
             None => exercise::named(&self.name)?,
         };
-        let own = variation_of(self.student.trim(), exercise.variations());
-        Ok((exercise, self.variation.unwrap_or(own)))
+        let assigned = variation_of(self.student.trim(), exercise.variations());
+        Ok((exercise, self.variation.unwrap_or(assigned)))
     }
 }
 
@@ -77,20 +77,20 @@ pub(super) fn judge(
     language: &Language,
     opened: Option<&Opened>,
 ) -> Result<Value, Failed> {
-    let said = request.said.as_deref();
-    let said = said.ok_or_else(|| Failed::says("the request `answer` needs the field `said`"))?;
+    let text = request.said.as_deref();
+    let text = text.ok_or_else(|| Failed::says("the request `answer` needs the field `said`"))?;
     let (exercise, variation) = request.read()?;
     let (files, progress) = (Readable::by(&request.name, opened), NoProgress::default());
     let key = Key::find(&exercise, variation, &files, &progress, language.of_texts())?;
-    Ok(match key.accepts(said) {
-        Some(correct) => graded(&key, said, correct, language),
+    Ok(match key.accepts(text) {
+        Some(correct) => graded(&key, text, correct, language),
         None => json!({ "correct": null, "says": tell::not_understood(language.code()) }),
     })
 }
 
-pub(super) fn graded(key: &Key, said: &str, correct: bool, language: &Language) -> Value {
+pub(super) fn graded(key: &Key, text: &str, correct: bool, language: &Language) -> Value {
     let (mut faults, mut at_s) = (open_ended(&key.task.faults), key.found.at_s);
-    let lost = lost_node(key, said, correct);
+    let lost = lost_node(key, text, correct);
     if let Some(node) = lost {
         let nodes = json!([node]);
         let _ = writeln!(
@@ -102,7 +102,7 @@ pub(super) fn graded(key: &Key, said: &str, correct: bool, language: &Language) 
     json!({
         "correct": correct,
         "answer": tell::right(&key.solution().answer, language.code()),
-        "says": key.says(), "notes": key.notes(said),
+        "says": key.says(), "notes": key.notes(text),
         "explanation": key.task.explanation, "rule": key.task.rule,
         "show": { "faults": faults, "at_s": at_s, "lost": lost },
     })
@@ -110,11 +110,11 @@ pub(super) fn graded(key: &Key, said: &str, correct: bool, language: &Language) 
 
 /// The node whose loss illustrates the answer to a `next` question: the student's, unless it is
 /// wrong and another one stops the service.
-fn lost_node<'a>(key: &'a Key, said: &str, correct: bool) -> Option<&'a String> {
+fn lost_node<'a>(key: &'a Key, text: &str, correct: bool) -> Option<&'a String> {
     let Answer::Next(fatal) = &key.solution().answer else {
         return None;
     };
-    let (nodes, named) = (&key.form.nodes, reply::names(said)?);
+    let (nodes, named) = (&key.form.nodes, reply::names(text)?);
     let chosen = nodes
         .iter()
         .find(|node| named.contains(&node.to_lowercase()));
@@ -130,7 +130,7 @@ fn open_ended(script: &str) -> String {
     let script: toml::Table = toml::from_str(script).unwrap_or_default();
     let faults = match script.get("fault") {
         Some(toml::Value::Array(all)) => all.as_slice(),
-        Some(one) => std::slice::from_ref(one),
+        Some(single) => std::slice::from_ref(single),
         None => &[],
     };
     let mut text = String::new();

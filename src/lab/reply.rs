@@ -50,19 +50,19 @@ const ENDLESS: [&str; 12] = [
     "계속",
 ];
 
-/// In lower case, without the words around an answer.
-fn bare(said: &str) -> String {
-    let said = said.to_lowercase();
-    let said = said.trim().trim_end_matches(['.', '!']);
-    let said = said
+/// Lowercases a reply and strips filler such as "about" and final punctuation.
+fn bare(reply: &str) -> String {
+    let reply = reply.to_lowercase();
+    let reply = reply.trim().trim_end_matches(['.', '!']);
+    let reply = reply
         .trim_start_matches("about ")
         .trim_start_matches(['약', '~']);
-    said.trim_end_matches("입니다").trim().to_owned()
+    reply.trim_end_matches("입니다").trim().to_owned()
 }
 
-fn without_unit<'a>(said: &'a str, units: &[&str]) -> &'a str {
-    let number = units.iter().find_map(|unit| said.strip_suffix(unit));
-    number.unwrap_or(said).trim_end()
+fn without_unit<'a>(reply: &'a str, units: &[&str]) -> &'a str {
+    let number = units.iter().find_map(|unit| reply.strip_suffix(unit));
+    number.unwrap_or(reply).trim_end()
 }
 
 fn number(text: &str) -> Option<f64> {
@@ -72,67 +72,67 @@ fn number(text: &str) -> Option<f64> {
 }
 
 /// A state as timelines name it, `yes` or `no`.
-pub(super) fn state(said: &str) -> Option<&'static str> {
-    let said = bare(said).replace([' ', '-', '_'], "");
-    let known = STATES
+pub(super) fn state(reply: &str) -> Option<&'static str> {
+    let reply = bare(reply).replace([' ', '-', '_'], "");
+    let entry = STATES
         .iter()
-        .find(|(_, words)| words.contains(&said.as_str()));
-    known.map(|(state, _)| *state)
+        .find(|(_, words)| words.contains(&reply.as_str()));
+    entry.map(|(state, _)| *state)
 }
 
-pub(super) fn is_every_node(said: &str) -> bool {
-    EVERY_NODE.contains(&bare(said).as_str())
+pub(super) fn is_every_node(reply: &str) -> bool {
+    EVERY_NODE.contains(&bare(reply).as_str())
 }
 
-pub(super) fn is_endless(said: &str) -> bool {
-    ENDLESS.contains(&bare(said).as_str())
+pub(super) fn is_endless(reply: &str) -> bool {
+    ENDLESS.contains(&bare(reply).as_str())
 }
 
 /// Names of nodes, in lower case.
-pub(super) fn names(said: &str) -> Option<BTreeSet<String>> {
-    let said = bare(said);
-    if NO_NODE.contains(&said.as_str()) {
+pub(super) fn names(reply: &str) -> Option<BTreeSet<String>> {
+    let reply = bare(reply);
+    if NO_NODE.contains(&reply.as_str()) {
         return Some(BTreeSet::new());
     }
-    let words = said.split([',', ' ', ';', '+', '와', '과']);
+    let words = reply.split([',', ' ', ';', '+', '와', '과']);
     let names = words.filter(|word| !["", "and", "or", "및", "또는"].contains(word));
     let names: BTreeSet<String> = names.map(str::to_owned).collect();
     (!names.is_empty()).then_some(names)
 }
 
-pub(super) fn count(said: &str) -> Option<usize> {
-    let said = bare(said);
-    if NO_NODE.contains(&said.as_str()) {
+pub(super) fn count(reply: &str) -> Option<usize> {
+    let reply = bare(reply);
+    if NO_NODE.contains(&reply.as_str()) {
         return Some(0);
     }
-    without_unit(&said, &["servers", "server", "nodes", "node", "대", "개"])
+    without_unit(&reply, &["servers", "server", "nodes", "node", "대", "개"])
         .parse()
         .ok()
 }
 
 /// Two readings, because the comma of `1,050` may be a decimal mark or a thousands separator.
-pub(super) fn seconds(said: &str) -> Option<[f64; 2]> {
-    let mut said = bare(said);
+pub(super) fn seconds(reply: &str) -> Option<[f64; 2]> {
+    let mut reply = bare(reply);
     for (word, unit) in [("밀리초", "ms"), ("초", "s"), ("분", "min"), ("시간", "h")] {
-        said = said.replace(word, unit);
+        reply = reply.replace(word, unit);
     }
     let read = |text: String| number(&text).or_else(|| units::duration_s(&text).ok());
-    let decimal = read(said.replace(',', "."));
+    let decimal = read(reply.replace(',', "."));
     let is_group = |after: &str| after.bytes().take_while(u8::is_ascii_digit).count() == 3;
-    let is_grouped = !said.starts_with('0') && said.split(',').skip(1).all(is_group);
-    let grouped = read(said.replace(',', "")).filter(|_| is_grouped);
+    let is_grouped = !reply.starts_with('0') && reply.split(',').skip(1).all(is_group);
+    let grouped = read(reply.replace(',', "")).filter(|_| is_grouped);
     Some([decimal.or(grouped)?, grouped.or(decimal)?])
 }
 
 /// Nines, or an availability in percent.
-pub(super) fn nines(said: &str) -> Option<f64> {
-    let said = bare(said).replace(',', ".");
-    match said.strip_suffix('%') {
+pub(super) fn nines(reply: &str) -> Option<f64> {
+    let reply = bare(reply).replace(',', ".");
+    match reply.strip_suffix('%') {
         Some(percent) => {
             let percent = number(percent.trim_end()).filter(|percent| *percent <= 100.0)?;
             Some(-(1.0 - percent / 100.0).log10())
         }
-        None => number(without_unit(&said, &["nines", "nine", "나인"])),
+        None => number(without_unit(&reply, &["nines", "nine", "나인"])),
     }
 }
 

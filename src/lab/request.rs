@@ -1,5 +1,5 @@
-//! The one function of the lab: a question as JSON, and the answer as JSON. A page asks it inside the
-//! browser, or by way of `quorate lab`. Nothing is remembered from one question to the next.
+//! The lab's stateless entry point: a JSON request in, a JSON response out. A page calls it inside
+//! the browser, or over HTTP through `quorate lab`.
 
 use super::bench::{Bench, Subject};
 use super::context::Context;
@@ -25,22 +25,22 @@ pub const SCHEMA: u32 = 1;
 /// Shipped designs that measure the program, and say nothing about clusters.
 const BENCHMARKS: &str = "benchmarks/";
 
-/// What can be asked.
+/// The kinds of request.
 #[derive(Debug, Deserialize)]
 #[serde(tag = "ask", rename_all = "kebab-case", deny_unknown_fields)]
 enum Question {
-    /// What there is to open. The numbers of exercises follow from the name of the student.
+    /// The templates, designs and exercises. The student's name selects the variations.
     Menu {
         #[serde(default)]
         student: String,
     },
     /// The chapters of the course.
     Course {},
-    /// Does this attempt meet a chapter's challenge?
+    /// The verdict on an attempt at a chapter's challenge.
     Challenge(course::Attempt),
     /// Everything that is needed to draw a cluster.
     Open { subject: Subject },
-    /// What becomes of it under a fault script.
+    /// The playback of a cluster under a fault script.
     Play {
         subject: Subject,
         #[serde(default)]
@@ -52,16 +52,16 @@ enum Question {
     },
     /// The outages of a typical simulated year.
     Year { subject: Subject },
-    /// How many nines it has.
+    /// The availability of a cluster.
     Study(study::Request),
     /// A design for the drawing board.
     Design { subject: Subject },
-    /// The same after an edit.
+    /// A design for the drawing board, after an edit.
     Edit {
         subject: Subject,
         edit: design::Edit,
     },
-    /// Its availability and cost.
+    /// The availability and cost of a design.
     Estimate {
         subject: Subject,
         stage: design::Stage,
@@ -73,9 +73,9 @@ enum Question {
         subject: Subject,
         risk: design::Risk,
     },
-    /// What an exercise asks.
+    /// The question of an exercise.
     Exercise(quiz::Request),
-    /// Is this the answer, and if not, what is?
+    /// The grade of a student's answer, with the solution.
     Answer(quiz::Request),
 }
 
@@ -90,18 +90,18 @@ struct Envelope {
     question: Question,
 }
 
-/// Answers a question. Whatever goes wrong is in the answer too, as `error`.
+/// Answers a request. A failure is returned in the response, as `error`.
 pub fn answer(question: &str) -> String {
     answer_with(question, None, &NoProgress::default())
 }
 
-/// The same, while `report` receives the share of the work that is done.
+/// [`answer`], while `report` receives the fraction of the work that is done.
 #[doc(hidden)]
 pub fn answer_reporting(question: &str, report: &(dyn Fn(f64) + Sync)) -> String {
     answer_with(question, None, &Reporter::new(report, &false.into()))
 }
 
-/// The same in a lab that was started with a file. `progress` can cancel a simulation.
+/// [`answer`] in a lab that was started with a file. `progress` can cancel a simulation.
 pub(crate) fn answer_with(
     question: &str,
     opened: Option<&Opened>,
@@ -109,14 +109,17 @@ pub(crate) fn answer_with(
 ) -> String {
     let answer = serde_json::from_str::<Envelope>(question)
         .map_err(|error| Failed::invalid_question(&error))
-        .and_then(|asked| {
+        .and_then(|request| {
             let context = Context {
-                language: &Language::named(&asked.language)?,
-                profile: asked.profile.as_deref().unwrap_or(library::DEFAULT_PROFILE),
+                language: &Language::named(&request.language)?,
+                profile: request
+                    .profile
+                    .as_deref()
+                    .unwrap_or(library::DEFAULT_PROFILE),
                 opened,
                 progress,
             };
-            find(&asked.question, &context)
+            find(&request.question, &context)
         });
     let mut answer = answer.unwrap_or_else(|failed| json!({ "error": failed.told() }));
     answer["schema"] = SCHEMA.into();
@@ -144,11 +147,11 @@ fn find(question: &Question, context: &Context<'_>) -> Result<Value, Failed> {
                 bench if *busiest_hour => bench.at_busiest_hour(),
                 bench => (bench, None),
             };
-            let mut played = bench.play(faults, *until_s, language)?;
+            let mut response = bench.play(faults, *until_s, language)?;
             if let Some(set) = set {
-                played["set"] = set.into();
+                response["set"] = set.into();
             }
-            Ok(played)
+            Ok(response)
         }
         Question::Year { subject } => {
             let bench = design(subject)?;
@@ -173,10 +176,10 @@ fn menu(student: &str, language: &Language) -> Result<Value, Failed> {
     let templates = TEMPLATES
         .iter()
         .filter(|template| template.has_nodes())
-        .map(|one| {
+        .map(|template| {
             json!({
-                "template": one.name, "about": language.design(one.name, one.about),
-                "nodes": one.nodes, "range": [one.range.0, one.range.1],
+                "template": template.name, "about": language.design(template.name, template.about),
+                "nodes": template.nodes, "range": [template.range.0, template.range.1],
             })
         });
     let mut designs = Vec::new();
@@ -187,16 +190,16 @@ fn menu(student: &str, language: &Language) -> Result<Value, Failed> {
         }
     }
     let exercises = exercise::shipped()?;
-    let exercise = |(name, one): &(&str, Exercise)| {
-        let variations = one.variations();
+    let exercise = |(name, spec): &(&str, Exercise)| {
+        let variations = spec.variations();
         json!({
-            "name": name, "title": one.title(language.code()),
+            "name": name, "title": spec.title(language.code()),
             "variations": variations, "own": variation_of(student.trim(), variations),
         })
     };
     let chapters = course::outline(language.of_texts())?;
     let chapters = chapters.iter().map(
-        |one| json!({ "title": one.title, "exercises": one.exercises, "further": one.further }),
+        |unit| json!({ "title": unit.title, "exercises": unit.exercises, "further": unit.further }),
     );
     Ok(json!({
         "version": env!("CARGO_PKG_VERSION"),
@@ -224,13 +227,13 @@ mod tests {
         let faults =
             "[[fault]]\nat = \"10s\"\ndo = \"power_off\"\nnodes = [\"etcd1\", \"etcd2\"]\n";
         let subject = json!({ "template": "etcd" });
-        let played = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
-        let frames = played["frames"].as_array().expect("frames");
+        let response = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        let frames = response["frames"].as_array().expect("frames");
         assert_eq!(frames[0]["services"]["write"]["state"], "up");
         assert_eq!(frames[1]["t_s"], 10.0);
         assert_eq!(frames[1]["faults"], json!([0]));
         assert_eq!(frames[1]["signals"]["node.up"], json!([2]));
-        assert_eq!(played["faults"][0], "power off etcd1, etcd2");
+        assert_eq!(response["faults"][0], "power off etcd1, etcd2");
         let last = frames
             .iter()
             .rev()
@@ -244,12 +247,12 @@ mod tests {
     #[test]
     fn a_majority_that_comes_together_again_is_none() {
         let both = "[[fault]]\nat = \"10s\"\ndo = \"power_off\"\nnodes = [\"db1\", \"db2\"]\n";
-        let one = "[[fault]]\nat = \"60s\"\ndo = \"start\"\nnodes = [\"db1\"]\n";
+        let restart = "[[fault]]\nat = \"60s\"\ndo = \"start\"\nnodes = [\"db1\"]\n";
         let subject = json!({ "template": "galera", "nodes": 4 });
         let question =
-            json!({ "ask": "play", "subject": subject, "faults": format!("{both}{one}") });
-        let played = asked(&question);
-        let frames = played["frames"].as_array().expect("frames").iter();
+            json!({ "ask": "play", "subject": subject, "faults": format!("{both}{restart}") });
+        let response = asked(&question);
+        let frames = response["frames"].as_array().expect("frames").iter();
         let reasons = frames.filter_map(|frame| frame["services"]["write"]["why"]["says"].as_str());
         let reasons: Vec<&str> = reasons.collect();
         assert!(
@@ -268,8 +271,8 @@ mod tests {
         let faults = "[[fault]]\nat = '10s'\ndo = 'partition'\n\
                       groups = [['etcd1', 'etcd2'], ['etcd3', 'clients']]\n";
         let subject = json!({ "template": "etcd" });
-        let played = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
-        let why = &played["frames"][1]["services"]["write"]["why"];
+        let response = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        let why = &response["frames"][1]["services"]["write"]["why"];
         assert_eq!(why["says"], "clients cannot reach a working server");
     }
 
@@ -277,23 +280,23 @@ mod tests {
     fn a_hung_node_serves_nothing_before_it_is_fenced() {
         let faults = "[[fault]]\nat = '10s'\ndo = 'freeze'\nnodes = ['node1']\n";
         let subject = json!({ "template": "pacemaker-drbd" });
-        let played = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
-        assert_eq!(played["frames"][1]["t_s"], 10.0);
-        assert_eq!(played["frames"][1]["services"]["db"]["state"], "down");
+        let response = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        assert_eq!(response["frames"][1]["t_s"], 10.0);
+        assert_eq!(response["frames"][1]["services"]["db"]["state"], "down");
     }
 
     #[test]
     fn a_backup_that_takes_over_was_waited_for() {
         let subject = json!({ "template": "pair" });
         let faults = "[[fault]]\nat = \"10s\"\ndo = \"power_off\"\nnodes = [\"server1\"]\n";
-        let played = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
-        let frames = played["frames"].as_array().expect("frames");
+        let response = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        let frames = response["frames"].as_array().expect("frames");
         let next = frames.iter().map(|frame| frame["t_s"].as_f64());
         let next = next
             .filter(|at| *at > Some(10.0))
             .min_by(|a, b| a.partial_cmp(b).expect("times"));
         let next = next.expect("something more");
-        let waits = played["waits"].as_array().expect("waits");
+        let waits = response["waits"].as_array().expect("waits");
         let until = |wait: &Value| wait["until_s"].as_f64();
         assert!(
             waits.iter().any(|wait| until(wait) == next),
@@ -306,10 +309,13 @@ mod tests {
     fn whatever_goes_wrong_is_an_answer() {
         let subject =
             json!({ "text": "schema = 1\nname = \"x\"\n[[node]]\nname = 5\n", "name": "mine" });
-        let place = &asked(&json!({ "ask": "open", "subject": subject }))["error"]["place"];
-        assert_eq!((&place["line"], &place["column"]), (&json!(4), &json!(8)));
-        assert_eq!(place["text"], "name = 5");
-        for (question, says) in [
+        let location = &asked(&json!({ "ask": "open", "subject": subject }))["error"]["place"];
+        assert_eq!(
+            (&location["line"], &location["column"]),
+            (&json!(4), &json!(8))
+        );
+        assert_eq!(location["text"], "name = 5");
+        for (question, expected) in [
             ("", "this is no question"),
             ("{\"ask\":\"open\"}", "subject"),
             (
@@ -321,9 +327,9 @@ mod tests {
                 "no exercise x",
             ),
         ] {
-            let told: Value = serde_json::from_str(&answer(question)).expect("JSON");
-            let message = told["error"]["message"].as_str().expect("a message");
-            assert!(message.contains(says), "{message}");
+            let response: Value = serde_json::from_str(&answer(question)).expect("JSON");
+            let message = response["error"]["message"].as_str().expect("a message");
+            assert!(message.contains(expected), "{message}");
         }
     }
 
@@ -382,8 +388,9 @@ mod tests {
             json!({ "ask": "exercise", "name": "majority", "variation": 1, "language": "ko" });
         let task = asked(&task);
         assert!(task.get("answer").is_none() && task.get("explanation").is_none());
-        let said = json!({ "ask": "answer", "name": "majority", "variation": 1, "said": "down" });
-        let judged = asked(&said);
+        let attempt =
+            json!({ "ask": "answer", "name": "majority", "variation": 1, "said": "down" });
+        let judged = asked(&attempt);
         assert_eq!(
             (&judged["correct"], &judged["answer"]),
             (&json!(false), &json!("up"))

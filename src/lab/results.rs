@@ -1,4 +1,4 @@
-//! What somebody has answered: one file for each person, and a table of the class.
+//! The saved answers of a student, and the variation that each student is assigned.
 
 use serde::{Deserialize, Serialize};
 
@@ -24,7 +24,7 @@ pub struct Given {
 }
 
 impl Results {
-    /// The file of somebody who has answered nothing yet.
+    /// Empty results for a student.
     pub fn of(student: &str) -> Results {
         Results {
             schema: SCHEMA,
@@ -51,8 +51,8 @@ impl Results {
     }
 }
 
-/// A variation that somebody's neighbour probably has not: it follows from the name. Without one it is
-/// the first.
+/// Hashes the name to a variation, so that neighbours probably get different ones. An empty name
+/// gets the first.
 pub fn variation_of(student: &str, variations: usize) -> usize {
     if student.is_empty() {
         return 1;

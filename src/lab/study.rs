@@ -17,7 +17,7 @@ use quorate_runner::sandbox::rounding::rounded;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-/// The most steps of a distribution function.
+/// The maximum number of steps of a distribution function that are sent to the page.
 const STEPS: usize = 200;
 
 /// The fields of the question `study`.
@@ -51,19 +51,19 @@ pub(super) fn study(request: &Request, context: &Context<'_>) -> Result<Value, F
     let options = RunOptions { simulation };
     let run = api::run(bench.design(), &options, context.progress)?;
     let outcome = &run.outcome;
-    let services = outcome.services.iter().map(|(name, found)| {
-        let down = found.unavailability;
+    let services = outcome.services.iter().map(|(name, service)| {
+        let down = service.unavailability;
         let nines = [down.estimate, down.high, down.low].map(|share| rounded(-share.log10()));
-        let steps = found.failover_time_steps();
+        let steps = service.failover_time_steps();
         let reached = |share| rounded(steps.iter().find(|step| step.1 >= share)?.0);
         let failover = (!steps.is_empty()).then(|| [0.5, 0.95, 0.99].map(reached));
-        let failovers = Failovers::of(found).map(|seen| {
+        let failovers = Failovers::of(service).map(|seen| {
             let median = seen.p50.and_then(rounded);
             json!({ "faults": seen.faults, "count": seen.count, "p50_s": median })
         });
-        let forecast = found.forecast.as_ref().map(|found| {
-            let nines = [found.mean, found.high, found.low].map(|share| rounded(-share.log10()));
-            let downtime = [found.mean, found.low, found.high]
+        let forecast = service.forecast.as_ref().map(|range| {
+            let nines = [range.mean, range.high, range.low].map(|share| rounded(-share.log10()));
+            let downtime = [range.mean, range.low, range.high]
                 .map(|share| rounded(share * Nanos::SECONDS_PER_YEAR));
             json!({ "nines": nines, "downtime_s_per_year": downtime })
         });
@@ -73,14 +73,14 @@ pub(super) fn study(request: &Request, context: &Context<'_>) -> Result<Value, F
             "label": outcome.label(name, language.of_texts()),
             "nines": nines,
             "unavailability": interval(down),
-            "downtime_s_per_year": interval(found.downtime_s_per_year),
-            "outages_per_year": interval(found.outages_per_year),
+            "downtime_s_per_year": interval(service.downtime_s_per_year),
+            "outages_per_year": interval(service.outages_per_year),
             "failover_s": failover,
             "failover_steps": thinned(&steps),
             "failovers": failovers,
-            "because": found.attribution.first().map(|first| &first.cause),
-            "main_cause": causes::main_cause(found.expected_causes(), language.of_texts()),
-            "root_cause": found.expected_causes().root_causes.first().map(|root| root_cause(root, language)),
+            "because": service.attribution.first().map(|first| &first.cause),
+            "main_cause": causes::main_cause(service.expected_causes(), language.of_texts()),
+            "root_cause": service.expected_causes().root_causes.first().map(|root| root_cause(root, language)),
         })
     });
     let mut answer = json!({
@@ -103,16 +103,16 @@ pub(super) fn study(request: &Request, context: &Context<'_>) -> Result<Value, F
 
 /// The largest root cause, and what its outages mostly wait for.
 fn root_cause(root: &RootCause, language: &Language) -> Value {
-    let says = causes::with_share_of_wait(root, language.of_texts());
+    let text = causes::with_share_of_wait(root, language.of_texts());
     json!({
         "kind": root.kind,
         "share": rounded(root.share),
-        "says": format!("{} {says}", percent(root.share)),
+        "says": format!("{} {text}", percent(root.share)),
     })
 }
 
-fn interval(found: Estimate) -> Value {
-    json!([found.estimate, found.low, found.high].map(rounded))
+fn interval(value: Estimate) -> Value {
+    json!([value.estimate, value.low, value.high].map(rounded))
 }
 
 /// At most [`STEPS`] evenly spaced steps, and the last one.
@@ -120,7 +120,7 @@ fn thinned(steps: &[(f64, f64)]) -> Vec<[Option<f64>; 2]> {
     let every = steps.len().div_ceil(STEPS).max(1);
     let last = steps.len().saturating_sub(1);
     let kept = steps.iter().enumerate();
-    let kept = kept.filter(|(place, _)| place % every == 0 || *place == last);
+    let kept = kept.filter(|(index, _)| index % every == 0 || *index == last);
     kept.map(|(_, (at, share))| [rounded(*at), rounded(*share)])
         .collect()
 }

@@ -1,4 +1,4 @@
-//! Exercises in words, for a terminal.
+//! Renders exercises, verdicts and class results as text.
 
 use super::answer::Answer;
 use super::exercise::Task;
@@ -34,7 +34,7 @@ pub(crate) fn list_row(name: &str, title: &str) -> String {
     format!("  {name:20} {title}\n")
 }
 
-/// What is asked.
+/// The title, situation and question of a task.
 pub fn question(task: &Task) -> String {
     let (title, situation) = (terminal(&task.title), terminal(&task.situation));
     folded(&format!(
@@ -43,7 +43,7 @@ pub fn question(task: &Task) -> String {
     ))
 }
 
-/// For an answer that cannot be understood.
+/// The message for an answer that cannot be parsed.
 pub fn not_understood(language: &str) -> &'static str {
     match language_of(language) {
         Language::Korean => "올바른 형식의 답이 아닙니다. ?를 입력하면 힌트가 나옵니다",
@@ -143,18 +143,18 @@ pub fn right(right: &Answer, language: &str) -> String {
     }
 }
 
-/// The exercises that anybody has answered.
+/// The exercises that any student has answered.
 fn asked(class: &[Results]) -> BTreeSet<&str> {
-    let answers = class.iter().flat_map(|one| &one.answers);
+    let answers = class.iter().flat_map(|results| &results.answers);
     answers.map(|given| given.exercise.as_str()).collect()
 }
 
 /// The name, what the first answer to each exercise was, and how many were right.
-fn cells(one: &Results, asked: &BTreeSet<&str>, ungraded: &[String]) -> Vec<String> {
-    let mut cells = vec![one.student.clone()];
+fn cells(results: &Results, exercises: &BTreeSet<&str>, ungraded: &[String]) -> Vec<String> {
+    let mut cells = vec![results.student.clone()];
     let mut points = 0;
-    for name in asked {
-        cells.push(match one.of_exercise(name) {
+    for name in exercises {
+        cells.push(match results.of_exercise(name) {
             None => String::new(),
             Some((first, _)) if ungraded.contains(&first.exercise) => "not graded".to_owned(),
             Some((first, _)) if first.correct => {
@@ -169,10 +169,10 @@ fn cells(one: &Results, asked: &BTreeSet<&str>, ungraded: &[String]) -> Vec<Stri
     cells
 }
 
-fn header<'a>(asked: &BTreeSet<&'a str>) -> Vec<&'a str> {
+fn header<'a>(exercises: &BTreeSet<&'a str>) -> Vec<&'a str> {
     let first = std::iter::once("student");
     first
-        .chain(asked.iter().copied())
+        .chain(exercises.iter().copied())
         .chain(["points"])
         .collect()
 }
@@ -194,30 +194,30 @@ fn class_table(class: &[Results], ungraded: &[String]) -> Document {
     document
 }
 
-/// The same for a spreadsheet.
+/// The first answers of a class as CSV.
 pub fn class_as_csv(class: &[Results]) -> String {
     graded_csv(class, &[])
 }
 
-/// The same where the exercises named in `ungraded` could not be graded.
+/// [`class_as_csv`] without grades for the exercises in `ungraded`.
 pub(crate) fn graded_csv(class: &[Results], ungraded: &[String]) -> String {
-    let asked = asked(class);
+    let exercises = asked(class);
     let mut rows = Rows::new(["student", "exercise", "variation", "said", "correct"]);
-    for one in class {
-        for name in &asked {
-            if let Some((first, _)) = one.of_exercise(name) {
+    for results in class {
+        for name in &exercises {
+            if let Some((first, _)) = results.of_exercise(name) {
                 let correct = match first.correct {
                     _ if ungraded.contains(&first.exercise) => "",
                     true => "1",
                     false => "0",
                 };
                 let variation = first.variation.to_string();
-                let (student, said) = (csv_cell(&one.student), csv_cell(&first.said));
+                let (student, answer) = (csv_cell(&results.student), csv_cell(&first.said));
                 rows.add([
                     student.as_ref(),
                     &csv_cell(name),
                     &variation,
-                    &said,
+                    &answer,
                     correct,
                 ]);
             }
@@ -226,12 +226,12 @@ pub(crate) fn graded_csv(class: &[Results], ungraded: &[String]) -> String {
     rows.text()
 }
 
-/// The same for a page.
+/// The table of a class as Markdown.
 pub fn class_as_markdown(class: &[Results]) -> String {
     graded_markdown(class, &[])
 }
 
-/// The same where the exercises named in `ungraded` could not be graded.
+/// [`class_as_markdown`] without grades for the exercises in `ungraded`.
 pub(crate) fn graded_markdown(class: &[Results], ungraded: &[String]) -> String {
     class_table(class, ungraded).markdown()
 }

@@ -95,8 +95,8 @@ impl Chapter {
     pub fn read(name: &str, language: Language) -> Result<Chapter, String> {
         let file = CHAPTERS.get_file(format!("{name}.toml"));
         let text = file.and_then(|file| file.contents_utf8()).ok_or_else(|| {
-            let known = names().join(", ");
-            format!("there is no chapter {name}; the chapters are {known}")
+            let chapters = names().join(", ");
+            format!("there is no chapter {name}; the chapters are {chapters}")
         })?;
         let mut value: Value =
             toml::from_str(text).map_err(|error| format!("course/{name}.toml: {error}"))?;

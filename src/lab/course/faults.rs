@@ -21,9 +21,9 @@ pub(super) type Fault = Map<String, Value>;
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Rules {
-    /// The most actions in all.
+    /// The maximum number of actions.
     limit: usize,
-    /// The most actions of each kind, by `do`. Other kinds are refused.
+    /// The maximum number of actions of each kind, by `do`. Other kinds are refused.
     allowed: Map<String, Value>,
     goal: Goal,
     /// The service of an outage; otherwise the signal of the role that only one node may have.
@@ -36,7 +36,7 @@ pub(super) struct Rules {
 enum Goal {
     Outage,
     SplitBrain,
-    /// Without a split brain, which would lose any amount with one action.
+    /// Data loss without a split brain, which would lose any amount with one action.
     LostWrites,
 }
 
@@ -52,8 +52,8 @@ impl Rules {
         }
         let (script, last_s) = script(faults)?;
         let end_s = last_s + WATCH_S;
-        let played = bench.play(&script, Some(end_s), language)?;
-        let frames = played["frames"].as_array().map_or(&[][..], Vec::as_slice);
+        let playback = bench.play(&script, Some(end_s), language)?;
+        let frames = playback["frames"].as_array().map_or(&[][..], Vec::as_slice);
         let split = longest(frames, end_s, &|frame| {
             Some(frame["signals"][&self.of].as_array()?.len() > 1)
         });

@@ -111,6 +111,6 @@ pub(super) fn judge(attempt: &Attempt, language: &Language) -> Result<Value, Fai
 
 fn feedback(verdict: Verdict, reasons: &[Diagnostic], language: &Language) -> Value {
     let wording = Wording::neutral(language.of_texts());
-    let says: Value = reasons.iter().map(|reason| reason.text(wording)).collect();
-    json!({ "verdict": verdict, "says": says })
+    let texts: Value = reasons.iter().map(|reason| reason.text(wording)).collect();
+    json!({ "verdict": verdict, "says": texts })
 }

@@ -29,18 +29,18 @@ pub(super) fn describe(layout: &Layout, language: &Language) -> Result<Value, Fa
     let steps = rows.len();
     rows.extend(beside_path(layout, &rows));
     let utilisations = load::at_peak(layout.scenario, layout.design.files())?;
-    let rows = rows.iter().enumerate().map(|(place, row)| {
-        let own = row
+    let rows = rows.iter().enumerate().map(|(index, row)| {
+        let loads = row
             .nodes
             .iter()
             .filter_map(|node| utilisations.get(*node).copied());
-        let busiest = own
+        let busiest = loads
             .reduce(f64::max)
             .filter(|share| *share > 0.0 && !row.tier.is_some_and(Tier::forwards));
         let machines = row.nodes.iter().map(|node| &scenario.nodes[*node].name);
         json!({
             "label": row.label, "tier": row.tier, "machines": Vec::from_iter(machines),
-            "utilisation": busiest.and_then(rounded), "is_step": place < steps,
+            "utilisation": busiest.and_then(rounded), "is_step": index < steps,
         })
     });
     Ok(json!({
@@ -55,17 +55,17 @@ fn nodes_of(layout: &Layout, group: &str) -> Vec<usize> {
     let is_member = |node: &usize| {
         layout
             .group_of(&layout.scenario.nodes[*node].name)
-            .is_ok_and(|own| own.name == group)
+            .is_ok_and(|owner| owner.name == group)
     };
     (0..layout.scenario.nodes.len()).filter(is_member).collect()
 }
 
 fn of_stack(layout: &Layout, stack: &Stack, language: &Language) -> Vec<Row> {
-    let rows = stack.parts.iter().map(|one| Row {
-        label: one.part.label.get(language.of_texts()).to_owned(),
-        tier: Some(one.part.tier),
-        nodes: match one.part.process() {
-            Some(_) => nodes_of(layout, &one.group),
+    let rows = stack.parts.iter().map(|placed| Row {
+        label: placed.part.label.get(language.of_texts()).to_owned(),
+        tier: Some(placed.part.tier),
+        nodes: match placed.part.process() {
+            Some(_) => nodes_of(layout, &placed.group),
             None => Vec::new(),
         },
     });
@@ -81,14 +81,14 @@ fn of_step(scenario: &Scenario, step: &str) -> Option<Row> {
             &scenario
                 .processes
                 .iter()
-                .find(|one| one.name == name)?
+                .find(|process| process.name == name)?
                 .nodes
         }
         false => {
             &scenario
                 .protocols
                 .iter()
-                .find(|one| one.name == name || devices::address(one) == Some(signal))?
+                .find(|spec| spec.name == name || devices::address(spec) == Some(signal))?
                 .nodes
         }
     };
@@ -119,8 +119,8 @@ fn choices(stack: &Stack, language: &Language) -> Value {
         let chosen = stack
             .parts
             .iter()
-            .find(|one| one.part.tier == tier)
-            .map(|one| &one.part.name);
+            .find(|placed| placed.part.tier == tier)
+            .map(|placed| &placed.part.name);
         let parts = parts::all()
             .iter()
             .filter(|part| part.tier == tier)

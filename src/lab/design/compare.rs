@@ -12,7 +12,7 @@ use quorate_core::scenario::size::Size;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// More do not fit side by side, and take too long.
+/// More designs do not fit side by side, and take too long.
 const MAX_DESIGNS: usize = 12;
 
 #[derive(Debug, Deserialize)]
@@ -54,7 +54,7 @@ impl Side {
         let subject = self
             .subject
             .as_ref()
-            .or(self.estimate.as_ref().map(|one| &one.subject));
+            .or(self.estimate.as_ref().map(|sent| &sent.subject));
         let subject = subject.ok_or_else(|| Failed::says("each design needs a `subject`"))?;
         let name = self
             .name
@@ -98,11 +98,11 @@ pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Val
     let summary = compared
         .summary_for_page(Wording::neutral(language.of_texts()))
         .parts();
-    let names = Vec::from_iter(compared.comparison.designs.iter().map(|one| &one.scenario));
+    let names = Vec::from_iter(compared.comparison.designs.iter().map(|run| &run.scenario));
     let recommended = compared
         .decision
         .as_ref()
-        .and_then(|one| one.recommended.as_ref());
+        .and_then(|decision| decision.recommended.as_ref());
     let verdict = verdict(&compared);
     Ok(json!({
         "names": names,
@@ -115,7 +115,7 @@ pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Val
     }))
 }
 
-/// It has no date, so that the same request gives the same bytes.
+/// The HTML report. It has no date, so that the same request gives the same bytes.
 fn report(compared: &Compared, language: &'static str) -> Result<String, String> {
     let mut results = Results::default();
     results.add("compare", &json!(compared).to_string())?;
@@ -127,15 +127,22 @@ fn report(compared: &Compared, language: &'static str) -> Result<String, String>
     Ok(page::render(&results, None, &settings))
 }
 
-/// The standing of the decision in a word.
+/// Classifies the decision for the page.
 fn verdict(compared: &Compared) -> &'static str {
     let is_unequal = compared
         .diagnostics()
-        .any(|one| one.is("compare-spared-causes"));
+        .any(|note| note.is("compare-spared-causes"));
     match compared.decision.as_ref().filter(|_| !is_unequal) {
         None => "incomparable",
-        Some(found) if found.other_services.iter().any(|one| one.prefers.is_some()) => "mixed",
-        Some(found) if found.recommended.is_none() || found.close_rival.is_some() => "undecided",
+        Some(choice)
+            if choice
+                .other_services
+                .iter()
+                .any(|other| other.prefers.is_some()) =>
+        {
+            "mixed"
+        }
+        Some(choice) if choice.recommended.is_none() || choice.close_rival.is_some() => "undecided",
         Some(_) => "better",
     }
 }

@@ -47,14 +47,14 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         let processes = scenario
             .declared_processes()
             .iter()
-            .filter(|one| one.nodes.contains(&index));
+            .filter(|process| process.nodes.contains(&index));
         json!({
             "name": name,
             "group": group.map(|group| &group.name),
             "witness": witnesses.contains(name),
             "site": layout.site_of(name).map(|site| &site.name),
             "host": host.map(|host| &scenario.nodes[*host].name),
-            "processes": processes.map(|one| one.name.as_str()).collect::<Value>(),
+            "processes": processes.map(|process| process.name.as_str()).collect::<Value>(),
             "remove": removal(Edit::RemoveMachine { machine: name.clone() }, name),
         })
     });
@@ -67,7 +67,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         );
         json!({ "name": site.name, "machines": site.machines, "remove": remove })
     });
-    let dependencies = scenario.dependencies.iter().filter(|one| !one.is_data);
+    let dependencies = scenario.dependencies.iter().filter(|part| !part.is_data);
     let sliders = sliders::all(&layout).into_iter().map(|slider| {
         let [min, max] = slider.range().map(rounded);
         json!({
@@ -82,7 +82,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         "text": design.text(),
         "machines": machines.collect::<Value>(),
         "sites": sites.collect::<Value>(),
-        "dependencies": dependencies.map(|one| one.name.as_str()).collect::<Value>(),
+        "dependencies": dependencies.map(|part| part.name.as_str()).collect::<Value>(),
         "offers": toolbar(&layout, &witnesses).into_iter().map(offer).collect::<Value>(),
         "architecture": architecture::describe(&layout, language)?,
         "profile": fields::profile(&layout),
@@ -98,7 +98,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
 fn toolbar(layout: &Layout, witnesses: &[String]) -> Vec<(Edit, Diagnostic)> {
     let mut groups: Vec<_> = layout.groups.iter().collect();
     groups.retain(|group| {
-        group.is_numbered && !group.machines.iter().any(|own| witnesses.contains(own))
+        group.is_numbered && !group.machines.iter().any(|name| witnesses.contains(name))
     });
     if groups.is_empty() {
         // Its refusal says how to make the design resizable.

@@ -52,16 +52,16 @@ pub(crate) fn estimate(
     let main = scenario
         .main_service()
         .or(scenario.services.first())
-        .map_or("", |one| &one.name);
-    let services = outcome.services.iter().map(|(name, found)| {
-        let [middle, low, high] = unavailability(found);
+        .map_or("", |service| &service.name);
+    let services = outcome.services.iter().map(|(name, result)| {
+        let [middle, low, high] = unavailability(result);
         // A simulation without outages gives only a bound.
         let middle = (middle > 0.0 || high == 0.0).then_some(middle);
         let nines = [middle, Some(high), Some(low)].map(|share| rounded(-share?.log10()));
         let downtime =
             [middle, Some(low), Some(high)].map(|share| rounded(share? * Nanos::SECONDS_PER_YEAR));
         let cause = match stage {
-            Stage::First => found
+            Stage::First => result
                 .causes
                 .root_causes
                 .first()
@@ -72,7 +72,7 @@ pub(crate) fn estimate(
                         language,
                     )
                 }),
-            Stage::Refined => main_cause(found.expected_causes(), language.of_texts()),
+            Stage::Refined => main_cause(result.expected_causes(), language.of_texts()),
         };
         let target = scenario.targets.get(name).copied();
         json!({
@@ -80,14 +80,14 @@ pub(crate) fn estimate(
             "label": outcome.label(name, language.of_texts()),
             "nines": nines,
             "downtime_s_per_year": downtime,
-            "shown": figures::shown(found, language.of_texts()),
+            "shown": figures::shown(result, language.of_texts()),
             "main_cause": cause,
-            "requests": requests(&outcome, (name, found), language),
-            "causes": rounded_json(causes(found, &omitted)),
-            "risks": rounded_json(risks(name, found, language)),
+            "requests": requests(&outcome, (name, result), language),
+            "causes": rounded_json(causes(result, &omitted)),
+            "risks": rounded_json(risks(name, result, language)),
             "is_main": *name == main,
             "target": target,
-            "target_status": availability_status(found, target).filter(|_| stage == Stage::Refined),
+            "target_status": availability_status(result, target).filter(|_| stage == Stage::Refined),
         })
     });
     // A first estimate leaves out requests and lost writes, so it gives no verdict.
@@ -125,9 +125,9 @@ fn first(design: &Design, progress: &dyn Progress) -> Result<RunOutcome, Failed>
 }
 
 /// The value, lower end and upper end that the summary of a run leads with.
-fn unavailability(found: &ServiceOutcome) -> [f64; 3] {
-    let down = found.unavailability;
-    match &found.forecast {
+fn unavailability(result: &ServiceOutcome) -> [f64; 3] {
+    let down = result.unavailability;
+    match &result.forecast {
         Some(forecast) => [forecast.mean, forecast.low, forecast.high],
         None => [down.estimate, down.low, down.high],
     }
@@ -136,12 +136,12 @@ fn unavailability(found: &ServiceOutcome) -> [f64; 3] {
 /// The failed requests, if downtime does not explain them. They then decide the target.
 fn requests(
     outcome: &RunOutcome,
-    (name, found): (&str, &ServiceOutcome),
+    (name, result): (&str, &ServiceOutcome),
     language: &Language,
 ) -> Option<Value> {
-    let shares @ [share, low, high] = match found.forecast_beyond_downtime() {
+    let shares @ [share, low, high] = match result.forecast_beyond_downtime() {
         Some(forecast) => [forecast.mean, forecast.low, forecast.high],
-        None => (found.failures_beyond_downtime()).map(|one| [one.estimate, one.low, one.high])?,
+        None => (result.failures_beyond_downtime()).map(|ci| [ci.estimate, ci.low, ci.high])?,
     };
     let cause = summary::run::cause_of_failed_requests(outcome, name, language.of_texts());
     Some(json!({
@@ -154,19 +154,19 @@ fn requests(
 /// The codes of the causes that are left out, regardless of the number and placement of machines.
 /// Otherwise a second machine or site would seem to change what is modelled.
 fn omitted(scenario: &Scenario, assumed: &Assumed) -> Vec<String> {
-    let mut codes = Vec::from_iter(assumed.not_modelled.iter().map(|one| one.code.clone()));
-    // A site with two machines counts as a correlated failure.
-    let mut apart = scenario.clone();
-    // And the link between two sites as a partition.
-    apart
+    let mut codes = Vec::from_iter(assumed.not_modelled.iter().map(|note| note.code.clone()));
+    // Keep one machine in each site, because two would count as a correlated failure.
+    let mut independent = scenario.clone();
+    // Drop the links between sites, which would count as partitions.
+    independent
         .partitions
         .retain(|partition| !scenario.environment.site_links.contains(&partition.name));
-    for component in &mut apart.components {
+    for component in &mut independent.components {
         if component.kind == ComponentKind::Site {
             component.nodes.truncate(1);
         }
     }
-    for entry in Assumed::of(&apart, Basis::Central).not_modelled {
+    for entry in Assumed::of(&independent, Basis::Central).not_modelled {
         if !codes.contains(&entry.code) {
             codes.push(entry.code);
         }
@@ -195,8 +195,8 @@ fn omitted(scenario: &Scenario, assumed: &Assumed) -> Vec<String> {
     codes
 }
 
-fn causes(found: &ServiceOutcome, omitted: &[String]) -> Value {
-    let roots = found
+fn causes(result: &ServiceOutcome, omitted: &[String]) -> Value {
+    let roots = result
         .expected_causes()
         .root_causes
         .iter()
@@ -206,13 +206,13 @@ fn causes(found: &ServiceOutcome, omitted: &[String]) -> Value {
     json!({
         "roots": roots.collect::<Value>(),
         "omitted": omitted,
-        "requests_fail": found.failures_beyond_downtime().is_some(),
+        "requests_fail": result.failures_beyond_downtime().is_some(),
     })
 }
 
 /// The rows of the risk table that cause downtime, each with the `risk` that the request `incident` takes.
-fn risks(service: &str, found: &ServiceOutcome, language: &Language) -> Value {
-    let rows = found
+fn risks(service: &str, result: &ServiceOutcome, language: &Language) -> Value {
+    let rows = result
         .expected_risks()
         .iter()
         .filter(|row| row.downtime_s_per_year.estimate > 0.0);
@@ -230,7 +230,7 @@ fn risks(service: &str, found: &ServiceOutcome, language: &Language) -> Value {
 
 /// What fails in the estimate, and what does not.
 fn scope(scenario: &Scenario, assumed: &Assumed, omitted: &[String]) -> Diagnostic {
-    let omits = |code: &str| omitted.iter().any(|own| own == code);
+    let omits = |code: &str| omitted.iter().any(|other| other == code);
     let has_others = scenario.profile.is_some()
         || scenario.components.len() != scenario.zones().len()
         || !(scenario.maintenances.is_empty()
@@ -265,7 +265,7 @@ fn range_meaning(design: &Design, outcome: &RunOutcome) -> Diagnostic {
     let with_forecast = outcome
         .services
         .iter()
-        .filter(|(_, found)| found.forecast.is_some());
+        .filter(|(_, result)| result.forecast.is_some());
     let names: Vec<&String> = with_forecast.map(|(name, _)| name).collect();
     let sentence = match names.len() {
         0 if design.scenario().ranges().is_empty() => message("board-range-sampling"),

@@ -26,7 +26,7 @@ pub(super) struct Field {
     tier: Option<String>,
     /// Empty if it is not set.
     value: String,
-    /// What a bare number means.
+    /// The unit of a bare number.
     #[serde(skip)]
     unit: &'static str,
 }
@@ -67,7 +67,7 @@ pub(super) fn all(layout: &Layout) -> Vec<Field> {
         all.extend(
             written
                 .into_iter()
-                .filter(|one| !one.value.is_empty() || is_new && one.kind == "peak"),
+                .filter(|entry| !entry.value.is_empty() || is_new && entry.kind == "peak"),
         );
         all.push(field(&format!("service.{service}."), "target", "%", None));
     }
@@ -115,7 +115,7 @@ fn with_unit(text: &str, unit: &str) -> String {
     amount::number(text).map_or_else(|| text.to_owned(), |number| format!("{number}{unit}"))
 }
 
-/// What a page may choose from.
+/// The failure profiles that a page may choose from.
 pub(crate) fn profiles() -> Vec<&'static str> {
     library::profile_names().chain([NO_PROFILE]).collect()
 }

@@ -8,25 +8,25 @@ use quorate_runner::runner::outcome::ServiceOutcome;
 use serde_json::{Value, json};
 
 /// Each figure with its range, which is empty for an exact result or a bound.
-pub(super) fn shown(found: &ServiceOutcome, language: Language) -> Value {
-    let (nines, downtime) = match &found.forecast {
-        Some(found) => (
+pub(super) fn shown(service: &ServiceOutcome, language: Language) -> Value {
+    let (nines, downtime) = match &service.forecast {
+        Some(expected) => (
             [
-                forecast::nines(found.mean),
-                Spread::from(found).nines(language),
+                forecast::nines(expected.mean),
+                Spread::from(expected).nines(language),
             ],
             [
-                forecast::mean_downtime(found),
-                Spread::from(found).downtime(language),
+                forecast::mean_downtime(expected),
+                Spread::from(expected).downtime(language),
             ],
         ),
-        None => sampled(found, language),
+        None => sampled(service, language),
     };
     let downtime = downtime.map(|text| with_units(&text).get(language).to_owned());
     json!({ "nines": nines, "downtime": downtime })
 }
 
-/// The same for a share of failed requests, given as its value and the ends of its range.
+/// The figures for a share of failed requests, given as its value and the ends of its range.
 pub(super) fn shown_requests([share, low, high]: [f64; 3], language: Language) -> Value {
     let spread = Spread::from([low, share, high]);
     let with_range = |value: String, range: String| match range == value {
@@ -39,8 +39,8 @@ pub(super) fn shown_requests([share, low, high]: [f64; 3], language: Language) -
     })
 }
 
-fn sampled(found: &ServiceOutcome, language: Language) -> ([String; 2], [String; 2]) {
-    let (share, time) = (&found.unavailability, &found.downtime_s_per_year);
+fn sampled(service: &ServiceOutcome, language: Language) -> ([String; 2], [String; 2]) {
+    let (share, time) = (&service.unavailability, &service.downtime_s_per_year);
     let times = match digits::is_bound(time) {
         true => String::new(),
         false => digits::duration_interval(time, language),
@@ -48,12 +48,8 @@ fn sampled(found: &ServiceOutcome, language: Language) -> ([String; 2], [String;
     let nines = if times.is_empty() {
         String::new()
     } else if share.low > 0.0 {
-        let most = (10.0 * share.low.log10().abs()).ceil() / 10.0;
-        digits::range(
-            &forecast::nines(share.high),
-            &format!("{most:.1}"),
-            language,
-        )
+        let max = (10.0 * share.low.log10().abs()).ceil() / 10.0;
+        digits::range(&forecast::nines(share.high), &format!("{max:.1}"), language)
     } else {
         format!("> {}", forecast::nines(share.high))
     };

@@ -32,7 +32,7 @@ pub(super) struct Domain {
 
 impl Domain {
     pub fn holds(&self, machine: &str) -> bool {
-        self.machines.iter().any(|own| own == machine)
+        self.machines.iter().any(|name| name == machine)
     }
 }
 
@@ -42,7 +42,7 @@ pub(super) struct Layout<'a> {
     /// The text merged with the files that it extends, with short forms expanded.
     pub document: Item,
     pub groups: Vec<Group>,
-    /// Those that are `[[component]]` tables.
+    /// The failure domains that are `[[component]]` tables.
     pub domains: Vec<Domain>,
     /// All sites, including availability zones.
     pub sites: Vec<Domain>,
@@ -61,15 +61,15 @@ impl<'a> Layout<'a> {
                 .collect(),
         };
         let mut domains = Vec::new();
-        for one in &scenario.components {
-            if let Some(table) = document.at(&format!("component.{}", one.name)) {
-                let found = domain(&one.name, one.kind == ComponentKind::Site, &one.nodes);
-                if found.is_site
+        for part in &scenario.components {
+            if let Some(table) = document.at(&format!("component.{}", part.name)) {
+                let candidate = domain(&part.name, part.kind == ComponentKind::Site, &part.nodes);
+                if candidate.is_site
                     || names(table.child("nodes"))
                         .iter()
-                        .any(|name| found.holds(name))
+                        .any(|name| candidate.holds(name))
                 {
-                    domains.push(found);
+                    domains.push(candidate);
                 }
             }
         }
@@ -95,11 +95,11 @@ impl<'a> Layout<'a> {
     }
 
     pub fn group_of(&self, machine: &str) -> Refusable<&Group> {
-        let found = self
+        let group = self
             .groups
             .iter()
-            .find(|group| group.machines.iter().any(|own| own == machine));
-        Ok(found.ok_or_else(|| message("board-unknown").value("name", machine))?)
+            .find(|group| group.machines.iter().any(|name| name == machine));
+        Ok(group.ok_or_else(|| message("board-unknown").value("name", machine))?)
     }
 
     pub fn is_virtual(&self, group: &str) -> bool {
@@ -115,7 +115,7 @@ impl<'a> Layout<'a> {
         Ok(&service.ok_or_else(|| message("board-no-service"))?.name)
     }
 
-    /// A key of that service.
+    /// The value of a key in the table of [`Self::service`].
     pub fn of_service(&self, key: &str) -> Option<&Item> {
         self.document
             .at(&format!("service.{}.{key}", self.service().ok()?))
@@ -129,7 +129,7 @@ impl<'a> Layout<'a> {
     pub fn has_zones(&self) -> bool {
         self.sites
             .iter()
-            .any(|site| self.domains.iter().all(|own| own.name != site.name))
+            .any(|site| self.domains.iter().all(|domain| domain.name != site.name))
     }
 
     pub fn check_room(&self) -> Refusable {
@@ -165,7 +165,7 @@ impl<'a> Layout<'a> {
         }
         let sites = domains
             .iter()
-            .filter(|one| one.is_site && !one.machines.is_empty());
+            .filter(|domain| domain.is_site && !domain.machines.is_empty());
         let sites = sites.count();
         if sites < 2 && self.sites.len() >= 2 && !self.has_zones() {
             draft.unset(LINKS);

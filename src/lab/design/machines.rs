@@ -13,11 +13,11 @@ pub(super) fn add(
     site: Option<&str>,
     draft: &mut Draft,
 ) -> Refusable {
-    let found = layout
+    let matching = layout
         .groups
         .iter()
-        .find(|one| group.is_none_or(|name| name == one.name));
-    let group = found.ok_or_else(|| message("board-unknown").value("name", group))?;
+        .find(|other| group.is_none_or(|name| name == other.name));
+    let group = matching.ok_or_else(|| message("board-unknown").value("name", group))?;
     if !group.is_numbered {
         return Err(message("board-no-count").value("name", &group.name).into());
     }
@@ -25,23 +25,24 @@ pub(super) fn add(
     let count = group.machines.len() + 1;
     resize(layout, group, count, draft)?;
     if layout.is_virtual(&group.name) {
-        // It gets its site, switch and power from its host.
+        // A virtual machine gets its site, switch and power from its host.
         return Ok(());
     }
     let machine = format!("{}{count}", group.name);
     let mut domains = sites::with_machine(layout, &machine, &group.machines, site)?;
 
-    // It shares the switches and power feeds of its least crowded peer, in its own site if possible.
+    // The new machine shares the switches and power feeds of its least crowded peer, in its own
+    // site if possible.
     let site = domains
         .iter()
-        .find(|one| one.is_site && one.holds(&machine))
+        .find(|domain| domain.is_site && domain.holds(&machine))
         .cloned();
     let is_near = |peer: &str| site.as_ref().is_none_or(|site| site.holds(peer));
     let crowd = |peer: &&String| {
-        let shared = layout.domains.iter().filter(|one| one.holds(peer));
+        let shared = layout.domains.iter().filter(|domain| domain.holds(peer));
         (
             !is_near(peer),
-            shared.map(|one| one.machines.len()).sum::<usize>(),
+            shared.map(|domain| domain.machines.len()).sum::<usize>(),
         )
     };
     if let Some(peer) = group.machines.iter().min_by_key(crowd) {
@@ -50,7 +51,7 @@ pub(super) fn add(
         }
         for domain in domains
             .iter_mut()
-            .filter(|one| !one.is_site && one.holds(peer))
+            .filter(|domain| !domain.is_site && domain.holds(peer))
         {
             domain.machines.push(machine.clone());
             draft.changes.push(sites::placed(&machine, &domain.name));
@@ -67,15 +68,15 @@ pub(super) fn remove(layout: &Layout, machine: &str, draft: &mut Draft) -> Refus
     let index = group
         .machines
         .iter()
-        .position(|own| own == machine)
+        .position(|name| name == machine)
         .unwrap_or_default();
     let shifted = &group.machines[index..];
     let has_lists = resize(layout, group, group.machines.len() - 1, draft)?;
     if let [_, .., last] = shifted {
-        // A resize drops the last machine. That is the same only if nothing tells them apart.
+        // A resize drops the last machine, which is equivalent only if the machines are symmetric.
         let text = without_domains(layout).toml();
         let is_named = expression::words(&text)
-            .any(|word| shifted.iter().any(|own| *own == text[word.clone()]));
+            .any(|word| shifted.iter().any(|name| *name == text[word.clone()]));
         if has_lists || is_named || layout.has_zones() && layout.sites.len() > 1 {
             return Err(message("board-only-last").value("name", last).into());
         }
@@ -85,10 +86,10 @@ pub(super) fn remove(layout: &Layout, machine: &str, draft: &mut Draft) -> Refus
     }
     let mut domains = layout.domains.clone();
     for domain in &mut domains {
-        domain.machines.retain(|own| own != machine);
-        for own in &mut domain.machines {
-            if let Some(pair) = shifted.windows(2).find(|pair| pair[1] == *own) {
-                own.clone_from(&pair[0]);
+        domain.machines.retain(|name| name != machine);
+        for name in &mut domain.machines {
+            if let Some(pair) = shifted.windows(2).find(|pair| pair[1] == *name) {
+                name.clone_from(&pair[0]);
             }
         }
     }
@@ -164,7 +165,7 @@ fn without_domains(layout: &Layout) -> Item {
             layout
                 .domains
                 .iter()
-                .all(|one| table.name() != Some(&one.name))
+                .all(|domain| table.name() != Some(&domain.name))
         });
     }
     document

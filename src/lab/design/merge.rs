@@ -10,7 +10,7 @@ use toml_edit::{DocumentMut, Item, Table, TableLike, Value};
 
 /// The sections that tie parts together. They must follow the parts, even where the user has changed them.
 const WIRING: [&str; 4] = ["process", "protocol", "operator", "service"];
-/// The room for new tables between two of the user's.
+/// The user's table positions are multiplied by this, to leave gaps for new tables.
 const SPACING: isize = 1000;
 
 pub(super) fn apply(draft: &mut Draft, old: &str, new: &str) -> Refusable {
@@ -30,20 +30,20 @@ pub(super) fn apply(draft: &mut Draft, old: &str, new: &str) -> Refusable {
     sections.order();
     sections.dedup();
     for key in sections {
-        let own = draft.document.as_table_mut();
+        let user = draft.document.as_table_mut();
         let is_wiring = WIRING.contains(&key);
         match (
-            own.get_mut(key).and_then(Item::as_table_like_mut),
+            user.get_mut(key).and_then(Item::as_table_like_mut),
             new.get(key),
         ) {
-            // The user may have more in a section than the tables that go.
+            // The section may hold the user's tables besides the generated ones that are removed.
             (Some(section), None) => {
                 merge(section, table_of(old.get(key)), &Table::new(), is_wiring);
                 if section.is_empty() {
-                    own.remove(key);
+                    user.remove(key);
                 }
             }
-            _ => merge_key(own, key, Some(old.as_table()), new.as_table(), is_wiring),
+            _ => merge_key(user, key, Some(old.as_table()), new.as_table(), is_wiring),
         }
     }
     attach_remarks(draft.document.as_table_mut(), &remarks);
@@ -55,7 +55,7 @@ fn table_of(item: Option<&Item>) -> Option<&dyn TableLike> {
 }
 
 fn merge(
-    own: &mut dyn TableLike,
+    user: &mut dyn TableLike,
     old: Option<&dyn TableLike>,
     new: &dyn TableLike,
     is_wiring: bool,
@@ -65,12 +65,12 @@ fn merge(
         .flat_map(|old| old.iter())
         .filter(|(key, _)| !new.contains_key(key));
     for (key, _) in gone.chain(new.iter()) {
-        merge_key(own, key, old, new, is_wiring);
+        merge_key(user, key, old, new, is_wiring);
     }
 }
 
 fn merge_key(
-    own: &mut dyn TableLike,
+    user: &mut dyn TableLike,
     key: &str,
     old: Option<&dyn TableLike>,
     new: &dyn TableLike,
@@ -78,32 +78,34 @@ fn merge_key(
 ) {
     let (before, after) = (old.and_then(|old| old.get(key)), new.get_key_value(key));
     let wanted = after.map(|(_, item)| item);
-    match (own.get_mut(key), before, wanted) {
-        (Some(Item::Table(own)), Some(Item::Table(old)), Some(Item::Table(new))) => {
-            if let Some(start) = comment(own).strip_suffix(comment(old))
+    match (user.get_mut(key), before, wanted) {
+        (Some(Item::Table(user)), Some(Item::Table(old)), Some(Item::Table(new))) => {
+            if let Some(start) = comment(user).strip_suffix(comment(old))
                 && comment(old) != comment(new)
             {
                 let text = format!("{start}{}", comment(new));
-                own.decor_mut().set_prefix(text);
+                user.decor_mut().set_prefix(text);
             }
         }
-        // Its spaces depend on which key comes last.
-        (Some(Item::Value(Value::InlineTable(own))), ..) if !are_same(before, wanted) => own.fmt(),
+        // Reformat a changed inline table, whose spacing depends on which key comes last.
+        (Some(Item::Value(Value::InlineTable(user))), ..) if !are_same(before, wanted) => {
+            user.fmt()
+        }
         _ => {}
     }
-    if let (Some(own), Some(new)) = (
-        own.get_mut(key).and_then(Item::as_table_like_mut),
+    if let (Some(user), Some(new)) = (
+        user.get_mut(key).and_then(Item::as_table_like_mut),
         table_of(wanted),
     ) {
-        return merge(own, table_of(before), new, is_wiring);
+        return merge(user, table_of(before), new, is_wiring);
     }
-    let is_users = own.contains_key(key) && !are_same(own.get(key), before);
+    let is_users = user.contains_key(key) && !are_same(user.get(key), before);
     if are_same(before, wanted) || is_users && !is_wiring {
         return;
     }
     match after {
-        Some((key, item)) => *own.entry_format(key).or_insert(Item::None) = item.clone(),
-        None => drop(own.remove(key)),
+        Some((key, item)) => *user.entry_format(key).or_insert(Item::None) = item.clone(),
+        None => drop(user.remove(key)),
     }
 }
 
@@ -129,14 +131,14 @@ fn merge_groups(draft: &mut Draft, old: Option<Item>, new: Option<Item>) {
             .unwrap_or_default()
             .to_owned()
     };
-    if let Some(own) = draft.list("node") {
+    if let Some(user) = draft.list("node") {
         for table in &new {
-            let before = old.iter().find(|one| is_named(one, &name(table)));
-            let found = own.iter_mut().find(|one| is_named(one, &name(table)));
-            match (found, before) {
-                (Some(group), _) => merge(group, before.map(|one| one as _), table, false),
-                (None, None) => own.push(table.clone()),
-                // It is in a file that the scenario extends.
+            let before = old.iter().find(|node| is_named(node, &name(table)));
+            let existing = user.iter_mut().find(|node| is_named(node, &name(table)));
+            match (existing, before) {
+                (Some(group), _) => merge(group, before.map(|node| node as _), table, false),
+                (None, None) => user.push(table.clone()),
+                // The group is in a file that the scenario extends.
                 (None, Some(_)) => {}
             }
         }
@@ -144,27 +146,27 @@ fn merge_groups(draft: &mut Draft, old: Option<Item>, new: Option<Item>) {
     for gone in old
         .iter()
         .map(name)
-        .filter(|gone| !new.iter().any(|one| is_named(one, gone)))
+        .filter(|gone| !new.iter().any(|node| is_named(node, gone)))
     {
         draft.remove(&format!("node.{gone}"));
     }
 }
 
-/// Gives the tables of `new` positions among those of `own`: software before the services, and a
+/// Gives the tables of `new` positions among those of `user`: software before the services, and a
 /// demand after them.
-fn place(own: &mut Table, new: &mut Table) {
+fn place(user: &mut Table, new: &mut Table) {
     let mut positions = Vec::new();
-    for (section, item) in own.iter_mut() {
+    for (section, item) in user.iter_mut() {
         each_table(item, &mut |table| {
             table.set_position(table.position().map(|at| at * SPACING));
             positions.extend(table.position().map(|at| (section.get().to_owned(), at)));
         });
     }
     let of = |sections: &'static [&str]| {
-        let own = positions
+        let matching = positions
             .iter()
             .filter(|(section, _)| sections.contains(&section.as_str()));
-        own.map(|(_, at)| *at)
+        matching.map(|(_, at)| *at)
     };
     let end = positions
         .iter()

@@ -20,7 +20,7 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
             .scenario
             .components
             .iter()
-            .all(|one| one.name != *name)
+            .all(|component| component.name != *name)
     };
     let numbers = 1..=layout.scenario.components.len() + 1;
     let name = numbers
@@ -122,7 +122,7 @@ fn share_of_groups(layout: &Layout) -> Vec<String> {
 pub(super) fn remove(layout: &Layout, name: &str, draft: &mut Draft) -> Refusable {
     let site = named(layout, name)?;
     let mut domains = layout.domains.clone();
-    domains.retain(|one| one.name != name);
+    domains.retain(|domain| domain.name != name);
     for machine in &site.machines {
         if let Some(other) = emptiest(&domains, &layout.group_of(machine)?.machines) {
             check_movable(layout, machine)?;
@@ -189,11 +189,11 @@ pub(super) fn regroup(
     for domain in &mut domains {
         domain
             .machines
-            .retain(|one| after.contains(one) || !before.contains(one));
+            .retain(|name| after.contains(name) || !before.contains(name));
     }
     let is_physical = |(name, _): &&(String, u16)| !layout.is_virtual(name);
     for peers in new.iter().filter(is_physical).map(machines) {
-        for machine in peers.iter().filter(|one| !before.contains(one)) {
+        for machine in peers.iter().filter(|name| !before.contains(name)) {
             if let Some(site) = emptiest(&domains, &peers) {
                 put(&mut domains, machine, &site);
             }
@@ -245,9 +245,9 @@ pub(super) fn check_movable(layout: &Layout, machine: &str) -> Refusable {
     let Some(site) = layout.site_of(machine) else {
         return Ok(());
     };
-    let is_tie = |one: &&Domain| {
-        let is_shared = !one.is_site && one.machines.len() > 1 && one.holds(machine);
-        is_shared && one.machines.iter().all(|other| site.holds(other))
+    let is_tie = |domain: &&Domain| {
+        let is_shared = !domain.is_site && domain.machines.len() > 1 && domain.holds(machine);
+        is_shared && domain.machines.iter().all(|other| site.holds(other))
     };
     match layout.domains.iter().find(is_tie) {
         Some(tie) => Err(message("board-tied")
@@ -266,7 +266,7 @@ fn check_editable(layout: &Layout) -> Refusable {
         if layout
             .domains
             .iter()
-            .filter(|one| one.is_site && one.holds(&node.name))
+            .filter(|domain| domain.is_site && domain.holds(&node.name))
             .count()
             > 1
         {
@@ -280,8 +280,8 @@ fn check_editable(layout: &Layout) -> Refusable {
 
 fn named<'a>(layout: &'a Layout, name: &str) -> Refusable<&'a Domain> {
     check_editable(layout)?;
-    let found = layout.sites.iter().find(|site| site.name == name);
-    Ok(found.ok_or_else(|| message("board-unknown").value("name", name))?)
+    let site = layout.sites.iter().find(|site| site.name == name);
+    Ok(site.ok_or_else(|| message("board-unknown").value("name", name))?)
 }
 
 fn emptiest(domains: &[Domain], peers: &[String]) -> Option<String> {
@@ -294,7 +294,7 @@ fn emptiest(domains: &[Domain], peers: &[String]) -> Option<String> {
     Some(
         domains
             .iter()
-            .filter(|one| one.is_site)
+            .filter(|domain| domain.is_site)
             .min_by_key(crowd)?
             .name
             .clone(),
@@ -302,8 +302,8 @@ fn emptiest(domains: &[Domain], peers: &[String]) -> Option<String> {
 }
 
 fn put(domains: &mut [Domain], machine: &str, site: &str) {
-    for domain in domains.iter_mut().filter(|one| one.is_site) {
-        domain.machines.retain(|own| own != machine);
+    for domain in domains.iter_mut().filter(|domain| domain.is_site) {
+        domain.machines.retain(|name| name != machine);
         if domain.name == site {
             domain.machines.push(machine.to_owned());
         }

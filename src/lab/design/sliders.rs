@@ -17,7 +17,7 @@ const YEAR: f64 = Nanos::SECONDS_PER_YEAR;
 const MTBF_RANGE: [f64; 2] = [7.0 * DAY, 50.0 * YEAR];
 const MTTR_RANGE: [f64; 2] = [5.0 * MINUTE, 14.0 * DAY];
 
-/// All numbers are seconds.
+/// A slider for a duration. All numbers are seconds.
 pub(super) struct Slider {
     pub id: String,
     pub section: &'static str,
@@ -92,34 +92,31 @@ pub(super) fn all(layout: &Layout) -> Vec<Slider> {
 fn of_sites(layout: &Layout) -> Vec<Slider> {
     let components = layout.scenario.components.iter();
     let sites: Vec<&Component> = components
-        .filter(|one| layout.sites.iter().any(|site| site.name == one.name))
+        .filter(|part| layout.sites.iter().any(|site| site.name == part.name))
         .collect();
     let times = |site: &Component| [site.failure.mean(), site.repair.mean()];
     let mut owners = Vec::new();
     for site in sites {
-        if layout.domains.iter().any(|own| own.name == site.name) {
+        if layout.domains.iter().any(|domain| domain.name == site.name) {
             owners.push((format!("component.{}", site.name), site));
         } else if layout.scenario.placement.declares_zone(&site.name) {
             owners.push((format!("zone.{}", site.name), site));
         }
     }
-    let are_alike = owners
+    let are_equal = owners
         .windows(2)
         .all(|pair| times(pair[0].1) == times(pair[1].1));
     let mut sliders = Vec::new();
-    for together in owners.chunks(if are_alike { usize::MAX } else { 1 }) {
-        let tables: Vec<String> = together.iter().map(|(table, _)| table.clone()).collect();
-        let names: Vec<&str> = together
-            .iter()
-            .map(|(_, site)| site.name.as_str())
-            .collect();
-        let id = if are_alike { "sites" } else { &tables[0] };
+    for batch in owners.chunks(if are_equal { usize::MAX } else { 1 }) {
+        let tables: Vec<String> = batch.iter().map(|(table, _)| table.clone()).collect();
+        let names: Vec<&str> = batch.iter().map(|(_, site)| site.name.as_str()).collect();
+        let id = if are_equal { "sites" } else { &tables[0] };
         sliders.extend(mean_times(
             "sites",
             id,
             &names.join(", "),
             &tables,
-            times(together[0].1),
+            times(batch[0].1),
         ));
     }
     sliders

@@ -70,7 +70,7 @@ pub(super) fn detach_remarks(root: &mut Table) -> BTreeMap<Option<isize>, String
     all
 }
 
-/// Puts them back at the ends of the tables that are still there.
+/// Puts detached remarks back at the ends of the tables that remain.
 pub(super) fn attach_remarks(root: &mut Table, remarks: &BTreeMap<Option<isize>, String>) {
     with_previous(root, &mut |table, previous| {
         if let Some(remark) = remarks.get(&previous) {

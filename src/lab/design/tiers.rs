@@ -45,7 +45,7 @@ pub(super) fn recognise(layout: &Layout) -> Option<Stack> {
             .scenario
             .declared_processes()
             .iter()
-            .find(|one| one.name == name)?;
+            .find(|process| process.name == name)?;
         let group = layout
             .group_of(&layout.scenario.nodes[*process.nodes.first()?].name)
             .ok()?;
@@ -55,7 +55,7 @@ pub(super) fn recognise(layout: &Layout) -> Option<Stack> {
         });
     }
     for group in &layout.groups {
-        if stack.parts.iter().any(|one| one.group == group.name) {
+        if stack.parts.iter().any(|slot| slot.group == group.name) {
             stack.groups.push((
                 group.name.clone(),
                 u16::try_from(group.machines.len()).ok()?,
@@ -67,11 +67,11 @@ pub(super) fn recognise(layout: &Layout) -> Option<Stack> {
 
 /// A single group with the name of its tier is the beginning of a tiered stack.
 pub(super) fn is_shared(stack: &Stack) -> bool {
-    let is_elsewhere = |one: &Placed| {
-        one.part
+    let is_elsewhere = |slot: &Placed| {
+        slot.part
             .group
             .as_ref()
-            .is_some_and(|(own, _)| *own != one.group)
+            .is_some_and(|(name, _)| *name != slot.group)
     };
     stack.groups.len() == 1 && stack.parts.iter().any(is_elsewhere)
 }
@@ -86,7 +86,7 @@ pub(super) fn replaced(
         stack
             .parts
             .iter()
-            .map(|one| one.part)
+            .map(|slot| slot.part)
             .filter(|part| part.tier != tier),
     );
     if let Some(name) = name {
@@ -118,13 +118,13 @@ pub(super) fn set_part(
         let tiers = new
             .parts
             .iter()
-            .filter(|one| one.group == group && one.part.group.is_some());
+            .filter(|slot| slot.group == group && slot.part.group.is_some());
         let mut before =
-            tiers.filter_map(|one| old.parts.iter().find(|old| old.part.tier == one.part.tier));
-        let found = before
+            tiers.filter_map(|slot| old.parts.iter().find(|old| old.part.tier == slot.part.tier));
+        let existing = before
             .next()
-            .and_then(|one| old.groups.iter().find(|(name, _)| *name == one.group));
-        found
+            .and_then(|slot| old.groups.iter().find(|(name, _)| *name == slot.group));
+        existing
             .or(old.groups.first().filter(|_| is_shared(&old)))
             .cloned()
     };
@@ -133,14 +133,14 @@ pub(super) fn set_part(
             .iter()
             .map(|group| kept(&group.0).unwrap_or(group.clone())),
     );
-    for one in &mut new.parts {
-        let index = new.groups.iter().position(|(name, _)| *name == one.group);
-        one.group.clone_from(&groups[index.unwrap_or_default()].0);
+    for slot in &mut new.parts {
+        let index = new.groups.iter().position(|(name, _)| *name == slot.group);
+        slot.group.clone_from(&groups[index.unwrap_or_default()].0);
     }
     new.groups = groups;
-    let place = |group: &(String, u16)| old.groups.iter().position(|old| old == group);
+    let old_index = |group: &(String, u16)| old.groups.iter().position(|old| old == group);
     new.groups
-        .order_by_key(|group| place(group).unwrap_or(usize::MAX));
+        .order_by_key(|group| old_index(group).unwrap_or(usize::MAX));
     new.groups.dedup();
     rewrite(layout, &old, new, draft)
 }
@@ -151,7 +151,7 @@ pub(super) fn set_shared(layout: &Layout, shared: bool, draft: &mut Draft) -> Re
         return Ok(());
     }
     let mut new = Stack::new(
-        &Vec::from_iter(old.parts.iter().map(|one| one.part)),
+        &Vec::from_iter(old.parts.iter().map(|slot| slot.part)),
         shared,
     );
     new.groups[0].1 = old.groups[0].1;
@@ -167,12 +167,12 @@ pub(super) fn set_shared(layout: &Layout, shared: bool, draft: &mut Draft) -> Re
     Ok(())
 }
 
-/// As `quorate new` takes it.
+/// The name of a stack, as `quorate new` takes it.
 pub(super) fn name(stack: &Stack) -> String {
-    Vec::from_iter(stack.parts.iter().map(|one| one.part.name.as_str())).join("+")
+    Vec::from_iter(stack.parts.iter().map(|slot| slot.part.name.as_str())).join("+")
 }
 
-/// The text that a stack has when nobody has edited it.
+/// The unedited scenario text of a stack.
 pub(super) fn generated(stack: &Stack, profile: Option<&str>, has_rates: bool) -> String {
     stack.render(&answers(name(stack), has_rates), profile)
 }
@@ -193,8 +193,8 @@ fn rewrite(layout: &Layout, old: &Stack, mut new: Stack, draft: &mut Draft) -> R
     layout.check_room()?;
     (new.service, new.peak) = (old.service.clone(), old.peak.clone());
     for index in 0..new.groups.len() {
-        let (least, most) = new.range(&new.groups[index].0);
-        new.groups[index].1 = new.groups[index].1.clamp(least, most);
+        let (min, max) = new.range(&new.groups[index].0);
+        new.groups[index].1 = new.groups[index].1.clamp(min, max);
     }
     // Software without `on` would spread to the new groups.
     for (path, _) in layout.software().iter().filter(|(_, on)| on.is_empty()) {
@@ -218,7 +218,7 @@ fn keep_capacities(layout: &Layout, old: &Stack, new: &Stack, draft: &mut Draft)
         let working = stack
             .parts
             .iter()
-            .map(|one| one.part)
+            .map(|slot| slot.part)
             .filter(|part| part.work.is_some());
         let table =
             |(index, part): (usize, &'static Part)| match part.group.as_ref().filter(|_| index > 0)
@@ -255,14 +255,14 @@ fn rename(
     draft: &mut Draft,
 ) -> Refusable {
     let heading = |text: &str| text.split("schema =").next().unwrap_or_default().to_owned();
-    let own = heading(layout.design.text());
+    let current = heading(layout.design.text());
     let template = TEMPLATES
         .iter()
-        .find(|one| heading(&one.render(&answers(String::new(), true))) == own);
-    if template.is_some() || own == heading(before) {
-        draft.reword(own, heading(after));
+        .find(|template| heading(&template.render(&answers(String::new(), true))) == current);
+    if template.is_some() || current == heading(before) {
+        draft.reword(current, heading(after));
     }
-    if template.is_some_and(|one| one.name == layout.scenario.name) {
+    if template.is_some_and(|template| template.name == layout.scenario.name) {
         draft.set("name", name(new).into())?;
     }
     Ok(())
@@ -270,17 +270,18 @@ fn rename(
 
 /// Removes the other services that use a part that is gone, or enter where the stack no longer does.
 fn remove_orphans(layout: &Layout, old: &Stack, new: &Stack, draft: &mut Draft) {
-    let gone = old
-        .parts
-        .iter()
-        .filter(|one| new.parts.iter().all(|kept| kept.part.name != one.part.name));
-    let owners = Vec::from_iter(gone.map(|one| owner(&one.part.step)));
+    let gone = old.parts.iter().filter(|slot| {
+        new.parts
+            .iter()
+            .all(|kept| kept.part.name != slot.part.name)
+    });
+    let owners = Vec::from_iter(gone.map(|slot| owner(&slot.part.step)));
     let [before, after] = [old, new].map(|stack| stack.steps()[0][0]);
     for service in layout
         .scenario
         .services
         .iter()
-        .filter(|one| one.name != old.service)
+        .filter(|service| service.name != old.service)
     {
         let text = service.up_origin.written();
         let path = names(
