@@ -60,10 +60,10 @@ pub struct FindingReport {
     /// The cost, if it was simulated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cost: Option<Cost>,
-    /// Why its rule is believed: `confirmed` on the daemon, `read` in a source, or `reasoned`.
+    /// The evidence for the rule: `confirmed` on the daemon, `read` in a source, or `reasoned`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub evidence: Option<&'static str>,
-    /// The same in words.
+    /// The evidence in words.
     #[serde(skip)]
     pub(crate) basis: Option<String>,
     /// The line as it is written, without secrets.
@@ -80,13 +80,13 @@ pub struct FindingReport {
 impl FindingReport {
     /// A finding, and what it costs if that is known.
     pub fn new(finding: &Finding, cost: Option<Cost>) -> FindingReport {
-        let place = &finding.place;
+        let location = &finding.place;
         FindingReport {
             code: finding.code.clone(),
             severity: finding.severity.name(),
-            file: place.source.path.clone(),
-            line: place.line(),
-            column: place.column(),
+            file: location.source.path.clone(),
+            line: location.line(),
+            column: location.column(),
             message: finding.message.clone(),
             write: finding.write.clone(),
             about_data: finding.about_data,
@@ -94,8 +94,8 @@ impl FindingReport {
             evidence: None,
             basis: None,
             korean: None,
-            written: line_of(place),
-            width: place
+            written: line_of(location),
+            width: location
                 .text()
                 .lines()
                 .next()
@@ -103,13 +103,13 @@ impl FindingReport {
         }
     }
 
-    /// The same with the evidence for its rule.
+    /// Adds the evidence for the finding's rule.
     #[cfg(feature = "files")]
     pub(crate) fn with_evidence(self, rules: &quorate_import::configuration::audit::Rules) -> Self {
         let evidence = rules.evidence(&self.code);
         FindingReport {
-            evidence: evidence.map(|it| it.name()),
-            basis: evidence.map(|it| it.to_string()),
+            evidence: evidence.map(|evidence| evidence.name()),
+            basis: evidence.map(|evidence| evidence.to_string()),
             ..self
         }
     }
@@ -144,15 +144,15 @@ impl FindingReport {
     /// Errors that cannot be simulated come first, because their daemon does not start. The others
     /// follow by downtime, severity and data risk.
     fn order(&self, other: &FindingReport) -> Ordering {
-        let is = |one: &FindingReport, severity: Severity| one.severity == severity.name();
-        let key = |one: &FindingReport| {
-            let is_error = is(one, Severity::Error);
-            let severity = (is_error, is(one, Severity::Warning));
+        let is = |finding: &FindingReport, severity: Severity| finding.severity == severity.name();
+        let key = |finding: &FindingReport| {
+            let is_error = is(finding, Severity::Error);
+            let severity = (is_error, is(finding, Severity::Warning));
             (
-                is_error && one.cost.is_none(),
-                one.minutes(),
+                is_error && finding.cost.is_none(),
+                finding.minutes(),
                 severity,
-                one.about_data,
+                finding.about_data,
             )
         };
         key(other)
@@ -173,10 +173,12 @@ impl FindingReport {
     }
 }
 
-/// The line of a place. Nothing of it is shown where it might have a secret.
-fn line_of(place: &Place) -> String {
-    let text = &place.source.text;
-    let start = text[..place.span.start].rfind('\n').map_or(0, |at| at + 1);
+/// The source line at a location; empty if it might contain a secret.
+fn line_of(location: &Place) -> String {
+    let text = &location.source.text;
+    let start = text[..location.span.start]
+        .rfind('\n')
+        .map_or(0, |at| at + 1);
     let line = text[start..].lines().next().unwrap_or_default();
     match secret::has_secret(line) {
         true => String::new(),
@@ -197,16 +199,16 @@ pub struct AuditReport {
 
 impl AuditReport {
     /// The number of findings of at least this severity.
-    pub fn count(&self, least: Severity) -> usize {
+    pub fn count(&self, min: Severity) -> usize {
         let names = [Severity::Error, Severity::Warning, Severity::Note];
         let names: Vec<&str> = names
             .into_iter()
-            .filter(|one| *one >= least)
+            .filter(|severity| *severity >= min)
             .map(Severity::name)
             .collect();
         self.findings
             .iter()
-            .filter(|one| names.contains(&one.severity))
+            .filter(|finding| names.contains(&finding.severity))
             .count()
     }
 }
@@ -222,10 +224,11 @@ pub(super) fn grouped(report: &AuditReport) -> Vec<Vec<&FindingReport>> {
     let mut groups: Vec<Vec<&FindingReport>> = Vec::new();
     for finding in &report.findings {
         let is_same = |group: &&mut Vec<&FindingReport>| {
-            let is_one = |one: &&FindingReport| {
-                one.file == finding.file && !one.is_of_model() || one.message == finding.message
+            let is_repeat = |other: &&FindingReport| {
+                other.file == finding.file && !other.is_of_model()
+                    || other.message == finding.message
             };
-            group[0].code == finding.code && group.iter().any(is_one)
+            group[0].code == finding.code && group.iter().any(is_repeat)
         };
         match groups.iter_mut().find(is_same) {
             Some(group) => group.push(finding),
@@ -276,13 +279,13 @@ fn write_group(text: &mut String, group: &[&FindingReport]) {
         first.column
     );
     if !first.written.is_empty() {
-        let room = first
+        let remaining = first
             .written
             .chars()
             .count()
             .saturating_sub(first.column - 1)
             .max(1);
-        let carets = "^".repeat(first.width.min(room));
+        let carets = "^".repeat(first.width.min(remaining));
         let before = " ".repeat(first.column - 1);
         let _ = writeln!(text, "{} | {}", first.line, first.written);
         let _ = writeln!(text, "{margin} | {before}{carets}");
@@ -306,9 +309,9 @@ fn write_group(text: &mut String, group: &[&FindingReport]) {
         let _ = writeln!(text, "{margin} = evidence: {basis}");
     }
     let others: Vec<String> = (group[1..].iter().take(SHOWN))
-        .map(|one| match one.file == first.file {
-            true => format!("line {}", one.line),
-            false => format!("{}:{}", one.file, one.line),
+        .map(|other| match other.file == first.file {
+            true => format!("line {}", other.line),
+            false => format!("{}:{}", other.file, other.line),
         })
         .collect();
     if !others.is_empty() {
@@ -366,20 +369,20 @@ pub fn csv(report: &AuditReport) -> String {
         "message",
         "minutes_per_year",
     ]);
-    for one in &report.findings {
-        let minutes = one.cost.as_ref().map_or(String::new(), |cost| {
+    for finding in &report.findings {
+        let minutes = finding.cost.as_ref().map_or(String::new(), |cost| {
             format!("{}", cost.minutes_per_year.estimate)
         });
         let texts = [
-            csv_cell(&one.file).into_owned(),
-            csv_cell(&one.message).into_owned(),
+            csv_cell(&finding.file).into_owned(),
+            csv_cell(&finding.message).into_owned(),
         ];
         rows.add([
-            &one.code,
-            one.severity,
+            &finding.code,
+            finding.severity,
             &texts[0],
-            &one.line.to_string(),
-            &one.column.to_string(),
+            &finding.line.to_string(),
+            &finding.column.to_string(),
             &texts[1],
             &minutes,
         ]);
@@ -391,18 +394,20 @@ pub fn csv(report: &AuditReport) -> String {
 pub fn markdown(report: &AuditReport) -> String {
     let mut rows = Vec::new();
     let mut seen = BTreeSet::new();
-    for one in (report.findings.iter()).filter(|one| seen.insert((&one.code, &one.message))) {
-        let minutes = one.cost.as_ref().map_or(String::new(), |cost| {
+    for finding in
+        (report.findings.iter()).filter(|finding| seen.insert((&finding.code, &finding.message)))
+    {
+        let minutes = finding.cost.as_ref().map_or(String::new(), |cost| {
             numbers::significant(cost.minutes_per_year.estimate, 3)
         });
         let repeats = (report.findings.iter())
-            .filter(|other| (&other.code, &other.message) == (&one.code, &one.message));
-        let places = Vec::from_iter(repeats.map(|one| format!("{}:{}", one.file, one.line)));
+            .filter(|other| (&other.code, &other.message) == (&finding.code, &finding.message));
+        let locations = Vec::from_iter(repeats.map(|copy| format!("{}:{}", copy.file, copy.line)));
         rows.push(vec![
-            one.code.clone(),
-            one.severity.to_owned(),
-            places.join(", "),
-            one.message.clone(),
+            finding.code.clone(),
+            finding.severity.to_owned(),
+            locations.join(", "),
+            finding.message.clone(),
             minutes,
         ]);
     }

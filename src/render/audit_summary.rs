@@ -23,8 +23,8 @@ pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Word
     let mut summary = Summary::new(wording, MAX_LINES);
     let groups = grouped(report);
     let count = |severity: Severity| {
-        let has_it = |group: &&Group<'_>| group[0].severity == severity.name();
-        groups.iter().filter(has_it).count()
+        let has_severity = |group: &&Group<'_>| group[0].severity == severity.name();
+        groups.iter().filter(has_severity).count()
     };
     let [errors, warnings, notes] = [Severity::Error, Severity::Warning, Severity::Note].map(count);
     let is_partial = diagnostics.iter().any(import::is_about_unread_file);
@@ -42,13 +42,15 @@ pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Word
             .value("notes", notes),
     };
     summary.verdict(tone, &verdict);
-    if diagnostics.iter().any(|one| one.is("audit-interrupted")) {
+    if diagnostics.iter().any(|note| note.is("audit-interrupted")) {
         summary.verdict(tone, &Diagnostic::warning("audit-interrupted"));
     } else if let Some(sentence) = most_downtime(&groups, wording) {
         summary.verdict(tone, &sentence);
     }
     summary.table(table(&by_rule(&groups), diagnostics, wording));
-    if let Some(first) = first_finding(report).filter(|one| !one.message.contains(&one.write)) {
+    if let Some(first) =
+        first_finding(report).filter(|finding| !finding.message.contains(&finding.write))
+    {
         let fix = message("summary-audit-fix").value("code", &first.code);
         let [_, write] = first.texts(wording.language());
         summary.finding(&fix.value("fix", write));
@@ -57,10 +59,10 @@ pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Word
         summary.verdict(tone, &sentence);
     }
     import::unread_files(diagnostics).for_each(|caution| summary.caution(&caution));
-    for one in diagnostics {
-        let is_unknown = one.is("audit-costs-unknown") || one.is("audit-fix-not-simulated");
-        if is_unknown || import::is_other_warning(one) && !one.is("audit-interrupted") {
-            summary.caution(one);
+    for note in diagnostics {
+        let is_unknown = note.is("audit-costs-unknown") || note.is("audit-fix-not-simulated");
+        if is_unknown || import::is_other_warning(note) && !note.is("audit-interrupted") {
+            summary.caution(note);
         }
     }
     summary
@@ -69,8 +71,9 @@ pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Word
 /// The finding with the largest significant downtime. Nothing if no fix was simulated.
 fn most_downtime(groups: &[Group<'_>], wording: Wording) -> Option<Diagnostic> {
     let findings = groups.iter().map(|group| group[0]);
-    let simulated = findings.filter(|one| one.cost.is_some() && one.code != AVAILABILITY.code);
-    // Of equal ones, `min_by` takes the first in the table.
+    let simulated =
+        findings.filter(|finding| finding.cost.is_some() && finding.code != AVAILABILITY.code);
+    // On a tie, `min_by` takes the first in the table, where `max_by` would take the last.
     let worst = simulated.min_by(|a, b| b.minutes().total_cmp(&a.minutes()))?;
     let Some(cost) = worst.significant_cost() else {
         return Some(message("summary-audit-nothing-significant"));
@@ -95,18 +98,18 @@ fn table(groups: &[Group<'_>], diagnostics: &[Diagnostic], wording: Wording) -> 
     let files: Vec<&str> = groups.iter().map(|group| &*group[0].file).collect();
     let folder = shared_folder(&files);
     let row = |group: &Group<'_>| {
-        let one = group[0];
-        let place = format!("{}:{}", &one.file[folder.len()..], one.line);
+        let first = group[0];
+        let location = format!("{}:{}", &first.file[folder.len()..], first.line);
         let finding = match group.len() - 1 {
             0 => message("summary-audit-finding"),
             more => message("summary-audit-finding-repeated").value("more", more),
         };
-        let [problem, _] = one.texts(wording.language());
+        let [problem, _] = first.texts(wording.language());
         vec![
-            text(severity(one)),
-            one.code.clone(),
-            downtime(one, wording),
-            text(finding.value("place", place).value("text", problem)),
+            text(severity(first)),
+            first.code.clone(),
+            downtime(first, wording),
+            text(finding.value("place", location).value("text", problem)),
         ]
     };
     let header = [
@@ -120,12 +123,14 @@ fn table(groups: &[Group<'_>], diagnostics: &[Diagnostic], wording: Wording) -> 
         legend.push(message("summary-audit-folder").value("folder", folder));
     }
     let findings = || groups.iter().map(|group| group[0]);
-    if findings().any(|one| one.cost.is_some()) {
+    if findings().any(|finding| finding.cost.is_some()) {
         legend.push(message("summary-audit-legend"));
-        let basis = diagnostics.iter().find(|d| d.is("audit-costs-of-import"));
+        let basis = diagnostics
+            .iter()
+            .find(|note| note.is("audit-costs-of-import"));
         legend.extend(basis.cloned());
     }
-    if findings().any(|one| one.cost.is_none() && !one.about_data) {
+    if findings().any(|finding| finding.cost.is_none() && !finding.about_data) {
         legend.push(message("summary-audit-legend-unknown"));
     }
     SummaryTable {
@@ -184,9 +189,9 @@ fn by_rule<'a>(groups: &[Group<'a>]) -> Vec<Group<'a>> {
         let rule = |group: &Group<'a>| (&group[0].code, group[0].severity);
         match merged
             .iter_mut()
-            .find(|known| rule(known) == rule(group) && !group[0].is_of_model())
+            .find(|other| rule(other) == rule(group) && !group[0].is_of_model())
         {
-            Some(known) => known.extend(group),
+            Some(other) => other.extend(group),
             None => merged.push(group.clone()),
         }
     }

@@ -18,7 +18,7 @@ pub struct Check {
     /// The nodes of each availability zone, if the scenario declares zones or regions.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) zones: BTreeMap<String, Vec<String>>,
-    /// The same for each region.
+    /// The nodes of each region.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) regions: BTreeMap<String, Vec<String>>,
     /// The names of the dependencies.
@@ -83,7 +83,7 @@ pub struct CheckedParameter {
 /// The text for a terminal.
 pub(crate) fn human(check: &Check) -> String {
     let mut diagnostics = check.diagnostics.iter();
-    let verdict = match diagnostics.any(|one| one.is("check-no-service")) {
+    let verdict = match diagnostics.any(|note| note.is("check-no-service")) {
         true => "valid, but it has no service",
         false => "valid",
     };
@@ -96,8 +96,8 @@ pub(crate) fn human(check: &Check) -> String {
         counted(check.services.len(), "service"),
         counted(check.timers, "timer"),
     );
-    for (kind, places) in [("zone", &check.zones), ("region", &check.regions)] {
-        for (name, nodes) in places {
+    for (kind, areas) in [("zone", &check.zones), ("region", &check.regions)] {
+        for (name, nodes) in areas {
             text += &format!("  {kind} {name}: {}\n", nodes.join(" "));
         }
     }

@@ -10,7 +10,7 @@ const MAX_FINDINGS: usize = 7;
 
 pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, MAX_LINES);
-    let is_warning = |one: &&Diagnostic| one.severity == Severity::Warning;
+    let is_warning = |note: &&Diagnostic| note.severity == Severity::Warning;
     let warnings = check.diagnostics.iter().filter(is_warning).count();
     let (tone, verdict) = match warnings {
         0 => (Tone::Good, message("summary-check-valid")),
@@ -47,9 +47,9 @@ pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
         message("column-input-range"),
         message("column-central-value"),
     ];
-    let rows = check.ranges.iter().map(|one| {
-        let range = digits::range(&one.between[0], &one.between[1], wording.language());
-        vec![one.input.clone(), range, one.central.clone()]
+    let rows = check.ranges.iter().map(|input| {
+        let range = digits::range(&input.between[0], &input.between[1], wording.language());
+        vec![input.input.clone(), range, input.central.clone()]
     });
     summary.table(SummaryTable {
         header: header.iter().map(|title| summary.text(title)).collect(),
@@ -57,19 +57,20 @@ pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
         ..SummaryTable::default()
     });
     // Notes from reading the design were printed when it was read.
-    let notes = (check.diagnostics.iter()).filter(|one| !is_warning(one) && !one.is_about_input());
+    let notes =
+        (check.diagnostics.iter()).filter(|note| !is_warning(note) && !note.is_about_input());
     let findings: Vec<_> = check
         .diagnostics
         .iter()
         .filter(is_warning)
         .chain(notes)
         .collect();
-    for one in findings.iter().take(MAX_FINDINGS) {
-        let finding = match is_warning(one) {
+    for note in findings.iter().take(MAX_FINDINGS) {
+        let finding = match is_warning(note) {
             true => message("summary-check-warning"),
             false => message("summary-check-note"),
         };
-        summary.finding(&finding.value("text", one));
+        summary.finding(&finding.value("text", note));
     }
     if findings.len() > MAX_FINDINGS {
         let more = findings.len() - MAX_FINDINGS;

@@ -55,18 +55,19 @@ pub(crate) fn of(import: &Imported<'_>, wording: Wording) -> Summary {
         summary.finding(&message("summary-import-values").value("count", guesses.values));
     }
     unread_files(diagnostics).for_each(|caution| summary.caution(&caution));
-    for one in diagnostics {
-        if one.is("import-no-model") || is_other_warning(one) && !one.is("import-scenario-invalid")
+    for note in diagnostics {
+        if note.is("import-no-model")
+            || is_other_warning(note) && !note.is("import-scenario-invalid")
         {
-            summary.caution(one);
+            summary.caution(note);
         }
     }
     summary
 }
 
 fn contents(scenario: &Scenario) -> Diagnostic {
-    let nodes = scenario.nodes.iter().map(|one| one.name.as_str());
-    let services = scenario.services.iter().map(|one| one.name.as_str());
+    let nodes = scenario.nodes.iter().map(|node| node.name.as_str());
+    let services = scenario.services.iter().map(|spec| spec.name.as_str());
     let sentence = match scenario.services.len() {
         0 => message("summary-import-no-service"),
         count => message("summary-import-found")
@@ -81,19 +82,23 @@ fn contents(scenario: &Scenario) -> Diagnostic {
 /// For each machine its name, and its systems with their roles. `?` marks a guess.
 pub(crate) fn rows(machines: &[ImportedMachine], wording: Wording) -> Vec<Vec<String>> {
     let mark = |is_guessed: bool| if is_guessed { "?" } else { "" };
-    let system = |one: &ImportedSystem| match &one.role {
-        Some(role) => format!("{} ({role}){}", one.name, mark(one.guessed)),
-        None => format!("{}{}", one.name, mark(one.guessed)),
+    let system = |system: &ImportedSystem| match &system.role {
+        Some(role) => format!("{} ({role}){}", system.name, mark(system.guessed)),
+        None => format!("{}{}", system.name, mark(system.guessed)),
     };
-    let row = |one: &ImportedMachine| {
-        let mut name = format!("{}{}", one.name, mark(one.guessed));
-        if let Some(host) = one.runs_on.as_ref().filter(|host| **host != one.name) {
+    let row = |machine: &ImportedMachine| {
+        let mut name = format!("{}{}", machine.name, mark(machine.guessed));
+        if let Some(host) = machine
+            .runs_on
+            .as_ref()
+            .filter(|host| **host != machine.name)
+        {
             let guest = message("summary-import-on-host").value("name", name);
             name = guest.value("host", host).text(wording);
         }
         vec![
             name,
-            Vec::from_iter(one.systems.iter().map(system)).join(", "),
+            Vec::from_iter(machine.systems.iter().map(system)).join(", "),
         ]
     };
     machines.iter().map(row).collect()
@@ -101,13 +106,16 @@ pub(crate) fn rows(machines: &[ImportedMachine], wording: Wording) -> Vec<Vec<St
 
 fn table(import: &Imported<'_>, wording: Wording) -> SummaryTable {
     let text = |label: Diagnostic| label.text(wording);
-    let mut systems = import.machines.iter().flat_map(|one| &one.systems);
+    let mut systems = import.machines.iter().flat_map(|machine| &machine.systems);
     let marks = systems
-        .any(|one| one.guessed)
+        .any(|system| system.guessed)
         .then(|| message("summary-import-marks"));
     let settings = &import.report.values;
     let used = message("summary-import-settings")
-        .value("used", settings.iter().filter(|one| !one.ignored).count())
+        .value(
+            "used",
+            settings.iter().filter(|entry| !entry.ignored).count(),
+        )
         .value("all", settings.len());
     let header = [
         message("summary-import-machine"),
@@ -129,27 +137,31 @@ fn few<'a>(names: impl Iterator<Item = &'a str>) -> String {
     names.join(", ")
 }
 
-pub(super) fn is_about_unread_file(one: &Diagnostic) -> bool {
-    one.is("import-syntax-error") || skipped_files(one) > 0
+pub(super) fn is_about_unread_file(note: &Diagnostic) -> bool {
+    note.is("import-syntax-error") || skipped_files(note) > 0
 }
 
 /// Whether it is a warning that neither [`unread_files`] nor [`guess_count`] covers.
-pub(super) fn is_other_warning(one: &Diagnostic) -> bool {
-    one.severity == Severity::Warning && !is_about_unread_file(one) && !one.is("design-guess")
+pub(super) fn is_other_warning(note: &Diagnostic) -> bool {
+    note.severity == Severity::Warning && !is_about_unread_file(note) && !note.is("design-guess")
 }
 
 /// The number of guesses, if there are any. Each was reported on its own while reading.
 pub(super) fn guess_count(diagnostics: &[Diagnostic]) -> Option<Diagnostic> {
-    let guesses = diagnostics.iter().filter(|one| one.is("design-guess"));
-    let keys = Vec::from_iter(guesses.filter_map(|one| one.values.get("key")?.as_str()));
+    let guesses = diagnostics.iter().filter(|note| note.is("design-guess"));
+    let keys = Vec::from_iter(guesses.filter_map(|note| note.values.get("key")?.as_str()));
     let sentence = message("summary-import-guesses").value("count", keys.len());
     (!keys.is_empty()).then(|| sentence.value("keys", few(BTreeSet::from_iter(keys).into_iter())))
 }
 
-fn skipped_files(one: &Diagnostic) -> u64 {
-    match one.code.as_str() {
+fn skipped_files(note: &Diagnostic) -> u64 {
+    match note.code.as_str() {
         "import-file-skipped" => 1,
-        "import-more-files-skipped" => one.values.get("files").and_then(Value::as_u64).unwrap_or(1),
+        "import-more-files-skipped" => note
+            .values
+            .get("files")
+            .and_then(Value::as_u64)
+            .unwrap_or(1),
         _ => 0,
     }
 }
@@ -158,7 +170,7 @@ fn skipped_files(one: &Diagnostic) -> u64 {
 pub(super) fn unread_files(diagnostics: &[Diagnostic]) -> impl Iterator<Item = Diagnostic> {
     let broken = diagnostics
         .iter()
-        .filter(|one| one.is("import-syntax-error"));
+        .filter(|note| note.is("import-syntax-error"));
     let skipped: u64 = diagnostics.iter().map(skipped_files).sum();
     [
         (

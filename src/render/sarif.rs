@@ -29,22 +29,22 @@ pub fn sarif(report: &AuditReport, rules: &Rules) -> Value {
         })
     });
     let mut seen: HashMap<(&str, u64), usize> = HashMap::new();
-    let results = report.findings.iter().map(|one| {
+    let results = report.findings.iter().map(|finding| {
         // Identifies an alert across commits that move its line.
-        let hash = fnv1a(one.code.bytes().chain(one.written.trim().bytes()));
-        let occurrence = seen.entry((&one.file, hash)).or_default();
+        let hash = fnv1a(finding.code.bytes().chain(finding.written.trim().bytes()));
+        let occurrence = seen.entry((&finding.file, hash)).or_default();
         *occurrence += 1;
         json!({
-            "ruleId": one.code,
-            "level": one.severity,
-            "message": message(&text(one)),
+            "ruleId": finding.code,
+            "level": finding.severity,
+            "message": message(&text(finding)),
             "locations": [{ "physicalLocation": {
-                "artifactLocation": { "uri": uri(&one.file) },
+                "artifactLocation": { "uri": uri(&finding.file) },
                 "region": {
-                    "startLine": one.line,
-                    "startColumn": one.column,
-                    "endLine": one.line,
-                    "endColumn": one.column + one.width,
+                    "startLine": finding.line,
+                    "startColumn": finding.column,
+                    "endLine": finding.line,
+                    "endColumn": finding.column + finding.width,
                 },
             }}],
             "partialFingerprints": { "primaryLocationLineHash": format!("{hash:016x}:{occurrence}") },

@@ -1,4 +1,4 @@
-//! What a study will take.
+//! The estimated size and run time of a study, and its text for a terminal.
 
 use quorate_analysis::report::text::numbers::{counted, length};
 use serde::Serialize;

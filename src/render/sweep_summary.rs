@@ -140,7 +140,11 @@ fn verdict(
     let highest = results
         .max_by(|a, b| key(a).total_cmp(&key(b)))
         .unwrap_or(best.worst.0);
-    let ties = unbeaten.iter().filter(|is| **is).count().saturating_sub(1);
+    let ties = unbeaten
+        .iter()
+        .filter(|flag| **flag)
+        .count()
+        .saturating_sub(1);
     let (tone, sentence) = match scores.settings.len() {
         _ if key(&best.worst.0).is_infinite() => (Tone::Undecided, message("sweep-no-result")),
         1 => (Tone::Neutral, message("sweep-single")),
@@ -196,11 +200,11 @@ fn services_disagree(scores: &Scores<'_>) -> bool {
         for (index, setting) in scores.settings.iter().enumerate() {
             let has_result = setting
                 .result(service)
-                .is_some_and(|one| one.low.is_finite());
+                .is_some_and(|result| result.low.is_finite());
             is_beaten[index] |= has_result && !unbeaten[index];
         }
     }
-    is_beaten.iter().all(|is| *is)
+    is_beaten.iter().all(|flag| *flag)
 }
 
 /// `nodes=3, repair.mean=2h`, or the number of the point if that would be long.
@@ -256,10 +260,10 @@ fn select(scores: &Scores<'_>, unbeaten: &[bool]) -> Selection {
             Some(message("sweep-legend-best-only").value("count", settings.len())),
         );
     }
-    let mut least = f64::INFINITY;
+    let mut min_cost = f64::INFINITY;
     chosen.retain(|&index| {
-        let is_cheaper = cost(index) < least;
-        least = least.min(cost(index));
+        let is_cheaper = cost(index) < min_cost;
+        min_cost = min_cost.min(cost(index));
         is_cheaper
     });
     let frontier = message("sweep-legend-frontier").value("count", chosen.len());
@@ -271,8 +275,8 @@ fn select(scores: &Scores<'_>, unbeaten: &[bool]) -> Selection {
     }
     // The verdict names this point.
     if let Some(named) = cheapest(scores, unbeaten).filter(|named| !chosen.contains(named)) {
-        let place = chosen.partition_point(|&index| cost(index) > cost(named));
-        chosen.insert(place, named);
+        let position = chosen.partition_point(|&index| cost(index) > cost(named));
+        chosen.insert(position, named);
     }
     (chosen, Some(frontier))
 }
@@ -297,12 +301,12 @@ fn table(
     };
     let titled = |title: Diagnostic| capitalised(&summary.text(&title));
     let is_marked = |unbeaten: &[bool], index: usize| unbeaten[index] && unbeaten.contains(&false);
-    let point = column(titled(message("sweep-column-point")), &|_, one| {
-        (one.point + 1).to_string()
+    let point = column(titled(message("sweep-column-point")), &|_, setting| {
+        (setting.point + 1).to_string()
     });
     let mut fixed = Vec::new();
     if scores.space.costs.is_some() {
-        let cell = |_, one: &Setting| scores.cost(one).map(money).unwrap_or_default();
+        let cell = |_, setting: &Setting| scores.cost(setting).map(money).unwrap_or_default();
         fixed.push(column(titled(message("sweep-column-cost")), &cell));
     }
     if scores
@@ -314,8 +318,8 @@ fn table(
             recovery(setting, summary)
         }));
     }
-    let worst = column(titled(scores.measure_name()), &|index, one| {
-        marked(measure.text(&one.worst.0), is_marked(unbeaten, index))
+    let worst = column(titled(scores.measure_name()), &|index, setting| {
+        marked(measure.text(&setting.worst.0), is_marked(unbeaten, index))
     });
     // Layouts of the results, from the widest to the narrowest.
     let mut layouts = Vec::new();
@@ -327,7 +331,7 @@ fn table(
             let unbeaten = scores.unbeaten(|setting| setting.result(service));
             column(
                 shortened(scores.label(service, language)),
-                &|index, one| match one.result(service) {
+                &|index, setting| match setting.result(service) {
                     Some(result) => marked(measure.text(&result), is_marked(&unbeaten, index)),
                     None => "-".to_owned(),
                 },
@@ -336,7 +340,7 @@ fn table(
         layouts.push((0..scores.services.len()).map(of_service).collect());
     }
     if scores.services.len() > 1 {
-        let name = |_, one: &Setting| shortened(scores.label(one.worst.1, language));
+        let name = |_, setting: &Setting| shortened(scores.label(setting.worst.1, language));
         full.insert(
             0,
             column(titled(message("sweep-column-worst-service")), &name),
@@ -344,17 +348,17 @@ fn table(
     }
     if scores.has_forecast() {
         let range = |forecast| measure.range(forecast, language);
-        let cell = |_, one: &Setting| one.forecast.map_or("-".to_owned(), range);
+        let cell = |_, setting: &Setting| setting.forecast.map_or("-".to_owned(), range);
         full.push(column(titled(message("column-forecast-range")), &cell));
     }
     if measure.seconds(&digits::exact(0.0)).is_some() {
         let title = design::interval_header(measure.of(sample).confidence);
-        full.push(column(titled(title), &|_, one| {
-            interval(measure, &one.worst.0, language)
+        full.push(column(titled(title), &|_, setting| {
+            interval(measure, &setting.worst.0, language)
         }));
     }
     if measure.is_unavailability() {
-        let cell = |_, one: &Setting| digits::availability(&one.worst.0);
+        let cell = |_, setting: &Setting| digits::availability(&setting.worst.0);
         full.push(column(titled(message("column-availability")), &cell));
     }
     full.retain(|column| column[1..].iter().any(|cell| !cell.is_empty()));
@@ -362,7 +366,7 @@ fn table(
         (1..=full.len())
             .rev()
             .map(|count| full[..count].to_vec())
-            .filter(|one| one.contains(&worst)),
+            .filter(|layout| layout.contains(&worst)),
     );
 
     let paths = [false, true].map(|is_short| path_columns(scores, chosen, is_short));
@@ -436,8 +440,8 @@ fn path_columns(scores: &Scores<'_>, chosen: &[usize], is_short: bool) -> Vec<Co
     let paths = scores.space.columns.paths();
     let values = |&index: &usize| (scores.space.values)(scores.settings[index].point);
     let points: Vec<Vec<String>> = chosen.iter().map(values).collect();
-    let column = |(place, path): (usize, &String)| {
-        let whole = || points.iter().map(|values| values[place].as_str());
+    let column = |(index, path): (usize, &String)| {
+        let whole = || points.iter().map(|values| values[index].as_str());
         // Files are told apart by their names, unless two have the same.
         let count = |values: &mut dyn Iterator<Item = &str>| BTreeSet::from_iter(values).len();
         let is_file = [SCENARIO, PROFILE, FAULTS].contains(&path.as_str());

@@ -40,11 +40,11 @@ pub(super) fn complete() -> Value {
 }
 
 fn fields() -> Value {
-    let text = |says: &str| json!({ "type": "string", "description": says });
-    let time = |says: &str| or_range(json!({ "type": ["string", "object"], "description": says }));
-    let number = |low: f64, high: f64, says: &str| {
+    let text = |help: &str| json!({ "type": "string", "description": help });
+    let time = |help: &str| or_range(json!({ "type": ["string", "object"], "description": help }));
+    let number = |low: f64, high: f64, help: &str| {
         or_range(
-            json!({ "type": ["number", "object"], "minimum": low, "maximum": high, "description": says }),
+            json!({ "type": ["number", "object"], "minimum": low, "maximum": high, "description": help }),
         )
     };
     let kinds = rows("### Distributions").into_iter();

@@ -8,7 +8,7 @@ use quorate_core::scenario::error::Result;
 use quorate_core::scenario::library;
 use serde_json::{Map, Value, json};
 
-/// The reference of the format: what a field means is said there and nowhere else.
+/// The pages of the manual from which the descriptions of fields are taken.
 const REFERENCE: [&str; 9] = [
     include_str!("../../../docs/reference/scenario/README.md"),
     include_str!("../../../docs/reference/scenario/values.md"),
@@ -38,7 +38,7 @@ enum Kind {
     Distribution,
     /// The name of a node, group or process, or a list of them.
     Names,
-    /// What has several forms.
+    /// A value with several forms, which is not checked.
     Any,
     /// A table with fields of its own, by its name below.
     Table(&'static str),
@@ -48,13 +48,13 @@ use Kind::{Any, Distribution, Flag, Names, Share, Table, Text, Time, Whole, Word
 
 type Fields = &'static [(&'static str, Kind)];
 
-/// How a table stands in the file: once, as a list, or by names that the scenario gives.
+/// How a table appears in the file: once, as a list, or under names that the scenario gives.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Form {
     Once,
     List,
     Named,
-    /// Only within another one.
+    /// Nested in another table.
     Within,
 }
 
@@ -490,23 +490,23 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
 pub fn schema() -> Result<Value> {
     let mut properties = table(TOP, "Top-level keys");
     if let Some(profile) = properties.get_mut("profile") {
-        let known: Vec<&str> = library::profile_names().collect();
-        profile["examples"] = json!(known);
+        let names: Vec<&str> = library::profile_names().collect();
+        profile["examples"] = json!(names);
     }
     let mut definitions = Map::new();
     definitions.insert("distribution".to_owned(), distribution::schema());
     let mut complete = Map::new();
-    for (name, form, place, fields) in TABLES {
+    for (name, form, heading, fields) in TABLES {
         complete.insert((*name).to_owned(), complete_table(*form, fields));
-        let fields = table(fields, place);
-        let one = json!({ "type": "object", "properties": fields, "additionalProperties": false });
-        definitions.insert((*name).to_owned(), one);
-        let one = reference(name);
+        let fields = table(fields, heading);
+        let body = json!({ "type": "object", "properties": fields, "additionalProperties": false });
+        definitions.insert((*name).to_owned(), body);
+        let item = reference(name);
         let holds = match form {
-            Form::Once => one,
+            Form::Once => item,
             // A single table may be written for a list of one.
-            Form::List => json!({ "anyOf": [{ "type": "array", "items": one }, one] }),
-            Form::Named => json!({ "type": "object", "additionalProperties": one }),
+            Form::List => json!({ "anyOf": [{ "type": "array", "items": item }, item] }),
+            Form::Named => json!({ "type": "object", "additionalProperties": item }),
             Form::Within => continue,
         };
         properties.insert((*name).to_owned(), holds);
@@ -532,7 +532,7 @@ pub fn schema() -> Result<Value> {
     }))
 }
 
-/// What a table needs where nothing is inherited.
+/// The constraints on a table in a scenario without `extends`.
 fn complete_table(form: Form, fields: Fields) -> Value {
     let distributions = fields
         .iter()
@@ -550,15 +550,15 @@ fn reference(name: &str) -> Value {
     json!({ "$ref": format!("#/definitions/{name}") })
 }
 
-fn table(fields: Fields, place: &str) -> Map<String, Value> {
-    let rows = rows(place);
+fn table(fields: Fields, heading: &str) -> Map<String, Value> {
+    let rows = rows(heading);
     let field = |(name, kind): &(&str, Kind)| {
         let mut schema = values(kind);
         let row = rows
             .iter()
-            .find(|(names, _)| names.iter().any(|known| known == name));
-        if let Some((_, says)) = row {
-            schema["description"] = json!(says);
+            .find(|(names, _)| names.iter().any(|other| other == name));
+        if let Some((_, help)) = row {
+            schema["description"] = json!(help);
         }
         ((*name).to_owned(), schema)
     };
@@ -571,9 +571,9 @@ fn values(kind: &Kind) -> Value {
         Time => or_range(json!({ "type": ["string", "object"] })),
         Word(words) => json!({ "enum": words }),
         Flag => json!({ "type": "boolean" }),
-        Whole(least, most) => json!({ "type": "integer", "minimum": least, "maximum": most }),
+        Whole(min, max) => json!({ "type": "integer", "minimum": min, "maximum": max }),
         Share => or_range(json!({ "type": ["number", "string", "object"] })),
-        // Keywords beside a reference count for nothing, so it stands in a list of one.
+        // Draft 7 ignores keywords beside `$ref`, so wrap it to allow a description.
         Distribution => json!({ "allOf": [reference("distribution")] }),
         Names => json!({
             "anyOf": [{ "type": "string" }, { "type": "array", "items": { "type": "string" } }]
@@ -621,10 +621,10 @@ fn rows(heading: &str) -> Vec<(Vec<String>, String)> {
         let names = cells[0].split('`').skip(1).step_by(2).map(str::to_owned);
         let default = cells.get(2).filter(|default| !default.is_empty());
         let default = default.map(|default| format!(" (default: {default})"));
-        let says = cells.get(1).copied().unwrap_or_default();
+        let help = cells.get(1).copied().unwrap_or_default();
         (
             names.collect(),
-            format!("{says}{}", default.unwrap_or_default()),
+            format!("{help}{}", default.unwrap_or_default()),
         )
     })
     .collect()

@@ -32,37 +32,37 @@ enum Type {
     Words(Vec<String>),
 }
 
-/// Adds the definitions of protocols. Returns what an instance needs where nothing is inherited.
+/// Adds the definitions of protocols. Returns the constraints that apply without `extends`.
 pub(super) fn define(definitions: &mut Map<String, Value>) -> Result<Value> {
-    let (mut words, mut says) = (Vec::new(), Vec::new());
+    let (mut words, mut help) = (Vec::new(), Vec::new());
     let (mut rules, mut complete_rules) = (Vec::new(), Vec::new());
     for model in protocols::all()? {
         let types = data::parameters::of(model.kind).types.clone();
         let types: Types = types.try_into().expect("the built-in types are valid");
         for kind in model.kinds() {
-            let Some(one) = protocols::named(kind)? else {
+            let Some(preset) = protocols::named(kind)? else {
                 continue;
             };
-            let is_it =
+            let has_kind =
                 json!({ "properties": { "kind": { "const": kind } }, "required": ["kind"] });
-            let (name, (all, complete)) = (format!("protocol-{kind}"), parameters(&one, &types));
-            rules.push(json!({ "if": is_it, "then": reference(&name) }));
-            complete_rules.push(json!({ "if": is_it, "then": complete }));
+            let (name, (all, complete)) = (format!("protocol-{kind}"), parameters(&preset, &types));
+            rules.push(json!({ "if": has_kind, "then": reference(&name) }));
+            complete_rules.push(json!({ "if": has_kind, "then": complete }));
             definitions.insert(name, all);
-            words.push(one.kind);
-            says.push(format!("{kind}: {}", one.system));
+            words.push(preset.kind);
+            help.push(format!("{kind}: {}", preset.system));
         }
     }
     let instance = json!({
         "type": "object",
-        "properties": { "kind": { "enum": words, "description": says.join("\n") } },
+        "properties": { "kind": { "enum": words, "description": help.join("\n") } },
         "allOf": rules,
     });
     definitions.insert("protocol".to_owned(), instance);
     Ok(json!({ "required": ["kind"], "allOf": complete_rules }))
 }
 
-/// The parameters of one kind, and what they need where nothing is inherited.
+/// The schema of one kind's parameters, and the constraints that apply without `extends`.
 fn parameters(kind: &Protocol, types: &Types) -> (Value, Value) {
     let mut all = json!({
         "type": "object",
@@ -81,15 +81,15 @@ fn parameters(kind: &Protocol, types: &Types) -> (Value, Value) {
             schema = json!({ "anyOf": [schema, { "type": "number", "minimum": 0 }] });
         }
         let default = format!("default: {}", parameter.default);
-        let says = [&parameter.says, &parameter.source, &default].map(String::as_str);
-        let says: Vec<&str> = says.into_iter().filter(|text| !text.is_empty()).collect();
-        schema["description"] = json!(says.join("\n"));
+        let help = [&parameter.says, &parameter.source, &default].map(String::as_str);
+        let help: Vec<&str> = help.into_iter().filter(|text| !text.is_empty()).collect();
+        schema["description"] = json!(help.join("\n"));
         for name in [&parameter.name].into_iter().chain(&parameter.also) {
             // An alias such as `timeout.ms` below the parameter `timeout` can only be quoted here.
             if kind
                 .parameters
                 .iter()
-                .any(|one| name.starts_with(&format!("{}.", one.name)))
+                .any(|other| name.starts_with(&format!("{}.", other.name)))
             {
                 all["properties"][name] = schema.clone();
                 continue;
@@ -103,7 +103,7 @@ fn parameters(kind: &Protocol, types: &Types) -> (Value, Value) {
     (all, complete)
 }
 
-/// The place of a dotted path in a schema. `closed`: the tables on the way take no other keys.
+/// The subschema at a dotted path, created if missing. `closed` forbids other keys on the way.
 fn below<'a>(mut at: &'a mut Value, path: &str, closed: bool) -> &'a mut Value {
     for part in path.split('.') {
         if closed && at.get("type").is_none() {
