@@ -5,7 +5,8 @@ use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_runner::runner::Failure;
 use std::collections::HashSet;
 
-/// Up to this many points are all read. Of more, this many values of each path are.
+/// A sweep of up to this many points is read in full; a larger one at this many values of each
+/// path.
 const READ: usize = 64;
 
 impl Batch<'_> {

@@ -1,6 +1,6 @@
-//! Computes points. Each is what a single run would find with the same overrides, whatever was
-//! computed before it or beside it. So points can be kept from an earlier run, and several machines
-//! can share them.
+//! Computes the points of a sweep or study. Each equals a single run with the same overrides,
+//! regardless of order and parallelism, so points can be reused from an earlier run and split among
+//! machines.
 
 use super::fingerprints::Fingerprints;
 use super::points::Points;
@@ -31,31 +31,31 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-/// Points that are read together before equal lists of services become one.
+/// Points are checked in chunks of this size, after each of which equal lists are interned.
 const CHECKED: usize = 1024;
 
 /// Points that are ready to be computed.
 pub struct Batch<'a> {
-    /// What is computed.
+    /// The points to compute.
     pub points: &'a dyn Points,
-    /// The scenarios and fault scripts, as points count them.
+    /// The scenarios and fault scripts, as indexed by [`Points::scenario`] and [`Points::script`].
     pub sources: &'a [Source],
     pub scripts: &'a [Script],
-    /// The profile, where a point does not say it.
+    /// The failure profile of points that name none.
     pub profile: Option<&'a str>,
     /// How much is simulated.
     pub request: Request,
-    /// The services that are kept; none: all.
+    /// The services that get rows; empty for all.
     pub services: &'a [String],
-    /// What is kept of them.
+    /// The columns of the rows.
     pub columns: Columns,
 }
 
-/// A scenario before anything is set in it.
+/// A scenario before any overrides.
 pub struct Source {
-    /// What errors call it.
+    /// The name in error messages.
     pub name: String,
-    /// Its text.
+    /// The TOML text.
     pub text: String,
     /// The files that it names.
     pub files: Box<dyn Files + Sync>,
@@ -70,7 +70,7 @@ pub struct Script {
 /// A finished point.
 pub struct Point {
     pub rows: Vec<Row>,
-    /// All that a run has found, where it was made just now.
+    /// The full outcome; `None` for stored and scripted points.
     pub run: Option<Box<RunOutcome>>,
 }
 
@@ -90,7 +90,7 @@ impl Source {
 
 impl Batch<'_> {
     /// Reads the scenario at every point before anything is computed, and completes the columns.
-    pub fn check(&mut self, watcher: &dyn ProgressObserver) -> Result<Vec<Plan>, Failure> {
+    pub fn check(&mut self, progress: &dyn ProgressObserver) -> Result<Vec<Plan>, Failure> {
         let count = self.points.count();
         let mut plans = Vec::with_capacity(count);
         let mut lists: HashSet<Arc<[String]>> = HashSet::new();
@@ -102,17 +102,20 @@ impl Batch<'_> {
                 .add(Extras::those(|extra| extra == Extra::Choice));
         }
         for first in (0..count).step_by(CHECKED) {
-            let plan = |place| match watcher.stop().load(Ordering::Relaxed) {
+            let plan = |offset| match progress.stop().load(Ordering::Relaxed) {
                 true => Err(Failure::Interrupted),
-                false => self.plan(first + place, twins.is_first(first + place)),
+                false => self.plan(first + offset, twins.is_first(first + offset)),
             };
             for mut plan in parallel::try_count(CHECKED.min(count - first), &plan)? {
                 plan.services = lists.get(&plan.services).unwrap_or(&plan.services).clone();
                 lists.insert(plan.services.clone());
                 plan.remarks = remarks.get(&plan.remarks).unwrap_or(&plan.remarks).clone();
                 remarks.insert(plan.remarks.clone());
-                if let Some(known) = risks.iter().find(|known| **known == plan.terms.data_risks) {
-                    plan.terms.data_risks = Arc::clone(known);
+                if let Some(shared) = risks
+                    .iter()
+                    .find(|shared| **shared == plan.terms.data_risks)
+                {
+                    plan.terms.data_risks = Arc::clone(shared);
                 } else {
                     risks.push(plan.terms.data_risks.clone());
                 }
@@ -120,8 +123,8 @@ impl Batch<'_> {
             }
         }
         plans.iter().for_each(|plan| self.columns.add(plan.extras));
-        let is_nowhere = |name: &&String| !lists.iter().any(|list| list.contains(name));
-        match self.services.iter().find(is_nowhere) {
+        let is_unknown = |name: &&String| !lists.iter().any(|list| list.contains(name));
+        match self.services.iter().find(is_unknown) {
             Some(name) => Err(no_service(name, &self.scenario(0)?).into()),
             None => Ok(plans),
         }
@@ -145,7 +148,7 @@ impl Batch<'_> {
             .any(|(path, values)| values.len() > 1 && is_size(path, &scenario)))
     }
 
-    /// Of twins, only the first has its model built.
+    /// Validates and plans a point. Among twins, only the first has its model built.
     fn plan(&self, index: usize, is_first: bool) -> Result<Plan, Failure> {
         let (scenario, fingerprints) = self.fingerprinted(index)?;
         let built = match self.script(index) {
@@ -154,7 +157,7 @@ impl Batch<'_> {
             None => inspect::check(&scenario, self.files(index)),
         };
         built.map_err(|error| error.at_point(&self.points.name(index)))?;
-        let services = scenario.services.iter().map(|s| &s.name);
+        let services = scenario.services.iter().map(|service| &service.name);
         let services: Vec<String> = services.filter(|name| self.keeps(name)).cloned().collect();
         if services.is_empty() {
             let why = match self.services.first() {
@@ -231,9 +234,11 @@ impl Batch<'_> {
         self.sources[self.points.scenario(index)].files.as_ref()
     }
 
-    /// The fault script of a point, if chance does not decide.
+    /// The fault script of a point; `None` if its failures are random.
     pub fn script(&self, index: usize) -> Option<&Script> {
-        self.points.script(index).map(|place| &self.scripts[place])
+        self.points
+            .script(index)
+            .map(|script| &self.scripts[script])
     }
 
     /// The scenario with the overrides of a point.
@@ -241,7 +246,7 @@ impl Batch<'_> {
         self.read(index, read::scenario)
     }
 
-    /// The same with the hashes of all that its rows depend on and no other column tells.
+    /// The scenario of a point, with hashes of all inputs that no other column records.
     pub(super) fn fingerprinted(&self, index: usize) -> Result<(Scenario, Fingerprints), Failure> {
         let (scenario, inputs) = self.read(index, read::scenario_and_inputs)?;
         let plain = Fingerprints::new(&inputs, scenario.fingerprint);
@@ -261,19 +266,19 @@ impl Batch<'_> {
         read: fn(&str, &str, &read::Surroundings<'_>) -> ScenarioResult<T>,
     ) -> Result<T, Failure> {
         let source = &self.sources[self.points.scenario(index)];
-        let around = read::Surroundings {
+        let context = read::Surroundings {
             files: self.files(index),
             catalogue: CATALOGUE,
             profile: self.points.profile(index).or(self.profile),
             overrides: &self.points.overrides(index),
         };
-        read(&source.name, &source.text, &around)
+        read(&source.name, &source.text, &context)
             .map_err(|error| Failure::Scenario(error.at_point(&self.points.name(index))))
     }
 
     fn making(&self, index: usize, scenario: &Scenario, fingerprints: Fingerprints) -> Making {
         let effort = self.request.effort(scenario, u64::MAX);
-        let mut by_chance = Making {
+        let mut making = Making {
             fingerprint: format!("{:016x}", fingerprints.meaning),
             engine: self.request.engine.in_results(),
             generator: streams::GENERATOR,
@@ -286,28 +291,28 @@ impl Batch<'_> {
         };
         match (self.request.engine, self.request.method) {
             (EngineName::Solve, _) => {
-                (by_chance.generator, by_chance.replications) = ("none", 0);
+                (making.generator, making.replications) = ("none", 0);
             }
             (EngineName::Rare, _) if scenario.fails_by_calendar().next().is_some() => {
-                by_chance.engine = "simulate"
+                making.engine = "simulate"
             }
-            (EngineName::Rare, Some(RareMethod::Biasing)) => by_chance.replications = 0,
+            (EngineName::Rare, Some(RareMethod::Biasing)) => making.replications = 0,
             _ => {}
         }
         let Some(script) = self.script(index) else {
-            return by_chance;
+            return making;
         };
         Making {
             engine: "replay",
             horizon_years: script.faults.until.years(),
             warm_up_s: 0.0,
-            ..by_chance
+            ..making
         }
     }
 
     /// Computes one point.
-    pub fn point(&self, index: usize, watcher: &dyn ProgressObserver) -> Result<Point, Failure> {
-        if watcher.stop().load(Ordering::Relaxed) {
+    pub fn point(&self, index: usize, progress: &dyn ProgressObserver) -> Result<Point, Failure> {
+        if progress.stop().load(Ordering::Relaxed) {
             return Err(Failure::Interrupted);
         }
         let failed = |error: RunError| match error.into() {
@@ -316,7 +321,7 @@ impl Batch<'_> {
         };
         let mut measures = self.columns.measures().iter();
         let counts_data_loss =
-            self.points.counts_data_loss() || measures.any(|one| LOSS_MEASURES.contains(one));
+            self.points.counts_data_loss() || measures.any(|name| LOSS_MEASURES.contains(name));
         let (scenario, fingerprints) = self.fingerprinted(index)?;
         let extras = self.extras(&scenario);
         let scenario = &Scenario {
@@ -330,10 +335,10 @@ impl Batch<'_> {
         let making = self.making(index, scenario, fingerprints);
         let effort = &self.request.effort(scenario, u64::MAX);
         if let Some(script) = self.script(index) {
-            let mut found =
-                scripted::run(scenario, files, &script.faults, effort, watcher).map_err(failed)?;
-            found.services.retain(|one| self.keeps(&one.name));
-            let rows = self.columns.scripted_rows(&values, &making, &found);
+            let mut outcome =
+                scripted::run(scenario, files, &script.faults, effort, progress).map_err(failed)?;
+            outcome.services.retain(|service| self.keeps(&service.name));
+            let rows = self.columns.scripted_rows(&values, &making, &outcome);
             return Ok(Point { rows, run: None });
         }
         let design = (
@@ -344,14 +349,14 @@ impl Batch<'_> {
         if !extras.has(Extra::Forecast) {
             evaluator = evaluator.without_forecast();
         }
-        let mut run = evaluator.availability(design, watcher).map_err(failed)?;
+        let mut run = evaluator.availability(design, progress).map_err(failed)?;
         if [Extra::Failover, Extra::FailoverSuccess, Extra::Tolerance]
             .iter()
             .any(|extra| extras.has(*extra))
         {
-            evaluator::add_failover(&mut run, (scenario, files), watcher);
+            evaluator::add_failover(&mut run, (scenario, files), progress);
         }
-        evaluator::add_recovery(&mut run, (scenario, files), watcher);
+        evaluator::add_recovery(&mut run, (scenario, files), progress);
         run.services.retain(|(name, _)| self.keeps(name));
         let mut rows = self.columns.rows(&values, &making, &run);
         record::add_experiments(
@@ -359,7 +364,7 @@ impl Batch<'_> {
             (&self.columns, extras),
             (scenario, files),
             (&run, effort),
-            watcher.stop(),
+            progress.stop(),
         )
         .map_err(failed)?;
         let services = Vec::from_iter(run.services.iter().map(|(name, _)| name.clone()));
@@ -369,7 +374,7 @@ impl Batch<'_> {
             &record::terms(scenario, &services)?,
         );
         // A stop may also have cut short what follows the replications.
-        if run.interrupted || watcher.stop().load(Ordering::Relaxed) {
+        if run.interrupted || progress.stop().load(Ordering::Relaxed) {
             return Err(Failure::Interrupted);
         }
         Ok(Point {
@@ -379,7 +384,7 @@ impl Batch<'_> {
     }
 }
 
-/// The number of VMs is what the hosts are bought for, and no choice.
+/// Whether a path is a size to recommend. The number of VMs is a requirement, not a choice.
 pub(super) fn is_size(path: &str, scenario: &Scenario) -> bool {
     axis::is_size(path)
         && !path
@@ -389,6 +394,9 @@ pub(super) fn is_size(path: &str, scenario: &Scenario) -> bool {
 }
 
 fn no_service(name: &str, scenario: &Scenario) -> String {
-    let known = scenario.services.iter().map(|one| one.name.as_str());
-    no_such_service(name, known, scenario.service_labelled(name)).to_string()
+    let names = scenario
+        .services
+        .iter()
+        .map(|service| service.name.as_str());
+    no_such_service(name, names, scenario.service_labelled(name)).to_string()
 }

@@ -14,12 +14,12 @@ use std::collections::HashMap;
 struct PointLoad {
     /// The services with a demand.
     services: Vec<String>,
-    /// Of the busiest node at the daily peak, with all nodes up.
+    /// The utilisation of the busiest node at the daily peak, with all nodes up.
     utilisation: Option<f64>,
 }
 
 fn has_demand(scenario: &Scenario) -> bool {
-    scenario.services.iter().any(|one| one.demand.is_some())
+    scenario.services.iter().any(|spec| spec.demand.is_some())
 }
 
 impl Batch<'_> {
@@ -38,7 +38,10 @@ impl Batch<'_> {
     /// The index of each row whose service has a demand, with the peak utilisation at its point.
     fn demands(&self, points: &[usize], rows: &[Row]) -> Vec<(usize, Option<f64>)> {
         // Reading every point again is slow, and most sweeps have no demand.
-        let is_loaded = |index: &usize| self.scenario(*index).is_ok_and(|one| has_demand(&one));
+        let is_loaded = |index: &usize| {
+            self.scenario(*index)
+                .is_ok_and(|design| has_demand(&design))
+        };
         let mut ends = points.first().into_iter().chain(points.last());
         let hides_failures = |row: &Row| row.failures_beyond_downtime().is_some();
         if !self.scripts.is_empty() || !(ends.any(is_loaded) || rows.iter().any(hides_failures)) {
@@ -66,9 +69,12 @@ impl Batch<'_> {
         };
         let survey = survey(&scenario, self.files(index), &question).ok();
         let whole = survey.as_ref().and_then(|survey| survey.rows.first());
-        let demands = scenario.services.iter().filter(|one| one.demand.is_some());
+        let demands = scenario
+            .services
+            .iter()
+            .filter(|spec| spec.demand.is_some());
         Some(PointLoad {
-            services: demands.map(|one| one.name.clone()).collect(),
+            services: demands.map(|spec| spec.name.clone()).collect(),
             utilisation: (whole.filter(|row| row.unserved.is_empty()))
                 .map(|row| row.cpu.peak_worst.max(row.memory.peak_worst)),
         })

@@ -15,9 +15,9 @@ use std::path::{Path, PathBuf};
 /// The hashes of one point.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Fingerprints {
-    /// Of the bytes of all that was read, with shipped files in their released wording.
+    /// The hash of all input bytes, with shipped files in their released wording.
     pub text: u64,
-    /// Of what that means.
+    /// The hash of the parsed content, which ignores comments and layout.
     pub meaning: u64,
 }
 
@@ -32,7 +32,7 @@ impl Fingerprints {
         Fingerprints { text, meaning }
     }
 
-    /// With one more input.
+    /// Mixes one more input into both hashes.
     pub fn with(self, text: &str, meaning: &str) -> Fingerprints {
         let with = |hash: u64, more: &[u8]| fnv1a(hash.to_le_bytes().iter().chain(more).copied());
         Fingerprints {
@@ -42,7 +42,7 @@ impl Fingerprints {
     }
 }
 
-/// Is a swept value a list or a table, which can be laid out in several ways?
+/// Whether a swept value is a list or a table, which can be formatted in several ways.
 pub(super) fn has_layout(value: &str) -> bool {
     value.starts_with(['[', '{'])
 }
@@ -62,7 +62,7 @@ pub(super) fn key<'a>(hash: u64, values: impl Iterator<Item = &'a str>) -> u64 {
 /// Finds the points of the studies in a folder.
 pub(super) type OfStudies = fn(&Path) -> Vec<Fingerprints>;
 
-/// What hashes of texts mean.
+/// A lazily filled map from hashes of text to hashes of meaning.
 pub(super) struct Meanings {
     known: HashMap<u64, u64>,
     /// Folders that are read only when a hash is unknown: a manifest costs a pass over its points.
@@ -71,16 +71,16 @@ pub(super) struct Meanings {
 }
 
 impl Meanings {
-    /// Those of the points that are computed now.
+    /// Starts with the hashes of the current points.
     pub fn of(points: impl Iterator<Item = Fingerprints>, of_studies: OfStudies) -> Meanings {
         Meanings {
-            known: points.map(|one| (one.text, one.meaning)).collect(),
+            known: points.map(|point| (point.text, point.meaning)).collect(),
             unread: Vec::new(),
             of_studies,
         }
     }
 
-    /// Adds those of the points that were computed in a folder.
+    /// Registers a folder whose manifests may resolve unknown hashes.
     pub fn look_in(&mut self, folder: &Path) {
         self.unread.push(folder.to_owned());
     }
@@ -89,15 +89,15 @@ impl Meanings {
     pub fn of_text(&mut self, text: u64) -> Option<u64> {
         while !self.known.contains_key(&text) {
             let folder = self.unread.pop()?;
-            for one in (self.of_studies)(&folder) {
-                self.known.entry(one.text).or_insert(one.meaning);
+            for point in (self.of_studies)(&folder) {
+                self.known.entry(point.text).or_insert(point.meaning);
             }
         }
         self.known.get(&text).copied()
     }
 }
 
-/// Was the study in a folder last computed by a build that hashed texts?
+/// Whether the study in a folder was last computed by a build that hashed texts.
 pub(super) fn is_of_earlier_build(folder: &Path) -> bool {
     Manifest::read(folder).is_ok_and(|manifest| !manifest.by_meaning)
 }

@@ -28,7 +28,7 @@ pub enum SweepValues {
 impl SweepValues {
     /// Sweeps over values, such as `2..=5` or `["2s", "5s"]`.
     pub fn each(values: impl IntoIterator<Item = impl ToString>) -> SweepValues {
-        SweepValues::Swept(values.into_iter().map(|one| one.to_string()).collect())
+        SweepValues::Swept(values.into_iter().map(|item| item.to_string()).collect())
     }
 
     /// Reads a list (`2s,5s`), an inclusive range of whole numbers (`2..5`), a mixture of both, or
@@ -83,7 +83,7 @@ impl SweepValues {
 /// All combinations of values.
 pub(crate) struct Grid {
     set: Vec<(String, SweepValues)>,
-    /// Over all of `set`; a fixed value is a dimension of size 1.
+    /// One dimension for each entry of `set`; a fixed value has size 1.
     combinations: Combinations,
     counts_data_loss: bool,
 }
@@ -100,7 +100,7 @@ impl Grid {
         })
     }
 
-    /// The same, but a single point if nothing is swept.
+    /// Like [`Grid::new`], but gives a single point if nothing is swept.
     pub fn of_any(set: &[(String, SweepValues)]) -> Result<Grid, Diagnostic> {
         for (index, (path, values)) in set.iter().enumerate() {
             values.check(path)?;
@@ -164,7 +164,7 @@ impl Points for Grid {
     }
 
     fn values(&self) -> Vec<Vec<String>> {
-        self.swept().map(|(_, one)| one.all().to_vec()).collect()
+        self.swept().map(|(_, list)| list.all().to_vec()).collect()
     }
 
     fn point(&self, index: usize) -> Vec<String> {
@@ -298,7 +298,7 @@ mod tests {
         for set in cases {
             assert!(grid(set).is_err(), "{set:?}");
         }
-        let most = grid(&[("a", "1..1000"), ("b", "1..100")]).unwrap();
-        assert_eq!(most.count(), MAX_POINTS);
+        let largest = grid(&[("a", "1..1000"), ("b", "1..100")]).unwrap();
+        assert_eq!(largest.count(), MAX_POINTS);
     }
 }

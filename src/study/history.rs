@@ -29,7 +29,7 @@ pub fn open_store<'a>(
     open_store_for(Purpose::Other, folder, columns, plans, host)
 }
 
-/// The same for a known purpose.
+/// [`open_store`] with a [`Purpose`], which decides whether rows of earlier models are kept.
 pub(crate) fn open_store_for<'a>(
     purpose: Purpose<'_>,
     folder: Option<&Path>,
@@ -48,17 +48,19 @@ pub(crate) fn open_store_for<'a>(
 
 /// The points of a study whose rows show hashes of texts.
 fn of_manifest(path: &Path) -> Option<Vec<Fingerprints>> {
-    let manifest = Manifest::read_file(path).ok().filter(|m| !m.by_meaning)?;
+    let manifest = Manifest::read_file(path)
+        .ok()
+        .filter(|stored| !stored.by_meaning)?;
     let opened = Opened::again(&manifest).ok()?;
     let batch = opened.batch();
     let points: Vec<usize> = (0..batch.points.count()).collect();
-    let found = parallel::map(&points, |index| Some(batch.fingerprinted(*index).ok()?.1));
-    Some(found.into_iter().flatten().collect())
+    let hashes = parallel::map(&points, |index| Some(batch.fingerprinted(*index).ok()?.1));
+    Some(hashes.into_iter().flatten().collect())
 }
 
 impl Manifest {
-    /// Writes the file into a folder. That of another study is put aside, as its rows are, and so
-    /// is the only record that an earlier model computed some rows.
+    /// Writes the manifest into a folder. An existing one is first renamed if it belongs to another
+    /// study, or is the only record that an earlier model computed some rows.
     pub fn put(&self, folder: &Path) -> Result<(), Failure> {
         let path = folder.join(NAME);
         let failed = |error| format!("cannot write {}: {error}", path.display());
@@ -86,7 +88,7 @@ impl Manifest {
         })
     }
 
-    /// What keeps the other one from being a part of the same study. Where the files lay does not.
+    /// The reason why `other` is not part of the same study, if any. File locations are ignored.
     pub fn difference(&self, other: &Manifest) -> Option<String> {
         let differ = |a: &String, b: &String| a != b && meaning::of_text(a) != meaning::of_text(b);
         let mut faults = self.faults.iter().zip(&other.faults);
@@ -123,7 +125,7 @@ impl Manifest {
             return Some(&edited.name);
         };
         let (ours, mut theirs) = (ours.batch(), theirs.batch());
-        // Also a value that every point overrides makes it another scenario.
+        // Scenarios differ even if only in a value that every point overrides.
         let mut sources = ours.sources.iter().zip(theirs.sources).zip(&self.scenarios);
         if let Some((_, input)) = sources.find(|((a, b), _)| unchanged(a) != unchanged(b)) {
             return Some(&input.name);
@@ -142,16 +144,16 @@ impl Manifest {
     }
 }
 
-/// What a scenario means before a study sets anything in it, if it is complete by itself.
+/// The fingerprint of a scenario without the study's overrides, if it is valid without them.
 fn unchanged(source: &Source) -> Option<u64> {
-    let around = read::Surroundings {
+    let context = read::Surroundings {
         files: source.files.as_ref(),
         catalogue: CATALOGUE,
         profile: None,
         overrides: &[],
     };
-    let found = read::scenario(&source.name, &source.text, &around);
-    found.ok().map(|scenario| scenario.fingerprint)
+    let parsed = read::scenario(&source.name, &source.text, &context);
+    parsed.ok().map(|scenario| scenario.fingerprint)
 }
 
 /// The manifests of the studies that were computed in a folder before the last one.

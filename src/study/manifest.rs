@@ -1,5 +1,5 @@
-//! Everything that a study was computed from, kept as `study.json` beside its rows. So parts can be put
-//! together, and any row computed again, on a machine that has none of its files.
+//! All inputs of a study, saved as `study.json` beside its rows. They let a machine without the
+//! original files merge shards and reproduce any row.
 
 use quorate_core::scenario::Files;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
@@ -14,20 +14,20 @@ pub(super) const NAME: &str = "study.json";
 /// Version of the file. In version 1 only the command says how much was simulated.
 pub(super) const SCHEMA: u32 = 2;
 
-/// What stands in the file.
+/// The contents of `study.json`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Manifest {
     pub(super) schema: u32,
-    /// Of the program.
+    /// The version of the program.
     pub version: String,
-    /// Its arguments.
+    /// The command line that started the study.
     pub command: Vec<String>,
     /// A hash of the fingerprints of all points, and the seed of the first.
     #[serde(default)]
     pub(super) hash: String,
     #[serde(default)]
     pub(super) seed: u64,
-    /// Are the fingerprints hashes of meaning? Earlier builds hashed the texts.
+    /// Whether the fingerprints are hashes of meaning. Earlier builds hashed the texts.
     #[serde(default)]
     pub(super) by_meaning: bool,
     /// The revision of the built-in models with which the rows were computed.
@@ -50,7 +50,7 @@ fn is_zero(number: &u32) -> bool {
     *number == 0
 }
 
-/// A scenario, and what it names.
+/// A scenario with the files that it names.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Input {
     pub name: String,
@@ -58,7 +58,7 @@ pub(super) struct Input {
     pub files: BTreeMap<String, Content>,
 }
 
-/// A file to the byte, as fingerprints need it.
+/// The exact content of a file, which fingerprints need.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub(super) enum Content {
@@ -74,12 +74,12 @@ impl Input {
     /// Whether the shipped files in it are those of this program.
     fn has_present_shipped_files(&self) -> bool {
         let path = Path::new(&self.name);
-        let around = DiskFiles::around(path);
+        let disk = DiskFiles::around(path);
         let mut shipped =
             (self.files.iter()).filter(|(name, _)| is_shipped(&self.name) || is_shipped(name));
         (!is_shipped(&self.name) || read_text(path).is_ok_and(|text| text == self.text))
             && shipped.all(|(name, stored)| {
-                (around.read(name)).is_ok_and(|text| Content::Text(text) == *stored)
+                (disk.read(name)).is_ok_and(|text| Content::Text(text) == *stored)
             })
     }
 }
@@ -93,12 +93,12 @@ impl Manifest {
     /// Takes the shipped scenarios of another manifest. A release that revises one corrects a
     /// model; the study stays the same.
     pub(super) fn with_shipped_files_of(mut self, other: &Manifest) -> Manifest {
-        for (own, other) in self.scenarios.iter_mut().zip(&other.scenarios) {
-            if is_shipped(&own.name) && own.name == other.name {
-                own.clone_from(other);
+        for (input, other) in self.scenarios.iter_mut().zip(&other.scenarios) {
+            if is_shipped(&input.name) && input.name == other.name {
+                input.clone_from(other);
             }
             for (name, content) in other.files.iter().filter(|(name, _)| is_shipped(name)) {
-                own.files.insert(name.clone(), content.clone());
+                input.files.insert(name.clone(), content.clone());
             }
         }
         self
@@ -109,23 +109,23 @@ impl Manifest {
         Manifest::read_file(&folder.join(NAME))
     }
 
-    /// Reads one by its own name, such as `study.previous.json`.
+    /// Reads a manifest under any name, such as `study.previous.json`.
     pub(crate) fn read_file(path: &Path) -> Result<Manifest, Failure> {
         let text = fs::read_to_string(path).map_err(|error| error.to_string());
         let read = text.and_then(|text| Manifest::parse(&text));
         Ok(read.map_err(|why| format!("{} is not the result of a study: {why}", path.display()))?)
     }
 
-    /// Reads its text.
+    /// Parses the JSON of a manifest.
     pub fn parse(text: &str) -> Result<Manifest, String> {
-        let found: Manifest = serde_json::from_str(text).map_err(|error| error.to_string())?;
-        match found.schema {
-            1..=SCHEMA => Ok(found),
+        let manifest: Manifest = serde_json::from_str(text).map_err(|error| error.to_string())?;
+        match manifest.schema {
+            1..=SCHEMA => Ok(manifest),
             other => Err(format!("format {other} is newer than this program")),
         }
     }
 
-    /// Rows of another version are never taken for ours: its model may differ.
+    /// Refuses a study of another program version, whose models may differ.
     pub fn is_of_this_version(&self) -> Result<(), String> {
         match (self.version.as_str(), env!("CARGO_PKG_VERSION")) {
             (theirs, ours) if theirs == ours => Ok(()),

@@ -1,9 +1,9 @@
 //! Many designs, their rows and the folder that keeps them: the machinery behind `api::sweep`,
 //! `api::study` and `api::merge`.
 //!
-//! [`points`] says which designs there are, [`batch`] computes them, [`store`] keeps their rows and goes
-//! on where it was stopped, and [`publish`] makes figures and a page of them. A study adds a
-//! [`manifest`] of all that was read, by which [`shard`]s of it are put together.
+//! [`points`] enumerates the designs, [`batch`] computes them, [`store`] saves their rows so that a
+//! run can resume, and [`publish`] makes figures and a page. A study adds a [`manifest`] of its
+//! inputs, by which its [`shard`]s are merged.
 
 mod assumptions;
 pub mod batch;
@@ -30,7 +30,7 @@ use quorate_core::diagnostic::{Diagnostic, Severity};
 
 /// The observer of a batch.
 pub trait Host: quorate_runner::runner::ProgressObserver {
-    /// Something good to know, beside the result.
+    /// Receives an informational message.
     fn note(&self, text: &str);
 
     /// A warning, which is shown even where notes are not.

@@ -27,7 +27,7 @@ pub struct Opened {
 }
 
 impl Opened {
-    /// Reads the file of a study; what it names is looked for beside it.
+    /// Reads a study file. The paths in it are relative to its folder.
     pub fn read(path: &Path, given: Request) -> Result<Opened, Failure> {
         let folder = path.parent().unwrap_or(Path::new(""));
         Opened::of_text(
@@ -38,7 +38,7 @@ impl Opened {
         )
     }
 
-    /// The same of a text, whose files lie in this folder.
+    /// Reads a study from a text. The paths in it are relative to `folder`.
     pub fn of_text(
         name: &str,
         text: &str,
@@ -46,7 +46,7 @@ impl Opened {
         given: Request,
     ) -> Result<Opened, Failure> {
         let mut opened = Opened::new(name, text, given)?;
-        let place = |file: &str| match file.starts_with('@') {
+        let locate = |file: &str| match file.starts_with('@') {
             true => PathBuf::from(file),
             false => folder.join(file),
         };
@@ -61,12 +61,12 @@ impl Opened {
             opened.add(input, Some((DiskFiles::around(&path), folder.to_owned())));
         }
         for file in &opened.study.faults {
-            opened.scripts.push(script(file, read(&place(file))?)?);
+            opened.scripts.push(script(file, read(&locate(file))?)?);
         }
         Ok(opened)
     }
 
-    /// A study as it was read before.
+    /// Restores a study from the copies in its manifest.
     pub fn again(manifest: &Manifest) -> Result<Opened, Failure> {
         let request = manifest.request.unwrap_or_default();
         let mut opened = Opened::new(&manifest.name, &manifest.study, request)?;
@@ -87,19 +87,19 @@ impl Opened {
         Ok(opened)
     }
 
-    /// What the caller leaves open the study says.
+    /// Parses a study, whose settings fill in the options that `given` leaves open.
     fn new(name: &str, text: &str, given: Request) -> Result<Opened, Failure> {
         let mut study = Study::read(name, text)?;
-        let said = &study.effort;
-        let counted = said.replications.filter(|_| given.years.is_none());
+        let stated = &study.effort;
+        let counted = stated.replications.filter(|_| given.years.is_none());
         let request = Request {
-            seed: given.seed.or(said.seed),
+            seed: given.seed.or(stated.seed),
             replications: given
                 .replications
                 .or(counted.map(|usual| given.level.of(usual))),
-            rel_err: given.rel_err.or(said.rel_err),
-            horizon_ns: given.horizon_ns.or(said.horizon.map(|time| time.0)),
-            engine: match (given.engine, said.engine) {
+            rel_err: given.rel_err.or(stated.rel_err),
+            horizon_ns: given.horizon_ns.or(stated.horizon.map(|time| time.0)),
+            engine: match (given.engine, stated.engine) {
                 (EngineName::Auto, Some("simulate")) => EngineName::Simulate,
                 (EngineName::Auto, Some("rare")) => EngineName::Rare,
                 (EngineName::Auto, Some("solve")) => EngineName::Solve,
@@ -107,10 +107,10 @@ impl Opened {
             },
             ..given
         };
-        let by_chance = request.engine.in_results() != "simulate"
+        let has_sampling_options = request.engine.in_results() != "simulate"
             || request.rel_err.is_some()
             || request.horizon_ns.is_some();
-        if by_chance && !study.faults.is_empty() {
+        if has_sampling_options && !study.faults.is_empty() {
             return Err(format!(
                 "{name}: fault scripts are replayed to their end, as often as `replications` \
                  says; leave out engine, rel_err and horizon"
@@ -142,7 +142,7 @@ impl Opened {
         self.sources.push(Source { name, text, files });
     }
 
-    /// Its points.
+    /// The batch that computes the study's points.
     pub fn batch(&self) -> Batch<'_> {
         Batch {
             points: &self.study,
@@ -155,7 +155,7 @@ impl Opened {
         }
     }
 
-    /// What was read to make these plans of all points, and by which command.
+    /// The manifest of the inputs that were read for `plans`, which must cover all points.
     pub fn manifest(&self, plans: &[Plan], command: Vec<String>) -> Manifest {
         let scenarios = self
             .sources
@@ -179,7 +179,7 @@ impl Opened {
             name: self.name.clone(),
             study: self.text.clone(),
             scenarios: scenarios.collect(),
-            faults: self.scripts.iter().map(|one| one.text.clone()).collect(),
+            faults: self.scripts.iter().map(|file| file.text.clone()).collect(),
         }
     }
 }
@@ -198,7 +198,7 @@ impl Seen {
     }
 }
 
-/// Each file as it was when it was first read, whatever somebody does to it during the night.
+/// Caches each file when it is first read, so that edits during a long study have no effect.
 struct ReadOnce {
     /// The files around the scenario and the folder of the study, unless all come from a manifest.
     disk: Option<(DiskFiles, PathBuf)>,
@@ -216,7 +216,7 @@ impl Files for ReadOnce {
             (Some(Content::Text(text)), _) => return Ok(text.clone().into_bytes()),
             (Some(Content::Bytes(bytes)), _) => return Ok(bytes.clone()),
             (None, None) => return Err(format!("{path} was not read when the study was computed")),
-            // What the study names, as a profile or in a value, lies beside the study.
+            // A file that the study names, as a profile or in a value, is relative to the study.
             (None, Some((_, study))) if typed && study.join(path).exists() => {
                 DiskFiles::around(&study.join("study")).bytes(path, false)?
             }

@@ -5,25 +5,25 @@ use quorate_core::scenario::study::{FAULTS, FigureKind, PROFILE, RECOMMENDED, SC
 
 /// All points, counted from 0.
 pub trait Points: Sync {
-    /// How many there are.
+    /// The number of points.
     fn count(&self) -> usize;
-    /// What differs among them, in the order of the columns.
+    /// The varied paths, in the order of the columns.
     fn paths(&self) -> Vec<String>;
     /// All values of each path.
     fn values(&self) -> Vec<Vec<String>>;
     /// The values at a point.
     fn point(&self, index: usize) -> Vec<String>;
-    /// The overrides that give its scenario.
+    /// The overrides that give the scenario of a point.
     fn overrides(&self, index: usize) -> Vec<(String, String)>;
-    /// Its scenario, where there are several.
+    /// The index of a point's scenario file.
     fn scenario(&self, _index: usize) -> usize {
         0
     }
-    /// Its fault script, where there are any.
+    /// The index of a point's fault script, if it has one.
     fn script(&self, _index: usize) -> Option<usize> {
         None
     }
-    /// Its failure profile, if it is one of several.
+    /// The failure profile of a point, if profiles are varied.
     fn profile(&self, _index: usize) -> Option<&str> {
         None
     }
@@ -103,13 +103,13 @@ impl Points for Study {
 
     fn scenario(&self, index: usize) -> usize {
         let file = self.value(index, SCENARIO);
-        let place = file.and_then(|file| self.scenarios.iter().position(|known| known == file));
-        place.unwrap_or(0)
+        let position = file.and_then(|file| self.scenarios.iter().position(|name| name == file));
+        position.unwrap_or(0)
     }
 
     fn script(&self, index: usize) -> Option<usize> {
         let file = self.value(index, FAULTS)?;
-        self.faults.iter().position(|known| known == file)
+        self.faults.iter().position(|name| name == file)
     }
 
     fn profile(&self, index: usize) -> Option<&str> {

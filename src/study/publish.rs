@@ -1,5 +1,5 @@
-//! What is made of the rows in a folder: figures, a page, Parquet. What an earlier result has left of
-//! these goes, because it would look as if it belonged to this one.
+//! Derives figures, a page and Parquet from the rows in a folder. Stale files of an earlier result
+//! are removed, so that they are not mistaken for the current one's.
 
 use super::Host;
 use super::points::Points;
@@ -54,7 +54,7 @@ pub fn parquet(
     }
 }
 
-/// Writes `sweep.parquet` if it is asked for or lies there, and takes old figures away.
+/// Writes `sweep.parquet` if it is requested or already exists, and removes stale figures.
 pub fn renew(points: &dyn Points, store: &Store<'_>, with_parquet: bool) -> Result<(), Failure> {
     let Some(folder) = store.folder() else {
         return Ok(());
@@ -82,7 +82,7 @@ pub fn renew(points: &dyn Points, store: &Store<'_>, with_parquet: bool) -> Resu
     Ok(())
 }
 
-/// Only names that were given here: a folder may hold pictures of its owner.
+/// Whether this module could have written the figure. The folder may also hold the user's pictures.
 fn is_figure(stem: &str, store: &Store<'_>) -> bool {
     let of_study = stem
         .strip_prefix("study-")
@@ -102,7 +102,7 @@ pub fn sweep(points: &dyn Points, store: &Store<'_>, host: &dyn Host) -> Result<
     sweep_assuming(points, store, host, &Assumed::default)
 }
 
-/// The same with what its points assume, which is asked for only if there is a folder.
+/// [`sweep()`] with the assumptions of the points, which are computed only if there is a folder.
 pub(crate) fn sweep_assuming(
     points: &dyn Points,
     store: &Store<'_>,
@@ -126,7 +126,7 @@ pub fn study(study: &Study, store: &Store<'_>, host: &dyn Host) -> Result<Vec<St
     study_assuming(study, store, host, &Assumed::default)
 }
 
-/// The same with what its points assume, which is asked for only if there is a folder.
+/// [`study()`] with the assumptions of the points, which are computed only if there is a folder.
 pub(crate) fn study_assuming(
     study: &Study,
     store: &Store<'_>,

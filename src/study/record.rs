@@ -16,7 +16,7 @@ use std::sync::atomic::AtomicBool;
 pub(super) static PRICES: LazyLock<Costs> =
     LazyLock::new(|| Costs::built_in().expect("the built-in price list is valid"));
 
-/// For the `services` that are kept.
+/// The cost and the targets by which a point is judged, for the `services` that have rows.
 pub(super) fn terms(scenario: &Scenario, services: &[String]) -> Result<Terms, String> {
     let main = scenario.main_service().map(|main| &main.name);
     Ok(Terms {
@@ -64,7 +64,7 @@ pub(super) fn add_experiments(
             .then(|| run.tolerance(name, design, stop).ok()?)
             .flatten();
         let tolerated =
-            tolerance.map(|found| [found.at_once, found.in_sequence].map(|count| count as f64));
+            tolerance.map(|losses| [losses.at_once, losses.in_sequence].map(|count| count as f64));
         let index = design.0.services.iter().position(|spec| spec.name == *name);
         *row = row.with(
             columns,
@@ -139,7 +139,8 @@ pub(super) fn add_verdict(rows: &mut [Row], columns: &Columns, terms: &Terms) {
         .for_each(|row| *row = row.with(columns, &figures));
 }
 
-/// None for rows that lack the figures, as those of earlier releases do.
+/// A point as a candidate for the recommendation; `None` if its rows lack the figures, as those of
+/// earlier releases do.
 pub(super) fn candidate(rows: &[Row], terms: &Terms) -> Option<Candidate> {
     let first = rows.first().filter(|_| rows.len() == terms.targets.len())?;
     let judged = terms.main_service.map_or(rows, |main| &rows[main..=main]);

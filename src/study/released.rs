@@ -29,7 +29,7 @@ pub(super) fn wording(input: &[u8]) -> &[u8] {
 }
 
 struct Shipped {
-    /// In the archive.
+    /// The path in the archive.
     path: String,
     current: &'static str,
     /// The kind of protocol, if it holds the parameters of one.

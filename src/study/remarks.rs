@@ -1,4 +1,4 @@
-//! What a sweep or study says of its inputs: where resized nodes stand, and what has no effect.
+//! Diagnostics about the inputs of a sweep or study, such as node placement and ineffective paths.
 
 use super::Host;
 use super::points::Points;
@@ -9,7 +9,7 @@ use quorate_core::scenario::Scenario;
 use quorate_core::scenario::study::axis;
 use std::collections::{HashMap, HashSet};
 
-/// Distinct remarks that are shown at most.
+/// The limit on distinct remarks of each severity; further ones are counted.
 const MOST: usize = 12;
 
 /// The remarks about the scenario of one point.
@@ -25,9 +25,9 @@ impl Remarks {
 /// Reports each remark about some points once, warnings first.
 pub(super) fn show<'a>(remarks: impl Iterator<Item = &'a Remarks> + Clone, host: &dyn Host) {
     for severity in [Severity::Warning, Severity::Note] {
-        let all = remarks.clone().flat_map(|one| &one.0);
+        let all = remarks.clone().flat_map(|point| &point.0);
         let mut seen = HashSet::new();
-        for diagnostic in all.filter(|one| one.severity == severity) {
+        for diagnostic in all.filter(|note| note.severity == severity) {
             if seen.insert(diagnostic) && seen.len() <= MOST {
                 host.tell(diagnostic);
             }
@@ -47,10 +47,10 @@ pub(super) fn figures(rows: &[Row], columns: &Columns) -> Option<u64> {
         return None;
     }
     let measures = columns.measures();
-    let found = rows
+    let estimates = rows
         .iter()
         .flat_map(|row| measures.iter().map(|name| row.found(name)));
-    let numbers = found.flat_map(|one| [one.estimate, one.low, one.high]);
+    let numbers = estimates.flat_map(|value| [value.estimate, value.low, value.high]);
     let extras = rows.iter().flat_map(|row| row.extra_text().bytes());
     Some(fnv1a(numbers.flat_map(f64::to_le_bytes).chain(extras)))
 }
@@ -58,13 +58,13 @@ pub(super) fn figures(rows: &[Row], columns: &Columns) -> Option<u64> {
 /// Warns of each swept path whose values all give the same figures, whatever the other paths are.
 /// `figures` has the hash of each point, in order.
 pub(super) fn warn_of_flat_paths(points: &dyn Points, figures: &[u64], host: &dyn Host) {
-    for (place, path) in points.paths().iter().enumerate() {
+    for (column, path) in points.paths().iter().enumerate() {
         let mut of_others: HashMap<u64, u64> = HashMap::new();
-        let is_flat = figures.iter().enumerate().all(|(index, own)| {
+        let is_flat = figures.iter().enumerate().all(|(index, hash)| {
             let mut others = points.point(index);
-            others.remove(place);
+            others.remove(column);
             let key = fnv1a(others.join("\n").bytes());
-            of_others.entry(key).or_insert(*own) == own
+            of_others.entry(key).or_insert(*hash) == hash
         });
         if is_flat && of_others.len() < figures.len() && !axis::is_target(path) {
             host.tell(&Diagnostic::warning("sweep-path-without-effect").value("path", path));

@@ -1,4 +1,4 @@
-//! Applies the rule on safety to the stored points.
+//! Rules out stored points for data risks, lost writes or missed recovery targets.
 
 use super::store::Store;
 use quorate_analysis::analysis::decision::screening::{RuledOut, Screening};

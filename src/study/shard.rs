@@ -1,4 +1,4 @@
-//! Parts of a study that take about the same time, and what has to hold to put them together.
+//! Splits a study into shards of about equal run time, and checks that shards can be merged.
 
 use super::batch::Batch;
 use super::manifest::{self, Manifest};
@@ -17,7 +17,7 @@ use std::sync::atomic::Ordering;
 pub fn points(
     batch: &Batch<'_>,
     shard: Option<(usize, usize)>,
-    watcher: &dyn ProgressObserver,
+    progress: &dyn ProgressObserver,
 ) -> Result<Vec<usize>, Failure> {
     let count = batch.points.count();
     let Some((part, parts)) = shard else {
@@ -26,7 +26,7 @@ pub fn points(
     let twins = Twins::of(batch.points);
     let costs = parallel::try_count(twins.first.len(), &|simulation| {
         let index = twins.first[simulation];
-        if watcher.stop().load(Ordering::Relaxed) {
+        if progress.stop().load(Ordering::Relaxed) {
             return Err(Failure::Interrupted);
         }
         let scenario = batch.scenario(index)?;
@@ -39,8 +39,8 @@ pub fn points(
             is_scripted,
         )?)
     })?;
-    let own = part_of(&costs, part, parts.min(count));
-    Ok(twins.points_of(|simulation| own.binary_search(&simulation).is_ok()))
+    let assigned = part_of(&costs, part, parts.min(count));
+    Ok(twins.points_of(|simulation| assigned.binary_search(&simulation).is_ok()))
 }
 
 /// The points of one part, by longest-processing-time-first scheduling.
@@ -49,36 +49,36 @@ fn part_of(costs: &[u64], part: usize, parts: usize) -> Vec<usize> {
     order.order_by_key(|index| (Reverse(costs[*index]), *index));
     let mut loads: BinaryHeap<Reverse<(u64, usize)>> =
         (1..=parts).map(|part| Reverse((0, part))).collect();
-    let mut mine = Vec::new();
+    let mut assigned = Vec::new();
     for index in order {
         let Some(Reverse((load, owner))) = loads.pop() else {
             break;
         };
         if owner == part {
-            mine.push(index);
+            assigned.push(index);
         }
         loads.push(Reverse((load.saturating_add(costs[index]), owner)));
     }
-    mine.order();
-    mine
+    assigned.order();
+    assigned
 }
 
-/// The study that these folders are parts of, and those of them that have rows.
+/// Checks that the folders are shards of one study. Returns its manifest and the folders with rows.
 pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathBuf>), Failure> {
     let mut first: Option<(Manifest, &PathBuf)> = None;
     let mut last: Option<Manifest> = None;
     let mut has_earlier_build = false;
-    let mut begun = Vec::new();
+    let mut with_rows = Vec::new();
     let manifests = Vec::from_iter(parts.iter().map(|folder| Manifest::read(folder)));
     let valid = || manifests.iter().flatten();
     let shipped = valid().find(|manifest| manifest.has_present_shipped_files());
     let shipped = shipped.or_else(|| valid().next()).cloned();
     for (folder, manifest) in parts.iter().zip(manifests) {
-        let place = folder.display();
+        let name = folder.display();
         if folder.join(store::NAME).exists() {
-            begun.push(folder.clone());
+            with_rows.push(folder.clone());
         } else {
-            host.tell(&Diagnostic::note("study-part-is-empty").value("folder", place.to_string()));
+            host.tell(&Diagnostic::note("study-part-is-empty").value("folder", name.to_string()));
             if !folder.join(manifest::NAME).exists() {
                 continue;
             }
@@ -90,11 +90,11 @@ pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathB
         if !other.by_meaning && !std::mem::replace(&mut has_earlier_build, true) {
             host.tell(&fingerprints::earlier_build_note(folder));
         }
-        let (known, at) = first.get_or_insert_with(|| (other.clone(), folder));
+        let (reference, at) = first.get_or_insert_with(|| (other.clone(), folder));
         // Parts that were read from the same texts are compared cheaply, and mostly follow each other.
-        if let Some(what) = last.as_ref().unwrap_or(known).difference(&other) {
+        if let Some(what) = last.as_ref().unwrap_or(reference).difference(&other) {
             return Err(format!(
-                "{} and {place} are not parts of the same study: {what}",
+                "{} and {name} are not parts of the same study: {what}",
                 at.display()
             )
             .into());
@@ -103,7 +103,7 @@ pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathB
     }
     let (manifest, _) = first.ok_or("none of these folders holds results of a study".to_owned())?;
     manifest.is_of_this_version()?;
-    Ok((manifest, begun))
+    Ok((manifest, with_rows))
 }
 
 #[cfg(test)]
@@ -120,10 +120,10 @@ mod tests {
         let loads = parts
             .iter()
             .map(|part| part.iter().map(|index| costs[*index]).sum::<u64>());
-        let (least, most) = (loads.clone().min(), loads.max());
+        let (min, max) = (loads.clone().min(), loads.max());
         assert!(
-            most.expect("parts") < least.expect("parts") * 21 / 20,
-            "{most:?} {least:?}"
+            max.expect("parts") < min.expect("parts") * 21 / 20,
+            "{max:?} {min:?}"
         );
     }
 }

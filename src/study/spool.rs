@@ -1,5 +1,5 @@
-//! Finished points as lines of CSV, in the order in which they came: in memory while they are few, then
-//! in a file without a name. So a million rows take no more memory than ten thousand.
+//! Buffers finished points as CSV lines in order of arrival: in memory at first, then in an
+//! anonymous temporary file. So a million rows take no more memory than ten thousand.
 
 use std::cell::RefCell;
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -15,7 +15,7 @@ pub struct Spool {
 }
 
 impl Spool {
-    /// The folder of the results is preferred: that for temporary files often is memory.
+    /// Spills into the result folder if there is one, because the temporary folder is often in RAM.
     pub fn new(points: usize, folder: Option<&Path>) -> Spool {
         let folder = folder.map_or_else(std::env::temp_dir, Path::to_owned);
         Spool {
@@ -40,7 +40,7 @@ impl Spool {
         self.places[point] = (0, 0);
     }
 
-    /// Nothing for a point that is not there.
+    /// The lines of a point; empty if it is not stored.
     pub fn get(&self, point: usize) -> io::Result<Vec<u8>> {
         let (begin, length) = self.places[point];
         let mut lines = vec![0; length];

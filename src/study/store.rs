@@ -1,9 +1,8 @@
-//! The files of sweeps in a folder: what is in them need not be computed again.
+//! Saves the rows of sweeps in a folder, so that finished points are not computed again.
 //!
-//! `sweep.csv` belongs to the sweep that was computed last. If another one finds it there, it
-//! gives it a name of its own, `sweep.previous.csv` or one with a number, and looks for its own
-//! rows in all of them. So no sweep is lost by one that was started by mistake, and each goes on
-//! where it was. The folder is locked meanwhile.
+//! `sweep.csv` belongs to the latest sweep. A different sweep renames it to `sweep.previous.csv` or
+//! a numbered variant, and looks for its own rows in all such files. So a sweep started by mistake
+//! destroys nothing, and every sweep can resume. The folder is locked meanwhile.
 
 mod earlier;
 
@@ -32,14 +31,14 @@ use std::time::Instant;
 
 pub(crate) const NAME: &str = "sweep.csv";
 const LOCK: &str = ".sweep.lock";
-/// Writing takes at most about this share of the time.
+/// The pause between saves as a multiple of the last save's duration, so saving takes about 5%.
 const SHARE: u32 = 20;
 
-/// What one point must look like.
+/// The identity and settings of a point, which stored rows must match.
 pub struct Plan {
-    /// How its numbers are made.
+    /// The fingerprint, engine, seed and sample size.
     pub making: Making,
-    /// Its services, in order.
+    /// The services that get rows, in order.
     pub services: Arc<[String]>,
     pub(super) remarks: Arc<Remarks>,
     pub(super) terms: Terms,
@@ -53,7 +52,7 @@ pub struct Plan {
     fingerprints: Fingerprints,
     /// Finds the point however its scenario and values are spelled.
     meaning_key: Option<u64>,
-    /// Its values, where a list or table among them may be laid out otherwise in a row.
+    /// The swept values, if one is a list or table that a stored row may format differently.
     spelling: Box<[String]>,
 }
 
@@ -75,7 +74,7 @@ impl Plan {
         }
     }
 
-    /// The same plan, which also takes rows of any other spelling of its point.
+    /// Makes the plan also match rows whose inputs are spelled differently but mean the same.
     pub(super) fn known_by(self, fingerprints: Fingerprints, values: &[String]) -> Plan {
         let texts = || values.iter().map(String::as_str);
         Plan {
@@ -98,7 +97,7 @@ pub(super) fn hash_of(plans: &[Plan]) -> String {
     format!("{:016x}", fnv1a(bytes))
 }
 
-/// What a row finds its point by. Two files of a study may have the same fingerprint.
+/// The key from a row to its point. It has the values, as two files may share a fingerprint.
 fn key<'a>(fingerprint: &'a str, values: impl Iterator<Item = &'a str>) -> u64 {
     fnv1a(
         values
@@ -110,11 +109,11 @@ fn key<'a>(fingerprint: &'a str, values: impl Iterator<Item = &'a str>) -> u64 {
 /// Why a folder is opened, which decides what becomes of the rows of an earlier model in it.
 #[derive(Clone, Copy)]
 pub(crate) enum Purpose<'a> {
-    /// To merge this study: they stay.
+    /// Merging this study, which keeps such rows.
     Merge(&'a Manifest),
-    /// To resume this study: they are put aside and computed again.
+    /// Resuming this study, which sets such rows aside and computes them again.
     Resume(&'a Manifest),
-    /// Without a manifest they are put aside like the rows of any other sweep.
+    /// Without a manifest, such rows are set aside like those of any other sweep.
     Other,
 }
 
@@ -138,7 +137,7 @@ pub struct Store<'a> {
     halves: BTreeSet<usize>,
     /// Points with an interval that is wider than was asked for.
     imprecise: BTreeSet<usize>,
-    /// Of this sweep, and of others that were found in the folder.
+    /// The services of this sweep and of others in the folder.
     services: BTreeSet<String>,
     /// The choice among the sizes, once it is made.
     pub(crate) survey: Option<Survey>,
@@ -161,7 +160,7 @@ struct StoredFile {
 }
 
 impl StoredFile {
-    /// Says why the file has another name.
+    /// Reports why the file was renamed.
     fn tell(&self, now: &Path, superseded: Option<Diagnostic>, host: &dyn Host) {
         let reason = match self.foreign {
             0 => superseded.unwrap_or_else(|| Diagnostic::note("sweep-incomplete-points")),
@@ -182,7 +181,7 @@ impl StoredFile {
 }
 
 impl<'a> Store<'a> {
-    /// Takes over what earlier runs have left in the folder.
+    /// Locks the folder, and loads the matching rows of earlier runs.
     pub fn open(
         folder: Option<&Path>,
         columns: &'a Columns,
@@ -192,7 +191,7 @@ impl<'a> Store<'a> {
         Store::open_with(Purpose::Other, folder, columns, plans, host, |_| Vec::new())
     }
 
-    /// The same, with a way to learn what the rows of earlier studies meant.
+    /// [`Store::open`] with `of_studies`, which resolves the text hashes in rows of earlier builds.
     pub(super) fn open_with(
         purpose: Purpose<'_>,
         folder: Option<&Path>,
@@ -223,8 +222,8 @@ impl<'a> Store<'a> {
             not_before: Instant::now(),
             _lock: None,
         };
-        for alike in plans.chunk_by(|a, b| a.services == b.services) {
-            store.services.extend(alike[0].services.iter().cloned());
+        for group in plans.chunk_by(|a, b| a.services == b.services) {
+            store.services.extend(group[0].services.iter().cloned());
         }
         if let Some(folder) = folder {
             prepare(folder)?;
@@ -267,10 +266,10 @@ impl<'a> Store<'a> {
             // Sweeps over other paths have other columns, and are left alone.
             earlier.extend(self.read(&path, &of_previous).ok());
         }
-        let halves = self.drop_halves();
+        let partial = self.drop_halves();
         let is_ours = |file: &StoredFile| {
             file.foreign == 0
-                && file.points.is_disjoint(&halves)
+                && file.points.is_disjoint(&partial)
                 && file.points.is_disjoint(&self.superseded)
         };
         earlier.retain(is_ours);
@@ -278,18 +277,18 @@ impl<'a> Store<'a> {
         if is_of_earlier_build && self.finished().next().is_some() {
             host.tell(&fingerprints::earlier_build_note(folder));
         }
-        let stranger = current.filter(|file| !is_ours(file));
+        let foreign_file = current.filter(|file| !is_ours(file));
         let is_corrected = || match purpose {
             Purpose::Merge(_) => false,
             Purpose::Resume(study) if study.is_stored_in(folder) => origin.has_earlier_rows(),
             _ => self.plans.iter().any(|plan| origin.predates(plan)),
         };
-        if stranger.as_ref().is_some_and(|file| file.foreign > 0) && is_corrected() {
+        if foreign_file.as_ref().is_some_and(|file| file.foreign > 0) && is_corrected() {
             let note = Diagnostic::note("study-models-corrected");
             host.tell(&note.value("folder", folder.to_string_lossy()));
         }
-        // At every instant each row stands in a file: one goes only when another one has it.
-        let mut aside = match &stranger {
+        // For crash safety, a file is removed only after its rows have been saved in another.
+        let mut aside = match &foreign_file {
             Some(file) => Some(rename(&file.path, folder)?),
             None => None,
         };
@@ -305,7 +304,7 @@ impl<'a> Store<'a> {
             // Two sweeps that take turns need no third name.
             *name = rename(name, folder)?;
         }
-        if let (Some(file), Some(name)) = (&stranger, &aside) {
+        if let (Some(file), Some(name)) = (&foreign_file, &aside) {
             file.tell(name, self.superseded_note(), host);
         }
         if earlier.iter().any(|file| file.rows > 0) {
@@ -327,16 +326,16 @@ impl<'a> Store<'a> {
 
     /// Takes the rows that belong to this sweep out of a file.
     fn read(&mut self, path: &Path, origin: &Origin) -> io::Result<StoredFile> {
-        let mut found = StoredFile {
+        let mut stored = StoredFile {
             path: path.to_owned(),
             ..StoredFile::default()
         };
-        // The rows of a point stand together, unless somebody has sorted the file.
+        // The rows of a point are adjacent, unless the user has sorted the file.
         let (mut point, mut rows) = (None, Vec::new());
         self.columns.read_each(&mut File::open(path)?, &mut |row| {
             // The choice depends on the other points, and is made anew.
             let mut row = row.with_choice(self.columns, None);
-            found.rows += 1;
+            stored.rows += 1;
             if !self.services.contains(row.service()) {
                 self.services.insert(row.service().to_owned());
             }
@@ -353,18 +352,18 @@ impl<'a> Store<'a> {
                 let relabelled = row.relabelled(self.columns, &making.fingerprint, spelling);
                 if relabelled.is_made_by(making) {
                     (row, present) = (relabelled, Some(same));
-                    found.relabelled += 1;
+                    stored.relabelled += 1;
                 }
             }
             let Some(index) = present.or_else(|| origin.point_of(&row, plans)) else {
-                found.foreign += 1;
+                stored.foreign += 1;
                 return Ok(());
             };
             if point != Some(index) {
                 if let Some(before) = point.replace(index) {
                     self.put_read(before, &mut rows)?;
                 }
-                found.points.insert(index);
+                stored.points.insert(index);
                 rows = self
                     .rows(index)
                     .map_err(|error| io::Error::other(error.to_string()))?;
@@ -380,14 +379,14 @@ impl<'a> Store<'a> {
                 None => rows.push(row),
                 Some(other) if other.reproduces(&row) => {}
                 Some(other) if row.reproduces(other) => *other = row,
-                Some(_) => found.foreign += 1,
+                Some(_) => stored.foreign += 1,
             }
             Ok(())
         })?;
         if let Some(last) = point {
             self.put_read(last, &mut rows)?;
         }
-        Ok(found)
+        Ok(stored)
     }
 
     fn index(&self, row: &Row) -> Option<usize> {
@@ -397,9 +396,9 @@ impl<'a> Store<'a> {
     }
 
     fn index_by_meaning(&mut self, row: &Row) -> Option<usize> {
-        let known = &self.index_of_meaning;
+        let indices = &self.index_of_meaning;
         let find = |meaning| {
-            known
+            indices
                 .get(&fingerprints::key(meaning, row.values()))
                 .copied()
         };
@@ -434,7 +433,7 @@ impl<'a> Store<'a> {
         self.spool.put(index, &lines)
     }
 
-    /// Half a point is no point. Returns those that were dropped.
+    /// Drops the points that lack some of their rows, and returns them.
     fn drop_halves(&mut self) -> BTreeSet<usize> {
         self.halves
             .iter()
@@ -442,12 +441,12 @@ impl<'a> Store<'a> {
         std::mem::take(&mut self.halves)
     }
 
-    /// Is this point finished?
+    /// Whether a point is finished.
     pub fn has(&self, index: usize) -> bool {
         self.spool.has(index)
     }
 
-    /// The points that are.
+    /// The indices of the finished points.
     pub fn finished(&self) -> impl Iterator<Item = usize> {
         (0..self.plans.len()).filter(|index| self.has(*index))
     }
@@ -460,7 +459,7 @@ impl<'a> Store<'a> {
         }
     }
 
-    /// The same of several.
+    /// The rows of several points.
     pub fn rows_of(&self, points: &[usize]) -> Result<Vec<Row>, Failure> {
         let text = io::read_to_string(self.file(points.iter().copied()));
         Ok(self
@@ -468,7 +467,7 @@ impl<'a> Store<'a> {
             .read(&text.map_err(|error| format!("cannot read rows again: {error}"))?)?)
     }
 
-    /// Hands on every row with its point, in the order of the file.
+    /// Visits every row with the index of its point, in the order of the file.
     pub fn each(&self, each: &mut dyn FnMut(usize, Row) -> io::Result<()>) -> io::Result<()> {
         let mut with_point = |row| each(self.index(&row).expect("it was kept for a point"), row);
         self.columns
@@ -494,7 +493,7 @@ impl<'a> Store<'a> {
         self.columns
     }
 
-    /// Its folder.
+    /// The result folder, if there is one.
     pub fn folder(&self) -> Option<&Path> {
         self.folder.as_deref()
     }
@@ -504,12 +503,12 @@ impl<'a> Store<'a> {
         &self.services
     }
 
-    /// May the rows be others than it has found in the folder?
+    /// Whether the rows may differ from those that were in the folder.
     pub fn has_changed(&self) -> bool {
         self.has_changed
     }
 
-    /// Has any of these points missed the precision that was asked for?
+    /// Whether any of these points missed the requested precision.
     pub fn is_imprecise(&self, points: &[usize]) -> bool {
         points.iter().any(|index| self.imprecise.contains(index))
     }
@@ -525,8 +524,8 @@ impl<'a> Store<'a> {
         })
     }
 
-    /// Puts everything on the disk. A file that takes long to write is written more rarely, so that
-    /// 100,000 points cost no day of writing.
+    /// Saves a checkpoint if one is due. Slow saves are made less often, so that rewriting a file
+    /// of 100,000 points does not dominate the run.
     pub fn save_if_due(&mut self) -> Result<(), Failure> {
         let begin = Instant::now();
         if self.has_changed && begin >= self.not_before {
@@ -536,7 +535,7 @@ impl<'a> Store<'a> {
         Ok(())
     }
 
-    /// The same at once.
+    /// Saves all rows now.
     pub fn save(&self) -> Result<(), Failure> {
         let Some(folder) = &self.folder else {
             return Ok(());
@@ -575,7 +574,7 @@ fn name_of(number: usize) -> String {
     }
 }
 
-/// Names that are there may have gaps, because sweeps that go on leave one.
+/// The files of earlier sweeps, by number. A resumed sweep leaves a gap in the numbers.
 fn previous(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten();
     let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());

@@ -1,4 +1,4 @@
-//! Computes the missing points of a batch side by side, and hands them on in their order.
+//! Computes the missing points of a batch in parallel chunks, and delivers them in order.
 
 use super::batch::{Batch, Point, Show};
 use super::store::Store;
@@ -12,16 +12,15 @@ use quorate_runner::runner::{Failure, RunOutcome, parallel};
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
-/// Points are computed side by side in waves, which grow while they are over sooner than this, up to
-/// so many for each thread.
+/// A chunk that finishes within this time doubles the size of the next; a slower one halves it.
 const WAVE: Duration = Duration::from_millis(500);
 const WAVE_POINTS: usize = 8;
-/// Chains of states can take gigabytes each.
+/// The chunk size limit of the exact solver, whose Markov chains can take gigabytes each.
 const WAVE_CHAINS: usize = 2;
 
 impl Batch<'_> {
-    /// Computes the chosen points that are not there yet, and shows all that are finished in their
-    /// order. What stops it does not keep back what is there.
+    /// Computes the chosen points that the store lacks, and shows all finished ones in order. After
+    /// an error or an interruption, the finished points are still shown.
     pub fn compute(
         &self,
         chosen: &[usize],
@@ -55,14 +54,14 @@ impl Batch<'_> {
             );
         }
         let threads = parallel::current_num_threads();
-        let (least, most) = match self.request.engine {
+        let (min_size, max_size) = match self.request.engine {
             EngineName::Solve => (1, WAVE_CHAINS.min(threads)),
             _ => (threads, WAVE_POINTS * threads),
         };
         let shares = Shares::new(host, 0, missing.len());
-        let (mut size, mut rest) = (least, &missing[..]);
-        let mut wave = Vec::new().into_iter();
-        let mut ending = Ok(());
+        let (mut size, mut rest) = (min_size, &missing[..]);
+        let mut chunk = Vec::new().into_iter();
+        let mut result = Ok(());
         let mut figures = Vec::new();
         for &index in chosen {
             if store.has(index) {
@@ -81,11 +80,11 @@ impl Batch<'_> {
                 twins.simulation[index],
                 to_simulate.next_if_eq(&&index).is_some(),
             );
-            if is_simulated && wave.len() == 0 && ending.is_ok() {
+            if is_simulated && chunk.len() == 0 && result.is_ok() {
                 store.save_if_due()?;
                 let stage = format!("point {} of {}", index + 1, self.points.count());
                 let (began, (now, later)) = (Instant::now(), rest.split_at(size.min(rest.len())));
-                wave = parallel::map(now, |index| {
+                chunk = parallel::map(now, |index| {
                     let share = shares.begin(&stage);
                     self.point(*index, &share).inspect(|_| share.end())
                 })
@@ -95,11 +94,11 @@ impl Batch<'_> {
                 } else {
                     size / 2
                 }
-                .clamp(least, most);
+                .clamp(min_size, max_size);
                 rest = later;
             }
             let point = match is_simulated {
-                true => wave.next(),
+                true => chunk.next(),
                 false => finished.get(&simulation).map(|twin| {
                     self.copy(index, *twin, runs.get(&simulation).map(Box::as_ref), store)
                 }),
@@ -118,14 +117,14 @@ impl Batch<'_> {
                         None => runs.remove(&simulation),
                     };
                 }
-                Some(Err(failure)) => ending = ending.and(Err(failure)),
+                Some(Err(failure)) => result = result.and(Err(failure)),
                 None => {}
             }
         }
         if figures.len() == self.points.count() && chosen.is_sorted() {
             remarks::warn_of_flat_paths(self.points, &figures, host);
         }
-        ending
+        result
     }
 
     /// A point from the stored rows of its `twin`, and from that one's run if it was made just now.

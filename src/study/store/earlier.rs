@@ -14,7 +14,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Ranges of points that a text names.
+/// The maximum number of point ranges that a message lists.
 const MAX_RANGES: usize = 12;
 
 /// What a manifest says about the models behind the rows of its folder.
@@ -101,14 +101,14 @@ impl Store<'_> {
             let path = folder.join(NAME);
             self.meanings.look_in(folder);
             let origin = Origin::of(folder, self.plans).adopting(self.plans);
-            let found = (self.read(&path, &origin))
+            let stored = (self.read(&path, &origin))
                 .map_err(|error| format!("{} cannot be used: {error}", path.display()))?;
-            if found.foreign > 0 {
+            if stored.foreign > 0 {
                 return Err(Failure::Other(format!(
                     "{}: {} of {} rows belong to other points or runs",
                     path.display(),
-                    found.foreign,
-                    found.rows
+                    stored.foreign,
+                    stored.rows
                 )));
             }
         }
@@ -164,12 +164,12 @@ impl Store<'_> {
         self.earlier.contains_key(&index)
     }
 
-    /// The fingerprints of all such rows.
+    /// The fingerprints of the rows that an earlier model computed.
     pub(crate) fn earlier_fingerprints(&self) -> BTreeSet<String> {
         self.earlier.values().cloned().collect()
     }
 
-    /// The warning that names all such points, if there are any.
+    /// A warning that names the points of earlier models, if there are any.
     pub(crate) fn earlier_model_warning(&self) -> Option<Diagnostic> {
         let warning = Diagnostic::warning("study-rows-of-earlier-models");
         naming(warning, self.earlier.keys())
