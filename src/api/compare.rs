@@ -32,7 +32,7 @@ use std::path::PathBuf;
 
 /// Close calls are re-run only among at most this many designs; undecided targets always are. The
 /// largest design is often involved, and four times its work would outlast all the rest.
-const MAX_SHARPENED: usize = 4;
+const MAX_DESIGNS_TO_REFINE: usize = 4;
 
 /// Options of [`compare`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -233,7 +233,7 @@ pub fn compare(
     let mut decision = decide(&outcomes);
     let undecided = decision.iter().flat_map(|decision| {
         decision.in_doubt().into_iter().filter(|index| {
-            designs.len() <= MAX_SHARPENED
+            designs.len() <= MAX_DESIGNS_TO_REFINE
                 || decision.designs[*index].targets == Some(super::TargetStatus::Undecided)
         })
     });

@@ -17,11 +17,11 @@ use std::path::Path;
 
 const DEFAULT_TOLERANCE: &str = "1%";
 /// An undecided gate grows its sample to at most this multiple of the first size.
-const EXTENSION: u64 = 256;
+const MAX_GROWTH: u64 = 256;
 /// The multiple at quick effort, which ends soon after the size of a default run.
-const QUICK_EXTENSION: u64 = 16;
+const QUICK_MAX_GROWTH: u64 = 16;
 /// The event budget at normal effort: one to three CPU minutes.
-const EVENTS: u64 = 200_000_000;
+const EVENT_BUDGET: u64 = 200_000_000;
 
 /// Options of [`gate`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -192,8 +192,8 @@ pub fn gate(
     let max_runs = match simulation.max_replications {
         Some(max) => max,
         None if is_fixed => config.replications,
-        None if simulation.is_quick() => config.replications.saturating_mul(QUICK_EXTENSION),
-        None => config.replications.saturating_mul(EXTENSION),
+        None if simulation.is_quick() => config.replications.saturating_mul(QUICK_MAX_GROWTH),
+        None => config.replications.saturating_mul(MAX_GROWTH),
     };
     let has_default_budget = !is_fixed && simulation.max_replications.is_none();
     let question = Question {
@@ -202,7 +202,7 @@ pub fn gate(
         probability: options.probability,
         services: &options.service,
         max_runs: max_runs.min(MAX_RUNS),
-        max_events: has_default_budget.then(|| simulation.effort.of(EVENTS)),
+        max_events: has_default_budget.then(|| simulation.effort.of(EVENT_BUDGET)),
         states: (!is_fixed && simulation.engine == EngineName::Auto)
             .then(|| simulation.states.unwrap_or(cases::DESIGN_STATES)),
     };

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 /// By default, a cluster of up to this many nodes is analysed down to its last node.
 const SMALL_CLUSTER: usize = 10;
 /// The default maximum number of lost nodes in a larger cluster.
-const DEFAULT_MOST: usize = 7;
+const DEFAULT_MAX_LOST: usize = 7;
 
 /// How nodes are lost.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,7 +83,7 @@ pub fn load(
     let question = Question {
         most: options.most.unwrap_or(match scenario.machines() {
             nodes @ ..=SMALL_CLUSTER => nodes,
-            _ => DEFAULT_MOST,
+            _ => DEFAULT_MAX_LOST,
         }),
         how: match options.how {
             LossOrder::AtOnce => Loss::AtOnce,

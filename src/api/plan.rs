@@ -38,7 +38,7 @@ use std::sync::Arc;
 
 /// A full evaluation can move another design to the top. At most this many leaders are evaluated in
 /// turn, and only one at quick effort.
-const MAX_RECORDS: usize = 4;
+const MAX_CONFIRMATIONS: usize = 4;
 
 /// Options of [`plan`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -386,7 +386,7 @@ fn confirm(
         if baseline_run.is_some() {
             1
         } else {
-            MAX_RECORDS
+            MAX_CONFIRMATIONS
         },
         Inventory::of(base.scenario()).sizes(),
     );

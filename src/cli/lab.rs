@@ -32,7 +32,7 @@ const HEADERS: [(&str, &str); 4] = [
 /// Connections that are served at once: a study or an idle connection must not hold up the rest.
 const THREADS: usize = 32;
 /// How often the main thread checks for a stop signal.
-const LOOK: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Arguments of `quorate lab`.
 #[derive(Clone, Debug, Args)]
@@ -94,7 +94,7 @@ pub fn lab(arguments: &LabArguments) -> Outcome {
         });
     }
     while !stop.load(Ordering::Acquire) {
-        std::thread::sleep(LOOK);
+        std::thread::sleep(POLL_INTERVAL);
     }
     if busy.load(Ordering::Relaxed) > 0 {
         return Err(Failure::Interrupted);

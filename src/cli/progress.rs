@@ -23,10 +23,10 @@ static STOP: OnceLock<Arc<AtomicBool>> = OnceLock::new();
 static SIGNALLED: AtomicBool = AtomicBool::new(false);
 
 /// Whether there are results that an exit would lose, or the exit has already begun.
-static AT_STAKE: AtomicU8 = AtomicU8::new(NOTHING);
-const NOTHING: u8 = 0;
-const SOMETHING: u8 = 1;
-const ENDING: u8 = 2;
+static RESULT_STATE: AtomicU8 = AtomicU8::new(NO_RESULTS);
+const NO_RESULTS: u8 = 0;
+const HAS_RESULTS: u8 = 1;
+const EXITING: u8 = 2;
 
 /// After a signal, a command without results has this long to end by itself.
 const GRACE: Duration = Duration::from_millis(500);
@@ -154,11 +154,12 @@ impl crate::study::Host for Progress {
 /// Marks that there are results to lose. A signal then no longer exits at once: the command prints
 /// its partial result first.
 pub fn hold() {
-    if AT_STAKE.load(Ordering::Acquire) == SOMETHING {
+    if RESULT_STATE.load(Ordering::Acquire) == HAS_RESULTS {
         return;
     }
-    let held = AT_STAKE.compare_exchange(NOTHING, SOMETHING, Ordering::AcqRel, Ordering::Acquire);
-    if held == Err(ENDING) {
+    let held =
+        RESULT_STATE.compare_exchange(NO_RESULTS, HAS_RESULTS, Ordering::AcqRel, Ordering::Acquire);
+    if held == Err(EXITING) {
         // Another thread is exiting. Block, because truncated output is worse than none.
         loop {
             std::thread::park();
@@ -168,7 +169,8 @@ pub fn hold() {
 
 /// Undoes [`hold`] before a prompt: a signal ends the program while it waits for input.
 pub(super) fn release() {
-    let _ = AT_STAKE.compare_exchange(SOMETHING, NOTHING, Ordering::AcqRel, Ordering::Acquire);
+    let _ =
+        RESULT_STATE.compare_exchange(HAS_RESULTS, NO_RESULTS, Ordering::AcqRel, Ordering::Acquire);
     if is_signalled() {
         end_if_nothing_is_lost();
     }
@@ -224,7 +226,8 @@ pub fn catch_interrupt() -> Arc<AtomicBool> {
 
 fn end_if_nothing_is_lost() {
     std::thread::sleep(GRACE);
-    let ends = AT_STAKE.compare_exchange(NOTHING, ENDING, Ordering::AcqRel, Ordering::Acquire);
+    let ends =
+        RESULT_STATE.compare_exchange(NO_RESULTS, EXITING, Ordering::AcqRel, Ordering::Acquire);
     if ends.is_ok() {
         say::always(RunError::Interrupted);
         std::process::exit(130);

@@ -14,17 +14,17 @@ pub(crate) const FLAGS: Wording = Wording::new(Language::English, |name, value| 
 });
 
 const QUIET: u8 = 0;
-const USUAL: u8 = 1;
+const NORMAL: u8 = 1;
 const VERBOSE: u8 = 2;
 
-static LEVEL: AtomicU8 = AtomicU8::new(USUAL);
+static LEVEL: AtomicU8 = AtomicU8::new(NORMAL);
 
 /// Sets the verbosity of the process.
 pub fn set(quiet: bool, verbose: bool) {
     let level = match (quiet, verbose) {
         (true, _) => QUIET,
         (_, true) => VERBOSE,
-        _ => USUAL,
+        _ => NORMAL,
     };
     LEVEL.store(level, Ordering::Relaxed);
 }

@@ -19,7 +19,7 @@ use quorate_analysis::report::files::json;
 use std::path::{Path, PathBuf};
 
 /// The most points in the terminal's table, if a folder holds all of them.
-const SHOWN: usize = 50;
+const MAX_SHOWN: usize = 50;
 
 /// Arguments of `quorate study`.
 #[derive(Clone, Debug, Args)]
@@ -112,7 +112,7 @@ fn compute(path: &Path, arguments: &StudyArguments) -> Outcome {
             Path::new("outputs").join(path.file_stem()?).display(),
         )),
     };
-    output.show("study", SHOWN, &next, |sink, progress| {
+    output.show("study", MAX_SHOWN, &next, |sink, progress| {
         api::study_into(&Source::from_path(path)?, &options, sink, progress)
     })
 }
@@ -151,7 +151,7 @@ pub fn merge(arguments: &MergeArguments) -> Outcome {
             Some(again.option("out", "outputs/merged").keeping(&["lang"]))
         }
     };
-    output.show("merge", SHOWN, &next, |sink, progress| {
+    output.show("merge", MAX_SHOWN, &next, |sink, progress| {
         api::merge_into(&arguments.parts, &options, sink, progress)
     })
 }

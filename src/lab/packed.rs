@@ -14,7 +14,7 @@ use quorate_analysis::report::page::LANGUAGES;
 use serde_json::{Map, Value, json};
 
 /// The minimum length of a playback, in seconds.
-const PLAYED_S: f64 = 3600.0;
+const MIN_PLAYBACK_S: f64 = 3600.0;
 
 /// Precomputes each variation of these exercises, keyed by language and file name.
 pub(crate) fn recorded(files: &[(&str, &str)]) -> Result<Value, Failed> {
@@ -62,7 +62,7 @@ fn variation(
                 let until_s = at_s
                     .filter(|_| !script.is_empty())
                     .unwrap_or_default()
-                    .max(PLAYED_S);
+                    .max(MIN_PLAYBACK_S);
                 plays.insert(
                     script.to_owned(),
                     bench.play(script, Some(until_s), language)?,

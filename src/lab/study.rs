@@ -18,7 +18,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 /// The maximum number of steps of a distribution function that are sent to the page.
-const STEPS: usize = 200;
+const MAX_STEPS: usize = 200;
 
 /// The fields of the question `study`.
 #[derive(Debug, Deserialize)]
@@ -115,9 +115,9 @@ fn interval(value: Estimate) -> Value {
     json!([value.estimate, value.low, value.high].map(rounded))
 }
 
-/// At most [`STEPS`] evenly spaced steps, and the last one.
+/// At most [`MAX_STEPS`] evenly spaced steps, and the last one.
 fn thinned(steps: &[(f64, f64)]) -> Vec<[Option<f64>; 2]> {
-    let every = steps.len().div_ceil(STEPS).max(1);
+    let every = steps.len().div_ceil(MAX_STEPS).max(1);
     let last = steps.len().saturating_sub(1);
     let kept = steps.iter().enumerate();
     let kept = kept.filter(|(index, _)| index % every == 0 || *index == last);

@@ -18,7 +18,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 
 /// Further locations of one finding that are listed; the others are counted.
-const SHOWN: usize = 4;
+const MAX_LOCATIONS: usize = 4;
 
 /// The downtime that a finding causes.
 #[derive(Clone, Debug, Serialize)]
@@ -308,7 +308,7 @@ fn write_group(text: &mut String, group: &[&FindingReport]) {
     if let Some(basis) = &first.basis {
         let _ = writeln!(text, "{margin} = evidence: {basis}");
     }
-    let others: Vec<String> = (group[1..].iter().take(SHOWN))
+    let others: Vec<String> = (group[1..].iter().take(MAX_LOCATIONS))
         .map(|other| match other.file == first.file {
             true => format!("line {}", other.line),
             false => format!("{}:{}", other.file, other.line),

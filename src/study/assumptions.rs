@@ -7,7 +7,7 @@ use std::collections::HashSet;
 
 /// A sweep of up to this many points is read in full; a larger one at this many values of each
 /// path.
-const READ: usize = 64;
+const MAX_SAMPLED: usize = 64;
 
 impl Batch<'_> {
     /// The assumptions of one point.
@@ -30,9 +30,9 @@ impl Batch<'_> {
         let mut points = Vec::new();
         for index in 0..count {
             let values = self.points.point(index);
-            let mut is_read = count <= READ || index + 1 == count;
+            let mut is_read = count <= MAX_SAMPLED || index + 1 == count;
             for (seen, value) in seen.iter_mut().zip(&values) {
-                is_read |= seen.len() < READ && seen.insert(value.clone());
+                is_read |= seen.len() < MAX_SAMPLED && seen.insert(value.clone());
             }
             if is_read && let Ok(assumed) = self.assumed_at(index) {
                 let pairs = paths.iter().zip(&values);

@@ -32,7 +32,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// Points are checked in chunks of this size, after each of which equal lists are interned.
-const CHECKED: usize = 1024;
+const CHECK_CHUNK: usize = 1024;
 
 /// Points that are ready to be computed.
 pub struct Batch<'a> {
@@ -101,12 +101,12 @@ impl Batch<'_> {
             self.columns
                 .add(Extras::those(|extra| extra == Extra::Choice));
         }
-        for first in (0..count).step_by(CHECKED) {
+        for first in (0..count).step_by(CHECK_CHUNK) {
             let plan = |offset| match progress.stop().load(Ordering::Relaxed) {
                 true => Err(Failure::Interrupted),
                 false => self.plan(first + offset, twins.is_first(first + offset)),
             };
-            for mut plan in parallel::try_count(CHECKED.min(count - first), &plan)? {
+            for mut plan in parallel::try_count(CHECK_CHUNK.min(count - first), &plan)? {
                 plan.services = lists.get(&plan.services).unwrap_or(&plan.services).clone();
                 lists.insert(plan.services.clone());
                 plan.remarks = remarks.get(&plan.remarks).unwrap_or(&plan.remarks).clone();

@@ -20,7 +20,7 @@ use std::path::Path;
 const PAGE: &str = "study.html";
 const PARQUET: &str = "sweep.parquet";
 /// Lines and heat maps of a sweep have no room for more points.
-const MOST_DRAWN: usize = 120 * 120;
+const MAX_DRAWN_POINTS: usize = 120 * 120;
 
 /// Why a program cannot write Parquet, if it cannot.
 pub const NO_PARQUET: Option<&str> = match cfg!(feature = "parquet") {
@@ -241,7 +241,7 @@ fn usual_figures(
     store: &Store<'_>,
     language: Language,
 ) -> Result<Vec<(String, Chart)>, Failure> {
-    if points.paths().len() > 2 || points.count() > MOST_DRAWN {
+    if points.paths().len() > 2 || points.count() > MAX_DRAWN_POINTS {
         return Ok(Vec::new());
     }
     let rows = store.rows_of(&store.finished().collect::<Vec<_>>())?;

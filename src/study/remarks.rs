@@ -10,7 +10,7 @@ use quorate_core::scenario::study::axis;
 use std::collections::{HashMap, HashSet};
 
 /// The limit on distinct remarks of each severity; further ones are counted.
-const MOST: usize = 12;
+const MAX_SHOWN: usize = 12;
 
 /// The remarks about the scenario of one point.
 #[derive(Debug, Default, PartialEq, Eq, Hash)]
@@ -28,12 +28,13 @@ pub(super) fn show<'a>(remarks: impl Iterator<Item = &'a Remarks> + Clone, host:
         let all = remarks.clone().flat_map(|point| &point.0);
         let mut seen = HashSet::new();
         for diagnostic in all.filter(|note| note.severity == severity) {
-            if seen.insert(diagnostic) && seen.len() <= MOST {
+            if seen.insert(diagnostic) && seen.len() <= MAX_SHOWN {
                 host.tell(diagnostic);
             }
         }
-        if seen.len() > MOST {
-            let mut more = Diagnostic::note("sweep-more-remarks").value("count", seen.len() - MOST);
+        if seen.len() > MAX_SHOWN {
+            let mut more =
+                Diagnostic::note("sweep-more-remarks").value("count", seen.len() - MAX_SHOWN);
             more.severity = severity;
             host.tell(&more);
         }

@@ -6,7 +6,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 use tempfile::SpooledTempFile;
 
-const IN_MEMORY: usize = 8 << 20;
+const MAX_MEMORY_BYTES: usize = 8 << 20;
 
 pub struct Spool {
     bytes: RefCell<SpooledTempFile>,
@@ -19,7 +19,7 @@ impl Spool {
     pub fn new(points: usize, folder: Option<&Path>) -> Spool {
         let folder = folder.map_or_else(std::env::temp_dir, Path::to_owned);
         Spool {
-            bytes: RefCell::new(tempfile::spooled_tempfile_in(IN_MEMORY, folder)),
+            bytes: RefCell::new(tempfile::spooled_tempfile_in(MAX_MEMORY_BYTES, folder)),
             places: vec![(0, 0); points],
         }
     }
@@ -88,7 +88,7 @@ mod tests {
     fn points_come_back_in_their_order_from_memory_and_from_the_disk() {
         let mut spool = Spool::new(4, None);
         spool.put(3, b"last").unwrap();
-        spool.put(2, &vec![0; IN_MEMORY]).unwrap();
+        spool.put(2, &vec![0; MAX_MEMORY_BYTES]).unwrap();
         spool.put(0, b"first ").unwrap();
         spool.remove(2);
         assert!(spool.bytes.borrow().is_rolled());

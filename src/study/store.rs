@@ -32,7 +32,7 @@ use std::time::Instant;
 pub(crate) const NAME: &str = "sweep.csv";
 const LOCK: &str = ".sweep.lock";
 /// The pause between saves as a multiple of the last save's duration, so saving takes about 5%.
-const SHARE: u32 = 20;
+const SAVE_PAUSE_FACTOR: u32 = 20;
 
 /// The identity and settings of a point, which stored rows must match.
 pub struct Plan {
@@ -530,7 +530,7 @@ impl<'a> Store<'a> {
         let begin = Instant::now();
         if self.has_changed && begin >= self.not_before {
             self.save()?;
-            self.not_before = Instant::now() + begin.elapsed() * SHARE;
+            self.not_before = Instant::now() + begin.elapsed() * SAVE_PAUSE_FACTOR;
         }
         Ok(())
     }

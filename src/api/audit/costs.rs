@@ -13,7 +13,7 @@ use quorate_runner::runner::evaluator::{self, Evaluator, Purpose};
 
 /// Above this unavailability at the central values, a service is averaged over the ranges. It is a
 /// tenth of the threshold for a finding, so no finding needs the mean of the other services.
-const NOTABLE: f64 = 1e-3;
+const AVERAGING_THRESHOLD: f64 = 1e-3;
 
 /// The simulated fixes.
 #[derive(Default)]
@@ -43,7 +43,7 @@ impl Costs {
             .baseline
             .services
             .iter()
-            .any(|(_, service)| service.unavailability.estimate > NOTABLE);
+            .any(|(_, service)| service.unavailability.estimate > AVERAGING_THRESHOLD);
         if is_often_down
             || advice
                 .tried

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 /// Limits on the number of parts in a name, and on the characters in each. Designs whose names
 /// still collide are numbered.
 const MAX_PARTS: usize = 3;
-const LONGEST: usize = 40;
+const MAX_PART_CHARS: usize = 40;
 
 /// Extracts the features that may distinguish a design from the others.
 type Parts = fn(&Design) -> BTreeSet<String>;
@@ -46,7 +46,7 @@ pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
             let distinct = all[index]
                 .iter()
                 .filter(differs)
-                .filter(|part| part.chars().count() <= LONGEST);
+                .filter(|part| part.chars().count() <= MAX_PART_CHARS);
             label.extend(distinct.take(MAX_PARTS - label.len()).cloned());
         }
     }

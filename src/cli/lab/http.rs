@@ -13,9 +13,9 @@ const MAX_HEADERS: usize = 100;
 /// The longest request body; a scenario is much shorter.
 const MAX_BODY_BYTES: u64 = 4 << 20;
 /// The read and write timeout of a connection.
-const PATIENCE: Duration = Duration::from_secs(30);
+const IO_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often a long answer checks that the page still waits for it.
-const CHECK: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 pub(super) struct Request {
     pub method: String,
@@ -108,7 +108,8 @@ fn while_wanted(
     let (working, finished) = mpsc::channel::<()>();
     let response = std::thread::scope(|scope| {
         scope.spawn(move || {
-            while is_page && finished.recv_timeout(CHECK) == Err(RecvTimeoutError::Timeout) {
+            while is_page && finished.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout)
+            {
                 let is_open = match stream.peek(&mut [0]) {
                     Ok(length) => length > 0,
                     Err(error) => error.kind() == io::ErrorKind::WouldBlock,
@@ -130,8 +131,8 @@ pub(super) fn exchange(
     headers: &[(&str, &str)],
     answer: impl FnOnce(Request, &dyn Progress) -> Response,
 ) -> io::Result<()> {
-    stream.set_read_timeout(Some(PATIENCE))?;
-    stream.set_write_timeout(Some(PATIENCE))?;
+    stream.set_read_timeout(Some(IO_TIMEOUT))?;
+    stream.set_write_timeout(Some(IO_TIMEOUT))?;
     let mut reader = BufReader::new(stream);
     // Browsers open connections ahead of time, and may never use them.
     if reader.fill_buf()?.is_empty() {
