@@ -1,7 +1,7 @@
 //! Writes results to stdout and to a folder. Each file is written under a temporary name and then
 //! renamed, so an interruption leaves the old or the new version.
 
-use super::standing::{self, Place};
+use super::retention::{self, Destination};
 use super::{Failure, interrupted, invocation, overwrite, presentation, progress, say};
 use quorate_analysis::analysis::decision::Decision;
 use quorate_analysis::report::files::json;
@@ -105,7 +105,7 @@ impl Output {
     }
 
     fn put(&self, name: &str, bytes: &[u8], result: Option<&str>) -> Result<(), Failure> {
-        let path = self.place(name, result)?.join(name);
+        let path = self.open_folder(name, result)?.join(name);
         overwrite::refuse_input(&path)?;
         overwrite::write(&path, bytes)
     }
@@ -113,7 +113,7 @@ impl Output {
     /// Draws one figure.
     pub fn chart(&self, name: &str, chart: &Chart) -> Result<(), Failure> {
         let warnings = chart
-            .write_as_chosen(self.place(name, None)?, name)
+            .write_as_chosen(self.open_folder(name, None)?, name)
             .map_err(|error| format!("cannot draw {name}: {error}"))?;
         warnings.iter().for_each(say::diagnostic);
         Ok(())
@@ -121,20 +121,20 @@ impl Output {
 
     /// Where the files of this result went.
     pub(super) fn written_folder(&self) -> Result<&Path, Failure> {
-        self.place("", None)
+        self.open_folder("", None)
     }
 
     /// Draws a figure, or removes that of an earlier result.
     pub(super) fn figure(&self, name: &str, chart: Option<&Chart>) -> Result<(), Failure> {
         match chart {
             Some(chart) => self.chart(name, chart),
-            None => forget_figure(self.place("", None)?, name),
+            None => forget_figure(self.open_folder("", None)?, name),
         }
     }
 
     /// Draws figures by name, and removes those of an earlier result that this one lacks.
     pub(super) fn charts(&self, charts: &[(&str, Option<Chart>)]) -> Result<(), Failure> {
-        let folder = self.place("", None)?;
+        let folder = self.open_folder("", None)?;
         for (name, chart) in charts {
             self.figure(name, chart.as_ref())?;
         }
@@ -154,7 +154,7 @@ impl Output {
         decision: Option<&Decision>,
     ) -> Result<(), Failure> {
         let drawn = pictures::designs::all_in(designs, decision, presentation::language());
-        let folder = self.place("", None)?;
+        let folder = self.open_folder("", None)?;
         for name in FIGURES {
             if !drawn.iter().any(|(other, _)| *other == name) {
                 forget_figure(folder, name)?;
@@ -168,7 +168,7 @@ impl Output {
     }
 
     /// The folder into which the files go; `result` is the text of the first, if it is JSON.
-    fn place(&self, name: &str, result: Option<&str>) -> Result<&Path, Failure> {
+    fn open_folder(&self, name: &str, result: Option<&str>) -> Result<&Path, Failure> {
         if let Some(open) = self.open.get() {
             return Ok(&open.folder);
         }
@@ -184,7 +184,7 @@ impl Output {
         )
         .ok();
         let folder = match result {
-            Some(text) => self.settle(name, text)?,
+            Some(text) => self.choose_folder(name, text)?,
             None => self.folder.clone(),
         };
         Ok(&self
@@ -197,10 +197,10 @@ impl Output {
     }
 
     /// Chooses the folder for a result, and moves or removes the files of the previous one.
-    fn settle(&self, name: &str, text: &str) -> Result<PathBuf, Failure> {
+    fn choose_folder(&self, name: &str, text: &str) -> Result<PathBuf, Failure> {
         let old = self.folder.join(name);
-        let destination = standing::place(&self.folder, name, text);
-        if let Place::Beside(beside) = destination {
+        let destination = retention::destination(&self.folder, name, text);
+        if let Destination::WriteNewTo(beside) = destination {
             say::note(&format!(
                 "note: {} is a longer or finished result and is kept; this partial result is in {}",
                 old.display(),
@@ -211,7 +211,7 @@ impl Output {
             })?;
             return Ok(beside);
         }
-        if let Place::After(earlier) = &destination {
+        if let Destination::MoveOldTo(earlier) = &destination {
             self.set_aside(name, earlier).map_err(|error| {
                 format!(
                     "cannot move {} to {}: {error}",
@@ -224,8 +224,8 @@ impl Output {
                 old.display(),
                 earlier.display()
             ));
-        } else if let Some(old) = standing::read(&old) {
-            standing::forget_scripts(&self.folder, &old);
+        } else if let Some(old) = retention::read(&old) {
+            retention::remove_scripts(&self.folder, &old);
         }
         Ok(self.folder.clone())
     }

@@ -7,37 +7,37 @@ use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
 /// A run of this many events may have taken hours, so only a better result may overwrite it.
-const LONG: u64 = 100_000_000;
+const LONG_RUN_EVENTS: u64 = 100_000_000;
 
 /// The properties by which two saved results are ranked.
 #[derive(Clone, Debug, PartialEq)]
-struct Standing {
+struct Rating {
     interrupted: bool,
     events: u64,
     /// The inputs that identify each run. With equal inputs, more events give a better result.
-    question: Vec<[Value; 4]>,
+    inputs: Vec<[Value; 4]>,
 }
 
 /// Where a result goes.
 #[derive(Debug, PartialEq)]
-pub enum Place {
+pub enum Destination {
     /// The requested folder, replacing any old result.
-    Free,
+    Replace,
     /// The requested folder, after the old result has been moved into this one.
-    After(PathBuf),
+    MoveOldTo(PathBuf),
     /// This folder, because the old result stays.
-    Beside(PathBuf),
+    WriteNewTo(PathBuf),
 }
 
-impl Standing {
-    fn of(result: &Value) -> Standing {
+impl Rating {
+    fn of(result: &Value) -> Rating {
         // A comparison sums the events of its designs, and is interrupted if any of them is.
         let designs = result["designs"].as_array();
         let runs = || std::iter::once(result).chain(designs.into_iter().flatten());
         let mut stopped = runs().filter_map(|run| run["interrupted"].as_bool());
         let keys = ["fingerprint", "engine", "seed", "horizon_years"];
-        Standing {
-            question: runs()
+        Rating {
+            inputs: runs()
                 .map(|run| keys.map(|name| run[name].clone()))
                 .collect(),
             interrupted: stopped.any(|stopped| stopped),
@@ -53,29 +53,29 @@ pub fn read(path: &Path) -> Option<Value> {
 }
 
 /// Chooses the destination of a JSON result that is meant for `folder/name`.
-pub fn place(folder: &Path, name: &str, text: &str) -> Place {
+pub fn destination(folder: &Path, name: &str, text: &str) -> Destination {
     let (Some(old), Ok(new)) = (read(&folder.join(name)), serde_json::from_str(text)) else {
-        return Place::Free;
+        return Destination::Replace;
     };
-    let (old, new) = (Standing::of(&old), marked(&new));
+    let (old, new) = (Rating::of(&old), rate_new(&new));
     let is_less = new.events < old.events;
-    let is_better = !is_less && new.question == old.question;
+    let is_better = !is_less && new.inputs == old.inputs;
     if new.interrupted && (is_less || !old.interrupted) {
-        Place::Beside(with_room(folder, name, &new))
-    } else if old.events >= LONG && !is_better {
-        Place::After(free(folder, "earlier"))
+        Destination::WriteNewTo(partial_folder(folder, name, &new))
+    } else if old.events >= LONG_RUN_EVENTS && !is_better {
+        Destination::MoveOldTo(unused_folder(folder, "earlier"))
     } else {
-        Place::Free
+        Destination::Replace
     }
 }
 
 /// Rates a new result. If its JSON cannot record an interruption, the stop flag decides.
-fn marked(new: &Value) -> Standing {
-    let standing = Standing::of(new);
+fn rate_new(new: &Value) -> Rating {
+    let rating = Rating::of(new);
     let has_flag = new.get("interrupted").or(new.get("designs")).is_some();
-    Standing {
-        interrupted: standing.interrupted || !has_flag && progress::is_stopped(),
-        ..standing
+    Rating {
+        interrupted: rating.interrupted || !has_flag && progress::is_stopped(),
+        ..rating
     }
 }
 
@@ -87,9 +87,9 @@ fn numbered(folder: &Path, name: &str) -> impl Iterator<Item = PathBuf> {
 }
 
 /// The first folder in which an interrupted result overwrites no longer run.
-fn with_room(folder: &Path, name: &str, new: &Standing) -> PathBuf {
+fn partial_folder(folder: &Path, name: &str, new: &Rating) -> PathBuf {
     let is_replaceable = |path: &PathBuf| {
-        read(&path.join(name)).is_none_or(|old| Standing::of(&old).events <= new.events)
+        read(&path.join(name)).is_none_or(|old| Rating::of(&old).events <= new.events)
     };
     let mut folders = numbered(folder, "interrupted");
     folders
@@ -98,13 +98,13 @@ fn with_room(folder: &Path, name: &str, new: &Standing) -> PathBuf {
 }
 
 /// The first folder of that name that is not there yet.
-fn free(folder: &Path, name: &str) -> PathBuf {
+fn unused_folder(folder: &Path, name: &str) -> PathBuf {
     let mut folders = numbered(folder, name);
     (folders.find(|path| !path.exists())).expect("there is no last number")
 }
 
 /// Removes the fault scripts of a replaced result, except those that the user has edited.
-pub fn forget_scripts(folder: &Path, old: &Value) {
+pub fn remove_scripts(folder: &Path, old: &Value) {
     let mut scripts = Vec::new();
     collect(old, &mut scripts);
     if scripts.is_empty() {
@@ -147,34 +147,37 @@ mod tests {
             fs::create_dir_all(path).expect("a folder");
             fs::write(path.join("run.json"), text).expect("written");
         };
-        let path = |text: String| place(&folder, "run.json", &text);
-        assert_eq!(path(run(true, 5)), Place::Free);
+        let choose = |text: String| destination(&folder, "run.json", &text);
+        assert_eq!(choose(run(true, 5)), Destination::Replace);
         put(&folder, run(false, 1000));
         assert_eq!(
-            path(run(false, 10)),
-            Place::Free,
+            choose(run(false, 10)),
+            Destination::Replace,
             "quick runs follow each other"
         );
         let beside = folder.join("interrupted");
-        assert_eq!(path(run(true, 5000)), Place::Beside(beside.clone()));
-        put(&beside, run(true, 5000));
-        let second = Place::Beside(folder.join("interrupted-2"));
-        assert_eq!(path(run(true, 4000)), second);
-        assert_eq!(path(run(true, 6000)), Place::Beside(beside));
-        put(&folder, run(true, 1000));
-        assert_eq!(path(run(true, 2000)), Place::Free);
-        put(&folder, run(false, 2 * LONG));
-        let earlier = Place::After(folder.join("earlier"));
-        assert_eq!(path(run(false, 10)), earlier);
         assert_eq!(
-            path(run(false, 3 * LONG)),
-            Place::Free,
+            choose(run(true, 5000)),
+            Destination::WriteNewTo(beside.clone())
+        );
+        put(&beside, run(true, 5000));
+        let second = Destination::WriteNewTo(folder.join("interrupted-2"));
+        assert_eq!(choose(run(true, 4000)), second);
+        assert_eq!(choose(run(true, 6000)), Destination::WriteNewTo(beside));
+        put(&folder, run(true, 1000));
+        assert_eq!(choose(run(true, 2000)), Destination::Replace);
+        put(&folder, run(false, 2 * LONG_RUN_EVENTS));
+        let earlier = Destination::MoveOldTo(folder.join("earlier"));
+        assert_eq!(choose(run(false, 10)), earlier);
+        assert_eq!(
+            choose(run(false, 3 * LONG_RUN_EVENTS)),
+            Destination::Replace,
             "the same, but better"
         );
-        let other = run(false, 3 * LONG).replace("\"seed\": 1", "\"seed\": 2");
-        assert_eq!(path(other), earlier);
+        let other = run(false, 3 * LONG_RUN_EVENTS).replace("\"seed\": 1", "\"seed\": 2");
+        assert_eq!(choose(other), earlier);
         let two = r#"{"designs": [{"interrupted": false, "events": 7}, {"interrupted": true}]}"#;
-        let rating = Standing::of(&serde_json::from_str(two).expect("JSON"));
+        let rating = Rating::of(&serde_json::from_str(two).expect("JSON"));
         assert_eq!((rating.interrupted, rating.events), (true, 7));
         fs::remove_dir_all(&folder).expect("it was ours");
     }
