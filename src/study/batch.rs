@@ -168,7 +168,8 @@ impl Batch<'_> {
         }
         let values = self.points.point(index);
         let making = self.making(index, &scenario, fingerprints);
-        let mut plan = Plan::new(making, &values, services).known_by(fingerprints, &values);
+        let mut plan =
+            Plan::new(making, &values, services).with_fingerprints(fingerprints, &values);
         plan.remarks = Arc::new(Remarks::of(&scenario));
         plan.revision = scenario
             .revision()

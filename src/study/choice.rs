@@ -64,13 +64,13 @@ pub(crate) fn make(
             .put(index, &rows)
             .map_err(|error| format!("cannot keep the rows: {error}"))?;
     }
-    add_own_point(batch, &mut survey);
+    add_baseline(batch, &mut survey);
     store.survey = Some(survey);
     Ok(())
 }
 
 /// The values of the inputs in the scenarios as they are written, if these agree.
-fn add_own_point(batch: &Batch<'_>, survey: &mut Survey) {
+fn add_baseline(batch: &Batch<'_>, survey: &mut Survey) {
     for input in &mut survey.inputs {
         let mut set = batch.points.overrides(0);
         set.retain(|(path, _)| *path != input.path && !axis::is_size(path));
@@ -83,7 +83,7 @@ fn add_own_point(batch: &Batch<'_>, survey: &mut Survey) {
                 profile: batch.points.profile(0).or(batch.profile),
                 set: set.clone(),
             };
-            own_value(&input.path, &design, &design.scenario().ok()?)
+            baseline_value(&input.path, &design, &design.scenario().ok()?)
         }));
         if let Some(value) = values.pop_first().flatten().filter(|_| values.is_empty()) {
             input.set_own(&value);
@@ -91,7 +91,7 @@ fn add_own_point(batch: &Batch<'_>, survey: &mut Survey) {
     }
 }
 
-fn own_value(path: &str, design: &Variant<'_>, scenario: &Scenario) -> Option<String> {
+fn baseline_value(path: &str, design: &Variant<'_>, scenario: &Scenario) -> Option<String> {
     if path == axis::DOWNTIME_COST {
         return Some(format!("{}/h", scenario.downtime_cost_per_hour?));
     }

@@ -64,7 +64,7 @@ pub(super) type OfStudies = fn(&Path) -> Vec<Fingerprints>;
 
 /// A lazily filled map from hashes of text to hashes of meaning.
 pub(super) struct Meanings {
-    known: HashMap<u64, u64>,
+    by_text: HashMap<u64, u64>,
     /// Folders that are read only when a hash is unknown: a manifest costs a pass over its points.
     unread: Vec<PathBuf>,
     of_studies: OfStudies,
@@ -74,7 +74,7 @@ impl Meanings {
     /// Starts with the hashes of the current points.
     pub fn of(points: impl Iterator<Item = Fingerprints>, of_studies: OfStudies) -> Meanings {
         Meanings {
-            known: points.map(|point| (point.text, point.meaning)).collect(),
+            by_text: points.map(|point| (point.text, point.meaning)).collect(),
             unread: Vec::new(),
             of_studies,
         }
@@ -87,13 +87,13 @@ impl Meanings {
 
     /// The hash of what a text meant.
     pub fn of_text(&mut self, text: u64) -> Option<u64> {
-        while !self.known.contains_key(&text) {
+        while !self.by_text.contains_key(&text) {
             let folder = self.unread.pop()?;
             for point in (self.of_studies)(&folder) {
-                self.known.entry(point.text).or_insert(point.meaning);
+                self.by_text.entry(point.text).or_insert(point.meaning);
             }
         }
-        self.known.get(&text).copied()
+        self.by_text.get(&text).copied()
     }
 }
 

@@ -8,6 +8,7 @@
 mod assumptions;
 pub mod batch;
 pub(crate) mod choice;
+mod compute;
 mod demands;
 mod fingerprints;
 pub(crate) mod grid;
@@ -24,7 +25,6 @@ pub mod shard;
 mod spool;
 pub mod store;
 pub(crate) mod twins;
-mod waves;
 
 use quorate_core::diagnostic::{Diagnostic, Severity};
 

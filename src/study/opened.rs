@@ -23,7 +23,7 @@ pub struct Opened {
     scripts: Vec<Script>,
     name: String,
     text: String,
-    seen: Vec<Seen>,
+    seen: Vec<FileCache>,
 }
 
 impl Opened {
@@ -133,7 +133,7 @@ impl Opened {
     }
 
     fn add(&mut self, Input { name, text, files }: Input, disk: Option<(DiskFiles, PathBuf)>) {
-        let seen = Seen(Arc::new(Mutex::new(files)));
+        let seen = FileCache(Arc::new(Mutex::new(files)));
         self.seen.push(seen.clone());
         let files = ReadOnce { disk, seen };
         #[cfg(feature = "history")]
@@ -190,9 +190,9 @@ fn script(name: &str, text: String) -> Result<Script, Failure> {
 }
 
 #[derive(Clone)]
-struct Seen(Arc<Mutex<BTreeMap<String, Content>>>);
+struct FileCache(Arc<Mutex<BTreeMap<String, Content>>>);
 
-impl Seen {
+impl FileCache {
     fn files(&self) -> MutexGuard<'_, BTreeMap<String, Content>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -202,7 +202,7 @@ impl Seen {
 struct ReadOnce {
     /// The files around the scenario and the folder of the study, unless all come from a manifest.
     disk: Option<(DiskFiles, PathBuf)>,
-    seen: Seen,
+    seen: FileCache,
 }
 
 impl Files for ReadOnce {

@@ -62,7 +62,7 @@ pub fn renew(points: &dyn Points, store: &Store<'_>, with_parquet: bool) -> Resu
     let path = folder.join(PARQUET);
     if with_parquet || (path.exists() && NO_PARQUET.is_none()) {
         replace_with(&path, |file| parquet(points, store, file))
-            .map_err(|error| unwritten(&path, error))?;
+            .map_err(|error| write_error(&path, error))?;
     }
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
@@ -112,8 +112,8 @@ pub(crate) fn sweep_assuming(
     let Some(folder) = store.folder() else {
         return Ok(());
     };
-    let mut figures = usual_figures(points, store, host.language())?;
-    figures.extend(usual_decision(points, store, host)?);
+    let mut figures = default_figures(points, store, host.language())?;
+    figures.extend(default_decision(points, store, host)?);
     let figures = pictures::sweep::with_scope(figures, &assumed(), host.language());
     if figures.is_empty() {
         host.tell(&Diagnostic::note("sweep-no-figure"));
@@ -150,7 +150,7 @@ pub(crate) fn study_assuming(
         })
         .map_err(|error| error.to_string())?;
     let mut figures = match study.figures.is_empty() && !study.is_sampled {
-        true => usual_figures(study, store, host.language())?,
+        true => default_figures(study, store, host.language())?,
         false => Vec::new(),
     };
     if figures.is_empty() && study.figures.is_empty() {
@@ -169,7 +169,7 @@ pub(crate) fn study_assuming(
         );
     }
     if study.figures.is_empty() {
-        figures.splice(..0, usual_decision(study, store, host)?);
+        figures.splice(..0, default_decision(study, store, host)?);
     }
     for measure in samples.empty_measures() {
         host.tell(&Diagnostic::warning("study-measure-empty").value("measure", measure));
@@ -193,7 +193,7 @@ pub(crate) fn study_assuming(
     let text = page_assuming(&samples, done, &figures, &assumed, warning.as_ref())
         .map_err(|error| error.to_string())?;
     let path = folder.join(PAGE);
-    replace(&path, text.as_bytes()).map_err(|error| unwritten(&path, error))?;
+    replace(&path, text.as_bytes()).map_err(|error| write_error(&path, error))?;
     Ok(figures.into_iter().map(|(name, _)| name).collect())
 }
 
@@ -221,7 +221,7 @@ fn decision(
     }))
 }
 
-fn usual_decision(
+fn default_decision(
     points: &dyn Points,
     store: &Store<'_>,
     host: &dyn Host,
@@ -236,7 +236,7 @@ fn usual_decision(
     decision(points, store, host, |figures| figures.usual())
 }
 
-fn usual_figures(
+fn default_figures(
     points: &dyn Points,
     store: &Store<'_>,
     language: Language,
@@ -263,6 +263,6 @@ fn draw(folder: &Path, figures: &[(String, Chart)], host: &dyn Host) -> Result<(
     Ok(())
 }
 
-fn unwritten(path: &Path, error: io::Error) -> String {
+fn write_error(path: &Path, error: io::Error) -> String {
     format!("cannot write {}: {error}", path.display())
 }

@@ -11,7 +11,7 @@ const MAX_MEMORY_BYTES: usize = 8 << 20;
 pub struct Spool {
     bytes: RefCell<SpooledTempFile>,
     /// Where the lines of each point begin, and their length.
-    places: Vec<(u64, usize)>,
+    spans: Vec<(u64, usize)>,
 }
 
 impl Spool {
@@ -20,29 +20,29 @@ impl Spool {
         let folder = folder.map_or_else(std::env::temp_dir, Path::to_owned);
         Spool {
             bytes: RefCell::new(tempfile::spooled_tempfile_in(MAX_MEMORY_BYTES, folder)),
-            places: vec![(0, 0); points],
+            spans: vec![(0, 0); points],
         }
     }
 
     pub fn has(&self, point: usize) -> bool {
-        self.places[point].1 > 0
+        self.spans[point].1 > 0
     }
 
     pub fn put(&mut self, point: usize, lines: &[u8]) -> io::Result<()> {
         let bytes = self.bytes.get_mut();
         let end = bytes.seek(SeekFrom::End(0))?;
         bytes.write_all(lines)?;
-        self.places[point] = (end, lines.len());
+        self.spans[point] = (end, lines.len());
         Ok(())
     }
 
     pub fn remove(&mut self, point: usize) {
-        self.places[point] = (0, 0);
+        self.spans[point] = (0, 0);
     }
 
     /// The lines of a point; empty if it is not stored.
     pub fn get(&self, point: usize) -> io::Result<Vec<u8>> {
-        let (begin, length) = self.places[point];
+        let (begin, length) = self.spans[point];
         let mut lines = vec![0; length];
         if length > 0 {
             let mut bytes = self.bytes.borrow_mut();

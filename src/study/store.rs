@@ -75,7 +75,7 @@ impl Plan {
     }
 
     /// Makes the plan also match rows whose inputs are spelled differently but mean the same.
-    pub(super) fn known_by(self, fingerprints: Fingerprints, values: &[String]) -> Plan {
+    pub(super) fn with_fingerprints(self, fingerprints: Fingerprints, values: &[String]) -> Plan {
         let texts = || values.iter().map(String::as_str);
         Plan {
             fingerprints,
@@ -132,9 +132,9 @@ pub struct Store<'a> {
     header: String,
     folder: Option<PathBuf>,
     spool: Spool,
-    is_forgetful: bool,
+    discards_rows: bool,
     /// Points of which some rows were read, but not all.
-    halves: BTreeSet<usize>,
+    partial_points: BTreeSet<usize>,
     /// Points with an interval that is wider than was asked for.
     imprecise: BTreeSet<usize>,
     /// The services of this sweep and of others in the folder.
@@ -142,7 +142,7 @@ pub struct Store<'a> {
     /// The choice among the sizes, once it is made.
     pub(crate) survey: Option<Survey>,
     has_changed: bool,
-    not_before: Instant,
+    next_save: Instant,
     _lock: Option<Lock>,
 }
 
@@ -213,13 +213,13 @@ impl<'a> Store<'a> {
             header: columns.csv(std::iter::empty()),
             folder: folder.map(Path::to_owned),
             spool: Spool::new(plans.len(), folder),
-            is_forgetful: false,
-            halves: BTreeSet::new(),
+            discards_rows: false,
+            partial_points: BTreeSet::new(),
             imprecise: BTreeSet::new(),
             services: BTreeSet::new(),
             survey: None,
             has_changed: false,
-            not_before: Instant::now(),
+            next_save: Instant::now(),
             _lock: None,
         };
         for group in plans.chunk_by(|a, b| a.services == b.services) {
@@ -228,17 +228,17 @@ impl<'a> Store<'a> {
         if let Some(folder) = folder {
             prepare(folder)?;
             store._lock = lock(folder, host)?;
-            store.take_over(purpose, folder, host)?;
+            store.load_folder(purpose, folder, host)?;
         }
         Ok(store)
     }
 
     /// Keeps no new point, unless there is a folder: they are printed as they come.
     pub fn forget_new_points(&mut self) {
-        self.is_forgetful = self.folder.is_none();
+        self.discards_rows = self.folder.is_none();
     }
 
-    fn take_over(
+    fn load_folder(
         &mut self,
         purpose: Purpose<'_>,
         folder: &Path,
@@ -266,7 +266,7 @@ impl<'a> Store<'a> {
             // Sweeps over other paths have other columns, and are left alone.
             earlier.extend(self.read(&path, &of_previous).ok());
         }
-        let partial = self.drop_halves();
+        let partial = self.drop_partial();
         let is_ours = |file: &StoredFile| {
             file.foreign == 0
                 && file.points.is_disjoint(&partial)
@@ -321,7 +321,7 @@ impl<'a> Store<'a> {
             // Sweeps over other paths have other columns.
             let _ = self.read(&path, &Origin::default());
         }
-        self.drop_halves();
+        self.drop_partial();
     }
 
     /// Takes the rows that belong to this sweep out of a file.
@@ -411,8 +411,8 @@ impl<'a> Store<'a> {
         rows.order_by_key(|row| services.iter().position(|name| name == row.service()));
         // A shipped scenario may have had other services.
         match self.is_earlier(index) || rows.iter().map(Row::service).eq(services.iter()) {
-            true => self.halves.remove(&index),
-            false => self.halves.insert(index),
+            true => self.partial_points.remove(&index),
+            false => self.partial_points.insert(index),
         };
         self.put(index, rows)
     }
@@ -425,7 +425,7 @@ impl<'a> Store<'a> {
         {
             self.imprecise.insert(index);
         }
-        if self.is_forgetful {
+        if self.discards_rows {
             return Ok(());
         }
         let mut lines = Vec::new();
@@ -434,11 +434,11 @@ impl<'a> Store<'a> {
     }
 
     /// Drops the points that lack some of their rows, and returns them.
-    fn drop_halves(&mut self) -> BTreeSet<usize> {
-        self.halves
+    fn drop_partial(&mut self) -> BTreeSet<usize> {
+        self.partial_points
             .iter()
             .for_each(|index| self.spool.remove(*index));
-        std::mem::take(&mut self.halves)
+        std::mem::take(&mut self.partial_points)
     }
 
     /// Whether a point is finished.
@@ -517,7 +517,7 @@ impl<'a> Store<'a> {
     pub fn add(&mut self, index: usize, rows: &[Row]) -> Result<(), Failure> {
         self.has_changed = true;
         self.put(index, rows).map_err(|error| {
-            unsaved(
+            save_error(
                 &self.folder.clone().unwrap_or_else(std::env::temp_dir),
                 &error,
             )
@@ -528,9 +528,9 @@ impl<'a> Store<'a> {
     /// of 100,000 points does not dominate the run.
     pub fn save_if_due(&mut self) -> Result<(), Failure> {
         let begin = Instant::now();
-        if self.has_changed && begin >= self.not_before {
+        if self.has_changed && begin >= self.next_save {
             self.save()?;
-            self.not_before = Instant::now() + begin.elapsed() * SAVE_PAUSE_FACTOR;
+            self.next_save = Instant::now() + begin.elapsed() * SAVE_PAUSE_FACTOR;
         }
         Ok(())
     }
@@ -541,11 +541,11 @@ impl<'a> Store<'a> {
             return Ok(());
         };
         let path = folder.join(NAME);
-        replace_with(&path, |file| self.write(file)).map_err(|error| unsaved(&path, &error))
+        replace_with(&path, |file| self.write(file)).map_err(|error| save_error(&path, &error))
     }
 }
 
-fn unsaved(path: &Path, error: &io::Error) -> Failure {
+fn save_error(path: &Path, error: &io::Error) -> Failure {
     let then = "earlier results are intact, and the same command resumes from them";
     format!("cannot write {}: {error}; {then}", path.display()).into()
 }

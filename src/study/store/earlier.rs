@@ -4,7 +4,7 @@
 //! built-in model or profile has changed, whether or not its revision was raised. The rows then find
 //! their points by the varied values. They keep their fingerprints, so resuming computes them again.
 
-use super::{NAME, Plan, Store, free_name, hash_of, key, unsaved};
+use super::{NAME, Plan, Store, free_name, hash_of, key, save_error};
 use crate::study::fingerprints;
 use crate::study::manifest::Manifest;
 use quorate_analysis::report::files::sweep::Row;
@@ -112,7 +112,7 @@ impl Store<'_> {
                 )));
             }
         }
-        self.drop_halves();
+        self.drop_partial();
         // The next save overwrites these rows, of which there may be no other copy.
         if let Some(folder) = &self.folder
             && !own_earlier_points
@@ -121,7 +121,7 @@ impl Store<'_> {
         {
             let path = folder.join(NAME);
             let copy = free_name(&path, folder);
-            fs::copy(&path, &copy).map_err(|error| unsaved(&copy, &error))?;
+            fs::copy(&path, &copy).map_err(|error| save_error(&copy, &error))?;
         }
         Ok(())
     }

@@ -13,10 +13,10 @@ use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 /// A chunk that finishes within this time doubles the size of the next; a slower one halves it.
-const WAVE: Duration = Duration::from_millis(500);
-const WAVE_POINTS: usize = 8;
+const CHUNK_TIME: Duration = Duration::from_millis(500);
+const MAX_POINTS_PER_THREAD: usize = 8;
 /// The chunk size limit of the exact solver, whose Markov chains can take gigabytes each.
-const WAVE_CHAINS: usize = 2;
+const MAX_PARALLEL_CHAINS: usize = 2;
 
 impl Batch<'_> {
     /// Computes the chosen points that the store lacks, and shows all finished ones in order. After
@@ -55,8 +55,8 @@ impl Batch<'_> {
         }
         let threads = parallel::current_num_threads();
         let (min_size, max_size) = match self.request.engine {
-            EngineName::Solve => (1, WAVE_CHAINS.min(threads)),
-            _ => (threads, WAVE_POINTS * threads),
+            EngineName::Solve => (1, MAX_PARALLEL_CHAINS.min(threads)),
+            _ => (threads, MAX_POINTS_PER_THREAD * threads),
         };
         let shares = Shares::new(host, 0, missing.len());
         let (mut size, mut rest) = (min_size, &missing[..]);
@@ -89,7 +89,7 @@ impl Batch<'_> {
                     self.point(*index, &share).inspect(|_| share.end())
                 })
                 .into_iter();
-                size = if began.elapsed() < WAVE {
+                size = if began.elapsed() < CHUNK_TIME {
                     size * 2
                 } else {
                     size / 2
