@@ -159,7 +159,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
         output_json["said"] = answer.as_str().into();
         output_json["correct"] = correct.into();
         output_json["answer"] = report::right(&solution.answer, language).into();
-        output_json["says"] = key.says().into();
+        output_json["says"] = key.answer_text().into();
         output_json["notes"] = notes.into();
         output_json["timeline"] = timeline.lines().collect::<Vec<_>>().into();
         output_json["explanation"] = task.explanation.as_str().into();
@@ -168,7 +168,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     } else {
         output::print(&report::verdict(
             task,
-            &key.says(),
+            &key.answer_text(),
             &notes,
             timeline,
             correct,

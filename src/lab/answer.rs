@@ -29,9 +29,9 @@ pub(super) const STABILISATION: Nanos = Nanos(600 * Nanos::SECOND.0);
 /// Replications of a question about nines.
 const REPLICATIONS: u64 = 300;
 /// The tolerance of an answer in seconds, as a fraction of the right one.
-pub(super) const NEAR: f64 = 0.25;
+pub(super) const TOLERANCE: f64 = 0.25;
 /// The tolerance of an answer in nines.
-pub(super) const NEAR_NINES: f64 = 0.5;
+pub(super) const NINES_TOLERANCE: f64 = 0.5;
 
 /// The right answer.
 #[derive(Clone, Debug, PartialEq)]
@@ -62,7 +62,7 @@ pub struct Solution {
 #[derive(Clone, Copy)]
 pub(super) enum Flaw {
     /// The outage outlasts the script, so only a lower bound on its length is known.
-    Unfinished { least_s: f64 },
+    Unfinished { min_s: f64 },
     /// The service is down before the next loss.
     AlreadyDown,
 }
@@ -72,7 +72,7 @@ pub(super) struct Findings {
     /// The solution of the first run, which the timeline and the board show.
     pub solution: Solution,
     /// The answers of other runs, where they differ.
-    pub by_chance: Vec<Answer>,
+    pub other_answers: Vec<Answer>,
     /// The answer if a read-only service counts as stopped, where it differs.
     pub with_read_only: Option<Answer>,
     pub flaw: Option<Flaw>,
@@ -88,7 +88,7 @@ impl Findings {
         let timeline = String::new();
         Findings {
             solution: Solution { answer, timeline },
-            by_chance: Vec::new(),
+            other_answers: Vec::new(),
             with_read_only: None,
             flaw: None,
             at_s,
@@ -144,14 +144,14 @@ pub(super) fn simulate(
     if let Some(name) = service.filter(|name| services.iter().all(|spec| spec.name != *name)) {
         return Err(unknown("service", name));
     }
-    let stage = Stage {
+    let solver = Solver {
         design,
         script,
         services: service.into_iter().map(str::to_owned).collect(),
         data_loss: losing_protocol(&task.ask).is_some(),
         progress,
     };
-    stage.solve(&task.ask, language)
+    solver.solve(&task.ask, language)
 }
 
 /// The service that a question is about.
@@ -186,7 +186,7 @@ fn unknown(kind: &str, name: &str) -> TaskError {
 }
 
 /// A design with the fault script of an exercise.
-struct Stage<'a> {
+struct Solver<'a> {
     design: &'a Design,
     script: FaultScript,
     /// The service that the question is about, if any.
@@ -195,7 +195,7 @@ struct Stage<'a> {
     progress: &'a dyn Progress,
 }
 
-impl Stage<'_> {
+impl Solver<'_> {
     /// The result has exactly `replications` timelines.
     fn replay(&self, script: &FaultScript, replications: u64) -> Result<Replay, RunError> {
         self.replay_on(self.design.scenario(), script, replications)
@@ -281,7 +281,7 @@ impl Stage<'_> {
         signal: &str,
         answer: fn(BTreeSet<String>) -> Answer,
     ) -> Result<Findings, TaskError> {
-        let of_run = |run: &Timeline| who(run, signal).map(answer);
+        let of_run = |run: &Timeline| nodes_with(run, signal).map(answer);
         at_end(runs, &of_run).or_else(|_| {
             let mut scenario = self.design.scenario().clone();
             scenario.gray.has_signals = true;
@@ -349,8 +349,8 @@ fn at_end(
     let mut findings = Findings::of(answer(&runs[0])?, runs[0].until_s());
     for run in runs {
         let other = answer(run)?;
-        if other != findings.solution.answer && !findings.by_chance.contains(&other) {
-            findings.by_chance.push(other);
+        if other != findings.solution.answer && !findings.other_answers.contains(&other) {
+            findings.other_answers.push(other);
         }
     }
     Ok(findings)
@@ -377,7 +377,7 @@ fn outage(runs: &[Timeline], service: &str) -> Findings {
         if let Answer::Seconds { low, .. } = answer
             && ends_in(runs, service, last)
         {
-            findings.flaw = Some(Flaw::Unfinished { least_s: *low });
+            findings.flaw = Some(Flaw::Unfinished { min_s: *low });
         }
     }
     findings.with_read_only = (either != findings.solution.answer).then_some(either);
@@ -409,7 +409,7 @@ fn state<'a>(run: &'a Timeline, wanted: &str) -> Result<&'a str, TaskError> {
 }
 
 /// The nodes that have a signal at the end of a run.
-fn who(run: &Timeline, wanted: &str) -> Result<BTreeSet<String>, TaskError> {
+fn nodes_with(run: &Timeline, wanted: &str) -> Result<BTreeSet<String>, TaskError> {
     let sets = run.events().filter_map(|(_, event)| match event {
         Event::Signal(name, nodes) if name == wanted => Some(nodes),
         _ => None,
@@ -432,13 +432,13 @@ fn longest(run: &Timeline, wanted: &str, states: &[&str]) -> (f64, f64) {
 /// The guesses that are close enough to a range of nines, exact or as printed.
 pub(super) fn near_nines(low: f64, high: f64) -> RangeInclusive<f64> {
     let printed = |nines: f64| (nines * 10.0).round() / 10.0;
-    let tolerance = NEAR_NINES + 1e-9;
+    let tolerance = NINES_TOLERANCE + 1e-9;
     low.min(printed(low)) - tolerance..=high.max(printed(high)) + tolerance
 }
 
 /// The guesses that are close enough to the length of an outage.
 pub(super) fn near_seconds(low: f64, high: f64) -> RangeInclusive<f64> {
-    let margin = |right: f64| (NEAR * right).max(1.0);
+    let margin = |right: f64| (TOLERANCE * right).max(1.0);
     low - margin(low)..=high + margin(high)
 }
 

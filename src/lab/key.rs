@@ -1,7 +1,7 @@
 //! The answer key of one variation: which answers are offered, and which are accepted.
 
 use super::answer::{
-    self, Answer, Findings, Flaw, NEAR, NEAR_NINES, RUNS, Solution, TaskError, nines,
+    self, Answer, Findings, Flaw, NINES_TOLERANCE, RUNS, Solution, TOLERANCE, TaskError, nines,
 };
 use super::exercise::{Ask, Exercise, Task};
 use super::{reply, tell};
@@ -87,8 +87,8 @@ impl Form {
                 }
             }
             Ask::Number { .. } => message("exercise-give-count").value("nodes", nodes.len()),
-            Ask::Seconds { .. } => message("exercise-give-seconds").value("near", NEAR),
-            Ask::Nines { .. } => message("exercise-give-nines").value("near", NEAR_NINES),
+            Ask::Seconds { .. } => message("exercise-give-seconds").value("near", TOLERANCE),
+            Ask::Nines { .. } => message("exercise-give-nines").value("near", NINES_TOLERANCE),
         };
         let labels: Vec<String> = choices.iter().map(|item| item.label.clone()).collect();
         let mut help = said(&help.value("answers", labels), language);
@@ -120,7 +120,7 @@ pub(crate) struct Key {
     pub task: Task,
     pub form: Form,
     pub warnings: Vec<Diagnostic>,
-    pub(super) found: Findings,
+    pub(super) findings: Findings,
     mistakes: Vec<f64>,
     language: Language,
 }
@@ -153,24 +153,24 @@ impl Key {
             mistakes: exercise.mistakes(variation).map_err(TaskError::Play)?,
             task,
             warnings: std::mem::take(&mut findings.warnings),
-            found: findings,
+            findings: findings,
             language,
         })
     }
 
     /// The answer and the timeline of the run that is shown.
     pub fn solution(&self) -> &Solution {
-        &self.found.solution
+        &self.findings.solution
     }
 
     /// The answers of all runs, that of the shown one first.
     pub(super) fn answers(&self) -> impl Iterator<Item = &Answer> {
-        std::iter::once(&self.solution().answer).chain(&self.found.by_chance)
+        std::iter::once(&self.solution().answer).chain(&self.findings.other_answers)
     }
 
     /// The numbers that are accepted; none if the answer is no time and no number of nines.
     pub(super) fn ranges(&self) -> Option<Vec<RangeInclusive<f64>>> {
-        if let Some((down, _)) = &self.found.unavailability {
+        if let Some((down, _)) = &self.findings.unavailability {
             let (low, high) = bounds(down);
             return Some(vec![self.without_mistakes(
                 answer::near_nines(low, high),
@@ -179,19 +179,19 @@ impl Key {
             )]);
         }
         let mut times = Vec::new();
-        for accepted in self.answers().chain(&self.found.with_read_only) {
+        for accepted in self.answers().chain(&self.findings.with_read_only) {
             let Answer::Seconds { low, high } = *accepted else {
                 return None;
             };
             times.push((low, high));
         }
-        if let Some(Flaw::Unfinished { least_s }) = self.found.flaw {
-            times.push((least_s, f64::INFINITY));
+        if let Some(Flaw::Unfinished { min_s }) = self.findings.flaw {
+            times.push((min_s, f64::INFINITY));
         }
         let range = |(low, high): (f64, f64)| {
             let near = match answer::losing_protocol(&self.task.ask) {
                 // An outage may be off by a second, but a small loss is not the same as none.
-                Some(_) => low * (1.0 - NEAR)..=high * (1.0 + NEAR),
+                Some(_) => low * (1.0 - TOLERANCE)..=high * (1.0 + TOLERANCE),
                 None => answer::near_seconds(low, high),
             };
             self.without_mistakes(near, low, high)
@@ -221,8 +221,8 @@ impl Key {
     /// attempt.
     pub fn accepts(&self, text: &str) -> Option<bool> {
         if let Some(ranges) = self.ranges() {
-            let readings = match self.found.flaw {
-                _ if self.found.unavailability.is_some() => [reply::nines(text)?; 2],
+            let readings = match self.findings.flaw {
+                _ if self.findings.unavailability.is_some() => [reply::nines(text)?; 2],
                 Some(Flaw::Unfinished { .. }) if reply::is_endless(text) => return Some(true),
                 _ => reply::seconds(text)?,
             };
@@ -243,14 +243,14 @@ impl Key {
             Answer::Nodes(_) | Answer::Next(_) if reply::is_every_node(text) => nodes.join(","),
             _ => text.to_owned(),
         };
-        let all = self.answers().chain(&self.found.with_read_only);
-        let is_down = matches!(self.found.flaw, Some(Flaw::AlreadyDown));
+        let all = self.answers().chain(&self.findings.with_read_only);
+        let is_down = matches!(self.findings.flaw, Some(Flaw::AlreadyDown));
         let open = is_down.then(|| Answer::Next(nodes.iter().cloned().collect()));
         all.chain(&open).map(|answer| answer.is(&meant)).max()?
     }
 
     fn in_words(&self, answer: &Answer) -> String {
-        match (answer, &self.found.unavailability) {
+        match (answer, &self.findings.unavailability) {
             (Answer::State(state), _) if self.form.yes_no => said(&yes_or_no(state), self.language),
             (Answer::Nines(nines), Some((down, _))) if !nines.is_finite() => {
                 let (low, _) = bounds(down);
@@ -277,9 +277,9 @@ impl Key {
     }
 
     /// The right answers in words.
-    pub fn says(&self) -> String {
+    pub fn answer_text(&self) -> String {
         let answers = self.all_in_words().join(" / ");
-        let text = match self.found.flaw {
+        let text = match self.findings.flaw {
             Some(Flaw::Unfinished { .. }) => message("exercise-or-longer"),
             Some(Flaw::AlreadyDown) => message("exercise-or-any-node"),
             None => return answers,
@@ -300,7 +300,7 @@ impl Key {
         if matches!(self.solution().answer, Answer::Seconds { low, high } if high - low >= 0.1) {
             notes.push(message("exercise-range-of-runs").value("runs", RUNS));
         }
-        if let Some(other) = &self.found.with_read_only {
+        if let Some(other) = &self.findings.with_read_only {
             notes.push(message("exercise-with-read-only").value("answer", self.in_words(other)));
         }
         if reply::state(text) == Some("read_only") && !self.form.has_read_only {
@@ -313,7 +313,7 @@ impl Key {
         }
         let sentence = |note: &Diagnostic| said(note, self.language);
         let mut notes: Vec<String> = notes.iter().map(sentence).collect();
-        if let Some((down, cause)) = &self.found.unavailability {
+        if let Some((down, cause)) = &self.findings.unavailability {
             notes.extend(
                 [arithmetic(down), Some(interval(down))]
                     .iter()

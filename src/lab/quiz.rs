@@ -89,7 +89,7 @@ pub(super) fn judge(
 }
 
 pub(super) fn graded(key: &Key, text: &str, correct: bool, language: &Language) -> Value {
-    let (mut faults, mut at_s) = (open_ended(&key.task.faults), key.found.at_s);
+    let (mut faults, mut at_s) = (open_ended(&key.task.faults), key.findings.at_s);
     let lost = lost_node(key, text, correct);
     if let Some(node) = lost {
         let nodes = json!([node]);
@@ -102,7 +102,7 @@ pub(super) fn graded(key: &Key, text: &str, correct: bool, language: &Language) 
     json!({
         "correct": correct,
         "answer": tell::right(&key.solution().answer, language.code()),
-        "says": key.says(), "notes": key.notes(text),
+        "says": key.answer_text(), "notes": key.notes(text),
         "explanation": key.task.explanation, "rule": key.task.rule,
         "show": { "faults": faults, "at_s": at_s, "lost": lost },
     })

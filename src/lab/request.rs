@@ -119,14 +119,14 @@ pub(crate) fn answer_with(
                 opened,
                 progress,
             };
-            find(&request.question, &context)
+            dispatch(&request.question, &context)
         });
     let mut answer = answer.unwrap_or_else(|failed| json!({ "error": failed.told() }));
     answer["schema"] = SCHEMA.into();
     answer.to_string()
 }
 
-fn find(question: &Question, context: &Context<'_>) -> Result<Value, Failed> {
+fn dispatch(question: &Question, context: &Context<'_>) -> Result<Value, Failed> {
     let Context {
         language, opened, ..
     } = *context;
@@ -218,7 +218,7 @@ mod tests {
     use super::*;
     use crate::api;
 
-    fn asked(question: &Value) -> Value {
+    fn ask(question: &Value) -> Value {
         serde_json::from_str(&answer(&question.to_string())).expect("JSON")
     }
 
@@ -227,7 +227,7 @@ mod tests {
         let faults =
             "[[fault]]\nat = \"10s\"\ndo = \"power_off\"\nnodes = [\"etcd1\", \"etcd2\"]\n";
         let subject = json!({ "template": "etcd" });
-        let response = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        let response = ask(&json!({ "ask": "play", "subject": subject, "faults": faults }));
         let frames = response["frames"].as_array().expect("frames");
         assert_eq!(frames[0]["services"]["write"]["state"], "up");
         assert_eq!(frames[1]["t_s"], 10.0);
@@ -251,7 +251,7 @@ mod tests {
         let subject = json!({ "template": "galera", "nodes": 4 });
         let question =
             json!({ "ask": "play", "subject": subject, "faults": format!("{both}{restart}") });
-        let response = asked(&question);
+        let response = ask(&question);
         let frames = response["frames"].as_array().expect("frames").iter();
         let reasons = frames.filter_map(|frame| frame["services"]["write"]["why"]["says"].as_str());
         let reasons: Vec<&str> = reasons.collect();
@@ -271,7 +271,7 @@ mod tests {
         let faults = "[[fault]]\nat = '10s'\ndo = 'partition'\n\
                       groups = [['etcd1', 'etcd2'], ['etcd3', 'clients']]\n";
         let subject = json!({ "template": "etcd" });
-        let response = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        let response = ask(&json!({ "ask": "play", "subject": subject, "faults": faults }));
         let why = &response["frames"][1]["services"]["write"]["why"];
         assert_eq!(why["says"], "clients cannot reach a working server");
     }
@@ -280,7 +280,7 @@ mod tests {
     fn a_hung_node_serves_nothing_before_it_is_fenced() {
         let faults = "[[fault]]\nat = '10s'\ndo = 'freeze'\nnodes = ['node1']\n";
         let subject = json!({ "template": "pacemaker-drbd" });
-        let response = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        let response = ask(&json!({ "ask": "play", "subject": subject, "faults": faults }));
         assert_eq!(response["frames"][1]["t_s"], 10.0);
         assert_eq!(response["frames"][1]["services"]["db"]["state"], "down");
     }
@@ -289,7 +289,7 @@ mod tests {
     fn a_backup_that_takes_over_was_waited_for() {
         let subject = json!({ "template": "pair" });
         let faults = "[[fault]]\nat = \"10s\"\ndo = \"power_off\"\nnodes = [\"server1\"]\n";
-        let response = asked(&json!({ "ask": "play", "subject": subject, "faults": faults }));
+        let response = ask(&json!({ "ask": "play", "subject": subject, "faults": faults }));
         let frames = response["frames"].as_array().expect("frames");
         let next = frames.iter().map(|frame| frame["t_s"].as_f64());
         let next = next
@@ -309,7 +309,7 @@ mod tests {
     fn whatever_goes_wrong_is_an_answer() {
         let subject =
             json!({ "text": "schema = 1\nname = \"x\"\n[[node]]\nname = 5\n", "name": "mine" });
-        let location = &asked(&json!({ "ask": "open", "subject": subject }))["error"]["place"];
+        let location = &ask(&json!({ "ask": "open", "subject": subject }))["error"]["place"];
         assert_eq!(
             (&location["line"], &location["column"]),
             (&json!(4), &json!(8))
@@ -346,11 +346,11 @@ mod tests {
         options.simulation.replications = Some(3);
         let run = api::run(&design, &options, &NoProgress::default()).expect("a run");
         let study = json!({ "ask": "study", "subject": subject, "replications": 3, "raw": true });
-        let study = asked(&study);
+        let study = ask(&study);
         assert_eq!(study["raw"], json!(run));
         assert_eq!(study["warnings"], json!(run.outcome.warnings));
 
-        let opened = asked(&json!({ "ask": "open", "subject": subject }));
+        let opened = ask(&json!({ "ask": "open", "subject": subject }));
         let refused = &opened["diagnostics"][0];
         let text = |language: &str| refused["text"][language].as_str().expect("a text");
         assert!(text("en").contains("suspect_timeout"), "{refused}");
@@ -369,7 +369,7 @@ mod tests {
             question["ask"] = "study".into();
             question["subject"] = subject.clone();
             question["raw"] = true.into();
-            asked(&question)
+            ask(&question)
         };
         let counted = study(json!({ "replications": 5 }));
         let plain = study(json!({ "replications": 5, "engine": "simulate" }));
@@ -386,11 +386,11 @@ mod tests {
     fn exercises_keep_their_answers_until_somebody_has_said_his() {
         let task =
             json!({ "ask": "exercise", "name": "majority", "variation": 1, "language": "ko" });
-        let task = asked(&task);
+        let task = ask(&task);
         assert!(task.get("answer").is_none() && task.get("explanation").is_none());
         let attempt =
             json!({ "ask": "answer", "name": "majority", "variation": 1, "said": "down" });
-        let judged = asked(&attempt);
+        let judged = ask(&attempt);
         assert_eq!(
             (&judged["correct"], &judged["answer"]),
             (&json!(false), &json!("up"))

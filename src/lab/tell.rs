@@ -144,7 +144,7 @@ pub fn right(right: &Answer, language: &str) -> String {
 }
 
 /// The exercises that any student has answered.
-fn asked(class: &[Results]) -> BTreeSet<&str> {
+fn answered(class: &[Results]) -> BTreeSet<&str> {
     let answers = class.iter().flat_map(|results| &results.answers);
     answers.map(|given| given.exercise.as_str()).collect()
 }
@@ -184,7 +184,7 @@ pub fn class(class: &[Results]) -> String {
 }
 
 fn class_table(class: &[Results], ungraded: &[String]) -> Document {
-    let (exercises, mut document) = (asked(class), Document::new(Wording::NEUTRAL));
+    let (exercises, mut document) = (answered(class), Document::new(Wording::NEUTRAL));
     document.table(
         header(&exercises),
         class
@@ -201,7 +201,7 @@ pub fn class_as_csv(class: &[Results]) -> String {
 
 /// [`class_as_csv`] without grades for the exercises in `ungraded`.
 pub(crate) fn graded_csv(class: &[Results], ungraded: &[String]) -> String {
-    let exercises = asked(class);
+    let exercises = answered(class);
     let mut rows = Rows::new(["student", "exercise", "variation", "said", "correct"]);
     for results in class {
         for name in &exercises {

@@ -57,7 +57,7 @@ pub(in crate::cli) fn check(
     }
     Ok(Checked {
         exercise: file.path().to_owned(),
-        answers: keys.iter().map(Key::says).collect(),
+        answers: keys.iter().map(Key::answer_text).collect(),
         remarks,
         diagnostics: warnings,
     })

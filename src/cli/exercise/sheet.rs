@@ -116,7 +116,7 @@ fn solve(name: &str, language: Language) -> Result<Solved, Failure> {
     let keys = file.keys(&DiskFiles::around(Path::new(name)), language)?;
     let variation = |(variation, key): (usize, Key)| Variation {
         variation,
-        answer: key.says(),
+        answer: key.answer_text(),
         notes: key.notes(""),
         situation: key.task.situation,
         question: key.task.question,

@@ -2,7 +2,7 @@
 
 use super::edit::Edit;
 use super::layout::{Layout, names};
-use super::{say, tiers};
+use super::{localise, tiers};
 use crate::lab::devices;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
@@ -131,7 +131,7 @@ fn choices(stack: &Stack, language: &Language) -> Value {
             json!({
                 "label": part.map_or("", |part| part.label.get(language.of_texts())),
                 "is_chosen": name.as_ref() == chosen,
-                "why_not": why_not.map(|why| say(&why, language)),
+                "why_not": why_not.map(|why| localise(&why, language)),
                 "edit": Edit::SetPart { tier, part: name },
             })
         });

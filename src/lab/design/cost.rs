@@ -1,6 +1,6 @@
 //! The yearly cost of a design, at the prices that `plan` and `advise` assume.
 
-use super::say;
+use super::localise;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
 use quorate_core::diagnostic::message;
@@ -42,14 +42,14 @@ impl Cost {
 
     pub fn json(&self, language: &Language) -> Value {
         let items = self.items.iter().map(|(label, count, each)| {
-            json!({ "label": say(&message(label), language), "count": count, "each_per_year": each })
+            json!({ "label": localise(&message(label), language), "count": count, "each_per_year": each })
         });
         let source = message("board-cost-source").value("years", self.prices.years);
         json!({
             "currency": self.prices.currency,
             "per_year": self.per_year,
             "items": items.collect::<Value>(),
-            "says": say(&source, language),
+            "says": localise(&source, language),
         })
     }
 }

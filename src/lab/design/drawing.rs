@@ -3,7 +3,7 @@
 use super::cost::Cost;
 use super::edit::{self, Edit};
 use super::layout::Layout;
-use super::{architecture, fields, say, sliders, witness};
+use super::{architecture, fields, localise, sliders, witness};
 use crate::api::Design;
 use crate::api::draft::Draft;
 use crate::lab::bench::Bench;
@@ -36,8 +36,8 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         let why_not = edit
             .write(&layout, &mut draft.clone())
             .err()
-            .map(|why| say(&why, language));
-        json!({ "edit": edit, "label": say(&label, language), "why_not": why_not })
+            .map(|why| localise(&why, language));
+        json!({ "edit": edit, "label": localise(&label, language), "why_not": why_not })
     };
     let removal = |edit, name: &str| offer((edit, message("board-remove").value("name", name)));
     let machines = scenario.nodes.iter().enumerate().map(|(index, node)| {
@@ -72,7 +72,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         let [min, max] = slider.range().map(rounded);
         json!({
             "id": slider.id, "section": slider.section,
-            "label": say(&slider.label, language), "help": say(&slider.help, language),
+            "label": localise(&slider.label, language), "help": localise(&slider.help, language),
             "value": rounded(slider.value), "min": min, "max": max,
         })
     });
@@ -89,7 +89,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         "fields": fields::all(&layout),
         "sliders": sliders.collect::<Value>(),
         "cost": Cost::of(scenario)?.json(language),
-        "changes": changes.iter().map(|change| say(change, language)).collect::<Value>(),
+        "changes": changes.iter().map(|change| localise(change, language)).collect::<Value>(),
         "diagnostics": diagnostics::with_texts(design.diagnostics()),
     }))
 }

@@ -1,7 +1,7 @@
 //! The edits of the drawing board. Each gives a valid scenario or is refused.
 
 use super::layout::{Layout, merged};
-use super::{Refusable, fields, machines, say, sites, sliders, tiers, witness};
+use super::{Refusable, fields, localise, machines, sites, sliders, tiers, witness};
 use crate::api::draft::Draft;
 use crate::api::{Design, StackLayout};
 use crate::lab::failed::Failed;
@@ -102,7 +102,7 @@ impl Edit {
         design: &Design,
         language: &Language,
     ) -> Result<(Design, Vec<Diagnostic>), Failed> {
-        let refuse = |why: Box<Diagnostic>| Failed::says(say(&why, language));
+        let refuse = |why: Box<Diagnostic>| Failed::says(localise(&why, language));
         let invalid = |why: String| {
             let refusal = match self {
                 Edit::Write { .. } => message("board-invalid-value"),

@@ -1,7 +1,7 @@
 //! The response to `estimate`: a short simulation for an immediate result, or a full run.
 
 use super::cost::Cost;
-use super::{figures, say};
+use super::{figures, localise};
 use crate::api::{self, Design, Progress, RunOptions, RunOutcome};
 use crate::lab::bench::Bench;
 use crate::lab::context::Context;
@@ -67,7 +67,7 @@ pub(crate) fn estimate(
                 .first()
                 .filter(|root| root.kind != UNKNOWN)
                 .map(|root| {
-                    say(
+                    localise(
                         &message("board-cause-so-far").value("cause", root.text()),
                         language,
                     )
@@ -97,7 +97,7 @@ pub(crate) fn estimate(
     let texts = |entries: &[Diagnostic]| -> Vec<String> {
         entries
             .iter()
-            .map(|entry| say(&readable(entry), language))
+            .map(|entry| localise(&readable(entry), language))
             .collect()
     };
     Ok(json!({
@@ -109,8 +109,8 @@ pub(crate) fn estimate(
         "cost": Cost::of(scenario)?.json(language),
         "subject": { "name": design.source().name(), "text": design.text() },
         "summary": summary,
-        "scope": say(&readable(&scope(scenario, &assumed, &omitted)), language),
-        "range_means": say(&range_meaning(design, &outcome), language),
+        "scope": localise(&readable(&scope(scenario, &assumed, &omitted)), language),
+        "range_means": localise(&range_meaning(design, &outcome), language),
         "assumptions": texts(&assumed.assumptions),
         "not_modelled": texts(&assumed.not_modelled),
         "diagnostics": diagnostics::with_texts(&outcome.diagnostics),
@@ -147,7 +147,7 @@ fn requests(
     Some(json!({
         "nines": ([share, high, low].map(|share| rounded(-share.log10()))),
         "shown": figures::shown_requests(shares, language.of_texts()),
-        "cause": cause.map(|cause| say(&cause, language)),
+        "cause": cause.map(|cause| localise(&cause, language)),
     }))
 }
 

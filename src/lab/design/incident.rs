@@ -1,6 +1,6 @@
 //! The response to `incident`: a fault script for one row of the risk table.
 
-use super::say;
+use super::localise;
 use crate::lab::bench::Bench;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
@@ -12,6 +12,6 @@ use serde_json::{Value, json};
 pub(crate) fn incident(bench: &Bench, risk: &Risk, language: &Language) -> Result<Value, Failed> {
     let script = script(bench.scenario(), bench.design().files(), risk)?;
     let script =
-        script.ok_or_else(|| Failed::says(say(&message("board-no-incident"), language)))?;
+        script.ok_or_else(|| Failed::says(localise(&message("board-no-incident"), language)))?;
     Ok(json!({ "faults": script }))
 }

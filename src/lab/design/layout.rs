@@ -132,7 +132,7 @@ impl<'a> Layout<'a> {
             .any(|site| self.domains.iter().all(|domain| domain.name != site.name))
     }
 
-    pub fn check_room(&self) -> Refusable {
+    pub fn check_size_limit(&self) -> Refusable {
         match self.scenario.nodes.len() < MAX_MACHINES {
             true => Ok(()),
             false => Err(message("board-too-many")

@@ -21,7 +21,7 @@ pub(super) fn add(
     if !group.is_numbered {
         return Err(message("board-no-count").value("name", &group.name).into());
     }
-    layout.check_room()?;
+    layout.check_size_limit()?;
     let count = group.machines.len() + 1;
     resize(layout, group, count, draft)?;
     if layout.is_virtual(&group.name) {

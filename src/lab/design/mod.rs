@@ -32,6 +32,6 @@ use super::language::Language;
 use crate::api::draft::Refusable;
 use quorate_core::diagnostic::{Diagnostic, Wording};
 
-fn say(text: &Diagnostic, language: &Language) -> String {
+fn localise(text: &Diagnostic, language: &Language) -> String {
     text.text(Wording::neutral(language.of_texts()))
 }

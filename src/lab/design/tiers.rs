@@ -190,7 +190,7 @@ fn answers(name: String, has_rates: bool) -> Answers {
 }
 
 fn rewrite(layout: &Layout, old: &Stack, mut new: Stack, draft: &mut Draft) -> Refusable {
-    layout.check_room()?;
+    layout.check_size_limit()?;
     (new.service, new.peak) = (old.service.clone(), old.peak.clone());
     for index in 0..new.groups.len() {
         let (min, max) = new.range(&new.groups[index].0);

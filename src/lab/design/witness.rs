@@ -21,7 +21,7 @@ pub(super) fn is_misfit(layout: &Layout) -> bool {
 
 pub(super) fn add(layout: &Layout, site: Option<&str>, draft: &mut Draft) -> Refusable {
     draft.apply(witness::add(&layout.document)?)?;
-    layout.check_room()?;
+    layout.check_size_limit()?;
     let peers = witness::peers(&layout.document)[0].name();
     if let Some(group) = layout
         .groups
