@@ -317,7 +317,7 @@ fn check_design(
             .collect();
         costs = Costs::simulate(design, fixes, &options.simulation, progress)?;
     }
-    let report = |finding: &design::Found| FindingReport {
+    let report = |finding: &design::DesignFinding| FindingReport {
         korean: (finding.trap)
             .map(|trap| [traps::text(trap, Language::Korean), trap.write.ko.clone()]),
         ..FindingReport::new(&finding.finding, costs.of(&finding.finding)).with_evidence(&rules)

@@ -289,13 +289,13 @@ fn exit_code(outcome: Outcome) -> u8 {
                 _ if progress::is_stopped() => 130,
                 Failure::Scenario(_) | Failure::Other(_) => 2,
             };
-            complain(failure);
+            print_failure(failure);
             code
         }
     }
 }
 
-fn complain(failure: Failure) {
+fn print_failure(failure: Failure) {
     match failure {
         Failure::Scenario(error) => {
             let error = error.worded(say::FLAGS);

@@ -29,7 +29,7 @@ enum Format {
 }
 
 /// The best point of a sweep, from which the next command is suggested.
-pub(super) struct Found {
+pub(super) struct BestPoint {
     /// The number of the best point, counted from 1.
     pub point: usize,
     /// Its overrides.
@@ -39,7 +39,7 @@ pub(super) struct Found {
 }
 
 /// Chooses the next command.
-type Suggest<'a> = dyn Fn(&Found) -> Option<Next> + 'a;
+type Suggest<'a> = dyn Fn(&BestPoint) -> Option<Next> + 'a;
 
 /// How rows are shown.
 #[derive(Clone, Debug, Args)]
@@ -133,7 +133,7 @@ impl Printer<'_> {
             .best_point()
             .filter(|_| !is_decided)
             .and_then(|index| {
-                (self.next)(&Found {
+                (self.next)(&BestPoint {
                     point: index + 1,
                     set: points.overrides(index),
                     is_complete: scores.is_complete(),

@@ -3,7 +3,7 @@
 use super::next::Next;
 use super::options::{self, EffortOptions, Format};
 use super::progress::{self, Progress};
-use super::rows::{Found, RowOptions};
+use super::rows::{BestPoint, RowOptions};
 use super::submit::{Jobs, submit};
 use super::sweep::shard;
 use super::threads::ThreadOptions;
@@ -103,7 +103,7 @@ fn compute(path: &Path, arguments: &StudyArguments) -> Outcome {
         parquet: output.is_parquet(),
         command: invocation::words(),
     };
-    let next = |best: &Found| match &output.out {
+    let next = |best: &BestPoint| match &output.out {
         Some(folder) if best.is_complete || arguments.shard.is_some() => Some(check(folder, best)),
         Some(_) => Some(same_command()),
         // Only a folder gets the page and the figures.
@@ -125,7 +125,7 @@ fn same_command() -> Next {
 }
 
 /// Computes the best point again, which also shows all its services.
-fn check(folder: &Path, best: &Found) -> Next {
+fn check(folder: &Path, best: &BestPoint) -> Next {
     Next::new("reproduce")
         .path(folder)
         .word(best.point.to_string())
@@ -141,7 +141,7 @@ pub fn merge(arguments: &MergeArguments) -> Outcome {
         complete: false,
         command_reader: Some(options_in),
     };
-    let next = |best: &Found| match &output.out {
+    let next = |best: &BestPoint| match &output.out {
         Some(folder) => Some(check(folder, best)),
         None => {
             let again = arguments

@@ -69,7 +69,7 @@ pub fn submit(jobs: &Jobs) -> Outcome {
     let source = Source::from_path(&jobs.study)?;
     api::study_manifest(&source, &options, &Progress::new("", true))?;
     slurm::check_array_size(jobs.tasks, jobs.max_array_size)?;
-    let (array, last) = (jobs.array()?, jobs.last()?);
+    let (array, last) = (jobs.array_script()?, jobs.merge_script()?);
     if jobs.dry_run {
         output::print(&format!("{array}\n# when all parts are done:\n\n{last}"))?;
         return Ok(Ending::Ok);
@@ -163,7 +163,7 @@ impl Jobs {
         given.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 
-    fn array(&self) -> Result<String, Failure> {
+    fn array_script(&self) -> Result<String, Failure> {
         let Jobs { tasks, cpus, .. } = self;
         let given = SbatchOption::all(&self.sbatch)?;
         if self.throttle.is_some() && given.iter().any(SbatchOption::is_array) {
@@ -190,7 +190,7 @@ impl Jobs {
         ))
     }
 
-    fn last(&self) -> Result<String, Failure> {
+    fn merge_script(&self) -> Result<String, Failure> {
         let mut given = SbatchOption::all(&self.sbatch)?;
         given.retain(|option| !option.is_for_parts());
         given.extend(SbatchOption::all(&self.merge_sbatch)?);

@@ -2,7 +2,7 @@
 
 use super::next::Next;
 use super::options::{self, EffortOptions, ScenarioOptions};
-use super::rows::{Found, RowOptions};
+use super::rows::{BestPoint, RowOptions};
 use super::{Failure, Outcome, presentation, progress, say};
 use crate::api::{self, Nanos, Source, SweepOptions, SweepValues};
 use clap::Args;
@@ -53,7 +53,7 @@ pub fn sweep(arguments: &SweepArguments) -> Outcome {
         parquet: output.is_parquet(),
         data_loss: false,
     };
-    let next = |best: &Found| {
+    let next = |best: &BestPoint| {
         let change = ScenarioOptions {
             profile: arguments.change.profile.clone(),
             set: best.set.clone(),

@@ -292,7 +292,7 @@ fn write_group(text: &mut String, group: &[&FindingReport]) {
     }
     match &first.cost {
         Some(cost) if cost.is_significant() || !first.about_data => {
-            let _ = writeln!(text, "{margin} = {}", told(cost));
+            let _ = writeln!(text, "{margin} = {}", cost_text(cost));
         }
         _ if first.about_data => {
             let _ = writeln!(
@@ -331,7 +331,7 @@ fn write_group(text: &mut String, group: &[&FindingReport]) {
 }
 
 /// What a finding costs, in words.
-pub(crate) fn told(cost: &Cost) -> String {
+pub(crate) fn cost_text(cost: &Cost) -> String {
     let Estimate {
         estimate,
         low,

@@ -1,6 +1,6 @@
 //! Findings as SARIF 2.1.0, with the properties that GitHub code scanning requires.
 
-use crate::render::audit::{AuditReport, FindingReport, told};
+use crate::render::audit::{AuditReport, FindingReport, cost_text};
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_import::configuration::audit::Rules;
 use serde_json::{Value, json};
@@ -68,7 +68,7 @@ pub fn sarif(report: &AuditReport, rules: &Rules) -> Value {
 fn text(finding: &FindingReport) -> String {
     let mut text = format!("{}.", finding.message.trim_end_matches('.'));
     if let Some(cost) = &finding.cost {
-        let _ = write!(text, " It {}.", told(cost));
+        let _ = write!(text, " It {}.", cost_text(cost));
     }
     if !finding.message.contains(&finding.write) {
         let _ = write!(text, " Fix: {}", finding.write);

@@ -14,7 +14,7 @@ use quorate_import::data::import::scenario_table;
 use std::sync::Arc;
 
 /// A finding in a scenario.
-pub(super) struct Found {
+pub(super) struct DesignFinding {
     pub finding: Finding,
     /// The proposal that fixes it.
     pub fix: Option<Proposal>,
@@ -25,12 +25,12 @@ pub(super) fn source(design: &Design) -> Arc<Source> {
     Source::new("", design.source().name(), design.text().to_owned())
 }
 
-pub(super) fn findings(design: &Design, rules: &Rules) -> Result<Vec<Found>, Error> {
+pub(super) fn findings(design: &Design, rules: &Rules) -> Result<Vec<DesignFinding>, Error> {
     let source = source(design);
     let proposals = proposals(design)?;
     let triggered = safety::triggered(design.scenario()).into_iter();
     let of_trap = |(protocol, trap)| in_trap(protocol, trap, &source, &proposals);
-    let mut findings: Vec<Found> = triggered.map(of_trap).collect();
+    let mut findings: Vec<DesignFinding> = triggered.map(of_trap).collect();
     for rule in rules.all() {
         let Some(Mended::Change(change)) = &rule.mended_by else {
             continue;
@@ -49,7 +49,7 @@ pub(super) fn findings(design: &Design, rules: &Rules) -> Result<Vec<Found>, Err
                 mended_by: Some(Mended::Change(proposal.id.clone())),
                 about_data: rule.about_data,
             };
-            findings.push(Found {
+            findings.push(DesignFinding {
                 finding,
                 fix: Some(proposal.clone()),
                 trap: None,
@@ -64,7 +64,7 @@ fn in_trap(
     trap: &'static Trap,
     source: &Arc<Source>,
     proposals: &[Proposal],
-) -> Found {
+) -> DesignFinding {
     let fix = trap.change.as_ref().and_then(|change| {
         let instance_id = format!("{change}-{}", protocol.name);
         instances(proposals, change).find(|fix| fix.id == *change || fix.id == instance_id)
@@ -85,7 +85,7 @@ fn in_trap(
         }
         None => Place::new(source, 0..0),
     };
-    Found {
+    DesignFinding {
         finding: Finding {
             code: trap.code.clone(),
             severity: traps::severity(trap),

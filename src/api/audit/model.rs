@@ -41,7 +41,10 @@ impl<'a> ModelAudit<'a> {
         };
         let mut groups: Vec<Group> = Vec::new();
         for point in points {
-            match groups.iter_mut().find(|group| is_alike(&group[0], &point)) {
+            match groups
+                .iter_mut()
+                .find(|group| is_same_group(&group[0], &point))
+            {
                 Some(group) => group.push(point),
                 None => groups.push(vec![point]),
             }
@@ -288,7 +291,7 @@ fn hosts(scenario: &Scenario) -> Vec<usize> {
     (0..scenario.components.len()).filter(is_host).collect()
 }
 
-fn is_alike(a: &SinglePoint, b: &SinglePoint) -> bool {
+fn is_same_group(a: &SinglePoint, b: &SinglePoint) -> bool {
     a.services == b.services
         && match (a.loss, b.loss) {
             (Loss::Machine(_), Loss::Machine(_)) => {

@@ -98,7 +98,7 @@ impl Request {
 
 /// Stops the work when a page closes the connection, which is how it cancels a request. Other
 /// clients send no `Origin`, and may close their side once they have asked.
-fn while_wanted(
+fn until_disconnect(
     stream: &TcpStream,
     request: Request,
     answer: impl FnOnce(Request, &dyn Progress) -> Response,
@@ -143,7 +143,7 @@ pub(super) fn exchange(
         content_type,
         body,
     } = match Request::read(&mut reader)? {
-        Ok(request) => while_wanted(stream, request, answer)?,
+        Ok(request) => until_disconnect(stream, request, answer)?,
         Err(refusal) => refusal,
     };
     let length = body.len().to_string();
