@@ -255,7 +255,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn answers_are_asked_until_they_can_be_used() {
+    fn prompts_repeat_until_the_answer_is_valid() {
         let mut arguments = NewArguments {
             template: None,
             list: false,

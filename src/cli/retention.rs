@@ -137,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn less_never_takes_the_place_of_more() {
+    fn partial_or_short_runs_do_not_overwrite_long_ones() {
         let folder = std::env::temp_dir().join(format!("quorate-place-{}", std::process::id()));
         fs::create_dir_all(&folder).expect("a folder");
         let run = |interrupted, events| {

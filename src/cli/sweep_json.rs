@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_point_looks_as_in_the_whole() {
+    fn streamed_json_equals_the_whole_document() {
         let point = json!({ "a": [1, { "b": "two\nlines" }], "c": [], "d": {} });
         let with = |points: Value| json!({ "schema": SCHEMA, "points": points, "more": [1] });
         assert_eq!(

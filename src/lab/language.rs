@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn every_reason_is_told_in_korean_with_its_numbers() {
+    fn every_reason_has_a_complete_korean_translation() {
         let korean = korean();
         let mut count = 0;
         for (folder, words) in words::all() {
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_stand_where_the_language_has_them() {
+    fn numbers_follow_the_word_order_of_the_language() {
         let reason = Reason::keyed("galera.no_majority", NodeSet::<1>::EMPTY).with([2, 4]);
         assert_eq!(
             text::reason(&reason, korean().of_texts()),
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn all_that_a_timeline_says_is_there_in_korean() {
+    fn waits_faults_and_designs_have_korean_texts() {
         let korean = korean();
         for (kind, timer) in WaitWords::built_in().expect("sound texts").names() {
             assert!(korean.waits.of(kind, timer, "").is_some(), "{kind}.{timer}");
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn every_signal_and_action_has_its_place_on_the_board() {
+    fn every_signal_and_action_has_a_label() {
         let english = Language::named("en").expect("sound texts");
         for (kind, _) in CATALOGUE {
             let about = about(kind).expect("a kind");

@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn two_of_three_members_are_no_longer_there() {
+    fn losing_two_of_three_members_loses_quorum() {
         let faults =
             "[[fault]]\nat = \"10s\"\ndo = \"power_off\"\nnodes = [\"etcd1\", \"etcd2\"]\n";
         let subject = json!({ "template": "etcd" });
@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn a_majority_that_comes_together_again_is_none() {
+    fn a_restored_majority_does_not_restore_the_galera_primary() {
         let both = "[[fault]]\nat = \"10s\"\ndo = \"power_off\"\nnodes = [\"db1\", \"db2\"]\n";
         let restart = "[[fault]]\nat = \"60s\"\ndo = \"start\"\nnodes = [\"db1\"]\n";
         let subject = json!({ "template": "galera", "nodes": 4 });
@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn a_backup_that_takes_over_was_waited_for() {
+    fn a_failover_is_shown_as_a_wait() {
         let subject = json!({ "template": "pair" });
         let faults = "[[fault]]\nat = \"10s\"\ndo = \"power_off\"\nnodes = [\"server1\"]\n";
         let response = ask(&json!({ "ask": "play", "subject": subject, "faults": faults }));
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_goes_wrong_is_an_answer() {
+    fn errors_are_returned_in_the_response() {
         let subject =
             json!({ "text": "schema = 1\nname = \"x\"\n[[node]]\nname = 5\n", "name": "mine" });
         let location = &ask(&json!({ "ask": "open", "subject": subject }))["error"]["place"];
@@ -383,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn exercises_keep_their_answers_until_somebody_has_said_his() {
+    fn the_solution_is_hidden_until_the_student_answers() {
         let task =
             json!({ "ask": "exercise", "name": "majority", "variation": 1, "language": "ko" });
         let task = ask(&task);
