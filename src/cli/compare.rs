@@ -103,13 +103,14 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let decision = compared.decision.as_ref();
     output::print(&match format {
         Format::Human | Format::Md => {
+            let cautions = compared.summary(presentation::wording()).parts().cautions;
             let shown = summary::Compared {
                 designs: &comparison.designs,
                 decision,
             };
             presentation::text(
                 format,
-                &[&compared.decision, &comparison],
+                &[&compared.decision, &cautions, &comparison],
                 &compared.assumed,
                 |wording| compared.summary(wording),
                 next(arguments, &designs, &shown),

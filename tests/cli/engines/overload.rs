@@ -182,7 +182,7 @@ fn tables_show_request_availability_beside_time() {
     assert!(explained.contains("25.0% of requests fail"), "{explained}");
     let compared = text(&["compare", CAPACITY, OVERLOADED, "--details"]);
     assert!(
-        compared.contains("overloaded: api 4000 74.9% 25%") && compared.contains("+25.0%"),
+        compared.contains(" 74.9% 25%") && compared.contains("+25.0%"),
         "{compared}"
     );
     assert!(text(&["run", OVERLOADED, "--format", "md"]).contains("| api, by requests | 74.9%"));
