@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 use std::path::Path;
 
 /// The flags whose value is a file that the command writes.
-const OUTPUTS: [&str; 4] = ["-o", "--output", "--markdown", "--junit"];
+const OUTPUTS: [&str; 5] = ["--trace", "-o", "--output", "--markdown", "--junit"];
 
 /// Writes a result, unless the path holds another kind of file.
 pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {

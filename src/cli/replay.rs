@@ -80,6 +80,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
     )?;
 
     if let (Some(path), Some(timeline)) = (&arguments.trace, replay.timelines.first()) {
+        super::overwrite::refuse_input(path)?;
         replace(path, &trace::encode(timeline))
             .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
     }
