@@ -146,7 +146,13 @@ fn series(fit: &DemandFit, options: &DemandOptions, written: Option<&Path>) -> O
     if size > quorate_core::scenario::disk::MAX_BYTES {
         return None;
     }
-    let given = serde_json::to_value(options).ok()?;
+    let mut given = serde_json::to_value(options).ok()?;
+    // The key `series` of a scenario takes one condition at most.
+    match &options.select[..] {
+        [] => {}
+        [condition] => given["select"] = condition.as_str().into(),
+        _ => return None,
+    }
     let pair = |(key, value): (&String, &serde_json::Value)| {
         Some(format!(", {key} = {}", quoted(value.as_str()?)))
     };
