@@ -68,7 +68,7 @@ pub fn sarif(report: &AuditReport, rules: &Rules) -> Value {
 fn text(finding: &FindingReport) -> String {
     let mut text = format!("{}.", finding.message.trim_end_matches('.'));
     if let Some(cost) = &finding.cost {
-        let _ = write!(text, " It {}.", cost_text(cost));
+        let _ = write!(text, " Effect: {}.", cost_text(cost));
     }
     if !finding.message.contains(&finding.write) {
         let _ = write!(text, " Fix: {}", finding.write);
