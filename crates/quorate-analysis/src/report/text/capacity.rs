@@ -1,6 +1,6 @@
 //! The phrases and the schedule that the summary of a capacity plan shares with its details, and its CSV.
 
-use super::digits::{exact_number, whole};
+use super::digits::{self, whole};
 use super::forecast;
 use super::numbers::trimmed_percent;
 use crate::analysis::capacity::result::{
@@ -121,17 +121,21 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
         (ShortfallReason::ServiceDown, _) => (message("capacity-verdict-down").services(&row.down))
             .value("nodes", nodes(&row.lost_nodes)),
         (ShortfallReason::UnknownGrowth, _) => message("capacity-verdict-unknown-growth"),
-        (ShortfallReason::NoGrowth, _) if plan.growth_per_year.is_some_and(|rate| rate < 0.0) => {
+        (ShortfallReason::NoGrowth, _)
+            if plan
+                .growth_per_year
+                .is_some_and(|rate| rate < 0.0) =>
+        {
             message("capacity-verdict-falls")
         }
         (ShortfallReason::NoGrowth, _) => message("capacity-verdict-no-growth"),
         (_, None) => message("capacity-verdict-lasts").value("years", plan.years),
         _ if is_at_limit(row) => {
-            message("capacity-verdict-at-limit").value("demand", rate(plan.peak_per_s))
+            message("capacity-verdict-at-limit").value("demand", digits::amount(plan.peak_per_s))
         }
         (_, Some(0.0)) => message("capacity-verdict-short")
-            .value("capacity", row.capacity_per_s.map(rate))
-            .value("demand", rate(plan.peak_per_s)),
+            .value("capacity", row.capacity_per_s.map(digits::amount))
+            .value("demand", digits::amount(plan.peak_per_s)),
         (_, Some(days)) if day_zero(plan).is_some() => {
             message("capacity-verdict-runs-out-on").value("days", day(days))
         }
@@ -167,14 +171,6 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
         }
     }));
     all
-}
-
-/// Like `digits::amount`, but NaN is shown as unknown.
-fn rate(per_s: f64) -> String {
-    match per_s {
-        100.0.. => whole(per_s),
-        _ => exact_number(per_s),
-    }
 }
 
 /// One sentence for each loss, then what else the schedule means.
@@ -325,7 +321,7 @@ pub(crate) fn basis(plan: &CapacityPlan) -> Diagnostic {
         (message("capacity-objective").value("percent", trimmed_percent(objective.share)))
             .value("under", objective.under_s)
     }));
-    (basis.value("demand", rate(plan.peak_per_s))).value("limits", limits)
+    (basis.value("demand", digits::amount(plan.peak_per_s))).value("limits", limits)
 }
 
 /// One row for each purchase.

@@ -242,9 +242,10 @@ pub(crate) fn whole(value: f64) -> String {
 
 /// A non-negative number, in whole units from 100 on: `2.57`, `1,234`.
 pub(crate) fn amount(value: f64) -> String {
-    match value {
-        ..100.0 => exact_number(value),
-        _ => whole(value),
+    if value >= 100.0 {
+        whole(value)
+    } else {
+        exact_number(value)
     }
 }
 
