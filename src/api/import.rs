@@ -13,7 +13,7 @@ use quorate_import::configuration::cluster;
 use quorate_import::configuration::draft::guesses::Guesses;
 use quorate_import::configuration::hints::Hints;
 use quorate_import::configuration::listing;
-use quorate_import::configuration::site::{Host, Site};
+use quorate_import::configuration::site::{ClusterConfig, Host};
 use quorate_runner::runner::outcome::SCHEMA;
 use serde::{Deserialize, Serialize};
 use sources::{ConfigurationFiles, checked_design, no_scenario, read_cluster, unused_options};
@@ -185,7 +185,7 @@ fn files_of(host: &Host) -> Diagnostic {
 }
 
 fn findings_without_cost(
-    site: &Site,
+    site: &ClusterConfig,
     rules: &Rules,
     hints: &Hints,
     setup: &Setup,

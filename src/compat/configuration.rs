@@ -37,7 +37,7 @@ pub mod secret {
     pub use quorate_import::configuration::secret::{has_secret, is_secret};
 }
 pub mod site {
-    pub use quorate_import::configuration::site::{File, Host, Site};
+    pub use quorate_import::configuration::site::{ClusterConfig as Site, File, Host};
 }
 pub mod source {
     pub use quorate_import::configuration::source::{Place, Problem, Source};

@@ -1,13 +1,13 @@
 //! Maps a part of the model back to the input line that defines it.
 
 use quorate_import::configuration::item::Item;
-use quorate_import::configuration::site::Site;
+use quorate_import::configuration::site::ClusterConfig;
 use quorate_import::configuration::source::{Place, Source};
 use std::sync::Arc;
 
 /// The user's input.
 pub(super) enum Lines<'a> {
-    Files(&'a Site),
+    Files(&'a ClusterConfig),
     Scenario(Arc<Source>),
 }
 
@@ -35,7 +35,7 @@ impl Lines<'_> {
     }
 }
 
-fn in_files(site: &Site, tables: &[String]) -> Option<Place> {
+fn in_files(site: &ClusterConfig, tables: &[String]) -> Option<Place> {
     let mut used: Vec<(&str, &Item)> = Vec::new();
     for file in site.files() {
         (file.root).walk(&mut |_, item| used.extend(item.used_as().map(|path| (path, item))));

@@ -9,7 +9,7 @@ use quorate_core::scenario::nearest::suggestion;
 use quorate_core::scenario::{document, library};
 use quorate_import::configuration::cluster::{self, ReadError, Reader};
 use quorate_import::configuration::discovery::Gathered;
-use quorate_import::configuration::site::Site;
+use quorate_import::configuration::site::ClusterConfig;
 use quorate_import::data::import::missing_fact;
 use quorate_model::protocol::CATALOGUE;
 use quorate_runner::experiment::inspect;
@@ -90,7 +90,7 @@ impl ConfigurationFiles {
 
     /// The default name of the design.
     #[cfg(all(feature = "terminal", not(test)))]
-    pub(crate) fn title(&self, site: &Site) -> String {
+    pub(crate) fn title(&self, site: &ClusterConfig) -> String {
         cluster::title(&self.paths, &self.hosts, site)
     }
 
@@ -194,7 +194,7 @@ fn is_archive(path: &Path) -> bool {
 }
 
 /// Why these files do not make a scenario.
-pub(crate) fn no_scenario(site: &Site) -> Diagnostic {
+pub(crate) fn no_scenario(site: &ClusterConfig) -> Diagnostic {
     let formats: BTreeSet<&str> = site.files().map(|file| file.format.name).collect();
     let formats = Vec::from_iter(formats);
     let of_system = match formats[..] {

@@ -6,7 +6,7 @@ use super::declared::Declared;
 use super::hints::Hints;
 use super::intake::{Intake, Tree};
 use super::placement;
-use super::site::{File, Site};
+use super::site::{ClusterConfig, File};
 use super::{ansible, documents, includes, scripts, templates, unread, vagrant};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ pub(crate) fn site(
     mut files: Vec<File>,
     with_charts: &Tree<'_>,
     hints: &Hints,
-) -> (Site, Vec<Assumption>, ansible::Runs, Declared) {
+) -> (ClusterConfig, Vec<Assumption>, ansible::Runs, Declared) {
     let tree = &super::systems::without_private(with_charts, &mut files);
     let vagrant = vagrant::Vagrant::read(tree);
     let mut intake = Intake {
@@ -57,13 +57,13 @@ pub(crate) fn site(
     includes::report_missing(&mut intake);
     unread::report(&mut intake, &deployment.names);
     super::systems::add_evidence(&mut intake);
-    let site = Site::by_host(intake.files, intake.left_out);
+    let site = ClusterConfig::by_host(intake.files, intake.left_out);
     (site, intake.assumptions, deployment.runs, intake.declared)
 }
 
-impl Site {
+impl ClusterConfig {
     /// Sorts files by their hosts.
-    pub fn new(files: Vec<File>) -> Site {
+    pub fn new(files: Vec<File>) -> ClusterConfig {
         let sources: BTreeMap<_, _> = (files.iter())
             .map(|file| (file.path().to_owned(), Arc::clone(&file.root.place.source)))
             .collect();

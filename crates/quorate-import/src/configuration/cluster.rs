@@ -8,7 +8,7 @@ use super::draft::overview::ImportedMachine;
 use super::hints::Hints;
 use super::import::{Imported, import_with};
 use super::limits::recording;
-use super::site::Site;
+use super::site::ClusterConfig;
 use crate::diagnostic::Diagnostic;
 use crate::scenario::guess;
 use quorate_core::data::words::Text;
@@ -109,7 +109,7 @@ impl Reader<'_> {
 }
 
 /// The default name of the design: that of the host for a single /etc, else that of the folder.
-pub fn title(paths: &[PathBuf], hosts: &[(String, PathBuf)], site: &Site) -> String {
+pub fn title(paths: &[PathBuf], hosts: &[(String, PathBuf)], site: &ClusterConfig) -> String {
     let is_etc = |path: &PathBuf| path.canonicalize().is_ok_and(|path| path.ends_with("etc"));
     if let [host] = site.hosts.as_slice()
         && !host.name.is_empty()
@@ -125,7 +125,7 @@ pub fn title(paths: &[PathBuf], hosts: &[(String, PathBuf)], site: &Site) -> Str
     name.map_or("my cluster".into(), |name| name.to_string_lossy().into())
 }
 
-fn check_size(site: &Site) -> Result<(), ReadError> {
+fn check_size(site: &ClusterConfig) -> Result<(), ReadError> {
     if let Some(file) = site
         .files()
         .find(|file| file.has_more_settings_than(MAX_SETTINGS))
@@ -183,7 +183,7 @@ fn skipped_files(skipped: &[Skipped]) -> Vec<Diagnostic> {
     notes
 }
 
-fn syntax_errors(site: &Site) -> impl Iterator<Item = Diagnostic> {
+fn syntax_errors(site: &ClusterConfig) -> impl Iterator<Item = Diagnostic> {
     site.files().flat_map(|file| &file.problems).map(|problem| {
         Diagnostic::warning("import-syntax-error")
             .value("file", &problem.place.source.path)

@@ -6,7 +6,7 @@ use super::audit::Setup;
 use super::audit::key_files::KeyFiles;
 use super::hints::{Hint, Hints};
 use super::intake::{Tree, folder, is_in_etc, joined};
-use super::site::{File, Site};
+use super::site::{ClusterConfig, File};
 use super::source::Source;
 use super::syntax::shape::{extension, is_among, is_backup};
 use super::{assemble, formats};
@@ -122,7 +122,7 @@ pub struct Gathered {
     #[doc(hidden)]
     pub setup: Setup,
     /// The recognised files, by host.
-    pub site: Site,
+    pub site: ClusterConfig,
     /// What was assumed to assign them.
     #[doc(hidden)]
     pub assumptions: Vec<Assumption>,

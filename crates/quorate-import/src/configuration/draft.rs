@@ -14,7 +14,7 @@ use super::formats::compose;
 use super::hints::Hints;
 use super::item::Item;
 use super::machines::{Machines, free_name, is_of_world};
-use super::site::{Host, Site};
+use super::site::{ClusterConfig, Host};
 use crate::data::import;
 use crate::scenario::library;
 use crate::scenario::template::replications;
@@ -236,7 +236,7 @@ pub type Catalogue<'a> = &'a [(&'a str, &'a str)];
 
 /// The scenario as far as it is written.
 pub struct Draft<'a> {
-    pub site: &'a Site,
+    pub site: &'a ClusterConfig,
     pub machines: Machines,
     catalogue: Catalogue<'a>,
     tables: Vec<(Part, Table)>,
@@ -320,7 +320,7 @@ pub struct Process {
 impl<'a> Draft<'a> {
     /// A scenario in which nothing stands yet.
     pub(super) fn with_machines(
-        site: &'a Site,
+        site: &'a ClusterConfig,
         machines: Machines,
         catalogue: Catalogue<'a>,
     ) -> Draft<'a> {

@@ -7,7 +7,7 @@ use super::draft::{Catalogue, Draft};
 use super::hints::Hints;
 use super::limits::recording;
 use super::machines::Machines;
-use super::site::Site;
+use super::site::ClusterConfig;
 use super::{systems, vagrant};
 use crate::scenario::library;
 
@@ -24,7 +24,12 @@ pub struct Imported {
 }
 
 /// Writes the scenario of a cluster; `catalogue` has the defaults of the models.
-pub fn import(site: &Site, title: &str, profile: &str, catalogue: Catalogue<'_>) -> Imported {
+pub fn import(
+    site: &ClusterConfig,
+    title: &str,
+    profile: &str,
+    catalogue: Catalogue<'_>,
+) -> Imported {
     let text = library::profile(profile).unwrap_or_default();
     import_with(
         site,
@@ -41,7 +46,7 @@ pub fn import(site: &Site, title: &str, profile: &str, catalogue: Catalogue<'_>)
 /// The same with a profile that need not be built in: its name or path, and its text.
 /// `refused_line` gives the number of the line that makes a scenario invalid.
 pub fn import_with(
-    site: &Site,
+    site: &ClusterConfig,
     assumptions: &[Assumption],
     hints: &Hints,
     title: &str,
@@ -84,18 +89,18 @@ pub fn import_with(
 // These constructors are here, above the systems, because the systems depend on both types.
 impl Machines {
     /// Finds out from all files which names and addresses belong together.
-    pub fn of(site: &Site) -> Machines {
+    pub fn of(site: &ClusterConfig) -> Machines {
         Machines::with_hints(site, &Hints::default())
     }
 
-    pub(super) fn with_hints(site: &Site, hints: &Hints) -> Machines {
+    pub(super) fn with_hints(site: &ClusterConfig, hints: &Hints) -> Machines {
         Machines::identify(site, hints, systems::own_names, systems::aliases)
     }
 }
 
 impl<'a> Draft<'a> {
     /// An empty draft for the machines of a site.
-    pub fn new(site: &'a Site, catalogue: Catalogue<'a>) -> Draft<'a> {
+    pub fn new(site: &'a ClusterConfig, catalogue: Catalogue<'a>) -> Draft<'a> {
         Draft::with_machines(site, Machines::of(site), catalogue)
     }
 }

@@ -60,7 +60,9 @@ pub fn settings(root: &Item) -> Vec<Setting> {
 }
 
 /// The files and lines that have a redacted setting.
-pub fn redacted_lines(site: &super::site::Site) -> std::collections::HashSet<(String, usize)> {
+pub fn redacted_lines(
+    site: &super::site::ClusterConfig,
+) -> std::collections::HashSet<(String, usize)> {
     let mut lines = std::collections::HashSet::new();
     for file in site.files() {
         disclosure::walk(&file.root, &mut |_, item, is_public| {

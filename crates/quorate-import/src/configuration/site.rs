@@ -42,7 +42,7 @@ impl Host {
 
 /// The files of a cluster.
 #[derive(Default)]
-pub struct Site {
+pub struct ClusterConfig {
     /// The hosts, by name.
     pub hosts: Vec<Host>,
     /// Formats of files that are there, and could not be read.
@@ -51,12 +51,12 @@ pub struct Site {
     pub left_out: Vec<File>,
 }
 
-impl Site {
+impl ClusterConfig {
     /// Groups files by the host of their source.
-    pub(super) fn by_host(files: Vec<File>, left_out: Vec<File>) -> Site {
-        let mut site = Site {
+    pub(super) fn by_host(files: Vec<File>, left_out: Vec<File>) -> ClusterConfig {
+        let mut site = ClusterConfig {
             left_out,
-            ..Site::default()
+            ..ClusterConfig::default()
         };
         for file in files {
             let name = &file.root.place.source.host;

@@ -4,7 +4,7 @@ use super::case::Case;
 use super::fixtures::{case_of, router, services};
 use super::rules::files_of;
 use quorate_import::configuration::audit::{Rules, findings};
-use quorate_import::configuration::site::Site;
+use quorate_import::configuration::site::ClusterConfig;
 
 pub const PROXY: &str =
     "listen web\n bind :80\n server a 192.0.2.1:81 check\n server b 192.0.2.2:81 check\n";
@@ -495,7 +495,7 @@ fn a_firewall_is_reported_only_if_it_certainly_drops_vrrp() {
             "=== a/etc/hosts\n{hosts}=== b/etc/hosts\n{hosts}=== a/etc/keepalived.conf\n{}=== a/etc/{path}\n{text}",
             router("")
         );
-        let found = findings(&Site::new(files_of("", &all)), &rules).expect("findings");
+        let found = findings(&ClusterConfig::new(files_of("", &all)), &rules).expect("findings");
         assert_eq!(
             found.iter().any(|one| one.code == "Q3526"),
             is_blocked,

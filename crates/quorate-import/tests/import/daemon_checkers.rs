@@ -5,7 +5,7 @@
 
 use crate::support::tools;
 use quorate_import::configuration::audit::{self, Rules, Severity};
-use quorate_import::configuration::site::{File, Site};
+use quorate_import::configuration::site::{ClusterConfig, File};
 use quorate_import::configuration::source::Source;
 use std::path::PathBuf;
 use std::process::Command;
@@ -248,7 +248,7 @@ const REFUSALS: [&str; 10] = [
 fn complaints(daemon: &Daemon, text: &str) -> Vec<String> {
     let rules = Rules::built_in().expect("rules");
     let file = File::read(&Source::new("", daemon.file, text.to_owned())).expect("recognised");
-    let found = audit::findings(&Site::new(vec![file]), &rules).expect("findings");
+    let found = audit::findings(&ClusterConfig::new(vec![file]), &rules).expect("findings");
     let tells = found
         .into_iter()
         .filter(|one| one.severity == Severity::Error || REFUSALS.contains(&one.code.as_str()));

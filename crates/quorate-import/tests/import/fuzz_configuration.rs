@@ -13,7 +13,7 @@ use quorate_import::configuration::audit::{self, Rules};
 use quorate_import::configuration::formats::{FORMATS, Format, recognise};
 use quorate_import::configuration::import;
 use quorate_import::configuration::listing::settings;
-use quorate_import::configuration::site::{File, Site};
+use quorate_import::configuration::site::{ClusterConfig, File};
 use quorate_import::configuration::source::Source;
 use quorate_model::protocol::CATALOGUE;
 use std::collections::BTreeMap;
@@ -152,7 +152,7 @@ fn one_case((path, text): &(String, String), only: Option<&'static Format>, dice
         .or(recognised)
         .unwrap_or(FORMATS[dice.below(FORMATS.len())]);
     let done = catch_unwind(AssertUnwindSafe(|| {
-        let site = Site::new(vec![look(format, path, &text)]);
+        let site = ClusterConfig::new(vec![look(format, path, &text)]);
         let made = import(&site, "x", "textbook-99", CATALOGUE);
         if let Some(scenario) = made.scenario {
             let around = read::Surroundings {

@@ -3,7 +3,7 @@
 use super::case::Case;
 use super::fixtures::case_of;
 use quorate_import::configuration::audit::{Rules, Severity, findings};
-use quorate_import::configuration::site::{File, Site};
+use quorate_import::configuration::site::{ClusterConfig, File};
 use quorate_import::configuration::source::Source;
 
 /// The files of an example: `=== HOST/FILE` begins one of several.
@@ -92,7 +92,7 @@ fn mistyped_addresses_are_reported() {
             "haproxy",
             &format!("listen web\n  bind :80\n  server a {address}:80 check\n"),
         );
-        let found = findings(&Site::new(files), &rules).expect("findings");
+        let found = findings(&ClusterConfig::new(files), &rules).expect("findings");
         assert_eq!(
             found.iter().any(|one| one.code == "Q0003"),
             is_wrong,
@@ -132,7 +132,7 @@ fn every_rule_speaks_of_its_example() {
             continue;
         }
         let files = files_of(&rule.format, &rule.example);
-        let found = findings(&Site::new(files), &rules).unwrap_or_else(|e| panic!("{e}"));
+        let found = findings(&ClusterConfig::new(files), &rules).unwrap_or_else(|e| panic!("{e}"));
         if !found.iter().any(|one| one.code == rule.code) {
             silent.push(&rule.code);
         }
@@ -272,7 +272,7 @@ const CASES: [(&str, bool, &str); 21] = [
 fn rules_speak_with_a_reason_and_not_without() {
     let rules = Rules::built_in().unwrap_or_else(|error| panic!("{error}"));
     for (code, speaks, example) in CASES {
-        let found = findings(&Site::new(files_of("", example)), &rules);
+        let found = findings(&ClusterConfig::new(files_of("", example)), &rules);
         let found = found.unwrap_or_else(|error| panic!("{error}"));
         let is_there = found.iter().any(|one| one.code == code);
         assert_eq!(is_there, speaks, "{code}: {example}\n{found:?}");
@@ -280,7 +280,7 @@ fn rules_speak_with_a_reason_and_not_without() {
 }
 
 fn severity(rules: &Rules, code: &str, format: &str, example: &str) -> Option<Severity> {
-    let found = findings(&Site::new(files_of(format, example)), rules).expect("findings");
+    let found = findings(&ClusterConfig::new(files_of(format, example)), rules).expect("findings");
     found
         .iter()
         .find(|one| one.code == code)

@@ -3,7 +3,7 @@
 use super::keywords::UNFIT;
 use super::{Finding, Severity};
 use crate::configuration::secret::is_secret_key;
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
@@ -11,7 +11,7 @@ pub(super) const MALFORMED: &str =
     "malformed IPv4 address: it is rejected, or does not reach the intended host";
 
 /// One finding for each mistyped address of a file. The message does not repeat the value.
-pub(super) fn findings(site: &Site) -> Vec<Finding> {
+pub(super) fn findings(site: &ClusterConfig) -> Vec<Finding> {
     let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
     for file in site.files() {
         file.root.walk(&mut |_, item| {

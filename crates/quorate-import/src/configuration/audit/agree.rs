@@ -4,7 +4,7 @@ use super::rules::Agreement;
 use super::{Finding, Rules, context};
 use crate::configuration::item::Item;
 use crate::configuration::partners::together;
-use crate::configuration::site::{File, Host, Site};
+use crate::configuration::site::{ClusterConfig, File, Host};
 use crate::configuration::syntax::placeholders::is_placeholder;
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ struct Said<'a> {
 }
 
 /// What hosts disagree about.
-pub fn findings(site: &Site, rules: &Rules) -> Vec<Finding> {
+pub fn findings(site: &ClusterConfig, rules: &Rules) -> Vec<Finding> {
     rules
         .agreements
         .iter()
@@ -25,7 +25,7 @@ pub fn findings(site: &Site, rules: &Rules) -> Vec<Finding> {
         .collect()
 }
 
-fn of(site: &Site, agreement: &Agreement) -> Vec<Finding> {
+fn of(site: &ClusterConfig, agreement: &Agreement) -> Vec<Finding> {
     let mut found = Vec::new();
     let keys = agreement.same.iter().map(|key| (key, true));
     for (key, must_agree) in keys.chain(agreement.different.iter().map(|key| (key, false))) {
@@ -106,7 +106,7 @@ fn says_twice(host: &Host, format: &str, key: &str) -> bool {
 
 /// What each host says, by the section in which it stands.
 fn said<'a>(
-    site: &'a Site,
+    site: &'a ClusterConfig,
     agreement: &'a Agreement,
     key: &str,
 ) -> BTreeMap<String, Vec<Said<'a>>> {

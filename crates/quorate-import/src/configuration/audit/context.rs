@@ -7,7 +7,7 @@
 use crate::configuration::amount;
 use crate::configuration::item::Item;
 use crate::configuration::partners::together;
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 use minijinja::Value;
 use std::collections::BTreeMap;
 
@@ -115,7 +115,7 @@ fn put(into: &mut BTreeMap<String, Entry>, item: &Item) {
 
 /// What other hosts say in the section that belongs to this one: that of the same name, or the only one
 /// of its kind. `host` is who says it.
-pub fn peers(site: &Site, format: &str, section: &Item) -> Vec<Value> {
+pub fn peers(site: &ClusterConfig, format: &str, section: &Item) -> Vec<Value> {
     let own = &section.place.source.host;
     let mut all = vec![section];
     for (_, host) in site.with(format).filter(|(_, host)| host.name != *own) {

@@ -7,7 +7,7 @@ use crate::configuration::disclosure;
 use crate::configuration::intake::{abridged, folder, is_in_etc};
 use crate::configuration::item::Item;
 use crate::configuration::secret::is_secret;
-use crate::configuration::site::{File, Site};
+use crate::configuration::site::{ClusterConfig, File};
 use crate::configuration::source::file_name;
 use crate::configuration::syntax::shape::{Shape, is_among};
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +35,7 @@ struct Difference<'a> {
 }
 
 /// The differences that none of the `known` findings is about.
-pub(super) fn findings(site: &Site, rules: &Rules, known: &[Finding]) -> Vec<Finding> {
+pub(super) fn findings(site: &ClusterConfig, rules: &Rules, known: &[Finding]) -> Vec<Finding> {
     let hosts = BTreeSet::from_iter(
         site.hosts
             .iter()

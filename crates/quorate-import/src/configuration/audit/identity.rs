@@ -3,7 +3,7 @@
 use super::language::texts;
 use crate::configuration::hints::Hints;
 use crate::configuration::machines::{Machines, bare, is_address, is_self, port_of, whole};
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 use crate::configuration::syntax::placeholders::is_placeholder;
 use minijinja::{Environment, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +16,11 @@ struct Identity {
 }
 
 /// Adds `machine`, `among`, `absent_from`, `endpoints`, `port` and the tests `local` and `address`.
-pub(super) fn add_filters(environment: &mut Environment<'static>, site: &Site, hints: &Hints) {
+pub(super) fn add_filters(
+    environment: &mut Environment<'static>,
+    site: &ClusterConfig,
+    hints: &Hints,
+) {
     let machines = Machines::with_hints(site, hints);
     let hosts = (site.hosts.iter().enumerate())
         .map(|(index, host)| (host.name.clone(), machines.of_host(index)))

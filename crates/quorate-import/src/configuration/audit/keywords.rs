@@ -4,7 +4,7 @@
 use super::{Finding, Severity};
 use crate::configuration::amount;
 use crate::configuration::item::Item;
-use crate::configuration::site::{File, Site};
+use crate::configuration::site::{ClusterConfig, File};
 use crate::data;
 use crate::scenario::nearest;
 use serde::Deserialize;
@@ -54,7 +54,7 @@ pub(crate) fn all_words() -> String {
 }
 
 /// Everything that looks like a slip of the finger, and values that do not fit.
-pub fn findings(site: &Site) -> Vec<Finding> {
+pub fn findings(site: &ClusterConfig) -> Vec<Finding> {
     let mut found = Vec::new();
     for (name, language) in LANGUAGES.iter() {
         let words: BTreeSet<&str> = language.words.split_whitespace().collect();

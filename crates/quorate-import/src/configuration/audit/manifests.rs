@@ -5,7 +5,7 @@ use crate::configuration::compose::daemon_files;
 use crate::configuration::declared::{Field, Group};
 use crate::configuration::hints::Hints;
 use crate::configuration::limits::Limited;
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 use crate::data::import::placement;
 use minijinja::{Environment, Value, context};
 use std::collections::{BTreeMap, BTreeSet};
@@ -53,7 +53,7 @@ pub(super) fn add(
 }
 
 /// The pods as hosts with their daemons' files, unless they have none.
-fn site_of(group: &Group, setup: &Setup) -> Option<(Site, Setup)> {
+fn site_of(group: &Group, setup: &Setup) -> Option<(ClusterConfig, Setup)> {
     let (mut files, mut scripts) = (Vec::new(), BTreeMap::new());
     for (index, (service, mounted)) in group.containers.iter().chain(&group.jobs).enumerate() {
         let (mut own, others) = daemon_files(service, mounted);
@@ -65,7 +65,7 @@ fn site_of(group: &Group, setup: &Setup) -> Option<(Site, Setup)> {
     }
     (!files.is_empty()).then(|| {
         (
-            Site::by_host(files, Vec::new()),
+            ClusterConfig::by_host(files, Vec::new()),
             setup.with_scripts(scripts.into_values()),
         )
     })

@@ -30,7 +30,7 @@ pub use steps::Setup;
 use super::formats::compose;
 use super::hints::{Hints, Members};
 use super::item::Item;
-use super::site::{File, Host, Site};
+use super::site::{ClusterConfig, File, Host};
 use super::source::{Place, Source};
 use super::syntax::yaml;
 use crate::sort::Sort;
@@ -101,13 +101,13 @@ pub enum Mended {
 
 /// Everything that the rules find in the files of a cluster, by file and line. Call it after the
 /// scenario is written: a change needs to know what became of a setting.
-pub fn findings(site: &Site, rules: &Rules) -> Result<Vec<Finding>, String> {
+pub fn findings(site: &ClusterConfig, rules: &Rules) -> Result<Vec<Finding>, String> {
     findings_with(site, rules, &Hints::default(), &Setup::default())
 }
 
 /// The same with the addresses and members that the user states, and with the scripts beside the files.
 pub fn findings_with(
-    site: &Site,
+    site: &ClusterConfig,
     rules: &Rules,
     hints: &Hints,
     setup: &Setup,
@@ -165,7 +165,7 @@ pub fn findings_with(
 /// Adds what the rules find, unsorted. Syntax, keywords and addresses are checked without rules.
 fn add_rule_findings(
     found: &mut Vec<Finding>,
-    site: &Site,
+    site: &ClusterConfig,
     rules: &Rules,
     hints: &Hints,
     setup: &Setup,
@@ -221,7 +221,7 @@ fn add_rule_findings(
 /// Adds the findings in files that belong to no host. No line of any such file is quoted.
 fn add_unmodelled(
     found: &mut Vec<Finding>,
-    site: &Site,
+    site: &ClusterConfig,
     setup: &Setup,
     rules: &Rules,
     around: &Around,
@@ -251,7 +251,7 @@ fn add_unmodelled(
 /// The guesses that the cluster works as intended, although its files contradict each other or have a
 /// mistake that the scenario lacks. A model has one set of settings, and no ports or passwords.
 pub fn doubts(
-    site: &Site,
+    site: &ClusterConfig,
     rules: &Rules,
     hints: &Hints,
     setup: &Setup,
@@ -298,7 +298,7 @@ fn roots<'a>(files: &[&'a File], rules: &Rules) -> Vec<&'a Item> {
 }
 
 /// Whether a container shares its networks only with the known containers, and has no DNS of its own.
-fn is_closed(site: &Site, container: &Item) -> bool {
+fn is_closed(site: &ClusterConfig, container: &Item) -> bool {
     let mut is_open = ["network_mode", "dns", "dns_search", "external_links"]
         .iter()
         .any(|key| container.get(key).is_some());
@@ -330,7 +330,7 @@ struct Around {
 }
 
 impl Around {
-    fn of(site: &Site, rules: &Rules) -> Around {
+    fn of(site: &ClusterConfig, rules: &Rules) -> Around {
         let mut instances: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
         let mut cluster: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
         let mut hosts = Vec::new();
@@ -362,7 +362,7 @@ impl Around {
 
 /// The files of one format that a daemon reads together, and what rules can ask about them.
 struct Look<'a> {
-    site: &'a Site,
+    site: &'a ClusterConfig,
     files: &'a [&'a File],
     /// What they say, the last file first.
     roots: Vec<&'a Item>,
@@ -372,7 +372,7 @@ struct Look<'a> {
 impl<'a> Look<'a> {
     /// `host` is the index of their host.
     fn new(
-        site: &'a Site,
+        site: &'a ClusterConfig,
         files: &'a [&'a File],
         roots: Vec<&'a Item>,
         around: &Around,

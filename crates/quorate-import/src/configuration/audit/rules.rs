@@ -2,7 +2,7 @@
 
 use super::{Evidence, Mended};
 use crate::configuration::limits::Limited;
-use crate::configuration::site::{self, Site};
+use crate::configuration::site::{self, ClusterConfig};
 use crate::data;
 use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
@@ -368,7 +368,10 @@ impl Rules {
     }
 
     /// The setup commands that configure a daemon at run time, by the format of its files.
-    pub(super) fn commands<'a>(&self, site: &'a Site) -> BTreeMap<&str, Vec<&'a site::File>> {
+    pub(super) fn commands<'a>(
+        &self,
+        site: &'a ClusterConfig,
+    ) -> BTreeMap<&str, Vec<&'a site::File>> {
         // Each instance of the daemon is checked with all of them.
         const MAX_SCRIPTS: usize = 32;
         let all = self.daemons.iter().map(|(format, daemon)| {

@@ -2,7 +2,7 @@
 
 use super::context;
 use crate::configuration::item::Item;
-use crate::configuration::site::{File, Site};
+use crate::configuration::site::{ClusterConfig, File};
 use crate::configuration::syntax::statements::CUT_OFF;
 use crate::configuration::systems::inherited;
 use minijinja::Value;
@@ -66,7 +66,7 @@ impl<'a> Section<'a> {
     }
 
     /// The same section on the other hosts.
-    pub fn peers(&self, site: &Site) -> Value {
+    pub fn peers(&self, site: &ClusterConfig) -> Value {
         let peers = || context::peers(site, self.file.format.name, self.item).into();
         self.peers.get_or_init(peers).clone()
     }

@@ -2,7 +2,7 @@
 
 use super::{Machines, alias, bare, is_address, is_distinctive, is_self, port_of, whole};
 use crate::configuration::hints::Hints;
-use crate::configuration::site::{File, Host, Site};
+use crate::configuration::site::{ClusterConfig, File, Host};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of a host that stands for whichever machine runs a daemon.
@@ -34,7 +34,7 @@ impl Machines {
     /// Finds out which names and addresses belong together, from the names that each host gives itself
     /// and the groups of aliases in its files.
     pub(in crate::configuration) fn identify(
-        site: &Site,
+        site: &ClusterConfig,
         hints: &Hints,
         own_names: fn(&Host) -> Vec<&str>,
         aliases: fn(&Host) -> Vec<BTreeSet<String>>,
@@ -68,7 +68,7 @@ impl Machines {
         machines
     }
 
-    fn add_hosts(&mut self, site: &Site) {
+    fn add_hosts(&mut self, site: &ClusterConfig) {
         for (place, host) in site.hosts.iter().enumerate() {
             let name = host.name.split('@').next().unwrap_or_default();
             let machine = self.add_host(name);
@@ -100,7 +100,7 @@ impl Machines {
         machine
     }
 
-    fn add_own_names(&mut self, site: &Site, own: &[Vec<&str>]) {
+    fn add_own_names(&mut self, site: &ClusterConfig, own: &[Vec<&str>]) {
         let mut claims: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
         let mut ports: BTreeMap<(usize, u16), BTreeSet<usize>> = BTreeMap::new();
         for (host, names) in own.iter().enumerate() {
@@ -166,7 +166,7 @@ impl Machines {
 }
 
 /// First labels that need their domain, because the hosts or one list have them in several domains.
-fn ambiguous(site: &Site, own: &[Vec<&str>]) -> BTreeSet<String> {
+fn ambiguous(site: &ClusterConfig, own: &[Vec<&str>]) -> BTreeSet<String> {
     let hosts = site.hosts.iter().map(|host| host.name.as_str());
     let mut lists = vec![hosts.collect(), own.concat()];
     for file in site.files() {
@@ -195,7 +195,7 @@ fn ambiguous(site: &Site, own: &[Vec<&str>]) -> BTreeSet<String> {
 }
 
 /// The names of members as their files spell them.
-fn written(site: &Site) -> BTreeMap<String, String> {
+fn written(site: &ClusterConfig) -> BTreeMap<String, String> {
     let mut found = BTreeMap::new();
     for file in site.files() {
         file.root.walk(&mut |_, item| {

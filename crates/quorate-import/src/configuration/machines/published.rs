@@ -3,7 +3,7 @@
 use super::{Machines, is_address, is_self, own_ports};
 use crate::configuration::formats::compose;
 use crate::configuration::item::Item;
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the host inside its containers.
@@ -31,7 +31,7 @@ impl Machines {
 
     /// Makes `HOST:PORT` mean the container behind that port. An address is that of the host if the
     /// files use it with the ports of several of its containers.
-    pub(super) fn add_published_ports(&mut self, site: &Site, own: &[Vec<&str>]) {
+    pub(super) fn add_published_ports(&mut self, site: &ClusterConfig, own: &[Vec<&str>]) {
         let mut owners: BTreeMap<u16, BTreeSet<(usize, usize)>> = BTreeMap::new();
         for (outer, service) in site
             .started()

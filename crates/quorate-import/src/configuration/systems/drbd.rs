@@ -386,7 +386,7 @@ fn aliases(host: &Host) -> Vec<BTreeSet<String>> {
 
 #[cfg(test)]
 mod tests {
-    use crate::configuration::site::{File, Site};
+    use crate::configuration::site::{ClusterConfig, File};
     use crate::configuration::source::Source;
 
     #[test]
@@ -394,7 +394,7 @@ mod tests {
         let text = "resource r {\n  device /dev/drbd0;\n  disk /dev/sdb1;\n\
                     on a { node-id 0; }\n  on b { node-id 1; }\n  on c { node-id 2; disk none; }\n}\n";
         let file = File::read(&Source::new("", "r.res", text.to_owned()));
-        let site = Site::new(file.into_iter().collect());
+        let site = ClusterConfig::new(file.into_iter().collect());
         let models = [("drbd", quorate_core::data::text("drbd", "parameters.toml"))];
         let found = crate::configuration::import(&site, "disks", "commodity-server", &models);
         let scenario = found.scenario.unwrap_or_default();

@@ -10,7 +10,7 @@ use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::{alias, bare, is_self};
 use crate::configuration::partners::connect;
-use crate::configuration::site::{File, Host, Site};
+use crate::configuration::site::{ClusterConfig, File, Host};
 use crate::configuration::source::{Source, file_name};
 use crate::sort::Sort;
 use std::collections::BTreeSet;
@@ -162,7 +162,7 @@ fn listed(host: &Host) -> Vec<(&str, &str)> {
 }
 
 /// An image whose tag is a release, such as `quay.io/coreos/etcd:v3.4.23`.
-fn image(site: &Site) -> Option<&Item> {
+fn image(site: &ClusterConfig) -> Option<&Item> {
     let containers = site.hosts.iter().flat_map(Host::containers);
     let pods = site.hosts.iter().flat_map(|host| host.items("kubeadm"));
     let mut images = containers.chain(pods).filter_map(|one| one.get("image"));

@@ -13,7 +13,7 @@ use crate::configuration::draft::{Backend, Draft, Part, Table, quoted};
 use crate::configuration::formats::galera::GARB;
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
-use crate::configuration::site::{File, Host, Site};
+use crate::configuration::site::{ClusterConfig, File, Host};
 
 pub const SYSTEM: System = System {
     write,
@@ -119,7 +119,7 @@ fn arbitrators(draft: &Draft<'_>) -> Vec<usize> {
 }
 
 /// The servers of each Galera monitor of MaxScale.
-fn monitored(site: &Site) -> Vec<Vec<String>> {
+fn monitored(site: &ClusterConfig) -> Vec<Vec<String>> {
     let lists = site.with("maxscale").take(1).flat_map(|(_, host)| {
         routed::sections(host, "monitor")
             .filter(|one| one.text("module") == Some("galeramon"))
@@ -132,7 +132,7 @@ fn monitored(site: &Site) -> Vec<Vec<String>> {
 }
 
 /// Whether a proxy's pool or check script is named after Galera, and nothing else describes its servers.
-fn is_suggested(site: &Site) -> bool {
+fn is_suggested(site: &ClusterConfig) -> bool {
     let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
     let scripts = routed::rows(site, "scheduler")
         .into_iter()

@@ -11,7 +11,7 @@ use crate::configuration::formats::mysql::SETUP;
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, is_self};
-use crate::configuration::site::{Host, Site};
+use crate::configuration::site::{ClusterConfig, Host};
 use crate::configuration::syntax::tokens::is_host;
 use std::collections::BTreeSet;
 
@@ -26,7 +26,7 @@ fn own<'a>(host: &'a Host, key: &str) -> Option<&'a Item> {
 }
 
 /// MySQL Router's section for an InnoDB Cluster.
-fn metadata_cache(site: &Site) -> Option<&Item> {
+fn metadata_cache(site: &ClusterConfig) -> Option<&Item> {
     let cache = site
         .hosts
         .iter()
@@ -37,7 +37,7 @@ fn metadata_cache(site: &Site) -> Option<&Item> {
 }
 
 /// Whether several servers load the plugin, and no command sets up another kind of replication.
-fn is_prepared(site: &Site) -> bool {
+fn is_prepared(site: &ClusterConfig) -> bool {
     let loads = |host: &&Host| {
         let mut options = host.items("mysql").flat_map(|group| &group.items);
         options
@@ -51,7 +51,7 @@ fn is_prepared(site: &Site) -> bool {
 }
 
 /// The members that scripts and proxies name: the longest of their lists.
-fn named_members(site: &Site) -> Vec<&str> {
+fn named_members(site: &ClusterConfig) -> Vec<&str> {
     let mut seen = BTreeSet::new();
     let instances = facts(site, "seed")
         .chain(facts(site, "added"))
@@ -146,7 +146,7 @@ fn write(draft: &mut Draft<'_>) {
 }
 
 /// The servers that `addInstance` names.
-fn added(site: &Site) -> BTreeSet<&str> {
+fn added(site: &ClusterConfig) -> BTreeSet<&str> {
     facts(site, "added")
         .map(|item| item.value.as_str())
         .filter(|who| is_host(who))
@@ -194,7 +194,7 @@ fn cluster_set<'a>(draft: &Draft<'a>, all: &Cluster<'a>) -> Option<Vec<Cluster<'
 }
 
 /// Whether a script or a router confirms the size of a group that no option file describes.
-fn is_confirmed(site: &Site, group: &Cluster<'_>, size: usize) -> bool {
+fn is_confirmed(site: &ClusterConfig, group: &Cluster<'_>, size: usize) -> bool {
     let added = added(site);
     let awaited = metadata_cache(site).and_then(|cache| cache.text("members")?.parse().ok());
     // The server on which a cluster is created is not added to it, and may have no name in the script.

@@ -51,7 +51,7 @@ use super::container::Container;
 use super::draft::Draft;
 use super::intake::{Intake, Tree};
 use super::item::Item;
-use super::site::{File, Host, Site};
+use super::site::{ClusterConfig, File, Host};
 use super::source::Source;
 use crate::sort::Sort;
 use descriptor::{Program, Role, Script, System};
@@ -216,7 +216,7 @@ fn has_role(process: &str, role: Role) -> bool {
 }
 
 /// Whether the files show servers that take turns on one disk.
-fn shares_disks(site: &Site) -> bool {
+fn shares_disks(site: &ClusterConfig) -> bool {
     let has_files = |system: &System| site.with(system.name).next().is_some();
     SYSTEMS
         .iter()

@@ -11,7 +11,7 @@ use super::intake::{Intake, Tree, folder, joined, label};
 use super::item::Item;
 use super::machines::{alias, bare, is_self};
 use super::placement::Declared;
-use super::site::{File, Host, Site};
+use super::site::{ClusterConfig, File, Host};
 use super::source::{Source, file_name};
 use super::syntax::data;
 use super::syntax::shape::{extension, is_among};
@@ -458,7 +458,7 @@ fn install(
 }
 
 /// Records a guess if the scenario has more or fewer machines than the Vagrantfile.
-pub(super) fn compare(site: &Site, draft: &mut Draft<'_>) {
+pub(super) fn compare(site: &ClusterConfig, draft: &mut Draft<'_>) {
     let entries = site.hosts.iter().flat_map(|host| host.items("hosts"));
     let guests = entries.filter(|one| one.is(GUEST));
     let guests = Vec::from_iter(guests.map(|one| label(one.words().last().unwrap_or(&one.name))));

@@ -3,12 +3,12 @@
 use crate::configuration::draft::Draft;
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::{dedup, is_self, port_of};
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 use crate::configuration::syntax::tokens::is_host;
 use crate::configuration::systems::ensemble::MAX_MEMBERS;
 
 /// The enabled servers of the largest pool on a port.
-pub fn balanced(site: &Site, port: u16) -> Vec<&str> {
+pub fn balanced(site: &ClusterConfig, port: u16) -> Vec<&str> {
     let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
     let pools = sections.map(|section| {
         let servers = section

@@ -16,7 +16,7 @@ use crate::configuration::formats::compose;
 use crate::configuration::item::Item;
 use crate::configuration::machines::bare;
 use crate::configuration::partners::together;
-use crate::configuration::site::{File, Host, Site};
+use crate::configuration::site::{ClusterConfig, File, Host};
 use crate::sort::Sort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -324,12 +324,12 @@ fn sync_groups(draft: &Draft<'_>, routers: &[Router<'_>]) -> Vec<Vec<usize>> {
 }
 
 /// Does an address move between machines?
-pub fn is_virtual(site: &Site, who: &str) -> bool {
+pub fn is_virtual(site: &ClusterConfig, who: &str) -> bool {
     holders(site, who).next().is_some()
 }
 
 /// The hosts that can hold a virtual address.
-pub fn holders(site: &Site, who: &str) -> impl Iterator<Item = usize> {
+pub fn holders(site: &ClusterConfig, who: &str) -> impl Iterator<Item = usize> {
     (0..site.hosts.len()).filter(move |host| {
         let routers = site.hosts[*host].items("keepalived");
         let lists = routers.flat_map(|item| item.all("virtual_ipaddress"));
@@ -341,7 +341,7 @@ pub fn holders(site: &Site, who: &str) -> impl Iterator<Item = usize> {
 }
 
 /// The hosts that can hold the first virtual IP of this one.
-pub fn sharing_address(site: &Site, host: usize) -> impl Iterator<Item = usize> {
+pub fn sharing_address(site: &ClusterConfig, host: usize) -> impl Iterator<Item = usize> {
     let lists = site.hosts[host]
         .items("keepalived")
         .filter_map(|item| item.get("virtual_ipaddress"));

@@ -4,7 +4,7 @@
 use crate::configuration::draft::{Draft, Part, Proxy, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::dedup;
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 use crate::configuration::systems::pools::{self, behind};
 use std::collections::BTreeSet;
 
@@ -61,7 +61,7 @@ fn real_servers(pool: &Item) -> impl Iterator<Item = &Item> {
 }
 
 /// Whether it is left over from the sample file, on an address that no router holds.
-fn is_sample(site: &Site, pool: &Item) -> bool {
+fn is_sample(site: &ClusterConfig, pool: &Item) -> bool {
     let samples = ["192.168.200.100 443", "10.10.10.2 1358", "10.10.10.3 1358"];
     samples.contains(&pool.name.as_str())
         && site

@@ -6,9 +6,9 @@ use super::objects::Fields;
 use crate::configuration::amount;
 use crate::configuration::draft::{Draft, Protocol, quoted};
 use crate::configuration::item::Item;
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 
-pub(super) fn setting<'a>(site: &'a Site, path: &[&str]) -> Option<&'a Item> {
+pub(super) fn setting<'a>(site: &'a ClusterConfig, path: &[&str]) -> Option<&'a Item> {
     site.with("kubeadm")
         .find_map(|(_, host)| host.setting("kubeadm", path))
 }
@@ -63,7 +63,7 @@ pub(super) fn write(draft: &mut Draft<'_>, name: &str, nodes: &Nodes, facts: &[&
     protocol
 }
 
-fn write_settings(protocol: &mut Protocol, site: &Site) {
+fn write_settings(protocol: &mut Protocol, site: &ClusterConfig) {
     for key in [
         "node_monitor_period",
         "node_monitor_grace_period",

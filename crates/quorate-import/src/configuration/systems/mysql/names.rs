@@ -2,7 +2,7 @@
 
 use super::peers::MAX_PEERS;
 use crate::configuration::limits::Limited;
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 use crate::configuration::syntax::shape::is_among;
 
 /// Whether a name has one of these words. Digits separate words.
@@ -25,7 +25,7 @@ pub fn is_primary(name: &str) -> bool {
 }
 
 /// The names in hosts files, inventories and the Vagrantfile that pass a test.
-pub fn in_host_lists(site: &Site, test: impl Fn(&str) -> bool) -> Vec<&str> {
+pub fn in_host_lists(site: &ClusterConfig, test: impl Fn(&str) -> bool) -> Vec<&str> {
     let entries = site.hosts.iter().flat_map(|host| host.items("hosts"));
     entries
         .filter_map(|one| one.words().chain([one.name.as_str()]).find(|who| test(who)))

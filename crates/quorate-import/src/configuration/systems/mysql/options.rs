@@ -4,7 +4,7 @@ use super::names;
 use crate::configuration::formats::SERVER_GROUPS;
 use crate::configuration::formats::mysql::{CONTAINER, SETUP};
 use crate::configuration::item::Item;
-use crate::configuration::site::{Host, Site};
+use crate::configuration::site::{ClusterConfig, Host};
 
 /// An option of the server: of several the last one in the order in which files are read.
 pub fn option<'a>(host: &'a Host, key: &str) -> Option<&'a Item> {
@@ -56,7 +56,7 @@ pub fn is_server(host: &Host) -> bool {
 
 /// The hosts with a server's options, and containers that are named for a role. If fewer than two have
 /// options, all containers of a server.
-pub fn candidates(site: &Site) -> Vec<usize> {
+pub fn candidates(site: &ClusterConfig) -> Vec<usize> {
     let is_enough = site.hosts.iter().filter(|host| is_server(host)).count() > 1;
     let containers = site.hosts.iter().filter_map(contained).count();
     // Beside containers, a file that a script writes is theirs and no further server.
@@ -83,7 +83,7 @@ pub fn candidates(site: &Site) -> Vec<usize> {
 }
 
 /// The facts with this key in all setup scripts.
-pub fn facts<'a>(site: &'a Site, key: &str) -> impl Iterator<Item = &'a Item> {
+pub fn facts<'a>(site: &'a ClusterConfig, key: &str) -> impl Iterator<Item = &'a Item> {
     let items = site.hosts.iter().flat_map(|host| host.items(SETUP.name));
     items.filter(move |item| item.is(key))
 }

@@ -7,7 +7,7 @@ use crate::configuration::draft::{Backend, Draft};
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_self;
-use crate::configuration::site::{Host, Site};
+use crate::configuration::site::{ClusterConfig, Host};
 use crate::configuration::syntax::tokens::is_host;
 use crate::configuration::systems::haproxy::members::balanced;
 use crate::sort::Sort;
@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 pub const PORT: u16 = 3306;
 
 /// The servers of the proxy that is nearest to them, however they replicate.
-pub fn servers(site: &Site) -> Vec<&str> {
+pub fn servers(site: &ClusterConfig) -> Vec<&str> {
     let of_maxscale = site
         .with("maxscale")
         .flat_map(|(_, host)| listed(host, None));
@@ -33,7 +33,7 @@ pub fn servers(site: &Site) -> Vec<&str> {
 }
 
 /// The rows of a table of ProxySQL, in its files and in setup scripts.
-pub fn rows<'a>(site: &'a Site, table: &'a str) -> Vec<&'a Item> {
+pub fn rows<'a>(site: &'a ClusterConfig, table: &'a str) -> Vec<&'a Item> {
     let items = site.hosts.iter().flat_map(|host| host.items("proxysql"));
     items
         .filter(|item| item.is(table))
@@ -69,7 +69,7 @@ pub fn endpoints(servers: &[&Item]) -> Vec<String> {
 }
 
 /// The addresses in ProxySQL's writer host group: the one that a table names, or else the lowest.
-pub fn writers(site: &Site) -> Vec<&str> {
+pub fn writers(site: &ClusterConfig) -> Vec<&str> {
     let group = |server: &&Item| {
         server
             .get("hostgroup")
@@ -107,7 +107,7 @@ pub fn listed<'a>(host: &'a Host, list: Option<&Item>) -> Vec<&'a Item> {
 }
 
 /// The servers that a proxy treats as a cluster, by ProxySQL's table or MaxScale's monitor module.
-pub fn cluster<'a>(site: &'a Site, table: &'a str, module: &str) -> Vec<&'a str> {
+pub fn cluster<'a>(site: &'a ClusterConfig, table: &'a str, module: &str) -> Vec<&'a str> {
     if !rows(site, table).is_empty() {
         return addresses(rows(site, "mysql_servers"));
     }
@@ -170,7 +170,7 @@ pub fn behind(
 }
 
 /// The servers of MySQL Router's first route for writes, if it lists them.
-pub fn destinations(site: &Site) -> Vec<&str> {
+pub fn destinations(site: &ClusterConfig) -> Vec<&str> {
     let is_for_reads = |route: &&Item| {
         let name = route.name.to_lowercase();
         route.text("mode") == Some("read-only")

@@ -6,7 +6,7 @@ use super::{names, routed};
 use crate::configuration::draft::Draft;
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_self;
-use crate::configuration::site::{Host, Site};
+use crate::configuration::site::{ClusterConfig, Host};
 use crate::configuration::syntax::tokens::is_host;
 use crate::sort::Sort;
 use std::collections::BTreeSet;
@@ -218,7 +218,7 @@ pub fn manager_database(draft: &Draft<'_>) -> Option<usize> {
     .then_some(machine)
 }
 
-fn has_replica_container(site: &Site) -> bool {
+fn has_replica_container(site: &ClusterConfig) -> bool {
     site.hosts
         .iter()
         .any(|host| contained(host).is_some() && names::is_replica(&host.name))

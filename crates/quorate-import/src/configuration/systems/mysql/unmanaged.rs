@@ -3,13 +3,13 @@
 use super::options::{contained, is_set, option, port};
 use super::topology::{self, Topology, has, is_read_only};
 use crate::configuration::draft::{Backend, Draft};
-use crate::configuration::site::{Host, Site};
+use crate::configuration::site::{ClusterConfig, Host};
 use crate::configuration::systems::keepalived;
 
 const UNITS: [&str; 3] = ["mysql", "mysqld", "mariadb"];
 
 /// Whether the option files are those of one server that a cluster manager moves between its nodes.
-fn is_resource(site: &Site) -> bool {
+fn is_resource(site: &ClusterConfig) -> bool {
     let items = || site.hosts.iter().flat_map(|host| host.items("pacemaker"));
     let resource = items().find(|item| {
         let agent = item.value.rsplit(':').next().unwrap_or_default();

@@ -7,7 +7,7 @@ use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, dedup, is_address, is_self, port_of};
 use crate::configuration::secret::has_secret;
-use crate::configuration::site::{File, Site};
+use crate::configuration::site::{ClusterConfig, File};
 use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::{Shape, is_among, is_backup};
 use crate::configuration::systems::launch;
@@ -173,7 +173,7 @@ fn status_row(line: &str) -> Option<(&'static str, String)> {
         .then(|| (key, names.join(" ")))
 }
 
-fn hints<'a>(site: &'a Site, key: &'a str) -> impl Iterator<Item = &'a Item> {
+fn hints<'a>(site: &'a ClusterConfig, key: &'a str) -> impl Iterator<Item = &'a Item> {
     site.hosts
         .iter()
         .flat_map(|host| host.items(EVIDENCE.name))

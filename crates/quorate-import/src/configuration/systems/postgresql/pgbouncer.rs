@@ -6,7 +6,7 @@ use crate::configuration::formats::postgresql::PGBOUNCER;
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, dedup, is_self, port_of};
-use crate::configuration::site::{File, Host, Site};
+use crate::configuration::site::{ClusterConfig, File, Host};
 use crate::configuration::systems::descriptor::{Program, System};
 use crate::configuration::systems::entries::require;
 use std::collections::BTreeSet;
@@ -144,7 +144,7 @@ fn poolers<'a>(draft: &mut Draft<'a>) -> Vec<Pooler<'a>> {
 
 /// The lines with this key in HAProxy's sections, each with its host and section.
 fn balancer_lines<'a>(
-    site: &'a Site,
+    site: &'a ClusterConfig,
     key: &'a str,
 ) -> impl Iterator<Item = (usize, &'a Item, &'a Item)> {
     site.with("haproxy").flat_map(move |(place, host)| {

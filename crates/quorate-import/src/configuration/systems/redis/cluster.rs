@@ -8,7 +8,7 @@ use crate::configuration::formats::redis::SETUP;
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::{bare, is_self, port_of};
-use crate::configuration::site::Site;
+use crate::configuration::site::ClusterConfig;
 use crate::configuration::syntax::tokens::is_host;
 use crate::configuration::systems::parameters;
 use crate::sort::Sort;
@@ -52,7 +52,7 @@ fn printed(host: usize, root: &Item) -> Listing<'_> {
 }
 
 /// The `--cluster create` commands, each with its host.
-pub fn creations(site: &Site) -> impl Iterator<Item = (usize, &Item)> {
+pub fn creations(site: &ClusterConfig) -> impl Iterator<Item = (usize, &Item)> {
     let items = site
         .with(SETUP.name)
         .flat_map(|(index, host)| host.items(SETUP.name).map(move |item| (index, item)));
