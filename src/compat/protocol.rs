@@ -76,7 +76,8 @@ pub mod pacemaker {
     }
     pub mod schedule {
         pub use quorate_model::protocol::pacemaker::schedule::{
-            Known, Place, Policy, Primitive, Sequence, Together,
+            ColocationRule as Together, OrderingRule as Sequence, Placement as Place, Policy,
+            Primitive, ResourceStatus as Known,
         };
     }
 }

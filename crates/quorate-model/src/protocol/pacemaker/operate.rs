@@ -2,7 +2,7 @@
 
 use super::Pacemaker;
 use super::resource::{OnFail, Operation, Resource};
-use super::schedule::{Known, Place, Sequence};
+use super::schedule::{OrderingRule, Placement, ResourceStatus};
 use super::settings::NoQuorum;
 use crate::automaton::{Delay, Mark, Node, NodeSet, Step, Timer};
 
@@ -14,8 +14,8 @@ struct Teardown<const W: usize> {
 
 impl<const W: usize> Pacemaker<W> {
     /// The placement of each resource that a partition's controller wants.
-    pub(super) fn places(&self, controller: Node, step: &Step<'_, W>) -> Vec<Place<W>> {
-        let nowhere = || vec![Place::default(); self.resources.len()];
+    pub(super) fn places(&self, controller: Node, step: &Step<'_, W>) -> Vec<Placement<W>> {
+        let nowhere = || vec![Placement::default(); self.resources.len()];
         if self.settings.stonith && !self.can_fence() {
             return nowhere();
         }
@@ -28,7 +28,7 @@ impl<const W: usize> Pacemaker<W> {
         if matches!(policy, Some(NoQuorum::Stop | NoQuorum::Suicide)) {
             return nowhere();
         }
-        let statuses: Vec<Known<W>> = self
+        let statuses: Vec<ResourceStatus<W>> = self
             .resources
             .iter()
             .map(|resource| {
@@ -38,7 +38,7 @@ impl<const W: usize> Pacemaker<W> {
                 let home = step.get(vars.home) & partition;
                 // A dead node keeps its promotion score until its loss is noticed.
                 let lost = step.get(vars.lost_promoted);
-                Known {
+                ResourceStatus {
                     located: if located.is_empty() { home } else { located },
                     promoted: resource.believed_promoted(step) & partition,
                     banned: step.get(signals.banned),
@@ -51,7 +51,7 @@ impl<const W: usize> Pacemaker<W> {
             .collect();
         let usable = partition - barred;
         if policy == Some(NoQuorum::Demote) {
-            let demoted = |(resource, status): (&Resource<W>, &Known<W>)| Place {
+            let demoted = |(resource, status): (&Resource<W>, &ResourceStatus<W>)| Placement {
                 nodes: match resource.promoted_max {
                     0 => NodeSet::EMPTY,
                     _ => status.located & usable,
@@ -99,7 +99,7 @@ impl<const W: usize> Pacemaker<W> {
     fn resolve_multiple_active(
         &self,
         partition: NodeSet<W>,
-        placements: &[Place<W>],
+        placements: &[Placement<W>],
         step: &mut Step<'_, W>,
     ) {
         for (resource, placement) in self.resources.iter().zip(placements) {
@@ -127,7 +127,7 @@ impl<const W: usize> Pacemaker<W> {
     fn plan_teardown(
         &self,
         partition: NodeSet<W>,
-        placements: &[Place<W>],
+        placements: &[Placement<W>],
         step: &Step<'_, W>,
     ) -> Teardown<W> {
         let count = self.resources.len();
@@ -179,7 +179,7 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Each ordering with its scope: the partition, or each single node for interleaved clones.
-    fn scopes(&self, partition: NodeSet<W>) -> impl Iterator<Item = (Sequence, NodeSet<W>)> {
+    fn scopes(&self, partition: NodeSet<W>) -> impl Iterator<Item = (OrderingRule, NodeSet<W>)> {
         self.policy.sequences.iter().flat_map(move |ordering| {
             let singles = ordering
                 .per_node
@@ -220,7 +220,7 @@ impl<const W: usize> Pacemaker<W> {
         partition: NodeSet<W>,
         step: &Step<'_, W>,
     ) -> bool {
-        let follows = |rule: &&Sequence| (rule.first, rule.first_promoted) == first;
+        let follows = |rule: &&OrderingRule| (rule.first, rule.first_promoted) == first;
         self.policy
             .sequences
             .iter()
@@ -244,7 +244,7 @@ impl<const W: usize> Pacemaker<W> {
         &self,
         index: usize,
         (partition, managed): (NodeSet<W>, NodeSet<W>),
-        (ends, placement): (&Teardown<W>, &Place<W>),
+        (ends, placement): (&Teardown<W>, &Placement<W>),
         step: &mut Step<'_, W>,
     ) {
         let resource = &self.resources[index];
@@ -293,7 +293,7 @@ impl<const W: usize> Pacemaker<W> {
         ends: &Teardown<W>,
         step: &Step<'_, W>,
     ) -> bool {
-        let before = |rule: &&Sequence| (rule.then, rule.then_promoted) == then;
+        let before = |rule: &&OrderingRule| (rule.then, rule.then_promoted) == then;
         self.policy.sequences.iter().filter(before).all(|ordering| {
             let first = (ordering.first, ordering.first_promoted);
             self.runs(first, among(ordering, node, partition), ends, step)
@@ -305,7 +305,7 @@ impl<const W: usize> Pacemaker<W> {
         &self,
         index: usize,
         (partition, managed): (NodeSet<W>, NodeSet<W>),
-        placements: &[Place<W>],
+        placements: &[Placement<W>],
         ends: &Teardown<W>,
         step: &mut Step<'_, W>,
     ) {
@@ -662,7 +662,7 @@ impl<const W: usize> Pacemaker<W> {
 }
 
 /// The scope of an ordering for an instance on this node.
-fn among<const W: usize>(ordering: &Sequence, node: Node, partition: NodeSet<W>) -> NodeSet<W> {
+fn among<const W: usize>(ordering: &OrderingRule, node: Node, partition: NodeSet<W>) -> NodeSet<W> {
     match ordering.per_node {
         true => NodeSet::single(node),
         false => partition,

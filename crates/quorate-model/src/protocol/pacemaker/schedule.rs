@@ -34,7 +34,7 @@ pub struct Primitive {
 
 /// A colocation: places `dependent` on the nodes of `with`, or elsewhere if the score is negative.
 #[derive(Clone, Copy, Debug)]
-pub struct Together {
+pub struct ColocationRule {
     pub dependent: usize,
     pub dependent_promoted: bool,
     pub with: usize,
@@ -44,7 +44,7 @@ pub struct Together {
 
 /// An ordering: starts (or promotes) `then` after `first`, and stops it before.
 #[derive(Clone, Copy, Debug)]
-pub struct Sequence {
+pub struct OrderingRule {
     pub first: usize,
     pub first_promoted: bool,
     pub then: usize,
@@ -57,8 +57,8 @@ pub struct Sequence {
 #[derive(Clone, Debug, Default)]
 pub struct Policy {
     pub resources: Vec<Primitive>,
-    pub together: Vec<Together>,
-    pub sequences: Vec<Sequence>,
+    pub together: Vec<ColocationRule>,
+    pub sequences: Vec<OrderingRule>,
     /// Resource indices, each after the resources that it is colocated with.
     pub turn: Vec<usize>,
     /// Per resource: indices of the colocations that its waiting dependents have already applied.
@@ -70,7 +70,7 @@ pub struct Policy {
 
 /// What a scheduler knows of one resource.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Known<const W: usize> {
+pub struct ResourceStatus<const W: usize> {
     /// Where it runs.
     pub located: NodeSet<W>,
     pub promoted: NodeSet<W>,
@@ -88,7 +88,7 @@ pub struct Known<const W: usize> {
 
 /// Where a resource should run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Place<const W: usize> {
+pub struct Placement<const W: usize> {
     pub nodes: NodeSet<W>,
     pub promoted: NodeSet<W>,
 }
@@ -96,22 +96,22 @@ pub struct Place<const W: usize> {
 /// The inputs of a scheduler run, and the placements so far.
 struct Context<'a, const W: usize> {
     usable: NodeSet<W>,
-    statuses: &'a [Known<W>],
-    placed: &'a [Place<W>],
+    statuses: &'a [ResourceStatus<W>],
+    placed: &'a [Placement<W>],
 }
 
 impl Policy {
     /// Members of a group start in order, and each is where the one before it is.
     pub fn group(&mut self, members: &[usize]) {
         for pair in members.windows(2) {
-            self.sequences.push(Sequence {
+            self.sequences.push(OrderingRule {
                 first: pair[0],
                 first_promoted: false,
                 then: pair[1],
                 then_promoted: false,
                 per_node: false,
             });
-            self.together.push(Together {
+            self.together.push(ColocationRule {
                 dependent: pair[1],
                 dependent_promoted: false,
                 with: pair[0],
@@ -158,7 +158,7 @@ impl Policy {
             path.push(index);
             let before = resolved.len();
             for number in 0..self.together.len() {
-                let Together {
+                let ColocationRule {
                     dependent, with, ..
                 } = self.together[number];
                 if dependent == index {
@@ -179,16 +179,16 @@ impl Policy {
     pub fn places<const W: usize>(
         &self,
         usable: NodeSet<W>,
-        statuses: &[Known<W>],
+        statuses: &[ResourceStatus<W>],
         frozen: bool,
-    ) -> Vec<Place<W>> {
-        let mut placed = vec![Place::default(); self.resources.len()];
+    ) -> Vec<Placement<W>> {
+        let mut placed = vec![Placement::default(); self.resources.len()];
         for &index in &self.turn {
             let status = &statuses[index];
             placed[index] = if frozen {
                 let nodes = (status.located & usable) - status.banned;
                 let promoted = status.promoted & nodes;
-                Place { nodes, promoted }
+                Placement { nodes, promoted }
             } else {
                 self.place(index, usable, statuses, &placed)
             };
@@ -201,12 +201,12 @@ impl Policy {
         &self,
         index: usize,
         usable: NodeSet<W>,
-        statuses: &[Known<W>],
-        placed: &[Place<W>],
-    ) -> Place<W> {
+        statuses: &[ResourceStatus<W>],
+        placed: &[Placement<W>],
+    ) -> Placement<W> {
         let (resource, status) = (&self.resources[index], &statuses[index]);
         if !status.blocked.is_empty() && !resource.is_clone {
-            return Place {
+            return Placement {
                 nodes: status.blocked,
                 promoted: status.blocked & status.promoted,
             };
@@ -218,7 +218,7 @@ impl Policy {
                 Some(node) if scores[node.index()] >= 0 => NodeSet::single(node),
                 _ => self.best(&scores, usable, status.located, placed, 1),
             };
-            return Place {
+            return Placement {
                 nodes,
                 promoted: NodeSet::EMPTY,
             };
@@ -227,7 +227,7 @@ impl Policy {
         let allowed = |node: &Node| scores[node.index()] >= 0;
         let nodes: NodeSet<W> = usable.iter().filter(allowed).collect();
         if resource.promoted_max == 0 {
-            return Place {
+            return Placement {
                 nodes,
                 promoted: NodeSet::EMPTY,
             };
@@ -244,7 +244,7 @@ impl Policy {
             placed,
             resource.promoted_max,
         );
-        Place { nodes, promoted }
+        Placement { nodes, promoted }
     }
 
     /// The score of each node for a resource, or for its promoted role.
@@ -252,13 +252,13 @@ impl Policy {
         &self,
         index: usize,
         usable: NodeSet<W>,
-        statuses: &[Known<W>],
-        placed: &[Place<W>],
+        statuses: &[ResourceStatus<W>],
+        placed: &[Placement<W>],
         promoted: bool,
     ) -> Vec<Score> {
         let mut scores = self.base_scores(index, statuses, promoted);
         let applies =
-            |rule: &&Together| rule.dependent == index && rule.dependent_promoted == promoted;
+            |rule: &&ColocationRule| rule.dependent == index && rule.dependent_promoted == promoted;
         for colocation in self.together.iter().filter(applies) {
             apply_colocation(&mut scores, colocation, placed, usable);
         }
@@ -278,7 +278,7 @@ impl Policy {
         scores: &[Score],
         usable: NodeSet<W>,
         active: NodeSet<W>,
-        placed: &[Place<W>],
+        placed: &[Placement<W>],
         count: usize,
     ) -> NodeSet<W> {
         let resource_count = |node: Node| {
@@ -315,7 +315,7 @@ impl Policy {
     fn base_scores<const W: usize>(
         &self,
         index: usize,
-        statuses: &[Known<W>],
+        statuses: &[ResourceStatus<W>],
         promoted: bool,
     ) -> Vec<Score> {
         let (resource, status) = (&self.resources[index], &statuses[index]);
@@ -349,7 +349,7 @@ impl Policy {
     ) {
         let usable = context.usable;
         let applied = self.heard.get(path[0]).map_or(&[][..], Vec::as_slice);
-        let follows = |rule: &&Together| (rule.with, rule.with_promoted) == with;
+        let follows = |rule: &&ColocationRule| (rule.with, rule.with_promoted) == with;
         for colocation in self.together.iter().filter(follows) {
             let dependent = (colocation.dependent, colocation.dependent_promoted);
             if path.contains(&dependent.0) {
@@ -378,7 +378,7 @@ impl Policy {
     }
 
     /// Removes instances that are ordered after one without a placement, up to a fixed point.
-    fn drop_unrunnable<const W: usize>(&self, placed: &mut [Place<W>]) {
+    fn drop_unrunnable<const W: usize>(&self, placed: &mut [Placement<W>]) {
         loop {
             let mut changed = false;
             for ordering in &self.sequences {
@@ -428,8 +428,8 @@ fn weigh(score: Score, weight: f64) -> Score {
 /// Adjusts a dependent's scores for one colocation whose target has been assigned.
 fn apply_colocation<const W: usize>(
     scores: &mut Vec<Score>,
-    colocation: &Together,
-    placed: &[Place<W>],
+    colocation: &ColocationRule,
+    placed: &[Placement<W>],
     usable: NodeSet<W>,
 ) {
     let with = &placed[colocation.with];
@@ -480,8 +480,8 @@ mod tests {
         members.iter().map(|&n| Node(n)).collect()
     }
 
-    fn with(dependent: usize, with: usize, score: Score) -> Together {
-        Together {
+    fn with(dependent: usize, with: usize, score: Score) -> ColocationRule {
+        ColocationRule {
             dependent,
             dependent_promoted: false,
             with,
@@ -490,7 +490,7 @@ mod tests {
         }
     }
 
-    fn policy(resources: Vec<Primitive>, together: Vec<Together>) -> Policy {
+    fn policy(resources: Vec<Primitive>, together: Vec<ColocationRule>) -> Policy {
         let mut policy = Policy {
             resources,
             together,
@@ -500,7 +500,7 @@ mod tests {
         policy
     }
 
-    fn runs_on(placed: &[Place<1>]) -> Vec<Nodes> {
+    fn runs_on(placed: &[Placement<1>]) -> Vec<Nodes> {
         placed.iter().map(|place| place.nodes).collect()
     }
 
@@ -513,7 +513,7 @@ mod tests {
             vec![web, free(), free()],
             vec![with(0, 1, INFINITY), with(1, 2, INFINITY)],
         );
-        let statuses = vec![Known::default(); 3];
+        let statuses = vec![ResourceStatus::default(); 3];
         let both = policy.places(nodes(&[0, 1]), &statuses, false);
         assert_eq!(runs_on(&both), [nodes(&[0]), nodes(&[0]), nodes(&[0])]);
         // Without node 1 the others run, and the web server runs nowhere.
@@ -524,9 +524,9 @@ mod tests {
     #[test]
     fn stickiness_outweighs_a_small_preference() {
         let mut web = primitive(&[50, 0]);
-        let mut statuses = [Known {
+        let mut statuses = [ResourceStatus {
             located: nodes(&[1]),
-            ..Known::default()
+            ..ResourceStatus::default()
         }];
         let home = policy(vec![web.clone()], vec![]);
         assert_eq!(
@@ -551,7 +551,7 @@ mod tests {
     fn resources_spread_and_stay_away_from_each_other() {
         let free = || primitive(&[0, 0]);
         let spread = policy(vec![free(), free()], vec![]);
-        let statuses = vec![Known::default(); 2];
+        let statuses = vec![ResourceStatus::default(); 2];
         assert_eq!(
             runs_on(&spread.places(nodes(&[0, 1]), &statuses, false)),
             [nodes(&[0]), nodes(&[1])]
@@ -567,12 +567,12 @@ mod tests {
     fn dependents_follow_the_promoted_instance() {
         let mut drbd = primitive(&[0, 0]);
         (drbd.is_clone, drbd.promoted_max, drbd.stickiness) = (true, 1, 1);
-        let promoted = Together {
+        let promoted = ColocationRule {
             with_promoted: true,
             ..with(1, 0, INFINITY)
         };
         let mut policy = policy(vec![drbd, primitive(&[0, 0])], vec![promoted]);
-        policy.sequences.push(Sequence {
+        policy.sequences.push(OrderingRule {
             first: 0,
             first_promoted: true,
             then: 1,
@@ -580,16 +580,16 @@ mod tests {
             per_node: false,
         });
         let mut statuses = [
-            Known {
+            ResourceStatus {
                 promotable: nodes(&[1]),
-                ..Known::default()
+                ..ResourceStatus::default()
             },
-            Known::default(),
+            ResourceStatus::default(),
         ];
         let placed = policy.places(nodes(&[0, 1]), &statuses, false);
         assert_eq!(
             placed[0],
-            Place {
+            Placement {
                 nodes: nodes(&[0, 1]),
                 promoted: nodes(&[1])
             }
@@ -609,7 +609,7 @@ mod tests {
         let free = || primitive(&[0, 0]);
         let mut disk = free();
         (disk.is_clone, disk.promoted_max, disk.stickiness) = (true, 1, 1);
-        let promoted = Together {
+        let promoted = ColocationRule {
             with_promoted: true,
             ..with(3, 2, INFINITY)
         };
@@ -618,7 +618,7 @@ mod tests {
             vec![address, web, disk, filesystem],
             vec![with(1, 0, INFINITY), promoted, with(1, 3, INFINITY)],
         );
-        let mut statuses = vec![Known::default(); 4];
+        let mut statuses = vec![ResourceStatus::default(); 4];
         (statuses[2].promotable, statuses[2].preferred) = (nodes(&[0, 1]), nodes(&[0, 1]));
         let placed = policy.places(nodes(&[0, 1]), &statuses, false);
         assert_eq!(placed[2].promoted, nodes(&[0]));
@@ -631,11 +631,11 @@ mod tests {
     fn frozen_means_that_nothing_new_starts() {
         let policy = policy(vec![primitive(&[0, 0]), primitive(&[0, 0])], vec![]);
         let statuses = [
-            Known {
+            ResourceStatus {
                 located: nodes(&[1]),
-                ..Known::default()
+                ..ResourceStatus::default()
             },
-            Known::default(),
+            ResourceStatus::default(),
         ];
         let placed = policy.places(nodes(&[0, 1]), &statuses, true);
         assert!(placed[1].nodes.is_empty());

@@ -1,7 +1,7 @@
 //! The parameters of a cluster, read and checked.
 
 use super::constraint::{self, Score, Term};
-use super::schedule::{Policy, Primitive, Sequence, Together};
+use super::schedule::{ColocationRule, OrderingRule, Policy, Primitive};
 use crate::automaton::{Blueprint, Delay, DistributionId, Nanos, Node};
 use crate::protocol::ProtocolContext;
 use crate::scenario::document::Item;
@@ -249,9 +249,9 @@ fn ordering(
     (first, first_promoted): (usize, bool),
     (then, then_promoted): (usize, bool),
     policy: &Policy,
-) -> Sequence {
+) -> OrderingRule {
     let clones = policy.resources[first].is_clone && policy.resources[then].is_clone;
-    Sequence {
+    OrderingRule {
         first,
         first_promoted,
         then,
@@ -266,8 +266,8 @@ fn colocation(
     with: usize,
     with_promoted: bool,
     score: Score,
-) -> Together {
-    Together {
+) -> ColocationRule {
+    ColocationRule {
         dependent,
         dependent_promoted,
         with,
