@@ -184,7 +184,7 @@ impl Design {
     }
 
     /// The context for reading the text again.
-    pub(crate) fn context(&self) -> read::Surroundings<'_> {
+    pub(crate) fn context(&self) -> read::ReadContext<'_> {
         context(self.files(), self.options())
     }
 }
@@ -199,8 +199,8 @@ impl fmt::Debug for Design {
     }
 }
 
-fn context<'a>(files: &'a dyn Files, options: &'a DesignOptions) -> read::Surroundings<'a> {
-    read::Surroundings {
+fn context<'a>(files: &'a dyn Files, options: &'a DesignOptions) -> read::ReadContext<'a> {
+    read::ReadContext {
         files,
         catalogue: CATALOGUE,
         profile: options.profile.as_deref(),

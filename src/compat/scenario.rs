@@ -113,7 +113,9 @@ pub mod parameters {
     };
 }
 pub mod read {
-    pub use quorate_core::scenario::read::{Catalogue, SCHEMA, Surroundings, WORLD, scenario};
+    pub use quorate_core::scenario::read::{
+        Catalogue, ReadContext as Surroundings, SCHEMA, WORLD, scenario,
+    };
     pub mod settings {
         pub use quorate_core::scenario::read::settings::{Setting, Settings, settings};
     }

@@ -17,7 +17,9 @@ pub mod load {
     pub use quorate_model::world::load::{Burden, Load, PlacedDemand, Resource};
 }
 pub mod maintenance {
-    pub use quorate_model::world::maintenance::{Maintenance, RoundCounters, Surroundings};
+    pub use quorate_model::world::maintenance::{
+        Maintenance, MaintenanceContext as Surroundings, RoundCounters,
+    };
 }
 pub mod network {
     pub use quorate_model::world::network::{Network, apart};

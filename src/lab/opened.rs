@@ -18,7 +18,7 @@ pub(crate) struct Opened {
 /// Copies the files that these scenarios and their models read, up to the first error in each.
 pub(crate) fn copies(scenarios: &[&str], files: &dyn Files) -> Snapshot {
     Snapshot::of(files, &|files| {
-        let context = read::Surroundings {
+        let context = read::ReadContext {
             files,
             catalogue: CATALOGUE,
             profile: None,

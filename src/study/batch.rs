@@ -264,10 +264,10 @@ impl Batch<'_> {
     fn read<T>(
         &self,
         index: usize,
-        read: fn(&str, &str, &read::Surroundings<'_>) -> ScenarioResult<T>,
+        read: fn(&str, &str, &read::ReadContext<'_>) -> ScenarioResult<T>,
     ) -> Result<T, Failure> {
         let source = &self.sources[self.points.scenario(index)];
-        let context = read::Surroundings {
+        let context = read::ReadContext {
             files: self.files(index),
             catalogue: CATALOGUE,
             profile: self.points.profile(index).or(self.profile),

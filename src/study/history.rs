@@ -146,7 +146,7 @@ impl Manifest {
 
 /// The fingerprint of a scenario without the study's overrides, if it is valid without them.
 fn unchanged(source: &Source) -> Option<u64> {
-    let context = read::Surroundings {
+    let context = read::ReadContext {
         files: source.files.as_ref(),
         catalogue: CATALOGUE,
         profile: None,

@@ -76,7 +76,7 @@ pub fn run_with_profile(path: &str, profile: &str, replications: u64) -> RunOutc
 
 /// Solves a scenario that needs no other file.
 pub fn solve_text(text: &str) -> RunOutcome {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &quorate_core::scenario::NoFiles,
         catalogue: CATALOGUE,
         profile: None,

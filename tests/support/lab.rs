@@ -105,7 +105,7 @@ fn build(text: &str, set: &[(&str, &str)]) -> Result<Lab> {
         .iter()
         .map(|(path, value)| ((*path).to_owned(), (*value).to_owned()))
         .collect();
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

@@ -44,7 +44,7 @@ pub fn load_with_profile(
         .map(|(path, value)| ((*path).to_owned(), (*value).to_owned()))
         .collect();
     let files = DiskFiles::around(&file);
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &files,
         catalogue: CATALOGUE,
         profile,

@@ -163,7 +163,7 @@ mod tests {
     fn every_template_is_a_sound_scenario_whatever_is_answered() {
         let files = crate::data::files("parameters.toml");
         let catalogue: Vec<_> = files.map(|file| (file.folder, file.text)).collect();
-        let context = read::Surroundings {
+        let context = read::ReadContext {
             files: &NoFiles,
             catalogue: &catalogue,
             profile: None,

@@ -142,7 +142,7 @@ mod tests {
     /// Days of downtime in a 100-day run: with recovery stalled, waiting for other timers, and with
     /// recovery in progress at the end.
     fn waited(text: &str, service: usize) -> (u64, u64, u64) {
-        let context = read::Surroundings {
+        let context = read::ReadContext {
             files: &NoFiles,
             catalogue: CATALOGUE,
             profile: None,

@@ -155,7 +155,7 @@ fn one_case((path, text): &(String, String), only: Option<&'static Format>, dice
         let site = ClusterConfig::new(vec![look(format, path, &text)]);
         let made = import(&site, "x", "textbook-99", CATALOGUE);
         if let Some(scenario) = made.scenario {
-            let around = read::Surroundings {
+            let around = read::ReadContext {
                 files: &NoFiles,
                 catalogue: CATALOGUE,
                 profile: None,

@@ -45,7 +45,7 @@ pub fn try_import(path: &Path, options: &[&str]) -> Option<Value> {
 
 /// Reads a scenario and builds its model.
 pub fn built(text: &str, overrides: &[(String, String)]) -> error::Result<Scenario> {
-    let context = read::Surroundings {
+    let context = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

@@ -142,7 +142,7 @@ pub struct Maintenance<const W: usize> {
 }
 
 /// What a maintenance shares with the others.
-pub struct Surroundings<const W: usize> {
+pub struct MaintenanceContext<const W: usize> {
     /// Its own signals.
     pub own: MaintenanceSignals,
     /// Its own counters.
@@ -161,7 +161,7 @@ impl<const W: usize> Maintenance<W> {
         blueprint: &mut Blueprint<W>,
         spec: &MaintenanceSpec,
         (check, begins_if): (Option<Test<W>>, Option<Test<W>>),
-        context: Surroundings<W>,
+        context: MaintenanceContext<W>,
     ) -> Self {
         let name = format!("maintenance.{}", spec.name);
         let mut timer = |what: &str, class| blueprint.timer(&name, what, class);

@@ -3,7 +3,7 @@
 
 use crate::support::{Lab, Timeline};
 use quorate_core::automaton::{Command, Nanos, Node, NodeSet};
-use quorate_core::scenario::read::{self, Surroundings};
+use quorate_core::scenario::read::{self, ReadContext};
 use quorate_core::scenario::{NoFiles, Scenario};
 use quorate_engine::engine::event_loop::EventLoop;
 use quorate_model::model::{Model, build};
@@ -237,7 +237,7 @@ fn a_restart_rule_decides_whether_a_mariadb_that_gave_up_tries_again() {
 }
 
 fn plain(text: &str) -> (Scenario, Model<1>) {
-    let around = Surroundings {
+    let around = ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

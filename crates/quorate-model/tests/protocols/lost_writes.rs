@@ -69,7 +69,7 @@ impl Design {
     ) -> Option<String> {
         let pairs = (self.set.split_whitespace()).map(|pair| pair.split_once('=').expect("a pair"));
         let overrides = Vec::from_iter(pairs.map(|(path, value)| (path.into(), value.into())));
-        let around = read::Surroundings {
+        let around = read::ReadContext {
             files: &NoFiles,
             catalogue: CATALOGUE,
             profile,

@@ -209,7 +209,7 @@ fn play(scenario: &Scenario, model: &Model<1>, seed: u64) -> BTreeSet<String> {
 fn everybody_hears_of_what_concerns_them() {
     let mut found = BTreeSet::new();
     for case in catalogue::cases() {
-        let around = read::Surroundings {
+        let around = read::ReadContext {
             files: &NoFiles,
             catalogue: CATALOGUE,
             profile: None,

@@ -8,7 +8,7 @@ use crate::scenario::{NoFiles, Scenario, read};
 
 /// A scenario that needs no files.
 pub fn scenario(text: &str) -> Scenario {
-    let context = read::Surroundings {
+    let context = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

@@ -14,7 +14,7 @@ use quorate_runner::runner::{self, RunConfig, RunOutcome};
 const CONFIDENCE: f64 = 0.9995;
 
 fn scenario(text: &str) -> Scenario {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

@@ -17,7 +17,7 @@ const HOUR_S: f64 = 3600.0;
 const YEAR_H: f64 = 8766.0;
 
 fn scenario(text: &str) -> Scenario {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

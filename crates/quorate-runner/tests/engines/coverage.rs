@@ -16,7 +16,7 @@ impl ProgressObserver for NoProgress {
 }
 
 fn run(text: &str, profile: Option<&str>) -> RunOutcome {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile,
@@ -104,7 +104,7 @@ fn the_profile_says_how_often_a_take_over_works() {
     let text = pair(0.5).replace("works = 0.5\n", "");
     let with = |name| run(&text, Some(name)).services[0].1.unavailability.estimate;
     assert!(with("university-lab") > 0.0);
-    let around = |profile| read::Surroundings {
+    let around = |profile| read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile,

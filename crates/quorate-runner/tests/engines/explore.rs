@@ -24,7 +24,7 @@ impl ProgressObserver for Nobody {
 }
 
 fn scenario(text: &str) -> Scenario {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

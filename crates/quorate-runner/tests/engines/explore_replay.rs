@@ -24,7 +24,7 @@ impl ProgressObserver for Nobody {
 }
 
 fn explored(text: &str, question: &Question) -> Exploration {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

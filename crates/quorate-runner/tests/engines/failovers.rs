@@ -166,7 +166,7 @@ const OWN: [(&str, &str); 6] = [
 fn the_others_take_over() {
     for (service, protocol) in OWN {
         let text = format!("{SMALL}{service}\n{protocol}\n");
-        let around = read::Surroundings {
+        let around = read::ReadContext {
             files: &NoFiles,
             catalogue: CATALOGUE,
             profile: None,

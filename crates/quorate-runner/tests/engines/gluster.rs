@@ -31,7 +31,7 @@ fn unavailability(ping_timeout: &str) -> [f64; 2] {
         "protocol.gluster.network.ping_timeout".to_owned(),
         ping_timeout.to_owned(),
     );
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

@@ -44,7 +44,7 @@ struct Case {
 }
 
 fn scenario(text: &str) -> Scenario {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

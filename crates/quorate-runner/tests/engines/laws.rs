@@ -57,7 +57,7 @@ impl Servers {
 
     fn play(&self, body: &str, years: f64) -> Vec<ReplicationRecord> {
         let text = format!("schema = 1\nname = \"law\"\n{body}");
-        let around = read::Surroundings {
+        let around = read::ReadContext {
             files: &NoFiles,
             catalogue: CATALOGUE,
             profile: None,

@@ -24,7 +24,7 @@ const QUESTION: Question = Question {
 };
 
 fn scenario(text: &str) -> Scenario {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

@@ -83,7 +83,7 @@ fn run(text: &str, set: &[(&str, &str)]) -> RunOutcome {
         .iter()
         .map(|(path, value)| ((*path).to_owned(), (*value).to_owned()))
         .collect();
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

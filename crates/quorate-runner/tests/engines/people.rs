@@ -19,7 +19,7 @@ impl ProgressObserver for NoProgress {
 }
 
 fn run(text: &str, files: &dyn Files) -> RunOutcome {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files,
         catalogue: CATALOGUE,
         profile: None,
@@ -199,7 +199,7 @@ fn a_scenario_that_extends_another_says_only_what_differs() {
     const BELOW: &str = "schema = 1\nname = \"below\"\n[[node]]\nname = \"server\"\ncount = 2\n\
         failure = \"100h\"\nrepair = \"1h\"\n[service.work]\nup = \"all(node.up)\"\n";
     let own = "extends = \"below.toml\"\nname = \"own\"\n[[node]]\nname = \"server\"\ncount = 3\n";
-    let around = |files| read::Surroundings {
+    let around = |files| read::ReadContext {
         files,
         catalogue: CATALOGUE,
         profile: None,
@@ -228,7 +228,7 @@ fn read_with(
 ) -> Result<Scenario, Box<ScenarioError>> {
     let owned = |(path, value): &(&str, &str)| ((*path).to_owned(), (*value).to_owned());
     let overrides: Vec<(String, String)> = set.iter().map(owned).collect();
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files,
         catalogue: CATALOGUE,
         profile: None,

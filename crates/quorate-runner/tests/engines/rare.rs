@@ -41,7 +41,7 @@ fn minimal_cuts_of_the_textbook() {
 }
 
 fn scenario(text: &str) -> Scenario {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

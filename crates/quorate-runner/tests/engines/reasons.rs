@@ -17,7 +17,7 @@ fn sound<T>(read: quorate_core::scenario::error::Result<T>) -> T {
 }
 
 fn play(scenario: &str, script: &str) -> (String, Value) {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,
@@ -125,7 +125,7 @@ fn a_rule_of_one_instant_is_not_told() {
 
 /// Downtime by what was waited for: the kind of the part, its timer and the share.
 fn waited_for(scenario: &str, replications: u64) -> Vec<(String, String, f64)> {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

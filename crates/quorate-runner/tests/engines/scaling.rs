@@ -18,7 +18,7 @@ const COMPARISONS: u32 = 16;
 const CONFIDENCE: f64 = 0.999;
 
 fn scenario(text: &str) -> Scenario {
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

@@ -51,7 +51,7 @@ fn every_timer_has_words() {
     }
     assert!(models > 100, "{models}");
     for case in catalogue::cases() {
-        let around = read::Surroundings {
+        let around = read::ReadContext {
             files: &NoFiles,
             catalogue: CATALOGUE,
             profile: None,

@@ -177,7 +177,7 @@ mod tests {
             let text = format!(
                 "schema = 1\nname = 'x'\n[[node]]\nname = 'n'\ncount = 3\n[protocol.p]\nkind = '{kind}'"
             );
-            let around = read::Surroundings {
+            let around = read::ReadContext {
                 files: &NoFiles,
                 catalogue: crate::protocol::CATALOGUE,
                 profile: None,

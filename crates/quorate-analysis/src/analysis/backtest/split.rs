@@ -8,7 +8,7 @@ use crate::runner::request::Request;
 use crate::runner::without_causes;
 use crate::runner::{ProgressObserver, RunError, RunOutcome};
 use crate::scenario::range::{Scores, Uncertainty};
-use crate::scenario::read::{self, Surroundings};
+use crate::scenario::read::{self, ReadContext};
 use crate::scenario::{Files, Scenario};
 use std::sync::Arc;
 
@@ -54,7 +54,7 @@ fn with_profile(
          [service.one]\nup = \"any(node.up)\"\n",
         design.machines()
     );
-    let context = Surroundings {
+    let context = ReadContext {
         files: &profile,
         catalogue: CATALOGUE,
         profile: Some(PROFILE),

@@ -23,7 +23,7 @@ use crate::data::words::Text;
 use crate::sort::Sort;
 use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, context};
-use surroundings::{Instance, Surroundings};
+use surroundings::{DesignFacts, Instance};
 use tuning::Tunings;
 
 const FILE: &str = "advice.toml";
@@ -221,8 +221,8 @@ impl Catalogue {
             cause.is_none_or(|cause| causes.any(|other| other == cause))
         };
         let inputs = TemplateInputs {
-            design: &Surroundings::of(design, files),
-            central: &Surroundings::of(&ranges::central(design, "", files), files),
+            design: &DesignFacts::of(design, files),
+            central: &DesignFacts::of(&ranges::central(design, "", files), files),
             macros: &self.macros,
         };
         let mut proposals = Vec::new();
@@ -351,9 +351,9 @@ fn amounts(item: &Item) -> Result<Vec<(String, Amount)>> {
 /// The inputs for rendering the templates of a change.
 struct TemplateInputs<'a> {
     /// With its ranges, which the fragment of a change has to keep.
-    design: &'a Surroundings,
+    design: &'a DesignFacts,
     /// At its central values, which decide whether a change applies and appear in its text.
-    central: &'a Surroundings,
+    central: &'a DesignFacts,
     macros: &'a str,
 }
 
@@ -372,7 +372,7 @@ impl Change {
         instance: Option<(&Instance, &Instance)>,
         suffix: Option<&str>,
     ) -> Result<Option<Proposal>> {
-        let context_of = |design: &Surroundings, instance: Option<&Instance>| {
+        let context_of = |design: &DesignFacts, instance: Option<&Instance>| {
             let all = minijinja::Value::from(Serde(design));
             context! { protocol => instance.map(Serde), ..all }
         };

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 /// A design as the templates of changes see it.
 #[derive(Clone, Debug, Serialize)]
-pub struct Surroundings {
+pub struct DesignFacts {
     name: String,
     /// The physical nodes by name, and their groups.
     nodes: Vec<String>,
@@ -110,9 +110,9 @@ pub struct Instance {
     service: Option<String>,
 }
 
-impl Surroundings {
+impl DesignFacts {
     /// The surroundings in a scenario, as one document.
-    pub fn of(design: &Item, files: &dyn Files) -> Surroundings {
+    pub fn of(design: &Item, files: &dyn Files) -> DesignFacts {
         let root = table(design);
         let groups: Vec<NodeGroup> = list(root, "node").map(|item| group(item, files)).collect();
         let nodes: Vec<String> = groups
@@ -213,7 +213,7 @@ impl Surroundings {
             let sites = two_sites.and_then(|key| group.settings[key].as_array());
             group.count > 2 && sites.is_some_and(|sites| sites.len() == 2)
         };
-        Surroundings {
+        DesignFacts {
             witnesses: witnesses.map(|group| group.name.clone()).collect(),
             two_sites: Vec::from_iter(two_sites),
             site_count: sites.map_or(1, |(_, count)| count),

@@ -5,7 +5,7 @@ use super::Proposal;
 use crate::scenario::document::{self, Item, Table, Value};
 use crate::scenario::error::Result;
 use crate::scenario::read::settings::{self, Setting};
-use crate::scenario::read::{self, Surroundings};
+use crate::scenario::read::{self, ReadContext};
 use crate::scenario::{Files, Scenario, extend, range};
 
 /// Paths and values, as `--set` takes them.
@@ -23,8 +23,8 @@ pub struct Variant<'a> {
 }
 
 impl<'a> Variant<'a> {
-    fn context(&self) -> Surroundings<'_> {
-        Surroundings {
+    fn context(&self) -> ReadContext<'_> {
+        ReadContext {
             files: self.files,
             catalogue: self.catalogue,
             profile: self.profile,

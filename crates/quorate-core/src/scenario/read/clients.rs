@@ -1,7 +1,7 @@
 //! A service's `path` and `[clients]`: they become a protocol instance that follows the requests,
 //! and conditions on its signals.
 
-use super::Surroundings;
+use super::ReadContext;
 use super::environment::conditions::{both, signal};
 use super::names::{Names, NodeNames};
 use crate::scenario::document::{self, Entry, Item, Table, Value};
@@ -50,7 +50,7 @@ pub(super) fn protocols(
     (reader, scenario): (&Reader<'_>, &Item),
     resolver: &NodeNames<'_>,
     names: &mut Names,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Vec<ProtocolSpec>> {
     let services = super::names::named_tables(reader, "service")?;
     let per_service = services.iter().map(|(_, _, item)| item.child(CLIENTS));

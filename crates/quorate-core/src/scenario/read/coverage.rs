@@ -2,7 +2,7 @@
 
 use super::names::{Names, named_tables};
 use super::profile::Profile;
-use super::{Surroundings, environment};
+use super::{ReadContext, environment};
 use crate::automaton::Distribution;
 use crate::scenario::coverage::{CoverageSpec, Ends};
 use crate::scenario::delay;
@@ -17,7 +17,7 @@ pub fn coverages(
     reader: &Reader<'_>,
     profile: &Profile,
     names: &mut Names,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Vec<CoverageSpec>> {
     let mut specs = Vec::new();
     let environment = reader.item(environment::KEY);

@@ -1,6 +1,6 @@
 //! The fingerprint of a scenario, and the inputs that it was read from.
 
-use super::Surroundings;
+use super::ReadContext;
 use super::profile::Profile;
 use crate::data::parameters;
 use crate::data::revision;
@@ -20,7 +20,7 @@ pub(super) fn fingerprint(
     scenario: &Scenario,
     merged: &Item,
     profile: &Profile,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<u64> {
     let mut meaning = Meaning::with_files(context.files);
     meaning.document(entries(merged), &["protocol"]);
@@ -99,7 +99,7 @@ impl<'a> RecordingFiles<'a> {
     pub fn inputs(
         &self,
         text: &str,
-        context: &Surroundings<'_>,
+        context: &ReadContext<'_>,
         profile: &Profile,
         protocols: &[ProtocolSpec],
         applied: &Applied,

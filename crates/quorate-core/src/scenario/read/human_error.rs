@@ -1,6 +1,6 @@
 //! `[human_error.NAME]`: errors during repair.
 
-use super::Surroundings;
+use super::ReadContext;
 use super::names::{NodeNames, named_tables};
 use super::overlap::REPLACES;
 use crate::automaton::Distribution;
@@ -15,7 +15,7 @@ const VICTIMS: [(&str, Victim); 2] = [("other", Victim::Other), ("same", Victim:
 pub fn human_errors(
     reader: &Reader<'_>,
     resolver: &NodeNames<'_>,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Vec<HumanErrorSpec>> {
     let mut specs = Vec::new();
     for (name, _, item) in named_tables(reader, "human_error")? {

@@ -1,6 +1,6 @@
 //! `[maintenance.NAME]`: planned work on nodes, one after the other or at once.
 
-use super::Surroundings;
+use super::ReadContext;
 use super::names::{NodeNames, named_tables};
 use super::overlap::REPLACES;
 use super::services::changing_condition;
@@ -38,7 +38,7 @@ pub fn maintenances(
     reader: &Reader<'_>,
     resolver: &NodeNames<'_>,
     processes: &[ProcessSpec],
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Vec<MaintenanceSpec>> {
     named_tables(reader, "maintenance")?
         .into_iter()
@@ -51,7 +51,7 @@ fn maintenance(
     item: &Item,
     resolver: &NodeNames<'_>,
     processes: &[ProcessSpec],
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<MaintenanceSpec> {
     let table = Reader::new(item, "a maintenance")?;
     let time = |key: &str, default: Distribution| match table.item(key) {
@@ -122,7 +122,7 @@ fn batch(table: &Reader<'_>, nodes: usize) -> Result<usize> {
     }
 }
 
-fn gives_up(table: &Reader<'_>, checked: bool, context: &Surroundings<'_>) -> Result<Distribution> {
+fn gives_up(table: &Reader<'_>, checked: bool, context: &ReadContext<'_>) -> Result<Distribution> {
     match table.item("gives_up") {
         Some(item) if !checked => Err(ScenarioError::at(
             &item.origin,
@@ -187,7 +187,7 @@ fn bad_version(
     item: &Item,
     installed: &[String],
     processes: &[ProcessSpec],
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<BadVersion> {
     let table = Reader::new(item, "a bad release")?;
     let bad = BadVersion {

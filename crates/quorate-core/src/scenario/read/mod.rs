@@ -62,7 +62,7 @@ const MAX_TITLE: usize = 100;
 pub type Catalogue<'a> = &'a [(&'static str, &'static str)];
 
 /// What surrounds the scenario file.
-pub struct Surroundings<'a> {
+pub struct ReadContext<'a> {
     /// Finds the files that the scenario names.
     pub files: &'a dyn Files,
     /// The protocols that exist.
@@ -89,7 +89,7 @@ pub(crate) struct Merged {
 
 /// Merges the layers of a scenario. An ambiguous resize fails here; a size that is not valid
 /// fails when the document is read. Ranges stay in the document.
-pub(crate) fn merged(name: &str, text: &str, context: &Surroundings<'_>) -> Result<Merged> {
+pub(crate) fn merged(name: &str, text: &str, context: &ReadContext<'_>) -> Result<Merged> {
     merged_at(name, text, context, None)
 }
 
@@ -97,7 +97,7 @@ pub(crate) fn merged(name: &str, text: &str, context: &Surroundings<'_>) -> Resu
 fn merged_at(
     name: &str,
     text: &str,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     scores: Option<Scores<'_>>,
 ) -> Result<Merged> {
     let item = document::parse(name, text)?;
@@ -150,7 +150,7 @@ fn merged_at(
 }
 
 /// Reads and checks a scenario.
-pub fn scenario(name: &str, text: &str, context: &Surroundings<'_>) -> Result<Scenario> {
+pub fn scenario(name: &str, text: &str, context: &ReadContext<'_>) -> Result<Scenario> {
     read_at(name, text, context, &|_| 0.0, None)
 }
 
@@ -163,7 +163,7 @@ pub fn drawn(scenario: &Scenario, files: &dyn Files, scores: Scores<'_>) -> Resu
     if let Some(derive) = &source.derive {
         return derive(files, scores);
     }
-    let context = Surroundings {
+    let context = ReadContext {
         files,
         catalogue: &source.catalogue,
         profile: source.profile.as_deref(),
@@ -177,7 +177,7 @@ pub fn drawn(scenario: &Scenario, files: &dyn Files, scores: Scores<'_>) -> Resu
 pub fn scenario_and_inputs(
     name: &str,
     text: &str,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<(Scenario, Vec<Vec<u8>>)> {
     let mut inputs = Vec::new();
     let scenario = read_at(name, text, context, &|_| 0.0, Some(&mut inputs))?;
@@ -187,12 +187,12 @@ pub fn scenario_and_inputs(
 fn read_at(
     name: &str,
     text: &str,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     scores: Scores<'_>,
     mut inputs: Option<&mut Vec<Vec<u8>>>,
 ) -> Result<Scenario> {
     let recorder = RecordingFiles::new(context.files);
-    let context = &Surroundings {
+    let context = &ReadContext {
         files: &recorder,
         ..*context
     };
@@ -428,7 +428,7 @@ fn uncertainty(
     ranges: Vec<Range>,
     name: &str,
     text: &str,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Option<Arc<Uncertainty>> {
     (!ranges.is_empty()).then(|| {
         Arc::new(Uncertainty {

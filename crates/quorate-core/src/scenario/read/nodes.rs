@@ -2,7 +2,7 @@
 
 use super::names::{Names, check_name};
 use super::profile::Profile;
-use super::{MAX_ENTRIES, Surroundings};
+use super::{MAX_ENTRIES, ReadContext};
 use super::{ages, pace, vm_tables, zones};
 use crate::automaton::{Distribution, MAX_NODES};
 use crate::scenario::ages::Ages;
@@ -94,7 +94,7 @@ pub fn nodes(
     profile: &Profile,
     crews: &[Crew],
     names: &mut Names,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<NodesAndGroups> {
     let items = tables(reader)?;
     let Some(list) = reader.item("node") else {
@@ -182,7 +182,7 @@ fn node_table(
     profile: &Profile,
     crews: &[Crew],
     names: &mut Names,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     before: usize,
 ) -> Result<NodeTable> {
     let fields = Reader::new(item, "a node")?;
@@ -280,7 +280,7 @@ fn failure(
     table: &Reader<'_>,
     profile: &Profile,
     repair: &Distribution,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Distribution> {
     let of = |key: &str| table.item(key);
     let of_profile = |key: &str| profile.node_default(key);
@@ -299,7 +299,7 @@ fn failure(
 fn repair(
     table: &Reader<'_>,
     profile: &Profile,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Distribution> {
     if let Some(item) = MTTR.of(table).or(profile.node_default("repair")) {
         return delay::distribution(item, context.files);

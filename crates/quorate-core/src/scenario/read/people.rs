@@ -1,6 +1,6 @@
 //! `[operator.NAME]`: people who notice and act.
 
-use super::Surroundings;
+use super::ReadContext;
 use super::names::{NodeNames, named_tables};
 use super::services::{changing_condition, last_origin};
 use crate::scenario::coverage::CoverageSpec;
@@ -21,7 +21,7 @@ pub fn operators(
     reader: &Reader<'_>,
     resolver: &NodeNames<'_>,
     targets: Targets<'_>,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Vec<OperatorSpec>> {
     let mut operators: Vec<OperatorSpec> = Vec::new();
     for (name, _, item) in named_tables(reader, "operator")? {
@@ -47,7 +47,7 @@ pub fn operators(
     Ok(operators)
 }
 
-fn notice(table: &Reader<'_>, context: &Surroundings<'_>) -> Result<Notice> {
+fn notice(table: &Reader<'_>, context: &ReadContext<'_>) -> Result<Notice> {
     match (table.item("notices"), table.item("looks")) {
         (_, None) => {
             let notices = table.required("notices")?;

@@ -1,7 +1,7 @@
 //! `[process.NAME]` and `[protocol.NAME]`: what runs on the nodes.
 
 use super::names::{Names, NodeNames, named_tables};
-use super::{Surroundings, ages, pace};
+use super::{ReadContext, ages, pace};
 use crate::automaton::{Distribution, Nanos};
 use crate::scenario::defaults::presets;
 use crate::scenario::document::{self, Item, Value};
@@ -20,7 +20,7 @@ const MAX_INSTANCES: usize = 100_000;
 pub fn processes(
     reader: &Reader<'_>,
     resolver: &NodeNames<'_>,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Vec<ProcessSpec>> {
     let tables = named_tables(reader, "process")?;
     if let Some((_, origin, _)) = tables.get(MAX_INSTANCES / resolver.nodes.len()) {
@@ -50,7 +50,7 @@ fn process(
     table: &Reader<'_>,
     name: &str,
     resolver: &NodeNames<'_>,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<ProcessSpec> {
     const RULES: [(&str, RestartRule); 4] = [
         ("no", RestartRule::No),
@@ -252,7 +252,7 @@ pub fn protocols(
     reader: &Reader<'_>,
     resolver: &NodeNames<'_>,
     names: &mut Names,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Vec<ProtocolSpec>> {
     let mut protocols = Vec::new();
     for (name, origin, item) in named_tables(reader, "protocol")? {

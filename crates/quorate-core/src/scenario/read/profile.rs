@@ -1,6 +1,6 @@
 //! Failure profiles: defaults for nodes, and faults that nodes share.
 
-use super::{Surroundings, environment, vm_tables};
+use super::{ReadContext, environment, vm_tables};
 use crate::diagnostic::Diagnostic;
 use crate::scenario::document::{self, Entry, Item, Table, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError, SourceText};
@@ -34,7 +34,7 @@ impl Profile {
     };
 
     /// The profile that the command line or the scenario names.
-    pub fn find(reader: &Reader<'_>, context: &Surroundings<'_>) -> Result<Profile> {
+    pub fn find(reader: &Reader<'_>, context: &ReadContext<'_>) -> Result<Profile> {
         let stated = reader.item("profile");
         let (name, origin) = match (context.profile, stated) {
             // The rates of a scenario that names a profile would be gone with it.
@@ -349,7 +349,7 @@ fn load(
     name: &str,
     origin: &Origin,
     is_typed: bool,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     depth: usize,
 ) -> Result<(Item, Vec<String>)> {
     let (file, text) = find_text(name, origin, is_typed, context)?;
@@ -392,7 +392,7 @@ fn find_text(
     name: &str,
     origin: &Origin,
     is_typed: bool,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<(String, String)> {
     if let Some(text) = library::profile(name) {
         return Ok((format!("models/profiles/{name}.toml"), text.to_owned()));

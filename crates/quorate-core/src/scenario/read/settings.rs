@@ -4,7 +4,7 @@
 pub mod ranges;
 
 use super::profile::Profile;
-use super::{Merged, Surroundings, environment, merged};
+use super::{Merged, ReadContext, environment, merged};
 use crate::scenario::Scenario;
 use crate::scenario::document::{Entry, Item, Value};
 use crate::scenario::error::Result;
@@ -261,7 +261,7 @@ pub struct Settings {
 pub fn settings(
     name: &str,
     text: &str,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     scenario: &Scenario,
 ) -> Result<Settings> {
     let Merged {
@@ -376,7 +376,7 @@ pub fn of_load(document: &Item, scenario: &Scenario, files: &dyn Files) -> Vec<S
 pub(crate) fn with_uncertain_repairs(
     name: &str,
     text: &str,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Item> {
     let Merged {
         mut item, profile, ..
@@ -529,7 +529,7 @@ mod tests {
     #[test]
     fn every_setting_can_be_overridden_and_read_again() {
         let read = |set: &[(String, String)]| {
-            let context = Surroundings {
+            let context = ReadContext {
                 files: &NoFiles,
                 catalogue: &[],
                 profile: None,

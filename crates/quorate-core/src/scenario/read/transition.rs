@@ -1,7 +1,7 @@
 //! `[counter.NAME]` and `[transition.NAME]`.
 
 use super::names::{Names, named_tables};
-use super::{Surroundings, pace};
+use super::{ReadContext, pace};
 use crate::scenario::delay;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
@@ -37,7 +37,7 @@ pub fn transitions(
     reader: &Reader<'_>,
     counters: &[CounterSpec],
     names: &mut Names,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Vec<TransitionSpec>> {
     let mut specs = Vec::new();
     for (name, origin, item) in named_tables(reader, "transition")? {

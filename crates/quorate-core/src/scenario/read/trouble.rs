@@ -3,7 +3,7 @@
 
 use super::names::{Names, NodeNames};
 use super::overlap::REPLACES;
-use super::{MAX_ENTRIES, Surroundings, ages};
+use super::{MAX_ENTRIES, ReadContext, ages};
 use crate::automaton::{Distribution, MAX_NODES, Nanos};
 use crate::scenario::dependency::Dependency;
 use crate::scenario::document::{Item, Value};
@@ -45,7 +45,7 @@ impl SharedFaults {
         reader: &Reader<'_>,
         resolver: &NodeNames<'_>,
         names: &mut Names,
-        context: &Surroundings<'_>,
+        context: &ReadContext<'_>,
     ) -> Result<()> {
         for item in tables(reader, "component")? {
             let table = Reader::new(item, "a component")?;
@@ -100,7 +100,7 @@ fn tables<'a>(reader: &Reader<'a>, key: &str) -> Result<&'a [Item]> {
 }
 
 /// A component of kind `storage`. Those that use it name it, so it has no nodes.
-fn storage(table: &Reader<'_>, name: String, context: &Surroundings<'_>) -> Result<Dependency> {
+fn storage(table: &Reader<'_>, name: String, context: &ReadContext<'_>) -> Result<Dependency> {
     if let Some(item) = table.item("nodes") {
         let message = "a storage component has no `nodes`";
         return Err(ScenarioError::at(&item.origin, message, "does not apply").help(format!(
@@ -122,7 +122,7 @@ fn component(
     name: String,
     kind: ComponentKind,
     resolver: &NodeNames<'_>,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Component> {
     let battery_item = table.item("battery");
     if let (ComponentKind::Switch, Some(item)) = (kind, battery_item) {
@@ -179,7 +179,7 @@ fn shock(
     table: &Reader<'_>,
     name: String,
     resolver: &NodeNames<'_>,
-    context: &Surroundings<'_>,
+    context: &ReadContext<'_>,
 ) -> Result<Shock> {
     let nodes = resolver.resolve(table.item("nodes"))?;
     let every = match (table.item("every"), table.item("rate_per_node")) {

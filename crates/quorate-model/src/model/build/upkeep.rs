@@ -10,7 +10,7 @@ use crate::scenario::maintenance::{LocatedCondition, MaintenanceSpec, Work};
 use crate::scenario::{OperatorSpec, ProtocolSpec, Scenario, Target};
 use crate::world::coverage::{Coverage, CoverageSignals};
 use crate::world::human_error::HumanError;
-use crate::world::maintenance::{Maintenance, RoundCounters, Surroundings};
+use crate::world::maintenance::{Maintenance, MaintenanceContext, RoundCounters};
 use crate::world::operator::Task;
 use crate::world::planned::{FaultSigns, MaintenanceSignals, Watch};
 
@@ -119,7 +119,7 @@ impl<const W: usize> Builder<'_, W> {
             self.claim_owner();
             let rounds = RoundCounters::register(&mut self.blueprint);
             self.rounds.push((spec.name.clone(), rounds));
-            let context = Surroundings {
+            let context = MaintenanceContext {
                 own: self.maintenances[index],
                 rounds,
                 planned,

@@ -4,7 +4,7 @@
 use crate::support::{Lab, Timeline, measured, median};
 use quorate_core::automaton::{Command, Nanos, Node, NodeCommand, NodeSet};
 use quorate_core::scenario::error::ScenarioError;
-use quorate_core::scenario::read::Surroundings;
+use quorate_core::scenario::read::ReadContext;
 use quorate_core::scenario::{NoFiles, Scenario};
 use quorate_engine::engine::event_loop::EventLoop;
 use quorate_engine::estimate::kolmogorov_smirnov_two_sample;
@@ -978,7 +978,7 @@ fn nothing_runs_while_nothing_happens() {
 }
 
 fn read(text: &str) -> Result<Scenario, Box<ScenarioError>> {
-    let around = Surroundings {
+    let around = ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,
@@ -1116,7 +1116,7 @@ mod any_sequence {
 /// Up to 64 survivors each draws the phase of its check, above that one draw stands for all.
 #[test]
 fn the_stall_ends_with_the_first_check_of_any_number_of_survivors() {
-    let around = Surroundings {
+    let around = ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

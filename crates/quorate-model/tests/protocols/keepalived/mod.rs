@@ -807,7 +807,7 @@ fn ten_years_cost_a_few_events_for_each_failure() {
     let design = DESIGN
         .replace("count = 4 }", "count = 4, failure = { dist = \"exponential\", mean = \"990h\" }, repair = \"10h\", boot = \"1m\" }")
         .replace("[process.nginx]", "[process.nginx]\nrestart = \"on-failure\"\nfailure = { dist = \"exponential\", mean = \"500h\" }");
-    let around = read::Surroundings {
+    let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
         profile: None,

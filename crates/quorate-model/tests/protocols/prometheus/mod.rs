@@ -134,7 +134,7 @@ fn what_cannot_be_is_refused_with_a_reason() {
     ];
     for (path, value, reason) in wrong {
         let overrides = [(format!("protocol.prometheus.{path}"), value.to_owned())];
-        let around = read::Surroundings {
+        let around = read::ReadContext {
             files: &NoFiles,
             catalogue: CATALOGUE,
             profile: None,

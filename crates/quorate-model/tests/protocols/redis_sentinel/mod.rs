@@ -275,7 +275,7 @@ fn what_cannot_be_is_refused() {
         ("down_after_milliseconds", "\"0s\"", "longer than zero"),
     ] {
         let overrides = [(format!("protocol.sentinel.{path}"), value.to_owned())];
-        let around = read::Surroundings {
+        let around = read::ReadContext {
             files: &NoFiles,
             catalogue: CATALOGUE,
             profile: None,

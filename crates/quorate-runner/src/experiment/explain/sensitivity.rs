@@ -19,7 +19,7 @@ use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::Scenario;
 use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::read::settings::{Setting, Settings, settings};
-use crate::scenario::read::{self, Surroundings};
+use crate::scenario::read::{self, ReadContext};
 use crate::sort::Sort;
 use serde::Serialize;
 use std::sync::atomic::Ordering;
@@ -39,7 +39,7 @@ pub struct Source<'a> {
     /// The scenario as TOML.
     pub text: &'a str,
     /// Its files, profile and overrides.
-    pub around: Surroundings<'a>,
+    pub around: ReadContext<'a>,
 }
 
 impl Source<'_> {
@@ -47,7 +47,7 @@ impl Source<'_> {
     fn read(&self, path: &str, value: &str) -> ScenarioResult<Scenario> {
         let mut overrides = self.around.overrides.to_vec();
         overrides.push((path.to_owned(), value.to_owned()));
-        let context = Surroundings {
+        let context = ReadContext {
             overrides: &overrides,
             ..self.around
         };

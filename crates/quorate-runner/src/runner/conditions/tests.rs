@@ -88,7 +88,7 @@ fn every_cause_of_the_shipped_designs_and_templates_has_words() {
     let mut count = 0;
     for (name, text) in designs.chain(templates) {
         let files = ShippedFiles(name.split('/').next().unwrap_or_default().to_owned());
-        let context = read::Surroundings {
+        let context = read::ReadContext {
             files: &files,
             catalogue: CATALOGUE,
             profile: None,
