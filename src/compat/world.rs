@@ -14,7 +14,7 @@ pub mod human_error {
     pub use quorate_model::world::human_error::HumanError;
 }
 pub mod load {
-    pub use quorate_model::world::load::{Burden, Load, PlacedDemand, Resource};
+    pub use quorate_model::world::load::{Load, NodeUsage as Burden, PlacedDemand, Resource};
 }
 pub mod maintenance {
     pub use quorate_model::world::maintenance::{

@@ -76,7 +76,7 @@ pub struct Load<const W: usize> {
 
 /// The load on every node in one state.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Burden {
+pub struct NodeUsage {
     /// Work that does not depend on the demand, by node.
     pub base: Vec<Work>,
     /// Work at the demand of the scenario, by node.
@@ -230,8 +230,8 @@ impl<const W: usize> Load<W> {
     }
 
     /// The load on every node, given the result of [`Load::places`].
-    pub fn burden(&self, places: &[NodeSet<W>]) -> Burden {
-        Burden::at_rest(&self.workload, &Load::members(places))
+    pub fn burden(&self, places: &[NodeSet<W>]) -> NodeUsage {
+        NodeUsage::at_rest(&self.workload, &Load::members(places))
     }
 
     /// Where the requests of each demand are served, out of [`Load::places`].
@@ -245,16 +245,16 @@ impl<const W: usize> Load<W> {
     }
 }
 
-impl Burden {
+impl NodeUsage {
     /// The utilisation of every node at rest, without retries.
     #[doc(hidden)]
-    pub fn at_rest(workload: &Workload, members: &Members) -> Burden {
+    pub fn at_rest(workload: &Workload, members: &Members) -> NodeUsage {
         let regime = workload.at_rest();
         let mut demand = vec![Work::default(); workload.sizes.len()];
         for stream in 0..workload.streams.len() {
             workload.add_load(stream, members, &regime, &mut demand);
         }
-        Burden {
+        NodeUsage {
             base: workload.base_load(members),
             demand,
         }
@@ -326,7 +326,7 @@ mod tests {
         Set::Fixed(nodes.iter().map(|n| Node(*n)).collect())
     }
 
-    fn load(nodes: usize, on: &[u16], each: &[u16]) -> (Load<1>, Burden) {
+    fn load(nodes: usize, on: &[u16], each: &[u16]) -> (Load<1>, NodeUsage) {
         let names = (0..nodes).map(|n| format!("n{n}")).collect();
         let blueprint = Blueprint::new(names);
         let demand = PlacedDemand {

@@ -26,7 +26,7 @@ use crate::runner::parallel;
 use crate::runner::saved::{self, Word};
 use crate::scenario::{Files, Group, Scenario};
 use crate::sort::Sort;
-use crate::world::load::{Burden, Load, Resource};
+use crate::world::load::{Load, NodeUsage, Resource};
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -394,7 +394,7 @@ impl<const W: usize> Context<'_, W> {
 
     fn utilisations(
         &self,
-        node_load: &Burden,
+        node_load: &NodeUsage,
         running: NodeSet<W>,
         resource: Resource,
     ) -> [f64; 4] {

@@ -9,7 +9,7 @@ use crate::engine::memo::digest;
 use crate::experiment::capacity_losses::{Case, Losses};
 use crate::scenario::Scenario;
 use crate::sort::Sort;
-use crate::world::load::{Burden, Resource};
+use crate::world::load::{NodeUsage, Resource};
 use crate::world::workload::{Stage, Workload};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -45,7 +45,7 @@ pub(super) struct Cluster {
     /// The workload of `losses`, with other server sizes or other values of the uncertain inputs.
     pub workload: Workload,
     /// The load on the nodes after each loss.
-    burdens: Vec<Burden>,
+    burdens: Vec<NodeUsage>,
     limit: f64,
 }
 
@@ -56,7 +56,7 @@ impl Cluster {
         workload: Workload,
         limit: f64,
     ) -> Cluster {
-        let burden = |case: &Case| Burden::at_rest(&workload, &case.members);
+        let burden = |case: &Case| NodeUsage::at_rest(&workload, &case.members);
         Cluster {
             burdens: losses.cases.iter().map(burden).collect(),
             scenario,
@@ -222,7 +222,7 @@ impl Cluster {
                 alone.streams = vec![stream.clone()];
                 alone.streams[0].stages = vec![stage.clone()];
                 let work =
-                    Burden::at_rest(&alone, members).demand[ceiling.node].of(ceiling.resource);
+                    NodeUsage::at_rest(&alone, members).demand[ceiling.node].of(ceiling.resource);
                 if work > main.0 {
                     main = (work, (index, tier));
                 }

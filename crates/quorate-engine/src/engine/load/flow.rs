@@ -4,7 +4,7 @@ pub use super::tier::Flow;
 use super::tier::{Offer, Server};
 use crate::automaton::{Nanos, NodeSet};
 use crate::scenario::traffic::{Clients, Serving};
-use crate::world::load::{Burden, Load, PlacedDemand};
+use crate::world::load::{Load, NodeUsage, PlacedDemand};
 use crate::world::workload::{Stage, Stream};
 
 /// Mean service time of a request on one core, in seconds.
@@ -47,7 +47,7 @@ pub fn flow<const W: usize>(
     load: &Load<W>,
     demand: &PlacedDemand<W>,
     on: NodeSet<W>,
-    burden: &Burden,
+    burden: &NodeUsage,
     mean_s: &[f64],
     factor: f64,
 ) -> Flow {

@@ -4,7 +4,7 @@
 use super::tier::{Flow, Offer, Server, SteadyTier, exceeds};
 use crate::model::measure::Reading;
 use crate::scenario::load::Work;
-use crate::world::load::Burden;
+use crate::world::load::NodeUsage;
 use crate::world::workload::{Members, Regime, Stage, Stream, Workload};
 
 /// The attempts rise monotonically to their least fixed point; slowly only next to a tipping point.
@@ -31,7 +31,7 @@ pub struct Steady<'a> {
     /// The demand over its mean, with the peaks that are under way.
     pub factor: f64,
     /// The utilisation by the admitted attempts at the mean rates.
-    pub burden: Burden,
+    pub burden: NodeUsage,
     pub demands: Vec<SteadyDemand<'a>>,
 }
 
@@ -130,7 +130,7 @@ impl<'a> Network<'a> {
         let admissible: Vec<f64> = all
             .map(|index| self.admissible(index, attempts, factor))
             .collect();
-        let mut burden = Burden {
+        let mut burden = NodeUsage {
             base: self.base.clone(),
             demand: vec![Work::default(); self.base.len()],
         };

@@ -5,7 +5,7 @@
 use crate::estimate::queueing::Waiting;
 use crate::estimate::response::Queue;
 use crate::scenario::load::LoadSettings;
-use crate::world::load::{Burden, Resource};
+use crate::world::load::{NodeUsage, Resource};
 use crate::world::workload::{Members, Stage, Stream};
 
 /// Caps the utilisation of a queue that has not stalled yet, so that its delay exceeds the timeout
@@ -126,7 +126,7 @@ pub(super) struct Offer<'a, 'b> {
     pub settings: &'a LoadSettings,
     pub members: &'a Members,
     /// The utilisation by the attempts of all demands at their mean rates.
-    pub burden: &'b Burden,
+    pub burden: &'b NodeUsage,
     /// Admitted attempts per second at the mean rate.
     pub rate_per_s: f64,
     /// The demand over its mean.
