@@ -11,7 +11,7 @@ pub mod accumulator {
 pub mod analysis {
     pub mod advise {
         pub use quorate_analysis::analysis::advise::{
-            Advice, Candidate, Requests, Tried, Worth, advise, advise_for, search, worst,
+            Advice, Candidate, Requests, Saving as Worth, Tried, advise, advise_for, search, worst,
         };
     }
     pub mod claims {

@@ -2,7 +2,7 @@
 
 use crate::api::{Design, Diagnostic, Error, Progress, SimulationOptions};
 use crate::render::audit::Cost;
-use quorate_analysis::analysis::advise::{Advice, Candidate, Tried, Worth, search_from};
+use quorate_analysis::analysis::advise::{Advice, Candidate, Saving, Tried, search_from};
 use quorate_analysis::analysis::uncertain::unless_interrupted;
 use quorate_core::scenario::advice::{Catalogue, Proposal};
 use quorate_engine::estimate::Estimate;
@@ -99,7 +99,7 @@ impl Costs {
     }
 }
 
-fn largest_saving(tried: &Tried) -> Option<&Worth> {
+fn largest_saving(tried: &Tried) -> Option<&Saving> {
     tried.found.iter().flatten().max_by(|a, b| {
         a.saved_minutes
             .estimate
@@ -135,7 +135,7 @@ fn average(
             let saved_minutes = before
                 .minus(&after.unavailability, record.confidence)
                 .scaled(MINUTES);
-            tried.found = Ok(vec![Worth {
+            tried.found = Ok(vec![Saving {
                 saved_minutes,
                 ..saving.clone()
             }]);

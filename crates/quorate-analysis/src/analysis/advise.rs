@@ -16,7 +16,7 @@ mod timeouts;
 use super::modification::new_refusal;
 use crate::estimate::Estimate;
 use crate::experiment::inspect;
-pub use crate::runner::evaluator::savings::Worth;
+pub use crate::runner::evaluator::savings::Saving;
 use crate::runner::evaluator::savings::{MINUTES, Savings};
 use crate::runner::evaluator::{Design, Evaluator};
 use crate::runner::main_service::least_available;
@@ -72,7 +72,7 @@ pub struct Tried {
     /// Replications simulated for this candidate.
     pub replications: u64,
     /// The saving for each service, or why the candidate could not be evaluated.
-    pub found: Result<Vec<Worth>, String>,
+    pub found: Result<Vec<Saving>, String>,
     /// What it does to requests, where they were simulated.
     pub requests: Option<Requests>,
 }

@@ -6,7 +6,7 @@ mod recommendation;
 
 use crate::analysis::advise::over_ranges::ChangeForecast;
 use crate::analysis::advise::ranking::{Alternative, Ranking};
-use crate::analysis::advise::{Advice, Tried, Worth, worst};
+use crate::analysis::advise::{Advice, Saving, Tried, worst};
 use crate::analysis::assumptions::Assumed;
 use crate::analysis::uncertain::DesignForecast;
 use crate::automaton::Nanos;
@@ -333,7 +333,7 @@ pub(crate) fn gain(
 
 impl ChangeReport {
     fn of(tried: &Tried, service: &str, ranked_by: Meaning) -> ChangeReport {
-        let effects: &[Worth] = tried.found.as_deref().unwrap_or_default();
+        let effects: &[Saving] = tried.found.as_deref().unwrap_or_default();
         let ranked = effects.iter().find(|effect| effect.service == service);
         let saved = ranked.map(|effect| effect.saved_minutes);
         let saved_failed_share = tried.requests.map(|requests| requests.saved_share);

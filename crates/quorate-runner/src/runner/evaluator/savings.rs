@@ -23,7 +23,7 @@ pub const MINUTES: f64 = Nanos::SECONDS_PER_YEAR / 60.0;
 
 /// The effect of a change on one service.
 #[derive(Clone, Debug)]
-pub struct Worth {
+pub struct Saving {
     /// The service.
     pub service: String,
     /// Minutes down in a year, with the change.
@@ -97,7 +97,7 @@ impl<'a> Savings<'a> {
         scenario: &Scenario,
         affected: &[&str],
         progress: &dyn ProgressObserver,
-    ) -> Result<Vec<Worth>, RunError> {
+    ) -> Result<Vec<Saving>, RunError> {
         let ranked = affected.iter().filter(|name| **name == self.name);
         let mut names = ranked.chain(affected);
         let Some(first) = names.find_map(|name| Some((*name, self.sample_of(name)?))) else {
@@ -115,7 +115,7 @@ impl<'a> Savings<'a> {
         let samples = incidents.of_variant(first)?;
         let saving = |name: &&str| {
             let (before, after) = (self.sample_of(name)?, samples.get(*name)?);
-            Some(Worth {
+            Some(Saving {
                 service: (*name).to_owned(),
                 downtime_minutes: before.mean_of(after).scaled(MINUTES),
                 saved_minutes: before.minus(after).scaled(MINUTES),
@@ -130,7 +130,7 @@ impl<'a> Savings<'a> {
         &self,
         scenario: &Scenario,
         progress: &dyn ProgressObserver,
-    ) -> Result<(Vec<Worth>, u64), RunError> {
+    ) -> Result<(Vec<Saving>, u64), RunError> {
         let exists = |name: &str| scenario.services.iter().any(|spec| spec.name == name);
         let parts = || self.parts.iter().filter(|(name, _)| exists(name));
         let is_affected = |(name, part): &&(String, String)| {
@@ -183,7 +183,7 @@ impl<'a> Savings<'a> {
                 replications = evaluation.run.replications;
                 let service = evaluation.run.service(&self.name);
                 if let (Some(service), Some(saved)) = (service, evaluation.saved) {
-                    *ranked = Worth::of(&self.name, service, saved);
+                    *ranked = Saving::of(&self.name, service, saved);
                 }
             }
         }
@@ -192,7 +192,7 @@ impl<'a> Savings<'a> {
                 .iter()
                 .chain(&results)
                 .find(|saving| saving.service == *name);
-            simulated.map_or_else(|| self.unaffected(name), Worth::clone)
+            simulated.map_or_else(|| self.unaffected(name), Saving::clone)
         };
         Ok((parts().map(of_service).collect(), replications))
     }
@@ -230,7 +230,7 @@ impl<'a> Savings<'a> {
         scenario: &Scenario,
         affected: &[&str],
         progress: &dyn ProgressObserver,
-    ) -> Result<(Option<PartialRun>, Vec<Worth>), RunError> {
+    ) -> Result<(Option<PartialRun>, Vec<Saving>), RunError> {
         let is_even = |name: &str| name != self.name && paired::is_even(self.pilot_run(), name);
         let is_adaptive = self.pilot.replications < self.config.replications;
         if !is_adaptive
@@ -249,13 +249,13 @@ impl<'a> Savings<'a> {
     }
 
     /// The result for a service that the change cannot affect: a saving of exactly zero.
-    fn unaffected(&self, name: &str) -> Worth {
+    fn unaffected(&self, name: &str) -> Saving {
         let nothing = Estimate::exact(0.0, self.config.confidence);
         let down = self
             .record
             .service(name)
             .map(|result| result.unavailability);
-        Worth {
+        Saving {
             service: name.to_owned(),
             downtime_minutes: down.map_or(nothing, |down| down.scaled(MINUTES)),
             saved_minutes: nothing,
@@ -263,10 +263,10 @@ impl<'a> Savings<'a> {
     }
 }
 
-impl Worth {
+impl Saving {
     /// `saved` is the reduction in unavailability.
-    fn of(name: &str, service: &ServiceOutcome, saved: Estimate) -> Worth {
-        Worth {
+    fn of(name: &str, service: &ServiceOutcome, saved: Estimate) -> Saving {
+        Saving {
             service: name.to_owned(),
             downtime_minutes: service.unavailability.scaled(MINUTES),
             saved_minutes: saved.scaled(MINUTES),
@@ -274,10 +274,10 @@ impl Worth {
     }
 }
 
-fn savings(baseline: &RunOutcome, changed: &RunOutcome) -> Vec<Worth> {
+fn savings(baseline: &RunOutcome, changed: &RunOutcome) -> Vec<Saving> {
     let of_service = |(name, service): &(String, ServiceOutcome)| {
         let saved = paired::unavailability(baseline, changed, name)?;
-        Some(Worth::of(name, service, saved))
+        Some(Saving::of(name, service, saved))
     };
     changed.services.iter().filter_map(of_service).collect()
 }
