@@ -13,7 +13,7 @@ use super::{Comparison, Design, DesignOptions, Diagnostic, Error, Progress, RunO
 use super::{SimulationOptions, design::find_service, ineffective, quantity, run, settings};
 pub(super) use names::named_scenarios;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
-use quorate_analysis::analysis::decision::{self, Decision, Entrant, Question, remedy};
+use quorate_analysis::analysis::decision::{self, ComparedDesign, Decision, Question, remedy};
 use quorate_analysis::report::document::Document;
 use quorate_analysis::report::text::summary::{Summary, compare as summary};
 use quorate_core::diagnostic::{Diagnosed, Wording};
@@ -283,7 +283,7 @@ fn entrants<'a>(
     designs: &'a [Design],
     scenarios: &'a [Scenario],
     (descriptions, costs): (&'a [Description], &Costs),
-) -> Result<Vec<Entrant<'a>>, Error> {
+) -> Result<Vec<ComparedDesign<'a>>, Error> {
     let tier = resized_tier(descriptions);
     let entrant =
         |((design, scenario), described): ((&'a Design, &'a Scenario), &'a Description)| {
@@ -306,7 +306,7 @@ fn entrants<'a>(
                 };
                 Some((group.to_owned(), count))
             });
-            Ok(Entrant {
+            Ok(ComparedDesign {
                 scenario,
                 files: design.files(),
                 description: described,

@@ -39,7 +39,7 @@ use targets::Required;
 pub use targets::{availability_status, limits_status};
 
 /// A design as it was read.
-pub struct Entrant<'a> {
+pub struct ComparedDesign<'a> {
     pub scenario: &'a Scenario,
     pub files: &'a dyn Files,
     pub description: &'a Description,
@@ -64,7 +64,7 @@ pub struct Question<'a> {
 
 /// Compares the results of these entrants. None if they have no service.
 pub fn decide(
-    entrants: &[Entrant<'_>],
+    entrants: &[ComparedDesign<'_>],
     outcomes: &[RunOutcome],
     question: &Question<'_>,
     stop: &AtomicBool,
@@ -259,7 +259,7 @@ fn judged<'a>(
 impl DesignFigures {
     fn add_node_loss(
         &mut self,
-        entrant: &Entrant<'_>,
+        entrant: &ComparedDesign<'_>,
         (outcome, service): (&RunOutcome, &str),
         stop: &AtomicBool,
     ) {
@@ -285,7 +285,7 @@ impl DesignFigures {
     }
 
     /// The busiest node at the peak, as `load` finds it; without a demand, the growth of its share.
-    fn add_load(&mut self, entrant: &Entrant<'_>, record: &RunOutcome, stop: &AtomicBool) {
+    fn add_load(&mut self, entrant: &ComparedDesign<'_>, record: &RunOutcome, stop: &AtomicBool) {
         match record.utilisation((entrant.scenario, entrant.files), stop) {
             Ok(Some(load)) => {
                 (self.utilisation, self.utilisation_one_lost) = (load.intact, load.one_lost);
