@@ -11,11 +11,11 @@ use std::sync::atomic::AtomicBool;
 /// A model of either width, which threads can share.
 pub trait OutageModel: Sync {
     /// An event loop for one thread. Setting `stop` cancels its replay.
-    fn player<'a>(&'a self, max_events: u64, stop: &'a AtomicBool) -> Box<dyn OutagePlayer + 'a>;
+    fn player<'a>(&'a self, max_events: u64, stop: &'a AtomicBool) -> Box<dyn OutageReplayer + 'a>;
 }
 
 /// An event loop that is reused between replays.
-pub trait OutagePlayer {
+pub trait OutageReplayer {
     /// Returns the outages of each service.
     fn replay(
         &mut self,
@@ -37,12 +37,12 @@ pub fn model(
 }
 
 impl<const W: usize> OutageModel for Model<W> {
-    fn player<'a>(&'a self, max_events: u64, stop: &'a AtomicBool) -> Box<dyn OutagePlayer + 'a> {
+    fn player<'a>(&'a self, max_events: u64, stop: &'a AtomicBool) -> Box<dyn OutageReplayer + 'a> {
         Box::new(TraceReplay::new(self, max_events, stop))
     }
 }
 
-impl<const W: usize> OutagePlayer for TraceReplay<'_, W> {
+impl<const W: usize> OutageReplayer for TraceReplay<'_, W> {
     fn replay(
         &mut self,
         outages: &[NodeOutage],

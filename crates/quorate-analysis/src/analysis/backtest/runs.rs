@@ -10,7 +10,7 @@ use crate::automaton::Nanos;
 use crate::diagnostic::Diagnostic;
 use crate::engine::backtest::{Interval, NodeOutage};
 use crate::experiment::error::AnalysisError;
-use crate::experiment::recorded_outages::{OutageModel, OutagePlayer};
+use crate::experiment::recorded_outages::{OutageModel, OutageReplayer};
 use crate::runner::{ProgressObserver, RunError, parallel};
 use crate::scenario::Scenario;
 use crate::sort::Sort;
@@ -95,7 +95,7 @@ impl<'a> Replayer<'a> {
         })
     }
 
-    fn engine(&self) -> Box<dyn OutagePlayer + 'a> {
+    fn engine(&self) -> Box<dyn OutageReplayer + 'a> {
         self.model
             .player(self.scenario.run.max_events, self.progress.stop())
     }
@@ -107,7 +107,7 @@ impl<'a> Replayer<'a> {
 
     fn replay(
         &self,
-        engine: &mut dyn OutagePlayer,
+        engine: &mut dyn OutageReplayer,
         outages: &[NodeOutage],
         run: usize,
     ) -> Result<Vec<Vec<Interval>>, RunError> {
@@ -169,7 +169,7 @@ impl<'a> Replayer<'a> {
 
     fn run_group(
         &self,
-        engine: &mut dyn OutagePlayer,
+        engine: &mut dyn OutageReplayer,
         groups: &Groups,
         run: usize,
     ) -> Result<Run, RunError> {
